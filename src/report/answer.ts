@@ -37,7 +37,7 @@ export function answerOf(result: StudyResult): Answer {
   const finished = result.runs.filter(({ policy }) => policy === baseline).length;
   if (finished === 0) {
     return {
-      main: ["No run was finished."],
+      main: ["No run finished."],
       conditions: [],
       policies: [],
       objectives: objectiveLines(result),
@@ -71,8 +71,8 @@ function usersLines(result: StudyResult, policy: string): string[] {
   const [slowest] = ledgers;
   if (slowest === undefined) {
     if (availability?.mean == null) return [];
-    if (lost < 0.05) return ["Every request was answered."];
-    return [`${requests(lost)} went unanswered; ${percentText(availability.mean)} were answered.`];
+    if (lost < 0.05) return ["All requests succeeded."];
+    return [`${requests(lost)} failed; the success rate was ${percentText(availability.mean)}.`];
   }
   const who = nameText(slowest.workload);
   const others = ledgers.length > 1 ? `, the slowest of ${ledgers.length}` : "";
@@ -81,17 +81,19 @@ function usersLines(result: StudyResult, policy: string): string[] {
     if (hasCondition(result, policy, ({ condition }) => condition === "unanswered")) return [];
     const runs = slowest.censored + slowest.runs;
     const often = slowest.censored < runs ? ` in ${slowest.censored} of ${runs} runs` : "";
-    return [`Users of ${who} were not served as before until the run ended${often}.`];
+    return [`The success rate of ${who} had not recovered by the end of the run${often}.`];
   }
   if (slowest.totalUs === 0)
-    return [`Users noticed nothing${lost < 0.05 ? "" : ` for long: ${requests(lost)} failed`}.`];
+    return [`Users noticed nothing${lost < 0.05 ? "" : ` lasting, but ${requests(lost)} failed`}.`];
   const finished = result.runs.filter((run) => run.policy === policy).length;
   const often =
     slowest.runs < finished
-      ? [`The failure touched ${who} in ${slowest.runs} of ${finished} runs; times are of these.`]
+      ? [
+          `The failure affected ${who} in ${slowest.runs} of ${finished} runs; the times cover only those runs.`,
+        ]
       : [];
   return [
-    `Users were served as before after ${durationText(slowest.totalUs)} (${who}${others})${longest(slowest, USER_STAGES)}. ${worstText(result, policy, slowest.workload)}${lost < 0.05 ? "" : `${sentence(requests(lost))} failed.`}`.trimEnd(),
+    `The success rate recovered after ${durationText(slowest.totalUs)} (${who}${others}).${longest(slowest, USER_STAGES)} ${worstText(result, policy, slowest.workload)}${lost < 0.05 ? "" : `${sentence(requests(lost))} failed.`}`.trimEnd(),
     ...often,
   ];
 }
@@ -105,10 +107,12 @@ function ninesLines(result: StudyResult, policy: string): string[] {
   if (row?.mean == null || result.horizonUs - result.warmUpUs < YEARLY_MIN_US) return [];
   const { mean, ci95Low, ci95High } = row;
   const interval =
-    ci95Low === null || ci95High === null ? "" : ` (95 %: ${ninesText(ci95Low)} to ${ninesText(ci95High)})`;
+    ci95Low === null || ci95High === null
+      ? ""
+      : ` (95 % interval: ${ninesText(ci95Low)} to ${ninesText(ci95High)})`;
   const lostUs = (1 - mean) * 365 * 24 * 3600 * SECOND;
   return [
-    `Availability has ${ninesText(mean)} nines${interval}: ${durationText(lostUs)} without service a year.`,
+    `Availability is ${ninesText(mean)} nines${interval}, or ${durationText(lostUs)} of downtime a year.`,
   ];
 }
 
@@ -123,7 +127,7 @@ function worstText({ runs }: StudyResult, policy: string, workload: string): str
     )
     .filter(Number.isFinite);
   const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length;
-  return shares.length === 0 ? "" : `At worst ${percentText(mean)} of its requests were answered. `;
+  return shares.length === 0 ? "" : `At worst ${percentText(mean)} of its requests succeeded. `;
 }
 
 /** Whether the failure took anything from the workload or its users in this run. */
@@ -152,12 +156,12 @@ function capacityLines(result: StudyResult, policy: string): string[] {
         ? ""
         : ` (${nameText(slowest.workload)}${back.length > 1 ? `, the slowest of ${back.length}` : ""})`;
     lines.push(
-      `${ledgers.some(({ censored }) => censored > 0) ? "Lost replicas that came back took" : "All replicas were back after"} ${durationText(slowest.totalUs)}${which}${longest(slowest, CAPACITY_STAGES)}.`,
+      `${ledgers.some(({ censored }) => censored > 0) ? "The replicas that recovered were back after" : "All replicas were back after"} ${durationText(slowest.totalUs)}${which}.${longest(slowest, CAPACITY_STAGES)}`,
     );
   }
   if (never.length > 0)
     lines.push(
-      `${sentence(listText(never.map(({ workload }) => subjectText(workload))))} did not get all replicas back.`,
+      `${sentence(listText(never.map(({ workload }) => subjectText(workload))))} did not return to full capacity.`,
     );
   return lines;
 }
@@ -181,11 +185,8 @@ const TOLD_SHARE = 0.2;
 /** `, 50 s of it until …`: the stages that took most, in their order. */
 function longest({ stages, totalUs }: MeanLedger, meanings: Readonly<Record<string, string>>): string {
   const told = stages.filter(({ us }) => us / totalUs >= TOLD_SHARE);
-  const texts = told.map(({ stage, us }, nth) => {
-    const share = us / totalUs > 0.95 ? "nearly all" : durationText(us);
-    return `${share}${nth === 0 ? " of it" : ""} until ${meanings[stage] ?? stage}`;
-  });
-  return texts.length === 0 ? "" : `, ${texts.join(", then ")}`;
+  const texts = told.map(({ stage, us }) => `${durationText(us)} until ${meanings[stage] ?? stage}`);
+  return texts.length === 0 ? "" : ` Main delay${texts.length === 1 ? "" : "s"}: ${texts.join(", then ")}.`;
 }
 
 /** Jobs that lost a pod and were completed all the same. */
@@ -202,7 +203,7 @@ function jobLines(result: StudyResult, policy: string): string[] {
   return [...struck].slice(0, 3).flatMap((job) => {
     const row = rowOf(result, policy, "completion", job);
     if (row?.mean == null) return [];
-    return [`${subjectText(job)} lost a pod and was complete after ${durationText(row.mean * SECOND)}.`];
+    return [`${subjectText(job)} lost a pod and completed after ${durationText(row.mean * SECOND)}.`];
   });
 }
 
@@ -214,9 +215,9 @@ function placementLines(result: StudyResult, policy: string): string[] {
   if (placed == null || created == null) return [];
   const waiting =
     pending == null || pending < 0.05
-      ? "none waits at the end"
-      : `${Math.round(pending)} ${Math.round(pending) === 1 ? "waits" : "wait"} at the end`;
-  return [`${Math.round(placed)} of ${Math.round(created)} pods got a node; ${waiting}.`];
+      ? "none was Pending at the end"
+      : `${Math.round(pending)} ${Math.round(pending) === 1 ? "was" : "were"} Pending at the end`;
+  return [`${Math.round(placed)} of ${Math.round(created)} pods were scheduled; ${waiting}.`];
 }
 
 /** The metrics that decide which policy is better, the most important first. */
@@ -227,29 +228,28 @@ function policyLines(result: StudyResult): string[] {
   if (baseline === undefined || others.length === 0) return [];
   for (const metric of DECIDING) {
     const { label, better } = scenarioMetric(metric);
-    const what = label.toLowerCase();
     const rows = result.comparison.filter((row) => row.metric === metric && row.of === "cluster");
     const differing = rows.filter(({ difference }) => difference.significant === true);
-    if (differing.length > 0) return [differenceLine(baseline, differing, what, better, others.length)];
+    if (differing.length > 0) return [differenceLine(baseline, differing, label, better, others.length)];
     // Users come first: where they are served alike, that is the answer.
     if (metric === "availability" && rows.length > 0) {
       return [
-        `The policies do not differ in ${what}, as far as ${result.replications} replication${result.replications === 1 ? "" : "s"} can tell.`,
+        `With ${countText(result.replications, "replication")}, the policies show no significant difference in ${label.toLowerCase()}.`,
       ];
     }
   }
   const judged = result.comparison.some(({ difference }) => difference.significant !== null);
   return [
     judged
-      ? "The policies do not differ in how many pods found a place."
-      : "One replication cannot tell whether the policies differ.",
+      ? "The policies show no significant difference in the number of pods scheduled."
+      : "One replication is not enough to show whether the policies differ.",
   ];
 }
 
 function differenceLine(
   baseline: string,
   differing: readonly ComparedFigures[],
-  what: string,
+  label: string,
   better: Metric["better"],
   others: number,
 ): string {
@@ -257,13 +257,16 @@ function differenceLine(
     const mean = difference.mean ?? 0;
     const amount =
       unit === "share"
-        ? `${Number(Math.abs(100 * mean).toPrecision(2))} points`
+        ? `${Number(Math.abs(100 * mean).toPrecision(2))} percentage points`
         : String(Number(Math.abs(mean).toPrecision(3)));
     return `${policy} is ${(better === "higher" ? mean > 0 : mean < 0) ? "better" : "worse"} by ${amount}`;
   });
   const rest = others - differing.length;
-  const same = rest === 0 ? "" : `; ${rest === 1 ? "the other one does" : `the other ${rest} do`} not differ`;
-  return `Against ${baseline}, in ${what}: ${listText(texts, 8)}${same}.`;
+  const same =
+    rest === 0
+      ? ""
+      : `; ${rest === 1 ? "the other one shows" : `the other ${rest} show`} no significant difference`;
+  return `${label}, compared with ${baseline}: ${listText(texts, 8)}${same}.`;
 }
 
 function objectiveLines({ objectives, policies }: StudyResult): string[] {
@@ -294,7 +297,7 @@ function objectiveLines({ objectives, policies }: StudyResult): string[] {
       .slice(0, MISSED_MAX)
       .map((one) => `MISSED: ${missedText(one)}${withPolicy ? ` (${one.policy})` : ""}.`),
     ...(missed.length > MISSED_MAX ? [`${missed.length - MISSED_MAX} more objectives are missed.`] : []),
-    ...(met.length === 0 ? [] : [`${met.length} other${met.length === 1 ? " is" : "s are"} met.`]),
+    ...(met.length === 0 ? [] : [`${met.length} other objective${met.length === 1 ? " is" : "s are"} met.`]),
     ...notes,
   ];
 }
@@ -309,7 +312,8 @@ function missedText(verdict: JudgedObjective): string {
   const bound = objective.atLeast ?? objective.atMost;
   if (value === null || bound === undefined) return detail;
   const gap = Math.abs(value - bound);
-  const by = unit === "share" ? `${Number((100 * gap).toPrecision(2))} points` : valueText(gap, unit);
+  const by =
+    unit === "share" ? `${Number((100 * gap).toPrecision(2))} percentage points` : valueText(gap, unit);
   return `${subjectOfObjective(verdict)} is ${valueText(value, unit)}, expected ${boundText(objective, unit)}: missed by ${by}`;
 }
 

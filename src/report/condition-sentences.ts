@@ -121,169 +121,177 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
   const from = at(fromUs);
   switch (row.condition) {
     case "noLeader": {
-      const when = untilUs === null ? `from ${from} on` : `from ${from} to ${at(untilUs)}`;
-      const what =
-        of === "etcd" ? "nothing could be written and no controller acted" : "its work stood still";
+      const when = untilUs === null ? `from ${from} onwards` : `from ${from} to ${at(untilUs)}`;
+      const what = of === "etcd" ? "no writes were possible and no controller could act" : "it did no work";
       const often = Math.max(...amounts);
       if (often > 1) {
         const end = untilUs === null ? "the end of the run" : at(untilUs);
-        return `${of} lost its leader again and again between ${from} and ${end}, up to ${often} times for longer than an election takes: ${whyLeaderless(row.cause, detail)}; each time ${what}`;
+        return `${of} lost its leader repeatedly between ${from} and ${end} (up to ${often} times, each for longer than an election takes): ${whyLeaderless(row.cause, detail)}; each time, ${what}`;
       }
       return `${of} had no leader ${when}: ${whyLeaderless(row.cause, detail)}; ${what}`;
     }
     case "notRecovered":
-      return `etcd was not made to go on at ${from}: ${detail}`;
+      return `etcd could not be recovered at ${from}: ${detail}`;
     case "notReady": {
-      const when = untilUs === null ? `from ${from} on` : `between ${from} and ${at(untilUs)}`;
+      const when = untilUs === null ? `from ${from} onwards` : `between ${from} and ${at(untilUs)}`;
       const { failures = [], evictedPods = 0 } = facts;
       const during = failures.join(", ");
       const meant =
         row.cause === "allUnheard"
-          ? "; with no node Ready all Services are without endpoints, except where proxies do not hear of it, and nothing is evicted"
+          ? "; with no Ready node, no pod is evicted and every Service loses its endpoints, except on proxies that miss the update"
           : row.cause === "shortGrace"
-            ? ", which is shorter than two heartbeats: one that comes late is enough"
+            ? ", which is shorter than two heartbeat intervals, so one late heartbeat is enough"
             : "";
       const then = evictedPods === 0 ? "" : `; ${countText(evictedPods, "pod")} evicted`;
       if (row.cause === "clock") {
-        return `${rangeText(amounts, "node")} turned NotReady again and again ${when}: ${isOne ? "its clock" : "their clocks"} had been set back, so that the leases that ${isOne ? "its kubelet" : "their kubelets"} renewed looked old until the clock had caught up${then}`;
+        return `${rangeText(amounts, "node")} ${isOne ? "was" : "were"} repeatedly marked NotReady ${when}: ${isOne ? "its clock" : "their clocks"} had been set back, so ${isOne ? "its" : "their"} Lease renewals looked stale until the clock caught up${then}`;
       }
-      return `${rangeText(amounts, "healthy node")} turned NotReady ${when}${during === "" ? "" : ` (during ${during})`}: the control plane did not hear of ${isOne ? "its kubelet" : "their kubelets"} for the grace period${meant}${then}`;
+      return `${rangeText(amounts, "healthy node")} ${isOne ? "was" : "were"} marked NotReady ${when}${during === "" ? "" : ` (during ${during})`}: the control plane received no heartbeat from ${isOne ? "its kubelet" : "their kubelets"} within node-monitor-grace-period${meant}${then}`;
     }
     case "unanswered":
-      return `${fromUs === 0 ? "in the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(amounts))} of the requests to ${nameText(of)} failed`;
+      return `${fromUs === 0 ? "over the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(amounts))} of the requests to ${nameText(of)} failed`;
     case "notReplaced":
       if (untilUs !== null) {
-        return `${subjectText(of)} waited ${durationText(mean(lengthsUs))} for its node ${detail}: there is no new pod before the old one has ended there or somebody frees it`;
+        return `${subjectText(of)} waited ${durationText(mean(lengthsUs))} for its node ${detail}: no replacement is created until the old pod terminates on that node or is removed by an operator`;
       }
       return notReplaced(row, amounts);
     case "notComplete":
-      return `${subjectText(of)} replaced what it lost and had done its work by ${from}; it is called Complete only when its old pod on ${detail} has ended`;
+      return `${subjectText(of)} replaced its lost pods and finished its work by ${from}, but is not marked Complete until its old pod on ${detail} terminates`;
     case "shutOut": {
-      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
+      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
       const names = subjects.map(nameText);
       // In each run one, and not the same in all.
       const isEach = amounts.length === runs;
       const who = `${isEach ? "node" : "nodes"} ${isEach ? names.slice(0, 3).join(" or ") : listText(names)}`;
-      return `${who} started again and ran no pods ${when}: no API server with a valid certificate let ${isEach ? "its kubelet" : "their kubelets"} in`;
+      return `${who} restarted and ran no pods ${when}: ${isEach ? "its kubelet" : "their kubelets"} found no API server with a valid certificate`;
     }
     case "missedRuns": {
       const why =
         row.cause === "noControllers"
-          ? ": no controller manager worked when they were due"
+          ? ": no kube-controller-manager was active when they were due"
           : row.cause === "stillRunning"
-            ? ": the one before had not ended, and concurrencyPolicy is Forbid"
+            ? ": the previous run was still active, and concurrencyPolicy is Forbid"
             : "";
-      return `${subjectText(of)} missed ${rangeText(amounts, "run")} of ${detail}${why}`;
+      return `${subjectText(of)} missed ${rangeText(amounts, "run")} out of ${detail}${why}`;
     }
     case "preempted": {
       const { preemptors = [] } = facts;
-      const whose = preemptors.length === 0 ? "pods" : `pods of ${listText(preemptors.map(subjectText))}`;
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} deleted from ${from} on to make room for ${whose}, whose priority is higher`;
+      const whose = preemptors.length === 0 ? "" : ` of ${listText(preemptors.map(subjectText))}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} preempted by higher-priority pods${whose}, starting at ${from}`;
     }
     case "dataLost":
       return dataLost(row, amounts);
     case "unscheduled": {
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "has" : "have"} no node at the end: ${schedulerWords(facts.filterMessage ?? detail)}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} still Pending at the end: ${schedulerWords(facts.filterMessage ?? detail)}`;
     }
     case "volume": {
       const { claim = "", nodes = "" } = facts;
-      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
-      return `${subjectText(of)} waited ${when} for its volume ${nameText(`claim/${claim}`)}: ${nodes}, which says nothing, keeps it until 6 minutes after its pod was told to go, or until somebody marks that node out of service`;
+      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
+      return `${subjectText(of)} waited ${when} for its volume ${nameText(`claim/${claim}`)}: it stays attached to the unresponsive node ${nodes} until 6 minutes after its pod is deleted, or until that node gets the out-of-service taint`;
     }
     case "image": {
-      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} waited ${when} for ${isOne ? "its" : "their"} images: the registry in ${detail} was out of reach`;
+      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} waited ${when} for ${isOne ? "its" : "their"} images: the registry in ${detail} was unreachable`;
     }
     case "refused": {
-      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
-      return `no new pod of ${subjectText(of)} could be made ${when}: the admission webhook ${detail} did not answer, and its failurePolicy is Fail`;
+      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
+      return `no new pod of ${subjectText(of)} could be created ${when}: the admission webhook ${detail} did not respond, and its failurePolicy is Fail`;
     }
     case "tooManyRequests": {
       const when =
-        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
-      return `${nameText(of)} refused ${rangeText(amounts, "request")} ${when} (429 Too Many Requests): more came at a time than it works on`;
+        untilUs === null
+          ? `from ${from} onwards`
+          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
+      return `${nameText(of)} rejected ${rangeText(amounts, "request")} ${when} (429 Too Many Requests): it had reached its limit of requests in flight`;
     }
     case "address": {
-      const when = untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))}`;
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} hung in ContainerCreating ${when}: no address was left for ${isOne ? "it" : "them"} on ${detail}`;
+      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} stuck in ContainerCreating ${when}: no IP address was available on ${detail}`;
     }
     case "noNames": {
       const when =
-        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
-      return `pods could not look up names ${when}: no pod behind ${nameText(of)} answered`;
+        untilUs === null
+          ? `from ${from} onwards`
+          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
+      return `DNS lookups failed ${when}: no pod behind ${nameText(of)} responded`;
     }
     case "noRange":
-      return `${rangeText(amounts, "node")} ${isOne ? "was" : "were"} never Ready: the pods' addresses make ranges for ${detail} nodes`;
+      return `${rangeText(amounts, "node")} never became Ready: the pod CIDR has ranges for only ${detail} nodes`;
     case "drain": {
       const names = subjects.map(nameText);
       const node = amounts.length === runs ? names.slice(0, 3).join(" or ") : listText(names);
       const isMixed = untilUs === null && subjects.length > 1;
-      const begun = `the drain of ${node}${isMixed ? "" : `, begun at ${from},`}`;
+      const begun = `the drain of ${node}${isMixed ? "" : `, started at ${from},`}`;
       const tookUs = untilUs === null ? Number.POSITIVE_INFINITY : mean(lengthsUs);
       if (wasEmptyDrain({ row, lengthsUs })) {
         const elsewhere =
           row.cause === null
             ? ""
-            : `; one would never end where ${detail} stands, whose budget allows no disruption`;
+            : `; draining the node of ${detail} would never finish, because its PodDisruptionBudget allows no disruption`;
         return `${begun} found no pod to evict${elsewhere}`;
       }
-      const end = untilUs === null ? "never ended" : `was done after ${durationText(tookUs)}`;
-      const why = row.cause === null ? "" : `: the budget of ${detail} allowed no disruption`;
+      const end = untilUs === null ? "never finished" : `finished after ${durationText(tookUs)}`;
+      const why = row.cause === null ? "" : `: the PodDisruptionBudget of ${detail} allowed no disruption`;
       return `${begun} ${end}${why}`;
     }
     case "noAccess": {
       const when =
-        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
+        untilUs === null
+          ? `from ${from} onwards`
+          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
       const why =
         row.cause === "expired"
-          ? "the certificates of the API servers had expired, and only who was connected before got through"
+          ? "the API servers' certificates had expired, so only existing connections worked"
           : row.cause === "noApi"
-            ? "no API server took their requests"
-            : "etcd took no writes";
-      return `nobody could do anything by hand ${when}: ${why}`;
+            ? "no API server accepted their requests"
+            : "etcd accepted no writes";
+      return `operators could not make changes ${when}: ${why}`;
     }
     case "ranTwice": {
       const when =
-        untilUs === null ? `from ${from} on` : `for ${durationText(mean(lengthsUs))} from ${from} on`;
-      return `pod ${detail} of ${subjectText(of)} ran in two places at the same time ${when}: the old pod went on, on a node that nobody reached, while a new one had taken its name`;
+        untilUs === null
+          ? `from ${from} onwards`
+          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
+      return `pod ${detail} of ${subjectText(of)} ran on two nodes at once ${when}: the old pod kept running on an unreachable node after its replacement had started`;
     }
     case "upgrade": {
-      const what = `the upgrade of ${countText(facts.total ?? 0, "node")}, begun at ${from},`;
-      if (untilUs !== null) return `${what} was done after ${durationText(mean(lengthsUs))}`;
-      return `${what} got to ${rangeText(amounts, "node")} by the end of the run`;
+      const what = `the upgrade of ${countText(facts.total ?? 0, "node")}, started at ${from},`;
+      if (untilUs !== null) return `${what} finished after ${durationText(mean(lengthsUs))}`;
+      return `${what} had reached ${rangeText(amounts, "node")} by the end of the run`;
     }
     case "rollOut": {
       if (untilUs !== null) {
-        return `the roll-out of ${subjectText(of)}, begun at ${from}, was done after ${durationText(mean(lengthsUs))}`;
+        return `the rollout of ${subjectText(of)}, started at ${from}, finished after ${durationText(mean(lengthsUs))}`;
       }
       const progress = `${row.amount} of ${facts.total}`;
-      const lost = `the pod on ${facts.nodes}, which is lost, uses up what may be unavailable at a time`;
+      const lost = `the pod on the lost node ${facts.nodes} uses up maxUnavailable`;
       const open =
         row.cause === "paused"
           ? "the Deployment is paused"
           : row.cause === "undone"
-            ? "it was undone"
-            : "it was still under way when the run ended";
+            ? "it was rolled back"
+            : "it was still in progress when the run ended";
       const why = row.cause === "lostPods" ? lost : open;
-      return `the roll-out of ${subjectText(of)}, begun at ${from}, got to ${progress} pods: ${why}`;
+      return `the rollout of ${subjectText(of)}, started at ${from}, updated ${progress} pods: ${why}`;
     }
     case "rollOutFailed": {
-      const end = untilUs === null ? "nobody undid it" : `it went on after ${durationText(mean(lengthsUs))}`;
-      return `the roll-out of ${subjectText(of)} made no progress for ${durationText(facts.durationUs ?? 0)} and counted as failed from ${from} on: ${end}`;
+      const end =
+        untilUs === null ? "it was not rolled back" : `it resumed after ${durationText(mean(lengthsUs))}`;
+      return `the rollout of ${subjectText(of)} made no progress for ${durationText(facts.durationUs ?? 0)} (progressDeadlineSeconds) and was marked as failed at ${from}; ${end}`;
     }
     case "unprobed":
-      return `${subjectText(of)} has no readiness probe: ${rangeText(amounts, "new pod")} got requests as soon as ${isOne ? "it" : "they"} ran, before ${isOne ? "it" : "they"} answered`;
+      return `${subjectText(of)} has no readiness probe: ${rangeText(amounts, "new pod")} received requests as soon as ${isOne ? "it" : "they"} started, before ${isOne ? "it" : "they"} could serve them`;
     case "stoppedEarly":
-      return `${countText(Math.round(mean(amounts)), "request")} to ${subjectText(of)} failed because its old pods ended before the proxies knew: a preStop sleep of a few seconds avoids that`;
+      return `${countText(Math.round(mean(amounts)), "request")} to ${subjectText(of)} failed because its old pods exited before the proxies had removed them; a preStop sleep of a few seconds avoids that`;
     case "notStarted":
       if (facts.awaitedService !== undefined) {
         const { name, createdUs, isFoundByEnvironment } = facts.awaitedService;
         const read = isFoundByEnvironment
-          ? "; containers get its address in their environment only when they start"
+          ? "; its address is set in a container's environment variables only when the container starts"
           : "";
-        return `requests to ${nameText(of)} failed until ${at(fromUs + mean(lengthsUs))}: they need ${name}, a Service that was made at ${at(createdUs)}${read}`;
+        return `requests to ${nameText(of)} failed until ${at(fromUs + mean(lengthsUs))}: they need ${name}, a Service that was created at ${at(createdUs)}${read}`;
       }
-      return `the run began with an empty cluster: requests to ${listText(subjects.map(nameText))} failed for the first ${durationText((untilUs ?? fromUs) - fromUs)} and count (${fromUs === 0 ? "" : "a longer "}--warm-up leaves such a time out)`;
+      return `the run started with an empty cluster, so requests to ${listText(subjects.map(nameText))} failed for the first ${durationText((untilUs ?? fromUs) - fromUs)} and are included in the results (${fromUs === 0 ? "" : "a longer "}--warm-up excludes this period)`;
   }
 }
 
@@ -293,35 +301,35 @@ function wasEmptyDrain({ row, lengthsUs }: Pick<Found, "row" | "lengthsUs">): bo
 }
 
 function whyLeaderless(cause: CauseName | null, detail: string): string {
-  if (cause === "quorumLost") return `${detail}, and a majority has to run`;
+  if (cause === "quorumLost") return `${detail}, so it had no quorum`;
   if (cause === "slowDisk") return `the disks of its members were too slow (${detail})`;
-  if (cause === "expired" && detail === "") return "the client certificates of its processes have expired";
+  if (cause === "expired" && detail === "") return "the client certificates of its instances had expired";
   if (cause === "expired") {
-    return `certificates of its members have expired, and connections that broke since can't be made again (${detail})`;
+    return `its members' certificates had expired, so broken connections could not be re-established (${detail})`;
   }
-  if (cause === "noApi") return "no API server answered its processes";
-  if (cause === "processesLost") return "every process that could lead is down";
-  return `no majority of its members reached each other (${detail})`;
+  if (cause === "noApi") return "no API server responded to its instances";
+  if (cause === "processesLost") return "all of its instances were down";
+  return `no majority of its members could reach each other (${detail})`;
 }
 
 function notReplaced({ of, cause, detail }: ConditionRow, amounts: readonly number[]): string {
   const pods = rangeText(amounts, "pod");
   const isOne = Math.max(...amounts) === 1;
   const stay = isOne ? "stays" : "stay";
-  const lost = `${pods} of ${subjectText(of)} ${stay} lost`;
+  const lost = `${pods} of ${subjectText(of)} ${isOne ? "was" : "were"} not replaced`;
   switch (cause) {
     case "waitsForNode":
-      return `${subjectText(of)} waits for its node ${detail}: ${pods} ${stay} Terminating until the node is back or its Node object is deleted, and there is no new one before`;
+      return `${subjectText(of)} is waiting for its node ${detail}: ${pods} ${stay} Terminating, without a replacement, until the node returns or its Node object is deleted`;
     case "evictionsHeldBack":
-      return `${lost}: ${detail}, and Kubernetes stops evicting where so many nodes of a zone are`;
+      return `${lost}: ${detail}, and Kubernetes stops evicting pods when that many nodes of a zone are unhealthy (unhealthy-zone-threshold)`;
     case "allZonesLost":
-      return `${lost}: no node at all is Ready, and Kubernetes evicts nothing then`;
+      return `${lost}: Kubernetes evicts no pods while no node is Ready`;
     case "noControllers":
-      return `${lost}: without a leader nothing evicts and replaces them`;
+      return `${lost}: without a leader, the control plane cannot evict or replace pods`;
     case "noOwner":
-      return `${pods} of ${subjectText(of)} ${isOne ? "was" : "were"} evicted for good: bare pods, which no controller makes again`;
+      return `${pods} of ${subjectText(of)} ${isOne ? "was" : "were"} evicted and not replaced: no controller recreates a bare pod`;
     default:
-      return `${lost}: when the run ended, ${isOne ? "it" : "they"} still tolerated the lost node`;
+      return `${lost}: when the run ended, ${isOne ? "it" : "they"} still tolerated the lost node's taint (tolerationSeconds)`;
   }
 }
 
@@ -333,23 +341,25 @@ function dataLost(
   const lost = Math.round(mean(amounts));
   const writes = countText(lost, "acknowledged write");
   if (cause === "restored") {
-    if (Math.max(...amounts) === 0) return `etcd went on at ${when} without any loss`;
-    return `etcd went on at ${when} from an earlier state: ${writes} of the last ${durationText(facts?.durationUs ?? 0)} ${lost === 1 ? "was" : "were"} lost, and all that had been done since then was undone`;
+    if (Math.max(...amounts) === 0) return `etcd was recovered at ${when} without data loss`;
+    return `etcd was restored to an earlier state at ${when}: ${writes} from the last ${durationText(facts?.durationUs ?? 0)} ${lost === 1 ? "was" : "were"} lost, and every change since that state was reverted`;
   }
   const whose = of === "etcd" ? "etcd" : subjectText(of);
   if (cause === "noCopy") {
-    const then = untilUs === null ? "only a backup has its data" : `it was back at ${at(untilUs)}`;
+    const then =
+      untilUs === null
+        ? "the data can only be restored from a backup"
+        : `it was available again at ${at(untilUs)}`;
     return `no copy of the data of ${whose} was left at ${when}: ${then}`;
   }
-  const who = of === "etcd" ? "the members that are left" : `the copy in ${detail}`;
-  if (untilUs !== null)
-    return `had ${who} taken over for ${whose} at ${when}, ${writes} would have been lost`;
-  return `going on with ${who} costs ${whose} ${writes} of before ${when}`;
+  const who = of === "etcd" ? "the remaining members" : `the copy in ${detail}`;
+  if (untilUs !== null) return `a failover of ${whose} to ${who} at ${when} would have lost ${writes}`;
+  return `a failover of ${whose} to ${who} loses ${writes} from before ${when}`;
 }
 
 /** The scheduler's message as the end of a sentence, which gets its own full stop. */
 function schedulerWords(message: string): string {
-  if (message === "") return "no scheduler has tried them";
+  if (message === "") return "no scheduling attempt was made";
   return message.endsWith(".") ? message.slice(0, -1) : message;
 }
 

@@ -18,7 +18,7 @@ import { subjectText } from "./words.js";
 export interface PageParts {
   readonly result: StudyResult;
   readonly data: PageData;
-  /** What the model leaves out of these files, and other warnings. */
+  /** Warnings and what is not modelled of these files, and other warnings. */
   readonly warnings: readonly string[];
   /** Of Seatrial. */
   readonly version: string;
@@ -56,41 +56,41 @@ ${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(obj
       "series",
       data.series.every(({ isShare }) => isShare) && hasTraffic(result.summary)
         ? `${scenarioMetric("availability").label} over time`
-        : "The course of the run",
-      `The mean of the replications, by policy. Grey: a failure, until it was repaired.${
+        : "Metrics over time",
+      `Mean of the replications, by policy. Grey bands mark each failure until its repair.${
         data.furtherServices === 0
           ? ""
-          : ` The services that lost most; ${data.furtherServices} more are in timeseries.csv.`
+          : ` The Services with the lowest success rates are shown; ${data.furtherServices} more are in timeseries.csv.`
       }`,
     );
   if (data.ledgers.length > 0) {
     yield picture(
       "ledgers",
-      "Where the time of the recovery went",
-      "Each stage waits for the one before it. Means over the replications in which the failure touched the workload and the recovery was seen.",
+      "Recovery time by stage",
+      "Each stage starts when the previous one ends. Times are means over the replications in which the workload was affected and then recovered.",
       stageList(data),
     );
   }
   if (data.placement !== null)
     yield picture(
       "placement",
-      "Where the pods stood",
-      `One run, under ${escaped(policies[0] ?? "")}. Move through it with the slider.`,
+      "Pod placement",
+      `One run with policy ${escaped(policies[0] ?? "")}. Use the slider to move through time.`,
     );
   if (data.comparison.length > 0)
     yield picture(
       "comparison",
-      "The policies side by side",
-      "The mean, and its 95 % interval as a line.",
+      "Policy comparison",
+      "Dots are means, and lines are their 95 % confidence intervals.",
       comparisonTable(data),
     );
   yield pendingTable(result);
   yield objectiveTable(result);
   if (warnings.length > 0) {
-    yield `<section><h2>What the model leaves out</h2>${list(warnings)}</section>\n`;
+    yield `<section><h2>Warnings and what is not modelled</h2>${list(warnings)}</section>\n`;
   }
   const measured = `${durationText(horizonUs - warmUpUs)}${warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`}`;
-  yield `<footer><p>${replications} replication${replications === 1 ? "" : "s"} of ${measured}, seed “${escaped(seed)}”, Seatrial ${escaped(version)}. All figures are in the CSV files beside this page.</p></footer>
+  yield `<footer><p>${replications} replication${replications === 1 ? "" : "s"} of ${measured}, seed “${escaped(seed)}”, Seatrial ${escaped(version)}. The full results are in the CSV files in the same folder.</p></footer>
 </main>
 <script type="application/json" id="data">`;
   yield JSON.stringify(data).replaceAll("<", "\\u003c");
@@ -135,13 +135,13 @@ function stageList({ ledgers, policies }: PageData): string {
     .filter(({ policy }) => policy === policies[0])
     .flatMap(({ ledger, workload, stages }) =>
       stages.map(({ stage, seconds }) => [
-        ledger === "users" ? "users served again" : "all replicas back",
+        ledger === "users" ? "success rate" : "full capacity",
         workload,
         `until ${meanings[ledger]?.[stage] ?? stage}`,
         { value: durationText(seconds * SECOND) },
       ]),
     );
-  return details("As a table", table(["", "workload", "stage", "took"], rows));
+  return details("Show as a table", table(["recovery of", "workload", "stage", "duration"], rows));
 }
 
 function comparisonTable({ comparison, policies }: PageData): string {
@@ -149,7 +149,7 @@ function comparisonTable({ comparison, policies }: PageData): string {
     title,
     ...figures.map((figure) => ({ value: figure === null ? "–" : valueText(figure.mean, unit) })),
   ]);
-  return details("As a table", table(["", ...policies], rows));
+  return details("Show as a table", table(["", ...policies], rows));
 }
 
 function pendingTable({ runs, policies }: StudyResult): string {
@@ -160,7 +160,7 @@ function pendingTable({ runs, policies }: StudyResult): string {
       .map(({ of, amount, detail }) => [policy, subjectText(of), { value: String(amount) }, detail]);
   });
   if (rows.length === 0) return "";
-  return `<section><h2>Pending pods at the end of the run</h2>\n<p class="note">In the first replication of each policy, with the scheduler’s words.</p>\n${table(["policy", "workload", "pods", "why"], rows)}</section>\n`;
+  return `<section><h2>Pending pods at the end of the run</h2>\n<p class="note">From the first replication of each policy.</p>\n${table(["policy", "workload", "pods", "scheduler message"], rows)}</section>\n`;
 }
 
 function objectiveTable({ objectives, policies }: StudyResult): string {
@@ -174,7 +174,7 @@ function objectiveTable({ objectives, policies }: StudyResult): string {
       judged === false ? "not evaluated" : !met ? "MISSED" : value === null ? "met, not tested" : "met",
     ];
   });
-  const head = [...(policies.length > 1 ? ["policy"] : []), "objective", "bound", "mean", ""];
+  const head = [...(policies.length > 1 ? ["policy"] : []), "objective", "target", "mean", "result"];
   return `<section><h2>Objectives</h2>\n${table(head, rows)}</section>\n`;
 }
 

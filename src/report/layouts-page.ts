@@ -1,10 +1,18 @@
 /** The comparison of layouts as one HTML page: the table, and behind each cell its answer and its waterfalls. */
 
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/recovery-breakdown.js";
+import { termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import { answerOf } from "./answer.js";
 import { escaped } from "./html.js";
-import { cellText, failuresOf, type LayoutsView, latencyText, waterfallsOf } from "./layouts.js";
+import {
+  cellText,
+  failuresOf,
+  LATENCY_HEADER,
+  type LayoutsView,
+  latencyText,
+  waterfallsOf,
+} from "./layouts.js";
 import type { MeanLedger } from "./ledger-means.js";
 import { STYLE } from "./style.js";
 
@@ -22,6 +30,7 @@ const SHADES = ["#4e79a7", "#f28e2b", "#76b7b2", "#e15759", "#59a14f", "#edc948"
 
 export function* layoutsPage(view: LayoutsView, version: string): Iterable<string> {
   const failures = failuresOf(view);
+  const centre = termFor("centre", view.layouts[0]?.cells[0]?.result.terms);
   yield `<!doctype html>
 <html lang="en">
 <head>
@@ -34,9 +43,9 @@ export function* layoutsPage(view: LayoutsView, version: string): Iterable<strin
 </head>
 <body>
 <main>
-<header><h1>Which layout survives what, after how long, at what price?</h1></header>
-<p>Until users are served as before, without hands; what is lost is named. A write to etcd: medians, nearest and farthest centre. A cell leads to its reasons.</p>
-<div class="table" tabindex="0"><table><thead><tr>${["", "a write takes", ...failures].map((one) => `<th>${escaped(one)}</th>`).join("")}</tr></thead>
+<header><h1>Which layout survives which failure?</h1></header>
+<p>Each result is the time until the success rate recovers without manual action, followed by any lost data. Select a result to see its causes. The write latency of etcd is the median from the nearest and the farthest ${centre}.</p>
+<div class="table" tabindex="0"><table><thead><tr>${["", LATENCY_HEADER, ...failures].map((one) => `<th>${escaped(one)}</th>`).join("")}</tr></thead>
 <tbody>
 `;
   for (const { name, latencies, cells } of view.layouts) {
@@ -58,7 +67,7 @@ export function* layoutsPage(view: LayoutsView, version: string): Iterable<strin
     }
     yield "</section>\n";
   }
-  yield `<footer><p>${view.replications} replications a cell, Seatrial ${escaped(version)}. All figures are in the CSV files beside this page.</p></footer>
+  yield `<footer><p>${view.replications} replications for each layout and failure, Seatrial ${escaped(version)}. The full results are in the CSV files in the same folder.</p></footer>
 </main>
 </body>
 </html>

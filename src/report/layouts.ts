@@ -15,6 +15,8 @@ export interface CellText {
   readonly survives: boolean;
 }
 
+export const LATENCY_HEADER = "etcd write latency";
+
 export function cellText(result: StudyResult): CellText {
   const [policy = ""] = result.policies;
   const ledgers = meanLedgers(result, policy, "users");
@@ -31,9 +33,9 @@ function dataTexts(summary: readonly SummaryFigures[]): string[] {
     .filter(({ metric }) => metric === "writesLost")
     .flatMap(({ of, mean, censored }) => {
       const whose = of === "etcd" ? "etcd" : (of.split("/").at(-1) ?? of);
-      if (censored > 0) return [`${whose} lost`];
+      if (censored > 0) return [`${whose} data lost`];
       const writes = Math.round(mean ?? 0);
-      return writes === 0 ? [] : [`${whose} ${countText(writes, "write")} lost`];
+      return writes === 0 ? [] : [`${whose} lost ${countText(writes, "write")}`];
     });
 }
 
@@ -43,13 +45,16 @@ export function failuresOf({ layouts }: LayoutsView): string[] {
 }
 
 /** Header and rows of the one table; a layout without such a thing to fail has a dash. */
-export function layoutsTable(view: LayoutsView): {
+export function layoutsTable(
+  view: LayoutsView,
+  latencyHeader = LATENCY_HEADER,
+): {
   readonly header: readonly string[];
   readonly rows: readonly (readonly string[])[];
 } {
   const failures = failuresOf(view);
   return {
-    header: ["", "a write takes", ...failures],
+    header: ["", latencyHeader, ...failures],
     rows: view.layouts.map(({ name, latencies, cells }) => [
       name,
       latencyText(latencies),
@@ -69,8 +74,15 @@ export function latencyText(latencies: readonly CommitLatencyFigure[]): string {
   return least === most ? least : `${least} to ${most}`;
 }
 
+export interface Waterfall {
+  readonly title: string;
+  /** The released value of the `until` column in waterfalls.csv. */
+  readonly csvName: string;
+  readonly ledger: MeanLedger;
+}
+
 /** The waterfalls of a cell: users and replicas, of the workload that took longest. */
-export function waterfallsOf(result: StudyResult): { readonly title: string; readonly ledger: MeanLedger }[] {
+export function waterfallsOf(result: StudyResult): Waterfall[] {
   const [policy = ""] = result.policies;
   const slowestOf = (which: "users" | "capacity"): MeanLedger | undefined =>
     meanLedgers(result, policy, which)
@@ -78,8 +90,12 @@ export function waterfallsOf(result: StudyResult): { readonly title: string; rea
       .sort((a, b) => b.totalUs - a.totalUs)[0];
   const [users, capacity] = [slowestOf("users"), slowestOf("capacity")];
   return [
-    ...(users === undefined ? [] : [{ title: "users served as before", ledger: users }]),
-    ...(capacity === undefined ? [] : [{ title: "all lost replicas back", ledger: capacity }]),
+    ...(users === undefined
+      ? []
+      : [{ title: "Time to recover", csvName: "users served as before", ledger: users }]),
+    ...(capacity === undefined
+      ? []
+      : [{ title: "Time to full capacity", csvName: "all lost replicas back", ledger: capacity }]),
   ];
 }
 

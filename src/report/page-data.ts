@@ -68,7 +68,7 @@ const SERVICES_MAX = 6;
 /** What load and autoscalers add: the prefix of a column, what is said before its name, and of how many it is shown. */
 const LEVELS: readonly (readonly [prefix: string, title: string, most: number])[] = [
   ["responseTime/", "Response time in seconds", 3],
-  ["capacity/", "Requests a second that could be answered", 3],
+  ["capacity/", "Capacity in requests per second", 3],
   ["replicas/", "Replicas", 3],
   ["nodes/", "Nodes", 6],
 ];

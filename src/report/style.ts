@@ -42,7 +42,7 @@ input[type=range] { flex: 1 1 12rem; min-width: 8rem; height: 2.2rem; accent-col
 .centre h3 { margin: 0 0 .4rem; font-size: .95rem; overflow-wrap: anywhere; }
 .rack { display: flex; flex-wrap: wrap; gap: 4px; margin-bottom: 6px; }
 .place { min-width: 18px; min-height: 18px; padding: 3px; border: 1px solid var(--line); border-radius: 3px; display: flex; flex-wrap: wrap; align-content: flex-start; gap: 2px; max-width: 78px; }
-.place.struck { background: repeating-linear-gradient(45deg, var(--lost) 0 3px, transparent 3px 7px); border-color: var(--bad); }
+.place.affected { background: repeating-linear-gradient(45deg, var(--lost) 0 3px, transparent 3px 7px); border-color: var(--bad); }
 .pod { width: 8px; height: 8px; border-radius: 2px; }
 .more { font-size: 10px; line-height: 10px; color: var(--soft); }
 @media print {

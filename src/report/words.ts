@@ -4,7 +4,7 @@ import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
 
 /** How many nines a share has: 0.999 has 3, 0.9995 has 3.3. */
 export function ninesText(share: number): string {
-  if (share >= 1) return "all";
+  if (share >= 1) return "infinite";
   return Math.max(0, -Math.log(1 - Math.max(0, share)) / Math.LN10).toFixed(1);
 }
 
@@ -31,8 +31,8 @@ export function listText(names: readonly string[], max = 3): string {
 const KINDS: Readonly<Record<string, string>> = {
   cronjob: "CronJob",
   pod: "pod",
-  service: "service",
-  arrival: "arrivals",
+  service: "Service",
+  arrival: "arrival stream",
 };
 
 const DEFAULT_NAMESPACE = "default/";

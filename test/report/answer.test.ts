@@ -77,14 +77,14 @@ describe("the answer", () => {
     const { main } = answerOf(study([[failure(50, 350)], [failure(54, 360)]]));
     expect(main).toEqual([
       "Node w-1 lost its power at 3m, permanently.",
-      "Users were served as before after 52s (web), nearly all of it until the lost pods are marked not Ready. At worst 50 % of its requests were answered.",
-      "All replicas were back after 5m 55s, nearly all of it until the lost pod is marked for deletion.",
+      "The success rate recovered after 52s (web). Main delay: 50s until the lost pods are marked not Ready. At worst 50 % of its requests succeeded.",
+      "All replicas were back after 5m 55s. Main delay: 5m 55s until the lost pod is marked for deletion.",
     ]);
   });
 
   it("says that replicas never came back, once, with the cause where one is known", () => {
     const alone = answerOf(study([[failure(50, null)]]));
-    expect(alone.main.at(-1)).toBe("Deployment web did not get all replicas back.");
+    expect(alone.main.at(-1)).toBe("Deployment web did not return to full capacity.");
     const waits = {
       ...CONDITION,
       of: "deployment/default/web",
@@ -92,9 +92,9 @@ describe("the answer", () => {
       cause: "tolerated",
     } as const;
     const told = answerOf(study([[failure(50, null)]], [waits]));
-    expect(told.main.join(" ")).not.toContain("did not get");
+    expect(told.main.join(" ")).not.toContain("did not return");
     expect(told.conditions).toEqual([
-      "1 pod of Deployment web stays lost: when the run ended, it still tolerated the lost node.",
+      "1 pod of Deployment web was not replaced: when the run ended, it still tolerated the lost node's taint (tolerationSeconds).",
     ]);
   });
 
@@ -110,7 +110,7 @@ describe("the answer", () => {
     const summary = [{ ...figures, mean: 0.9995, ci95Low: 0.999, ci95High: 1 }];
     const { main } = answerOf(study([[]], [], { summary, horizonUs: 30 * 24 * 60 * MINUTE }));
     expect(main).toContain(
-      "Availability has 3.3 nines (95 %: 3.0 to all): 4h 22m 48s without service a year.",
+      "Availability is 3.3 nines (95 % interval: 3.0 to infinite), or 4h 22m 48s of downtime a year.",
     );
   });
 
@@ -126,7 +126,7 @@ describe("the answer", () => {
       }),
     );
     expect(objectives).toEqual([
-      "MISSED: availability of web is 98.1 %, expected at least 99 %: missed by 0.9 points.",
+      "MISSED: availability of web is 98.1 %, expected at least 99 %: missed by 0.9 percentage points.",
       "1 objective could not be evaluated: no run of its policy finished.",
     ]);
   });
@@ -156,13 +156,13 @@ describe("the answer", () => {
       comparison: [row("a", -0.0056, true), row("b", 0.001, false)],
     });
     expect(answerOf(differ).policies).toEqual([
-      "Against default, in success rate: a is worse by 0.56 points; the other one does not differ.",
+      "Success rate, compared with default: a is worse by 0.56 percentage points; the other one shows no significant difference.",
     ]);
     const same = study([[]], [], {
       policies,
       comparison: [row("a", -0.0056, false), row("b", 0.001, false)],
     });
-    expect(answerOf(same).policies[0]).toContain("do not differ in success rate");
+    expect(answerOf(same).policies[0]).toContain("no significant difference in success rate");
   });
 });
 
@@ -181,7 +181,7 @@ describe("the sentences on conditions", () => {
     expect(
       say({ ...etcd, detail: "2 of 3 members are down (production)" }, { ...pods, cause: "noControllers" }),
     ).toEqual([
-      "etcd had no leader from 5m on: 2 of 3 members are down (production), and a majority has to run; nothing could be written and no controller acted.",
+      "etcd had no leader from 5m onwards: 2 of 3 members are down (production), so it had no quorum; no writes were possible and no controller could act.",
     ]);
   });
 
@@ -211,19 +211,19 @@ describe("the sentences on conditions", () => {
         { ...waits, of: "service/shop/b", untilUs: 10.5 * MINUTE, ...awaiting(true) },
       ),
     ).toEqual([
-      "Requests to shop/a failed until 4m 12s: they need shop/stock, a Service that was made at 4m.",
-      "Requests to shop/b failed until 10m 30s: they need shop/stock, a Service that was made at 4m; containers get its address in their environment only when they start.",
-      "The roll-out of Deployment shop/b, begun at 5m, was done after 4m.",
+      "Requests to shop/a failed until 4m 12s: they need shop/stock, a Service that was created at 4m.",
+      "Requests to shop/b failed until 10m 30s: they need shop/stock, a Service that was created at 4m; its address is set in a container's environment variables only when the container starts.",
+      "The rollout of Deployment shop/b, started at 5m, finished after 4m.",
     ]);
   });
 
   it("tell of a drain that had nothing to do where others would wait for ever", () => {
     const drain = { ...CONDITION, of: "node/w-1", condition: "drain", untilUs: 5 * MINUTE } as const;
     expect(say({ ...drain, amount: 0, cause: null })).toEqual([
-      "The drain of w-1, begun at 5m, found no pod to evict.",
+      "The drain of w-1, started at 5m, found no pod to evict.",
     ]);
     expect(say({ ...drain, cause: "budget", detail: "default/gw-1" })).toEqual([
-      "The drain of w-1, begun at 5m, found no pod to evict; one would never end where default/gw-1 stands, whose budget allows no disruption.",
+      "The drain of w-1, started at 5m, found no pod to evict; draining the node of default/gw-1 would never finish, because its PodDisruptionBudget allows no disruption.",
     ]);
   });
 
@@ -239,7 +239,7 @@ describe("the sentences on conditions", () => {
     expect(
       say({ ...pods, detail, facts: { filterMessage: "0/3 nodes are available: 3 Insufficient cpu." } }),
     ).toEqual([
-      "1 pod of StatefulSet db has no node at the end: 0/3 nodes are available: 3 Insufficient cpu.",
+      "1 pod of StatefulSet db was still Pending at the end: 0/3 nodes are available: 3 Insufficient cpu.",
     ]);
   });
 
@@ -259,7 +259,7 @@ describe("the sentences on conditions", () => {
       second,
     ];
     expect(conditionSentences({ runs }, "default")[0]).toMatch(
-      /^12 healthy nodes turned NotReady from 5m on \(during lb\): .* \(in 1 of 2 runs\)\.$/,
+      /^12 healthy nodes were marked NotReady from 5m onwards \(during lb\): .* \(in 1 of 2 runs\)\.$/,
     );
   });
 });

@@ -103,7 +103,7 @@ describe("report.html", () => {
   it.skipIf(browserFile === undefined)("moves through the run by keyboard", async () => {
     const page = await (browser as Browser).newPage();
     await page.goto(`file://${join(workshop.folder, "out/report.html")}`);
-    const pods = "document.querySelectorAll('.place.struck .pod').length";
+    const pods = "document.querySelectorAll('.place.affected .pod').length";
     await page.focus("#placement button:has-text('Before')");
     await page.keyboard.press("Enter");
     expect(await page.evaluate(pods)).toBe(0);

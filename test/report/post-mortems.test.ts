@@ -46,7 +46,9 @@ kind: PriorityClass
 metadata: { name: high }
 value: 1000
 ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priorityClassName: high,")}`,
-    says: [/2 pods of Deployment shop were deleted from 5m on to make room for pods of Deployment new/],
+    says: [
+      /2 pods of Deployment shop were preempted by higher-priority pods of Deployment new, starting at 5m/,
+    ],
   },
   {
     after: "Cloudflare, 2020: one of etcd's members loses one of its two peers",
@@ -60,15 +62,15 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     after: "Civis Analytics: etcd's disks run out of burst credits",
     spec: `failures: [{ at: 5m, kind: slow, latency: 4000, for: 10m, scope: { all: [${MEMBERS}] } }]`,
     manifests: SHOP,
-    says: [/etcd lost its leader again and again between 5m.*: the disks of its members were too slow/],
+    says: [/etcd lost its leader repeatedly between 5m.*: the disks of its members were too slow/],
   },
   {
     after: "many a kubeadm cluster: the certificates of its first day expire on one day",
     spec: `failures: [{ at: 5m, kind: certificate, scope: { all: [${SERVERS}, { controllerManager: a }] } }, { at: 8m, kind: power, scope: { node: a-w-0 }, for: 10s }]`,
     manifests: SHOP,
     says: [
-      /kube-controller-manager had no leader from 5m on: the client certificates of its processes have expired/,
-      /Node a-w-0 started again and ran no pods from .* on: no API server with a valid certificate/,
+      /kube-controller-manager had no leader from 5m onwards: the client certificates of its instances had expired/,
+      /Node a-w-0 restarted and ran no pods from .* onwards: its kubelet found no API server with a valid certificate/,
     ],
   },
   {
@@ -87,7 +89,7 @@ webhooks:
     admissionReviewVersions: [v1]
 `,
     says: [
-      /No new pod of Deployment policy could be made .*: the admission webhook policy\.example\.org did not/,
+      /No new pod of Deployment policy could be created .*: the admission webhook policy\.example\.org did not/,
     ],
   },
   {
@@ -95,20 +97,20 @@ webhooks:
     spec: `data: [{ of: statefulset/default/db, copies: { from: a, to: b, mode: async, lag: 1s }, writes: 100/s }]
   failures: [{ at: 5m, kind: cut, scope: { between: [a, b] }, for: 43s }, { at: 5m40s, kind: power, scope: { centre: a } }]`,
     manifests: workload("StatefulSet", "db", 1),
-    says: [/the copy in b costs StatefulSet db 4100 acknowledged writes of before 5m 40s/],
+    says: [/failover of StatefulSet db to the copy in b loses 4100 acknowledged writes from before 5m 40s/],
   },
   {
     after: "quay.io, 2020: the registry is gone when pods have to move",
     spec: "kubelet: { registry: c }\n  failures: [{ at: 5m, kind: power, scope: { all: [{ centre: c }, { node: a-w-0 }, { node: a-w-1 }] } }]",
     manifests: workload("Deployment", "shop", 2, "nodeSelector: { topology.kubernetes.io/zone: a },"),
-    says: [/waited from .* on for (its|their) images: the registry in c was out of reach/],
+    says: [/waited from .* onwards for (its|their) images: the registry in c was unreachable/],
   },
   {
     after: "the documentation on StatefulSets: a pod deleted by force while its node lives",
     spec: `failures: [{ at: 5m, kind: isolate, scope: { nodeOf: statefulset/default/db }, for: 20m }]
   actors: [{ name: on-call, when: { podTerminatingFor: 2m }, do: [{ deletePods: { force: true } }] }]`,
     manifests: workload("StatefulSet", "db", 1),
-    says: [/Pod db-0 of StatefulSet db ran in two places at the same time/],
+    says: [/Pod db-0 of StatefulSet db ran on two nodes at once/],
   },
   {
     after: "many a cluster with one control plane: etcd is restored from last night's backup",
@@ -118,13 +120,15 @@ webhooks:
     - { name: scale, at: 10m, do: [{ scale: { of: deployment/default/shop, replicas: 3 } }] }
     - { name: restore, at: 20m, do: [{ restore: [etcd-a-0, etcd-b-0, etcd-c-0] }] }`,
     manifests: SHOP,
-    says: [/etcd went on at 20m from an earlier state: \d+ acknowledged writes of the last 15m were lost/],
+    says: [
+      /etcd was restored to an earlier state at 20m: \d+ acknowledged writes from the last 15m were lost/,
+    ],
   },
   {
     after: "a wrong time server: nodes' clocks go back by ten minutes",
     spec: "failures: [{ at: 5m, kind: clock, back: 10m, scope: { centre: a } }]",
     manifests: SHOP,
-    says: [/nodes turned NotReady again and again .*: their clocks had been set back/],
+    says: [/nodes were repeatedly marked NotReady .*: their clocks had been set back/],
   },
 ];
 

@@ -2,6 +2,7 @@
  * Sizes several pools at once. Simulating every combination of counts would take too long, so the search uses placement
  * alone (`plan.ts`), and simulation then checks only its answer and that answer's neighbours (`proof.ts`).
  */
+import type { TopologyTerms } from "../../base/topology-terms.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
 import { BadInput } from "../input/bad-input.js";
@@ -38,6 +39,7 @@ export interface MultiPoolPlan {
   readonly isFeasible: boolean;
   readonly folder: string;
   readonly report: MultiPoolReport;
+  readonly terms: TopologyTerms | undefined;
 }
 
 /** Writes a counter-example to the results folder for each simulation that fails. */
@@ -90,7 +92,13 @@ export async function planMultiPool(
     ...outcome,
     ...questions,
   };
-  return { kind: "multiPool", isFeasible: plan.search.counts !== null, folder, report };
+  return {
+    kind: "multiPool",
+    isFeasible: plan.search.counts !== null,
+    folder,
+    report,
+    terms: base.study.model.terms,
+  };
 }
 
 /** How often the search is repeated after simulation has contradicted placement. */
@@ -134,7 +142,10 @@ const ESTIMATE_TRIES_MAX = 60;
  */
 export async function estimateAllPools(
   opened: OpenedScenario,
-): Promise<{ readonly survive: Survival; readonly plan: StaticPlan } | undefined> {
+): Promise<
+  | { readonly survive: Survival; readonly plan: StaticPlan; readonly terms: TopologyTerms | undefined }
+  | undefined
+> {
   const { scenario } = opened.parsed;
   const { failures = [], objectives = [] } = scenario.spec;
   const scopes = failures.flatMap(({ kind, scope }) => (kind === "power" ? Object.keys(scope) : []));
@@ -152,5 +163,5 @@ export async function estimateAllPools(
   const survive = SURVIVAL_OF_SCOPE[widest];
   const estate = new PlanEstate(model, { profiles: policy.profiles, seed: model.seed, survive: [survive] });
   const task = { pools, ratios: [], now, triesMax: ESTIMATE_TRIES_MAX };
-  return { survive, plan: planStatic(task, new Answers(estate)) };
+  return { survive, terms: model.terms, plan: planStatic(task, new Answers(estate)) };
 }

@@ -53,8 +53,15 @@ function tablesOf({ layouts }: LayoutsView): Table[] {
       file: "waterfalls.csv",
       header: ["layout", "failure", "until", "workload", "stage", "meanSeconds"],
       rows: variants.flatMap(({ layout, failure, result }) =>
-        waterfallsOf(result).flatMap(({ title, ledger }) =>
-          ledger.stages.map(({ stage, us }) => [layout, failure, title, ledger.workload, stage, us / SECOND]),
+        waterfallsOf(result).flatMap(({ csvName, ledger }) =>
+          ledger.stages.map(({ stage, us }) => [
+            layout,
+            failure,
+            csvName,
+            ledger.workload,
+            stage,
+            us / SECOND,
+          ]),
         ),
       ),
     },

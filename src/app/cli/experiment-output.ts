@@ -48,7 +48,9 @@ export function resultLines(
         "Time to recover without manual action, for each layout and failure. Lost data is listed too.",
         ...tableBlocks(layoutsTable(details.view), width).flatMap((block) => ["", ...block]),
         ...variantVerdictLines(verdicts),
-        ...(files.includes(REPORT_FILE) ? ["", `The reasons for each result: ${folder}/${REPORT_FILE}`] : []),
+        ...(files.includes(REPORT_FILE)
+          ? ["", `Report with the cause of each result: ${folder}/${REPORT_FILE}`]
+          : []),
       ];
   }
 }
@@ -115,6 +117,7 @@ export function jsonDocument({
       };
     }
     case "Layouts":
-      return { ...layoutsTable(details.view), ...variantVerdicts };
+      // Scripts may find the latency column by its released header.
+      return { ...layoutsTable(details.view, "a write takes"), ...variantVerdicts };
   }
 }

@@ -9,7 +9,7 @@ import { colourOf, element, TRANSPARENT } from "./colours.js";
 import { timeText, timeTicks } from "./time.js";
 
 const MEANINGS = { users: USER_STAGES, capacity: CAPACITY_STAGES } as const;
-const TITLES = { users: "Until users were served again", capacity: "Until all replicas were back" } as const;
+const TITLES = { users: "Time to recover", capacity: "Time to full capacity" } as const;
 
 export function drawLedgers(root: HTMLElement, data: PageData, width: number): void {
   const controls = element("div", "controls");
@@ -27,7 +27,8 @@ export function drawLedgers(root: HTMLElement, data: PageData, width: number): v
       );
       if (found !== undefined && found.stages.length > 0) drawing.append(...waterfall(found, width));
     }
-    if (drawing.childElementCount === 0) drawing.append(element("p", "note", "No recovery of it was seen."));
+    if (drawing.childElementCount === 0)
+      drawing.append(element("p", "note", "No recovery was observed for this workload."));
   };
   policy.addEventListener("change", () => {
     const before = workload.value;
@@ -52,7 +53,8 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
   const isNarrow = width < 560;
   // Two lines of text have room where one line is too short for the longest stage.
   const textHeight = isNarrow ? 34 : 20;
-  const unseen = censored === 0 ? "" : `; not seen in ${censored} more`;
+  const unseen =
+    censored === 0 ? "" : `; no recovery in ${censored} other ${censored === 1 ? "run" : "runs"}`;
   const title = element("h3", "", `${TITLES[ledger]}: ${durationText(totalSeconds * SECOND)}${unseen}`);
   // The text of a bar stands above it, so that long names have room on a phone.
   const plot = Plot.plot({

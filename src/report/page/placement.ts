@@ -14,7 +14,7 @@ export function drawPlacement(root: HTMLElement, data: PageData): void {
   const slider = element("input");
   slider.type = "range";
   slider.max = String(times.length - 1);
-  slider.setAttribute("aria-label", "Time of the run");
+  slider.setAttribute("aria-label", "Simulated time");
   const time = element("output");
   const controls = element("div", "controls");
   const view = element("div", "centres");
@@ -76,11 +76,7 @@ function drawFrame(
     else count.set(workload, (count.get(workload) ?? 0) + pods);
   }
   waiting.textContent =
-    pending === 0
-      ? "No pod waits for a node."
-      : pending === 1
-        ? "1 pod waits for a node."
-        : `${pending} pods wait for a node.`;
+    pending === 0 ? "No Pending pods." : pending === 1 ? "1 Pending pod." : `${pending} Pending pods.`;
   const centres = new Map<string, Map<string, HTMLElement>>();
   const boxes: HTMLElement[] = [];
   places.forEach(({ name, centre, rack, struck }, index) => {
@@ -111,11 +107,11 @@ function placeOf(
   counts: ReadonlyMap<number, number>,
   workloads: readonly string[],
 ): HTMLElement {
-  const place = element("div", isStruck ? "place struck" : "place");
+  const place = element("div", isStruck ? "place affected" : "place");
   const all = [...counts].sort(([a], [b]) => a - b);
   const total = all.reduce((sum, [, pods]) => sum + pods, 0);
   place.title = [
-    `${name}${isStruck ? " (struck)" : ""}`,
+    `${name}${isStruck ? " (affected by a failure)" : ""}`,
     ...all.map(([workload, pods]) => `${pods} × ${workloads[workload]}`),
   ].join("\n");
   let shown = 0;

@@ -39,7 +39,7 @@ function tableLinesOf(view: ResultView, width: number): string[] {
       return figureText({ ...row, zeroFailureUpper95: null }, view.bound(policy, metric, of));
     }),
   ]);
-  return fittedTableLines({ header: ["mean ± half of the 95 % interval", ...view.policies], rows }, width);
+  return fittedTableLines({ header: ["mean ± 95 % confidence", ...view.policies], rows }, width);
 }
 
 /** The short table shows a metric for the whole cluster or for its worst subject. Without a "worst", the first ones. */

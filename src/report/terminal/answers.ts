@@ -9,7 +9,7 @@ import type { ResultView } from "./result-view.js";
 export function answerLines(view: ResultView, width: number): string[] {
   const lines = linesOf(view);
   const table: TextTable = {
-    header: ["mean ± half of the 95 % interval", ...view.policies],
+    header: ["mean ± 95 % confidence", ...view.policies],
     rows: lines.map(({ label, metric, of }) => [
       label,
       ...view.policies.map((policy) => {
@@ -34,8 +34,8 @@ export function differenceLines(view: ResultView, width: number): string[] {
   });
   if (rows.length === 0) return [];
   return [
-    ...fittedTableLines({ header: [`difference to ${baseline}, paired`, ...others], rows }, width),
-    `${SIGNIFICANT} the 95 % interval of the difference leaves out 0; pp: percentage points`,
+    ...fittedTableLines({ header: [`paired difference from ${baseline}`, ...others], rows }, width),
+    `${SIGNIFICANT} significant: the 95 % confidence interval excludes 0; pp: percentage points`,
   ];
 }
 
@@ -61,6 +61,8 @@ function footnotes(view: ResultView, lines: readonly MetricLine[]): string[] {
   );
   return [
     ...(widest === undefined ? [] : [neverText(widest.n, widest.upper)]),
-    ...(censored ? ["> not recovered when the run ended, in so many of the replications; no mean then"] : []),
+    ...(censored
+      ? ["> a lower bound instead of a mean: the replications in parentheses ended before recovery"]
+      : []),
   ];
 }

@@ -12,9 +12,7 @@ export function divergenceLines(found: Divergence | undefined, policies: readonl
   if (found === undefined) return [`${policies.join(" and ")} place every pod on the same node.`];
   const { pod, same, sides } = found;
   const before =
-    same === 0
-      ? "The first decision"
-      : `After ${counted(same, "placement")} that ${same === 1 ? "is" : "are"} the same, one`;
+    same === 0 ? "The first decision" : `After ${counted(same, "identical placement")}, the next decision`;
   return [
     `${before} differs: ${pod}`,
     ...sides.map((side) => `  ${side.policy}: ${outcomeText(side)}`),
@@ -24,11 +22,11 @@ export function divergenceLines(found: Divergence | undefined, policies: readonl
 }
 
 function outcomeText({ node, atUs, nodes }: Side): string {
-  if (node === undefined) return "finds no node for it";
+  if (node === undefined) return "finds no feasible node";
   const at = atUs === undefined ? "" : ` at ${durationText(atUs, MILLISECOND)}`;
   const [best] = nodes;
   const equal = nodes.filter(({ total }) => total === best?.total).length;
-  return `${node}${at}${equal > 1 ? `, drawn among ${equal} equally good ones` : ""}`;
+  return `${node}${at}${equal > 1 ? `, chosen at random from ${equal} nodes with the same score` : ""}`;
 }
 
 /** Both policies' best nodes, and both choices, with what each policy gives them. */
@@ -43,10 +41,10 @@ function scoreTable(sides: Divergence["sides"]): string[] {
     name,
     ...sides.map(({ nodes, refused }) => {
       const found = nodes.find(({ node }) => node === name);
-      return found === undefined ? `refused by ${refused[name] ?? "PreFilter"}` : scoreText(found);
+      return found === undefined ? `rejected by ${refused[name] ?? "PreFilter"}` : scoreText(found);
     }),
   ]);
-  return tableLines({ header: ["score of", ...sides.map(({ policy }) => policy)], rows });
+  return tableLines({ header: ["node score", ...sides.map(({ policy }) => policy)], rows });
 }
 
 function scoreText({ total, scores }: NodeScore): string {

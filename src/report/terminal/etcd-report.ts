@@ -54,7 +54,7 @@ function headLines({ study, runs, jobs, complete }: EtcdExperimentResult): strin
   return [
     ...(question === "" ? [] : question.split("\n").map((line) => line.trim())),
     `${name}: ${what}${counted(replications, "replication")}${measured}, seed "${seed}"`,
-    ...(complete ? [] : [`Incomplete: ${runs.length} of ${jobs.length} runs were finished.`]),
+    ...(complete ? [] : [`Incomplete: ${runs.length} of ${jobs.length} runs finished.`]),
   ];
 }
 
@@ -67,14 +67,14 @@ interface Column {
 
 const COLUMNS: readonly Column[] = [
   { title: "elections", metric: "elections", of: "group" },
-  { title: "false ones", metric: "falseElections", of: "group" },
+  { title: "false elections", metric: "falseElections", of: "group" },
   { title: "no leader", metric: "leaderless", of: "group" },
   { title: "lost writes", metric: "lostWrites", of: "clients" },
-  { title: "oldest", metric: "lostAge", of: "clients" },
-  { title: "no reads", metric: "linearizableReadOutage", of: "clients" },
-  { title: "no ser. reads", metric: "serializableReadOutage", of: "clients" },
-  { title: "longest", metric: "writeOutageLongest", of: "clients" },
-  { title: "no writes", metric: "writeOutage", of: "clients" },
+  { title: "oldest lost", metric: "lostAge", of: "clients" },
+  { title: "read outage", metric: "linearizableReadOutage", of: "clients" },
+  { title: "serializable outage", metric: "serializableReadOutage", of: "clients" },
+  { title: "longest gap", metric: "writeOutageLongest", of: "clients" },
+  { title: "write outage", metric: "writeOutage", of: "clients" },
 ];
 
 /** The columns that are dropped, in this order, if the terminal is too narrow. */
@@ -83,7 +83,7 @@ const DISPENSABLE: readonly EtcdMetricName[] = ["serializableReadOutage", "leade
 /** One line for each variant, with a bar for the write outage. */
 function variantLines(view: View, width: number): string[] {
   const general = COLUMNS.filter(({ metric, of }) => view.happened(metric, of));
-  if (general.length === 0) return ["Nothing happened: no election, and no client was without service."];
+  if (general.length === 0) return ["There were no elections, and no client had an outage."];
   let columns = [...soleEvent(view), ...general];
   let table = variantTable(view, columns);
   for (const metric of DISPENSABLE) {
@@ -139,14 +139,14 @@ function eventLines(view: View, width: number): string[] {
   const events = disruptiveEvents(view);
   if (events.length < 2) return [];
   const texts = matrix(view, view.cells, events, (cell, of) => view.text(cell, "timeToWrite", of));
-  return blocks("Until a write is acknowledged after", events, texts, width);
+  return blocks("Time to the first write after", events, texts, width);
 }
 
 const CLIENT_COLUMNS: readonly (readonly [title: string, metric: EtcdMetricName])[] = [
-  ["answered", "answered"],
+  ["success rate", "answered"],
   ["median", "latencyP50"],
   ["p99", "latencyP99"],
-  ["no service", "outage"],
+  ["outage", "outage"],
   ["longest", "outageLongest"],
   ["stale reads", "staleReads"],
   ["oldest data", "staleAgeMax"],
@@ -169,7 +169,7 @@ function clientLines(view: View, width: number): string[] {
       spaced,
     );
   }
-  if (clients.length > CLIENTS_MAX) return ["Each client's own figures are in summary.csv."];
+  if (clients.length > CLIENTS_MAX) return ["The metrics of each client are in summary.csv."];
   const latency = (cell: string, of: string): string => {
     const figures = ["latencyP50", "latencyP99"].map((metric) => view.row(cell, metric, of)?.mean);
     return figures.map((ms) => (ms == null ? NONE : valueText(ms, "ms"))).join(" / ");
@@ -178,9 +178,9 @@ function clientLines(view: View, width: number): string[] {
   const outages = clients.length === 1 ? [] : clients.filter((of) => view.happened("outage", of));
   const ages = clients.filter((of) => view.happened("staleAgeMax", of));
   return [
-    blocks("Answers take, median / p99", clients, latencies, width),
+    blocks("Latency, median / p99", clients, latencies, width),
     blocks(
-      "Without service",
+      "Outage",
       outages,
       matrix(view, view.cells, outages, (cell, of) => view.text(cell, "outage", of)),
       width,
@@ -228,7 +228,7 @@ function tradeLines(view: View, width: number): string[] {
   const points = view.trade();
   if (points === undefined) return [];
   return [
-    "Time without writes, seconds an hour (up), against false elections an hour (right)",
+    "Write outage in seconds per hour (y axis) against false elections per hour (x axis)",
     ...plotLines(points, width),
   ];
 }
@@ -248,7 +248,7 @@ function slowLines(view: View): string[] {
   if (!cells.some(isSlow)) return [];
   const gaps = [...new Set(result.study.cells.map(({ outageGapUs }) => durationText(outageGapUs)))];
   return [
-    `“no writes” adds up gaps between two answers of more than ${gaps.join(" or ")}; where the longest is hardly longer, writes were slow, not gone`,
+    `“write outage” is the sum of all gaps between responses longer than ${gaps.join(" or ")}. If the longest gap is barely above that, writes were slow but available.`,
   ];
 }
 

@@ -12,15 +12,15 @@ export function explainedSnapshotText(
   return [
     ...Array.from(
       held,
-      ([pod, { node, reason }]) => `${pod}: kubectl drain never gets it off ${node}: ${reason}`,
+      ([pod, { node, reason }]) => `${pod}: kubectl drain cannot evict it from ${node}: ${reason}`,
     ),
-    ...Array.from(stranded, ([pod, node]) => `${pod}: waits for its dead node ${node}`),
+    ...Array.from(stranded, ([pod, node]) => `${pod}: waiting for its unreachable node ${node}`),
     explanationsText(explanations, width),
   ].join("\n");
 }
 
 export function explanationsText(explanations: readonly Explanation[], width: number): string {
-  if (explanations.length === 0) return "no pod is pending";
+  if (explanations.length === 0) return "No pod is Pending.";
   return explanations.map((explanation) => explanationText(explanation, width)).join("\n\n");
 }
 

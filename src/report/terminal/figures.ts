@@ -23,7 +23,7 @@ export function figureText(row: SummaryRow, bound: number | undefined): string {
   if (mean === null) {
     if (censored === 0) return NONE;
     const least =
-      bound === undefined ? "not by the end " : `> ${meanText(scaled(bound, unit), null, unit).text} `;
+      bound === undefined ? "not reached " : `> ${meanText(scaled(bound, unit), null, unit).text} `;
     return `${least}(${censored} of ${n + censored})`;
   }
   const half = row.ci95High === null ? null : scaled(row.ci95High - mean, unit);
@@ -47,7 +47,7 @@ export function differenceText(
 
 /** What {@link NEVER} means, by the rule of three. */
 export function neverText(replications: number, upper: number): string {
-  return `${NEVER} the same in all ${replications} replications: with 95 % confidence it is otherwise in fewer than ${shortest(100 * upper)} % of runs`;
+  return `${NEVER} identical in all ${replications} replications: with 95 % confidence, fewer than ${shortest(100 * upper)} % of runs would differ`;
 }
 
 interface MeanText {

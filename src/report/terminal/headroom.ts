@@ -17,13 +17,13 @@ function one({ pod, more, limited, nodes, message, reasons }: Headroom): string 
   const left = nodes.size - shown.length;
   const [binding] = constraintsOf([{ reasons }]);
   return [
-    `${limited ? "at least " : ""}${more} more like ${pod} ${more === 1 ? "fits" : "fit"} on ${counted(nodes.size, "node")}`,
+    `${limited ? "at least " : ""}${counted(more, "more pod")} like ${pod} ${more === 1 ? "fits" : "fit"} on ${counted(nodes.size, "node")}`,
     ...(shown.length === 0
       ? []
       : ["", ...listLines([["NODE", "MORE"], ...shown.map(([node, count]) => [node, String(count)])])]),
     ...(left > 0 ? [`… and ${counted(left, "more node")}`] : []),
-    ...(message === undefined ? [] : ["", `The next is pending: ${message}`]),
-    ...(binding === undefined ? [] : [`  What binds: ${binding.text}.`]),
+    ...(message === undefined ? [] : ["", `The next pod would stay Pending: ${message}`]),
+    ...(binding === undefined ? [] : [`  Limiting factor: ${binding.text}.`]),
   ].join("\n");
 }
 

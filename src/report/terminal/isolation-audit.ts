@@ -13,7 +13,7 @@ export function auditLines({ findings, carried }: SnapshotAudit): string[] {
   const required = wrong.filter(({ ruling }) => ruling.level === "required");
   const preferred = wrong.filter(({ ruling }) => ruling.level === "preferred");
   const held = findings.length - wrong.length;
-  const head = `${counted(required.length, "rule")} broken, ${counted(preferred.length, "preference")} not met, ${held} kept`;
+  const head = `${counted(required.length, "rule")} broken, ${counted(preferred.length, "preference")} not met, ${held} satisfied`;
   const section = (title: string, list: readonly Finding[]): string[] =>
     list.length === 0 ? [] : ["", title, ...listLines(list.map(findingCells)).map((line) => `  ${line}`)];
   // Sorted by the fraction of pods in the fullest centre, the loss that operators usually plan for.
@@ -35,8 +35,8 @@ export function auditLines({ findings, carried }: SnapshotAudit): string[] {
     ...section("Not met", preferred),
     ...(rows.length === 0
       ? []
-      : ["", ...tableLines({ header: ["Most pods in one", "pods", ...DOMAINS], rows })]),
-    ...(more > 0 ? [`and ${counted(more, "workload")} more; --json has all`] : []),
+      : ["", ...tableLines({ header: ["Most pods in one domain", "pods", ...DOMAINS], rows })]),
+    ...(more > 0 ? [`and ${counted(more, "more workload")}; --json lists them all`] : []),
   ];
 }
 

@@ -25,19 +25,19 @@ export function isolationLines(view: ResultView, width: number, details: boolean
     ...required.map((of) => [
       `${of.slice(RULE.length)}, broken for`,
       ...cells((policy) =>
-        view.row(policy, "violation", of)?.max === 0 ? "kept" : figure("violation", of)(policy),
+        view.row(policy, "violation", of)?.max === 0 ? "never" : figure("violation", of)(policy),
       ),
     ]),
     ...required
       .filter((of) => view.happened("violationWorst", of))
       .map((of) => [
-        `${of.slice(RULE.length)}, pods at worst`,
+        `${of.slice(RULE.length)}, most pods in violation`,
         ...cells((policy) =>
           view.row(policy, "violationWorst", of)?.max === 0 ? NONE : figure("violationWorst", of)(policy),
         ),
       ]),
     ...preferred.map((of) => [
-      `${of.slice(RULE.length)}, preferred, kept`,
+      `${of.slice(RULE.length)}, preferred, satisfied`,
       ...cells(figure("preferenceKept", of)),
     ]),
     ...(own === undefined ? [] : [own]),
@@ -60,7 +60,7 @@ function manifestRow(view: ResultView): string[] | undefined {
     const seconds = runs.filter((run) => run.policy === policy).map((run) => run.seconds);
     if (seconds.length === 0) return NONE;
     const sum = seconds.reduce((all, one) => all + one, 0);
-    return sum === 0 ? "kept" : durationText((sum / seconds.length) * SECOND);
+    return sum === 0 ? "never" : durationText((sum / seconds.length) * SECOND);
   });
   return ["required by manifests, broken for", ...cells];
 }

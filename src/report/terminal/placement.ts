@@ -67,7 +67,7 @@ function leftLines(rows: readonly PlacementRow[], causes: ReadonlyMap<string, re
   return [...byMessage].flatMap(([message, group], index) => [
     ...(index === 0 ? [] : [""]),
     `${STATUS[group[0]?.outcome ?? "pending"]}: ${message}`,
-    ...(causes.get(message) ?? []).map((cause) => `  What binds: ${cause}.`),
+    ...(causes.get(message) ?? []).map((cause) => `  Limiting factor: ${cause}.`),
     ...group.map(
       ({ namespace, name, from }) => `  ${namespace}/${name}${from === undefined ? "" : ` (from ${from})`}`,
     ),
@@ -78,26 +78,26 @@ const STATUS: Readonly<Record<PlacementRow["outcome"], string>> = {
   placed: "Placed",
   pending: "Pending",
   gated: "Gated",
-  otherScheduler: "Left alone",
+  otherScheduler: "For another scheduler",
 };
 
 function heldLines(held: ReadonlyMap<string, HeldPod>): string[] {
   return [
-    "Never evicted: kubectl drain is refused again and again",
+    "Not evicted, so kubectl drain would never finish:",
     ...Array.from(held, ([pod, { node, reason }]) => `  ${pod} (on ${node}): ${reason}`),
   ];
 }
 
 function strandedLines(stranded: ReadonlyMap<string, string>): string[] {
   return [
-    "Wait for their dead node, to come back or to be deleted (a StatefulSet makes no second pod meanwhile):",
+    "Waiting for an unreachable node to return or be deleted (until then, a StatefulSet creates no replacement):",
     ...Array.from(stranded, ([pod, node]) => `  ${pod} (on ${node})`),
   ];
 }
 
 function lostLines(lost: ReadonlyMap<string, string>): string[] {
   return [
-    "Gone for good, no controller makes them again:",
+    "Permanently lost, because no controller recreates them:",
     ...Array.from(lost, ([pod, node]) => `  ${pod} (from ${node})`),
   ];
 }
@@ -109,9 +109,9 @@ function summaryLine({ rows, evicted, lost, held, stranded }: PlacementReport): 
   if (of("gated") > 0) parts.push(`${of("gated")} gated`);
   if (of("otherScheduler") > 0) parts.push(`${of("otherScheduler")} for another scheduler`);
   if (evicted.size > 0) parts.push(`${evicted.size} evicted`);
-  if (held.size > 0) parts.push(`${held.size} never evicted`);
-  if (stranded.size > 0) parts.push(`${stranded.size} waiting for a dead node`);
-  if (lost.size > 0) parts.push(`${lost.size} gone for good`);
+  if (held.size > 0) parts.push(`${held.size} not evicted`);
+  if (stranded.size > 0) parts.push(`${stranded.size} waiting for an unreachable node`);
+  if (lost.size > 0) parts.push(`${lost.size} permanently lost`);
   return `${counted(rows.length, "pod")}: ${parts.join(", ")}`;
 }
 

@@ -9,6 +9,10 @@ import { countsText, type SearchPool } from "../../analysis/capacity/search.js";
 import type { Survival } from "../../analysis/capacity/survivals.js";
 import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted, tableLines } from "../../base/text-table.js";
+import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
+import { sentence } from "../words.js";
+
+type Terms = TopologyTerms | undefined;
 
 const LOSSES: Readonly<Record<Survival, string>> = {
   anyNode: "node",
@@ -18,26 +22,27 @@ const LOSSES: Readonly<Record<Survival, string>> = {
 };
 
 /** The joint answer in one line, for those who asked about one pool. */
-export function jointLine(survive: Survival, plan: StaticPlan): string {
+export function jointLine(survive: Survival, plan: StaticPlan, terms: Terms): string {
   const { counts, proven } = plan.search;
-  const loss = `with any one ${LOSSES[survive]} lost`;
-  if (counts === null) return `All pools at once, ${loss}: no counts that were tried are enough.`;
+  const domain = termFor(LOSSES[survive], terms);
+  const head = `Sizing all pools to survive the loss of any ${domain}`;
+  if (counts === null) return `${head}: none of the node counts tried is enough.`;
   const least = proven ? "cheapest" : "cheapest found";
-  return `All pools at once, ${loss}, by placement: ${countsText(counts)} (the ${least}; --survive ${survive} proves it).`;
+  return `${head}: ${countsText(counts)} (the ${least}, by placement only; --survive any${sentence(domain)} verifies it by simulation).`;
 }
 
-export function multiPoolText(report: MultiPoolReport): string {
+export function multiPoolText(report: MultiPoolReport, terms: Terms): string {
   const { plan } = report;
   const blocks = [
     [
-      `${report.name}: nodes with which everything runs${lossesText(report.survive)}, policy ${report.policy}`,
+      `${report.name}: nodes needed to run all pods${lossesText(report.survive, terms)}, policy ${report.policy}`,
     ],
-    [`Now: ${plan.now.fits ? "enough" : `not enough; ${missingText(plan.now)}`}.`],
-    answerLines(report),
-    proofLines(report),
-    ...(report.growth === undefined ? [] : [growthLines(report.growth)]),
-    ...(report.headroom === undefined ? [] : [headroomLines(report.headroom)]),
-    ...(report.sizes === undefined ? [] : [sizeLines(report.sizes)]),
+    [`The current nodes are ${plan.now.fits ? "enough" : `not enough: ${missingText(plan.now, terms)}`}.`],
+    answerLines(report, terms),
+    proofLines(report, terms),
+    ...(report.growth === undefined ? [] : [growthLines(report.growth, terms)]),
+    ...(report.headroom === undefined ? [] : [headroomLines(report.headroom, terms)]),
+    ...(report.sizes === undefined ? [] : [sizeLines(report.sizes, terms)]),
     ...(report.replicas === undefined ? [] : [replicaLines(report.replicas)]),
     ...(report.rules === undefined ? [] : [ruleLines(report.rules)]),
   ];
@@ -47,27 +52,32 @@ export function multiPoolText(report: MultiPoolReport): string {
     .join("\n\n");
 }
 
-function lossesText(survive: readonly Survival[]): string {
+function lossesText(survive: readonly Survival[], terms: Terms): string {
   if (survive.length === 0) return "";
-  return `, with any one ${survive.map((loss) => LOSSES[loss]).join(" or ")} lost`;
+  return ` after the loss of any ${survive.map((loss) => termFor(LOSSES[loss], terms)).join(" or ")}`;
+}
+
+/** plan.json always names a loss `centre north` or `site metro`. The text uses the scenario's own terms. */
+function inTerms(text: string, terms: Terms): string {
+  return text.replace(/(?<=^|^with )(?:centre|site)(?= )/, (kind) => termFor(kind, terms));
 }
 
 /** `with centre north lost 3 pods find no node: …` */
-function missingText({ lost, left }: Answer): string {
+function missingText({ lost, left }: Answer, terms: Terms): string {
   const [binding] = constraintsOf(left);
-  const state = lost === undefined ? "" : `with ${lost} lost `;
+  const state = lost === undefined ? "" : `with ${inTerms(lost, terms)} lost, `;
   // Simulation has said so: what was lost is not made again.
   if (left.length === 0) return `${state}pods are not replaced`;
   const why = binding === undefined ? "" : `: ${binding.text}`;
-  return `${state}${counted(left.length, "pod finds", "pods find")} no node${why}`;
+  return `${state}${counted(left.length, "pod stays", "pods stay")} Pending${why}`;
 }
 
-function answerLines({ plan, pools, now, hopeless }: MultiPoolReport): string[] {
+function answerLines({ plan, pools, now, hopeless }: MultiPoolReport, terms: Terms): string[] {
   const { search, alone, oneLess } = plan;
-  if (hopeless !== undefined) return [`No number of nodes is enough: ${hopeless}.`];
+  if (hopeless !== undefined) return [`No number of nodes is enough: ${inTerms(hopeless, terms)}.`];
   if (search.counts === null) {
-    const most = `No counts of these pools that were tried (${search.tried}) are enough.`;
-    return [most, ...(plan.now.fits ? [] : [`What binds: ${missingText(plan.now)}.`])];
+    const most = `None of the ${search.tried} combinations of node counts tried is enough.`;
+    return [most, ...(plan.now.fits ? [] : [`Limiting factor: ${missingText(plan.now, terms)}.`])];
   }
   const { counts } = search;
   const sum = (of: Counts, by: (pool: SearchPool) => number): number =>
@@ -75,7 +85,7 @@ function answerLines({ plan, pools, now, hopeless }: MultiPoolReport): string[] 
   const price = (pool: SearchPool): number => pool.price;
   const priced = pools.some((pool) => pool.price !== 1);
   const table = tableLines({
-    header: ["pool", "now", "cheapest", "it alone"],
+    header: ["pool", "current", "cheapest", "if only this pool changes"],
     rows: [
       ...pools.map(({ name }) => [
         name,
@@ -83,34 +93,34 @@ function answerLines({ plan, pools, now, hopeless }: MultiPoolReport): string[] 
         String(counts[name] ?? 0),
         alone[name] === null ? "–" : String(alone[name]),
       ]),
-      ["together", String(sum(now, () => 1)), String(sum(counts, () => 1)), ""],
+      ["total", String(sum(now, () => 1)), String(sum(counts, () => 1)), ""],
       ...(priced ? [["price", number(sum(now, price)), number(sum(counts, price)), ""]] : []),
     ],
   });
   const certainty = search.proven
-    ? "None that is cheaper is enough: all were tried."
-    : `The cheapest of ${search.tried} combinations tried; that none is cheaper is not proven.`;
+    ? "Every cheaper combination was tried, and none is enough."
+    : `This is the cheapest of the ${search.tried} combinations tried; a cheaper one may exist.`;
   const bind = oneLess.flatMap(({ pool, answer }) =>
     answer.fits
-      ? [`  one less of ${pool}: enough as well, but dearer elsewhere or beyond its limits`]
-      : [`  one less of ${pool}: ${missingText(answer)}`],
+      ? [`  one node fewer in ${pool}: also enough, but costs more elsewhere or is outside the limits`]
+      : [`  one node fewer in ${pool}: ${missingText(answer, terms)}`],
   );
   const worse = search.worseWithMore.map(
-    ({ kept, broken }) => `More is not always better here: ${kept} is enough, ${broken} is not.`,
+    ({ kept, broken }) => `More nodes do not always help here: ${kept} is enough, but ${broken} is not.`,
   );
-  return [...table, certainty, ...worse, ...(bind.length === 0 ? [] : ["", "What binds:", ...bind])];
+  return [...table, certainty, ...worse, ...(bind.length === 0 ? [] : ["", "Limiting factors:", ...bind])];
 }
 
-function proofLines({ proofs, simulated, settled }: MultiPoolReport): string[] {
-  if (!simulated) return ["By placement alone; no simulation has proven it."];
+function proofLines({ proofs, simulated, settled }: MultiPoolReport, terms: Terms): string[] {
+  if (!simulated) return ["This result is based on placement only; it was not verified by simulation."];
   return [
     settled
-      ? "Proven by simulation:"
-      : "Undecided: simulation has not proven this answer, or that it is the least:",
+      ? "Verified by simulation:"
+      : "Inconclusive: simulation did not confirm that these counts are enough and minimal:",
     ...proofs.flatMap(({ counts, pool, lost, met, expected, replications, detail, binding, replay }) => {
-      const what = pool === undefined ? "the answer" : `one less of ${pool}`;
-      const state = lost === undefined ? "nothing lost" : `${lost} lost`;
-      const surprise = met === expected ? "" : ` (placement said ${expected ? "enough" : "not enough"})`;
+      const what = pool === undefined ? "these counts" : `one node fewer in ${pool}`;
+      const state = lost === undefined ? "no failure" : `${inTerms(lost, terms)} lost`;
+      const surprise = met === expected ? "" : ` (placement predicted ${expected ? "enough" : "not enough"})`;
       return [
         `  ${what}, ${state}: ${met ? "met" : "MISSED"} in ${counted(replications, "replication")}${surprise}: ${detail}`,
         ...(binding === undefined ? [] : [`    ${binding}`]),
@@ -121,24 +131,22 @@ function proofLines({ proofs, simulated, settled }: MultiPoolReport): string[] {
   ];
 }
 
-function growthLines({
-  rate,
-  months,
-  limited,
-  after,
-  alive,
-}: NonNullable<MultiPoolReport["growth"]>): string[] {
+function growthLines(
+  { rate, months, limited, after, alive }: NonNullable<MultiPoolReport["growth"]>,
+  terms: Terms,
+): string[] {
   const percent = `${number(rate * 100)} %`;
   const last = (growth: Growth): string =>
-    growth.limited ? `more than ${growth.months}` : String(growth.months);
+    `${growth.limited ? "more than " : ""}${counted(growth.months, "month")}`;
   return [
-    `At ${percent} a month the nodes of now last until month ${last({ months, limited, after })}; with nothing lost until month ${last(alive)}.`,
-    ...(after === undefined ? [] : [`  In month ${months + 1} ${missingText(after)}.`]),
+    `At ${percent} growth per month, the current nodes last ${last({ months, limited, after })}, or ${last(alive)} if nothing fails.`,
+    ...(after === undefined ? [] : [`  In month ${months + 1}, ${missingText(after, terms)}.`]),
   ];
 }
 
-function headroomLines(headroom: NonNullable<MultiPoolReport["headroom"]>): string[] {
-  const states = headroom[0]?.more.map(({ lost }) => (lost === undefined ? "now" : `${lost} lost`)) ?? [];
+function headroomLines(headroom: NonNullable<MultiPoolReport["headroom"]>, terms: Terms): string[] {
+  const states =
+    headroom[0]?.more.map(({ lost }) => (lost === undefined ? "now" : `${inTerms(lost, terms)} lost`)) ?? [];
   return tableLines({
     header: ["more pods that fit", ...states],
     rows: headroom.map(({ workload, more }) => [workload, ...more.map((one) => String(one.more))]),
@@ -146,34 +154,39 @@ function headroomLines(headroom: NonNullable<MultiPoolReport["headroom"]>): stri
 }
 
 /** Which of two sizes is cheaper depends on what a node of each costs. */
-function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>): string[] {
+function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>, terms: Terms): string[] {
   const found = sizes.flatMap(({ size, nodes }) => (nodes === null ? [] : [{ size, nodes }]));
   const [first, second] = [...found].sort((a, b) => b.nodes - a.nodes);
   const lines = sizes.map(({ size, nodes }) =>
     nodes === null
-      ? `Only ${size}: no number is enough.`
-      : `Only ${size}, alike in all centres: ${nodes} nodes.`,
+      ? `With only ${size} pools: no number of nodes is enough.`
+      : `With only ${size} pools, of equal size in every ${termFor("centre", terms)}: ${nodes} nodes.`,
   );
   if (first !== undefined && second !== undefined && second.nodes > 0) {
     const times = number(first.nodes / second.nodes);
-    lines.push(`${second.size} is cheaper than ${first.size} below ${times} times its price.`);
+    lines.push(
+      `${second.size} is cheaper than ${first.size} if a node costs less than ${times} times as much.`,
+    );
   }
   return lines;
 }
 
 function replicaLines(replicas: readonly ReplicaPrice[]): string[] {
   return replicas.map(({ workload, free, next }) => {
-    const room = free === 0 ? "" : `${free} more of ${workload} cost nothing on the cheapest nodes; `;
-    const one = free === 0 ? `One more of ${workload}` : "the next";
-    return `${room}${one} ${next === null ? "finds no room on any counts that were tried" : `costs ${number(next)}`}.`;
+    const room =
+      free === 0
+        ? ""
+        : `The cheapest combination fits ${counted(free, "more replica")} of ${workload} at no extra cost; `;
+    const one = free === 0 ? `One more replica of ${workload}` : "the next one";
+    return `${room}${one} ${next === null ? "does not fit with any of the node counts tried" : `costs ${number(next)}`}.`;
   });
 }
 
 function ruleLines(rules: NonNullable<MultiPoolReport["rules"]>): string[] {
   return rules.map(({ workload, cost }) =>
     cost === null
-      ? `Without the hard rules of ${workload} about other pods: no counts that were tried are enough.`
-      : `Without the hard rules of ${workload} about other pods the cheapest would cost ${number(cost)}.`,
+      ? `With the required spread and pod affinity rules of ${workload} relaxed, none of the node counts tried is enough.`
+      : `With the required spread and pod affinity rules of ${workload} relaxed, the cheapest combination would cost ${number(cost)}.`,
   );
 }
 

@@ -56,7 +56,7 @@ function headLines({ study, replications, complete, outcomes }: ResultFigures): 
   const head = `${name}: ${who}, ${counted(study.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"`;
   return [
     head,
-    ...(complete ? [] : [`Incomplete: ${replications.length} of ${outcomes.length} runs were finished.`]),
+    ...(complete ? [] : [`Incomplete: ${replications.length} of ${outcomes.length} runs finished.`]),
   ];
 }
 
@@ -74,7 +74,7 @@ function verdictLines(verdicts: readonly Verdict[], policies: readonly string[])
 function fileLines(folder: string, files: readonly string[], details: boolean): string[] {
   if (files.length === 0) return [];
   if (details) return [`Written to ${folder}: ${files.join(", ")}`];
-  const more = "--details prints stages and differences";
-  if (!files.includes(REPORT_FILE)) return [`Tables: ${folder}`, `${more}.`];
-  return [`To look at: ${folder}/${REPORT_FILE}`, `Its tables lie beside it; ${more}.`];
+  const more = "Add --details to print all metrics and the recovery stages.";
+  if (!files.includes(REPORT_FILE)) return [`CSV files: ${folder}`, more];
+  return [`Report: ${folder}/${REPORT_FILE} (CSV files in the same folder)`, more];
 }

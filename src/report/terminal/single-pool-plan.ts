@@ -10,7 +10,7 @@ export function searchHeading(
   { pool, min, max }: PlanRange,
   { model, policies, replications }: StudyModel,
 ): string {
-  return `${model.name}: fewest nodes of ${pool}, ${min} to ${max}, policy ${policies[0]?.name}, ${counted(replications, "replication")}`;
+  return `${model.name}: searching for the fewest nodes in ${pool}, from ${min} to ${max}, policy ${policies[0]?.name}, ${counted(replications, "replication")}`;
 }
 
 export function singlePoolLines({ report, replayCommand }: SinglePoolPlan): string[] {
@@ -18,19 +18,19 @@ export function singlePoolLines({ report, replayCommand }: SinglePoolPlan): stri
   if (count === null) {
     const most = evaluations.at(-1);
     return [
-      `No count from ${min} to ${max} nodes of ${pool} meets every objective.`,
+      `No node count from ${min} to ${max} in ${pool} meets every objective.`,
       ...(most === undefined ? [] : bindingLines(most)),
     ];
   }
   const repeat = (evaluation: CountEvaluation): string => `    ${replayCommand(evaluation)}`;
   return [
-    `${counted(count, "node")} of ${pool} ${count === 1 ? "is" : "are"} enough${tooFew === null ? ` (the fewest considered)` : `, ${count - 1} ${count === 2 ? "is" : "are"} not`}.`,
+    `${counted(count, "node")} in ${pool} ${count === 1 ? "is" : "are"} enough${tooFew === null ? ` (the minimum of the search)` : `, ${count - 1} ${count === 2 ? "is" : "are"} not`}.`,
     ...(enough === null ? [] : [`  ${count}: ${enough.detail}`, repeat(enough)]),
     ...(tooFew === null ? [] : [`  ${count - 1}: ${tooFew.detail}`, ...bindingLines(tooFew), repeat(tooFew)]),
     ...[enough, tooFew].flatMap((one) => (one === null ? [] : undecidedLines(one))),
     ...nonMonotone.map(
       ({ kept, broken }) =>
-        `  But more is not always better here: ${kept} nodes meet the objectives, ${broken} do not.`,
+        `  More nodes do not always help here: ${kept} nodes meet the objectives, but ${broken} do not.`,
     ),
   ];
 }
@@ -39,8 +39,8 @@ function bindingLines({ count, binding }: CountEvaluation): string[] {
   if (binding === undefined) return [];
   const { text, moreNodesHelp } = binding;
   return [
-    `  What binds with ${counted(count, "node")}: ${text}.`,
-    ...(moreNodesHelp ? [] : ["  More nodes of this pool change nothing about it."]),
+    `  Limiting factor with ${counted(count, "node")}: ${text}.`,
+    ...(moreNodesHelp ? [] : ["  Adding nodes to this pool does not help."]),
   ];
 }
 
@@ -48,7 +48,7 @@ function bindingLines({ count, binding }: CountEvaluation): string[] {
 function undecidedLines({ count, undecided = [] }: CountEvaluation): string[] {
   return undecided.map(({ metric, of, bound, low, high, replications }) => {
     const interval = `${Number(low.toPrecision(3))} to ${Number(high.toPrecision(3))}`;
-    return `  Undecided for ${counted(count, "node")}: the 95 % interval of ${metric} of ${of}, ${interval}, holds the promised ${bound}; about ${replications} replications would decide it (--replications ${replications}, or --until 5% to take them as needed).`;
+    return `  Inconclusive for ${counted(count, "node")}: the 95 % confidence interval of ${metric} of ${of} (${interval}) contains the target ${bound}. About ${replications} replications would decide it: use --replications ${replications}, or --until 5% to add them as needed.`;
   });
 }
 

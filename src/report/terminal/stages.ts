@@ -26,7 +26,7 @@ function blocksOf(view: ResultView, workload: string, width: number): string[] {
     const cells = view.policies.map((policy) => cellOf(view, policy, workload, metric));
     return cells.every((cell) => cell === NONE) ? [] : [[scenarioMetric(metric).label, ...cells]];
   });
-  const table: TextTable = { header: [`after the failure, ${workload}`, ...view.policies], rows };
+  const table: TextTable = { header: [`time since the failure, ${workload}`, ...view.policies], rows };
   return fittedTableLines(table, width);
 }
 

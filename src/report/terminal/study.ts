@@ -63,7 +63,9 @@ function extremesLines(plan: StudyPlan, { summary }: StudyDetails): string[] {
     return `with ${someOf(alike)} (${text})`;
   };
   const never =
-    unknown.length === 0 ? "" : `; not known by the end of any run with ${someOf(unknown.map(nameOf))}`;
+    unknown.length === 0
+      ? ""
+      : `; unknown with ${someOf(unknown.map(nameOf))}, where runs ended before it could be measured`;
   const { metric, of } = plan.primary;
   if (figureText(lowest, undefined) === figureText(highest, undefined)) return [];
   return [`${metric} of ${of} is lowest ${with_(lowest)}, highest ${with_(highest)}${never}.`];
@@ -116,16 +118,16 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
     ...labelHeader,
     "runs",
     `${primary.metric} of ${primary.of}`,
-    ...(hasVariants ? ["to the first variant"] : []),
-    ...(hasPolicies ? [`to ${baseline}`] : []),
+    ...(hasVariants ? ["vs first variant"] : []),
+    ...(hasPolicies ? [`vs ${baseline}`] : []),
     ...also.map(({ metric, of }) => `${metric} of ${of}`),
   ];
   const lines = tableBlocks({ header, rows, labelColumns: labelHeader.length }, width).flat();
   if (own.length > ROWS_MAX) lines.push(`… ${own.length - ROWS_MAX} more in summary.csv`);
   const compared = summary.primary.length;
   if (compared > 0) {
-    const together = compared === 1 ? "" : `, in all ${compared} comparisons together`;
-    lines.push(`${SIGNIFICANT} differs, with 95 % confidence${together}`);
+    const together = compared === 1 ? "" : ` after correcting for ${compared} comparisons`;
+    lines.push(`${SIGNIFICANT} significant at 95 %${together}`);
   }
   return lines;
 }
@@ -159,7 +161,10 @@ function tornadoLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
     });
   });
   if (rows.length < 2) return [];
-  const header = ["alone, the strongest first", ...metrics.map(({ metric, of }) => `${metric} of ${of}`)];
+  const header = [
+    "one change at a time, largest effect first",
+    ...metrics.map(({ metric, of }) => `${metric} of ${of}`),
+  ];
   return tableBlocks({ header, rows: rows.slice(0, ROWS_MAX) }, width).flat();
 }
 
@@ -181,7 +186,7 @@ function powerLines(
     : "";
   const size = figureText({ ...emptyRow, mean: Number(detectable.toPrecision(2)), unit }, undefined);
   return [
-    `${counted(n, "replication")} find a difference of ${size}${share} in four of five studies, smaller ones less often.`,
+    `With ${counted(n, "replication")}, a difference of ${size}${share} is detected with 80 % probability; smaller ones are detected less often.`,
   ];
 }
 

@@ -35,10 +35,10 @@ describe("run", () => {
     const { code, stdout, stderr } = await workshop.seatrial("run", "scenario.yaml");
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toMatch(/^placement: policy default, 2 replications, 1m, seed "cli"$/m);
-    expect(stdout).toMatch(/^5 of 5 pods got a node; none waits at the end\.$/m);
+    expect(stdout).toMatch(/^5 of 5 pods were scheduled; none was Pending at the end\.$/m);
     expect(stdout).toMatch(/^The objective is met\.$/m);
     expect(stdout).toMatch(/^Pods scheduled +5 ± 0$/m);
-    expect(stdout).toMatch(/^To look at: results\/placement\/report\.html$/m);
+    expect(stdout).toMatch(/^Report: results\/placement\/report\.html \(CSV files in the same folder\)$/m);
     expect(stdout.split("\n").length).toBeLessThan(20);
     expect(workshop.list("results/placement")).toEqual(TABLES);
   });
@@ -46,7 +46,9 @@ describe("run", () => {
   it("ends with 1 where an objective is missed, and says which", async () => {
     const { code, stdout } = await workshop.seatrial("run", "full/scenario.yaml", "--out", "missed");
     expect(code).toBe(1);
-    expect(stdout).toMatch(/^1 pod of Deployment web has no node at the end: 0\/3 nodes are available/m);
+    expect(stdout).toMatch(
+      /^1 pod of Deployment web was still Pending at the end: 0\/3 nodes are available/m,
+    );
     expect(stdout).toMatch(
       /^MISSED: podsPendingAtEnd of the cluster is 1, expected at most 0: missed by 1\.$/m,
     );
@@ -118,13 +120,13 @@ profiles:
     expect(code).toBe(0);
     // Nothing is drawn in this placement: its two replications are one.
     expect(stderr).toMatch(/^warning: the policies differ by the same amount in every replication [^\n]*\n$/);
-    expect(stdout).toMatch(/^mean ± half of the 95 % interval +WorstFit +LeastMemory +most-allocated$/m);
+    expect(stdout).toMatch(/^mean ± 95 % confidence +WorstFit +LeastMemory +most-allocated$/m);
     expect(stdout).toMatch(/^Pending pods at the end( +0 ± 0 †){3}$/m);
     expect(stdout).toMatch(
-      /^† the same in all 2 replications: with 95 % confidence .* fewer than 77\.639 % of runs$/m,
+      /^† identical in all 2 replications: with 95 % confidence, fewer than 77\.639 % of runs would differ$/m,
     );
     expect(stdout).toMatch(/^Written to compared: manifest\.json, /m);
-    expect(stdout).toMatch(/^difference to WorstFit, paired +LeastMemory +most-allocated$/m);
+    expect(stdout).toMatch(/^paired difference from WorstFit +LeastMemory +most-allocated$/m);
     const nodes = (policy: string) =>
       new Set(
         workshop

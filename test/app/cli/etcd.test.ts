@@ -41,11 +41,11 @@ describe("seatrial etcd", () => {
     const lines = stdout.split("\n");
     expect(lines[0]).toBe("What does a crash of the leader cost, by timers?");
     expect(lines[1]).toBe('crash: 2 variants, 2 replications, 20s after 5s of warm-up, seed "cli"');
-    expect(lines[3]).toMatch(/^ +write after crash +elections +no leader +longest +no writes$/);
+    expect(lines[3]).toMatch(/^ +write after crash +elections +no leader +longest gap +write outage$/);
     expect(lines[4]).toMatch(/^electionTimeout=500ms .*█*$/);
     // The longer timer is the longer outage: its bar is the full one.
     expect(lines[5]).toMatch(/^electionTimeout=2s .* {2}█{24}$/);
-    expect(stdout).toMatch(/\nAnswers take, median \/ p99 +writer\n {2}electionTimeout=500ms /);
+    expect(stdout).toMatch(/\nLatency, median \/ p99 +writer\n {2}electionTimeout=500ms /);
     expect(workshop.list("out")).toEqual([
       "comparison.csv",
       "elections.csv",

@@ -140,7 +140,7 @@ describe("seatrial explain", () => {
     expect(stdout).toContain("waiting for scheduling gates: [example.com/quota]");
     expect(stdout).toContain("its scheduling gate removed (example.com/quota) (opens n1)");
     const one = await shop.inProcess("explain", "--snapshot", "folder/nodes.yaml");
-    expect(one.stdout).toBe("no pod is pending\n");
+    expect(one.stdout).toBe("No pod is Pending.\n");
   });
 
   it("groups pods that ask for the same", async () => {

@@ -49,11 +49,11 @@ describe("several scenarios", () => {
     expect([code, stderr]).toEqual([0, ""]);
     const { header, rows } = JSON.parse(stdout) as { header: string[]; rows: string[][] };
     expect(header).toEqual(["", "a write takes", "centre-lost", "node-lost"]);
-    expect(rows[0]).toEqual(["one", expect.stringMatching(/\dms$/), "never; etcd lost", "–"]);
+    expect(rows[0]).toEqual(["one", expect.stringMatching(/\dms$/), "never; etcd data lost", "–"]);
     expect(rows[1]?.slice(2)).toEqual([expect.stringMatching(/\ds$/), expect.stringMatching(/\ds$/)]);
     const page = shop.read("out/report.html");
     expect(page).toContain("Centre a lost its power at 2m, permanently.");
-    expect(page).toMatch(/<figure><figcaption>users served as before: [\dm .]+s</);
+    expect(page).toMatch(/<figure><figcaption>Time to recover: [\dm .]+s</);
     expect(shop.read("out/waterfalls.csv")).toMatch(/^two,centre-lost,users served as before,/m);
   });
 

@@ -80,15 +80,15 @@ describe("plan of several pools", () => {
       "--sizes",
     ];
     const { stdout } = await shop.inProcess(...words, "--out", "questions");
-    expect(stdout).toContain("Only web, alike in all centres: 6 nodes.");
-    expect(stdout).toContain("By placement alone");
+    expect(stdout).toContain("With only web pools, of equal size in every centre: 6 nodes.");
+    expect(stdout).toContain("based on placement only");
     expect(stdout).toMatch(/default\/web +0 /);
   });
 
   it("says what one more replica costs", async () => {
     const words = ["plan", "three.yaml", "--no-simulate", "--replica", "default/web", "--out", "replica"];
     // Eight nodes of three cores leave none free when a centre is lost, and the cheap pools are at their limits.
-    expect((await shop.inProcess(...words)).stdout).toContain("One more of default/web costs 3.");
+    expect((await shop.inProcess(...words)).stdout).toContain("One more replica of default/web costs 3.");
   });
 
   it("counts the nodes of a snapshot, alike ones of a zone as a pool", async () => {
@@ -101,6 +101,10 @@ describe("plan of several pools", () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/east\/pool +2 +2/);
     expect(stdout).toMatch(/west\/pool +1 +2/);
+    expect(stdout).toContain("after the loss of any zone");
+    expect(stdout).toContain("with zone east lost, ");
+    expect(stdout).not.toContain("centre");
+    expect(shop.read("snapshot/plan.json")).toContain('"lost": "centre east"');
   });
 
   it("says what is wrong with what is to be counted, all at once", async () => {

@@ -134,7 +134,7 @@ describe("plan", () => {
     const file = writeCase("proof", { replicas: 13, cpu: "1", objective: PENDING });
     const { code, stdout } = await workshop.seatrial("plan", file, "--workers", "0", "--replications", "1");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^4 nodes of one\/web are enough, 3 are not\.$/m);
+    expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.$/m);
     const commands = stdout.match(/^ +npx seatrial run .*$/gm) ?? [];
     const codes = [];
     for (const command of commands) {

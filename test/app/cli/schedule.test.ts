@@ -187,8 +187,10 @@ describe("seatrial schedule", () => {
     expect(result.placements).toMatchObject([{ name: "web", origin: "moved", from: "n1", node: "n2" }]);
     expect(result.lost).toEqual({ "default/bare": "n1" });
     const { stdout } = await shop.inProcess("schedule", "--snapshot", "drain.json", "--drain", "n1");
-    expect(stdout).toContain("Gone for good, no controller makes them again:\n  default/bare (from n1)\n");
-    expect(stdout).toContain("1 pod: 1 placed, 0 pending, 1 gone for good\n");
+    expect(stdout).toContain(
+      "Permanently lost, because no controller recreates them:\n  default/bare (from n1)\n",
+    );
+    expect(stdout).toContain("1 pod: 1 placed, 0 pending, 1 permanently lost\n");
   });
 
   it("adds nodes like another, with its DaemonSets' pods", async () => {

@@ -92,7 +92,7 @@ describe("seatrial isolation check", () => {
     workshop.write("cluster.json", cluster(["a1", "a2", "a2", "b1"]));
     const { code, stdout } = await workshop.inProcess("isolation", "check", "--snapshot", "cluster.json");
     expect(code).toBe(1);
-    expect(stdout).toContain("1 rule broken, 0 preferences not met, 0 kept");
+    expect(stdout).toContain("1 rule broken, 0 preferences not met, 0 satisfied");
     expect(stdout).toMatch(
       /deployment\/shop\/web +centre +topologySpreadConstraints\/topology.kubernetes.io\/zone +1 pod +shop\/web-5d9c7-0, shop\/web-5d9c7-1, shop\/web-5d9c7-2/,
     );
@@ -295,7 +295,7 @@ describe("isolation-eight-ways", () => {
     const { stdout } = await workshop.inProcess(...args, "--out", "out");
     const table = stdout.slice(stdout.indexOf("\nIsolation "));
     expect(table).toMatch(/^\nIsolation +default +default-unruled +packed +packed-unruled\n/);
-    expect(table).toMatch(/\none-a-rack, broken for +kept +kept +kept +120 s\n/);
+    expect(table).toMatch(/\none-a-rack, broken for +never +never +never +120 s\n/);
     expect(table).toMatch(/\nPods pending, mean( +[\d.]+){4}\nNodes used, mean( +[\d.]+){4}\n/);
     expect(workshop.list("out")).toEqual(expect.arrayContaining(["blast-radius.csv", "isolation.csv"]));
     workshop.remove();

@@ -124,8 +124,8 @@ function searchOutput(terminal: Terminal): Partial<PlanExecution> {
 }
 
 async function planText(found: CapacityPlan): Promise<string> {
-  if (found.kind === "multiPool") return multiPoolText(found.report);
+  if (found.kind === "multiPool") return multiPoolText(found.report, found.terms);
   const estimate = await estimateAllPools(found.scenario);
-  const allPools = estimate === undefined ? [] : [jointLine(estimate.survive, estimate.plan)];
+  const allPools = estimate === undefined ? [] : [jointLine(estimate.survive, estimate.plan, estimate.terms)];
   return ["", ...singlePoolLines(found), ...allPools].join("\n");
 }
