@@ -250,7 +250,7 @@ export class ApiServers implements Api {
     );
     const history = present(this.#history, "who goes back has a history");
     observer.restoring(true);
-    if (written < this.written) history.goBack(store, written, poweredNodes, sim.now);
+    if (written < this.written) history.rollBack(store, written, poweredNodes, sim.now);
     observer.restoring(false);
   }
 

@@ -1,22 +1,25 @@
-/** The pods under each PodDisruptionBudget, counted by their changes when somebody asks instead of by a walk over all of them. */
+/**
+ * Counts the pods under each PodDisruptionBudget. The counts are updated on demand from the store's change
+ * log, which avoids scanning all pods.
+ */
 import { type NamespacedSelector, SelectorIndex } from "../../kube/api/selector-index.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { isTerminating } from "./pods.js";
 
-/** How a pod counts, in bits. */
+/** Bit flags for how a pod is counted. */
 const EXISTS = 1;
 const HEALTHY = 2;
 
-/** A budget with the pods that it selects and that are not removed. */
+/** A budget with the counts of the existing pods that it selects. */
 export interface CountedBudget extends NamespacedSelector {
   readonly record: PodDisruptionBudgetRecord;
-  /** Ready and not terminating. */
+  /** The number of pods that are Ready and not terminating. */
   healthy: number;
   /** The number of pods whose owner has no scale subresource. */
   ofUnscalable: number;
-  /** By the owner's id: how many are its pods. None is 0. */
+  /** The number of selected pods of each owner, by owner id. Owners without such pods have no entry. */
   readonly ofReplicaSets: Map<number, number>;
   readonly ofStatefulSets: Map<number, number>;
 }
@@ -25,12 +28,12 @@ export class BudgetCounts {
   readonly #store: ClusterStore;
   readonly #budgets: readonly CountedBudget[];
   readonly #index: SelectorIndex;
-  /** How each pod counts, by its id. */
+  /** The flags with which each pod is currently counted, by pod id. */
   readonly #counted: number[] = [];
-  /** Changes of the store so far. */
-  #seen = 0;
+  /** The number of store changes processed so far. */
+  #processed = 0;
 
-  /** The store has all its budgets. */
+  /** The store must already contain all its budgets. */
   constructor(store: ClusterStore) {
     this.#store = store;
     this.#budgets = store.podDisruptionBudgets.map((record) => ({
@@ -45,13 +48,13 @@ export class BudgetCounts {
     this.#index = new SelectorIndex(this.#budgets);
   }
 
-  /** As they stand, in order of ids. */
+  /** Returns all budgets with current counts, in id order. */
   all(): readonly Readonly<CountedBudget>[] {
     this.#catchUp();
     return this.#budgets;
   }
 
-  /** Those of {@link all} that select the pod. */
+  /** Returns the budgets that select the pod, with current counts. */
   of(pod: PodRecord): readonly Readonly<CountedBudget>[] {
     this.#catchUp();
     return this.#selecting(pod);
@@ -63,24 +66,24 @@ export class BudgetCounts {
 
   #catchUp(): void {
     if (this.#budgets.length === 0) return;
-    for (const { changes } = this.#store; this.#seen < changes.length; this.#seen++) {
-      const change = changes[this.#seen];
-      if (change !== undefined && "pod" in change) this.#note(change.pod);
+    for (const { changes } = this.#store; this.#processed < changes.length; this.#processed++) {
+      const change = changes[this.#processed];
+      if (change !== undefined && "pod" in change) this.#update(change.pod);
     }
   }
 
-  #note(pod: PodRecord): void {
+  #update(pod: PodRecord): void {
     const before = this.#counted[pod.id] ?? 0;
     const after = pod.removed ? 0 : EXISTS + (pod.ready && !isTerminating(pod) ? HEALTHY : 0);
     if (after === before) return;
     this.#counted[pod.id] = after;
-    const step = (bit: number): number => Math.sign((after & bit) - (before & bit));
+    const delta = (bit: number): number => Math.sign((after & bit) - (before & bit));
     const { owner } = pod;
     for (const budget of this.#selecting(pod)) {
-      budget.healthy += step(HEALTHY);
-      if (owner.kind === "ReplicaSet") count(budget.ofReplicaSets, owner.id, step(EXISTS));
-      else if (owner.kind === "StatefulSet") count(budget.ofStatefulSets, owner.id, step(EXISTS));
-      else if (owner.kind !== "None") budget.ofUnscalable += step(EXISTS);
+      budget.healthy += delta(HEALTHY);
+      if (owner.kind === "ReplicaSet") count(budget.ofReplicaSets, owner.id, delta(EXISTS));
+      else if (owner.kind === "StatefulSet") count(budget.ofStatefulSets, owner.id, delta(EXISTS));
+      else if (owner.kind !== "None") budget.ofUnscalable += delta(EXISTS);
     }
   }
 }

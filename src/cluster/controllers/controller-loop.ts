@@ -1,4 +1,7 @@
-/** What every controller has: a queue, a client with its own limit at the leading centre, Events, expectations. */
+/**
+ * The parts that every workload controller has: a work queue, a rate-limited client in the leader's centre,
+ * an Event recorder and expectations.
+ */
 
 import { SECOND } from "../../base/units/time.js";
 import { gracePeriodUs } from "../../kube/api/pods.js";
@@ -9,7 +12,7 @@ import { EventRecorder } from "./event-recorder.js";
 import { Expectations } from "./expectations.js";
 import type { QueueOptions, Sync, WorkQueue, WorkQueues } from "./work-queue.js";
 
-/** Creations of one sync go out in batches of 1, 2, 4 ... (pkg/controller: SlowStartInitialBatchSize). */
+/** A sync creates pods in batches of 1, 2, 4 and so on (SlowStartInitialBatchSize in pkg/controller). */
 const SLOW_START_INITIAL_BATCH = 1;
 
 export class ControllerLoop {
@@ -29,7 +32,7 @@ export class ControllerLoop {
     this.expectations = new Expectations(() => core.sim.now);
   }
 
-  /** A new process leads in `centre`: nothing is remembered, the records of all ids below `keys` are looked at. */
+  /** Starts the controller with empty state for a new leader in `centre`, and queues all ids below `keys`. */
   start(centre: number, keys: number): void {
     this.stop();
     this.#centre = centre;
@@ -45,8 +48,11 @@ export class ControllerLoop {
     this.expectations.reset();
   }
 
-  /** The owner is looked at again when the next of its Ready pods will be available (FindMinNextPodAvailabilityCheck). */
-  lookWhenAvailable(owner: number, pods: Iterable<PodRecord>, minReadySeconds: number): void {
+  /**
+   * Requeues the owner for the time at which the next of its Ready pods becomes available
+   * (FindMinNextPodAvailabilityCheck).
+   */
+  requeueWhenAvailable(owner: number, pods: Iterable<PodRecord>, minReadySeconds: number): void {
     if (minReadySeconds === 0) return;
     const { now } = this.core.sim;
     let nextUs = Number.POSITIVE_INFINITY;
@@ -57,28 +63,29 @@ export class ControllerLoop {
     if (nextUs < Number.POSITIVE_INFINITY) this.queue.addAfter(owner, nextUs - now);
   }
 
-  /** A watcher's view of one of the owner's pods, for expectations. */
-  saw(owner: number, type: "podAdded" | "podDeleting" | "podRemoved", pod: PodRecord): void {
+  /** Updates the owner's expectations with a watch event for one of its pods. */
+  observePod(owner: number, type: "podAdded" | "podDeleting" | "podRemoved", pod: PodRecord): void {
     if (type === "podAdded") this.expectations.creationObserved(owner);
     else this.expectations.deletionObserved(owner, pod.id);
   }
 
   /**
-   * Creates `count` pods in batches of 1, 2, 4 ..., each sent when the one before it is answered; after a batch with
-   * an error the rest is left to the next sync. One Event a pod created.
+   * Creates `count` pods in batches of 1, 2, 4 and so on. Each batch is sent when the previous one has
+   * completed. After a batch with an error, the remaining pods are left to the next sync. One Event is
+   * recorded for each created pod.
    */
   createPods(
     owner: number,
     count: number,
     make: (index: number) => NewPod,
-    then: (ok: boolean) => void,
+    done: (ok: boolean) => void,
   ): void {
     this.expectations.expectCreations(owner, count);
     const batch = (from: number, size: number): void => {
       const to = Math.min(count, from + size);
       let waiting = to - from;
       let ok = true;
-      const answered = (outcome: RequestOutcome): void => {
+      const onResponse = (outcome: RequestOutcome): void => {
         if (outcome === "ok") this.events.event(owner);
         else {
           ok = false;
@@ -90,25 +97,27 @@ export class ControllerLoop {
           return;
         }
         for (let skipped = to; skipped < count; skipped++) this.expectations.creationObserved(owner);
-        then(ok);
+        done(ok);
       };
       for (let index = from; index < to; index++) {
-        this.client.submit({ type: "createPod", pod: make(index) }, answered);
+        this.client.submit({ type: "createPod", pod: make(index) }, onResponse);
       }
     };
-    if (count === 0) then(true);
+    if (count === 0) done(true);
     else batch(0, SLOW_START_INITIAL_BATCH);
   }
 
-  /** Begins the deletion of all pods at once, each with its grace period; a pod that is gone already is no error. */
-  deletePods(owner: number, pods: readonly PodRecord[], then: (ok: boolean) => void): void {
+  /**
+   * Deletes the pods in parallel, each with its own grace period. A pod that is already gone is not an error.
+   */
+  deletePods(owner: number, pods: readonly PodRecord[], done: (ok: boolean) => void): void {
     this.expectations.expectDeletions(
       owner,
       pods.map((pod) => pod.id),
     );
     let waiting = pods.length;
     let ok = true;
-    if (waiting === 0) then(true);
+    if (waiting === 0) done(true);
     for (const pod of pods) {
       this.client.submit(deletionOf(pod), (outcome) => {
         if (outcome === "ok") this.events.event(owner);
@@ -116,13 +125,13 @@ export class ControllerLoop {
           this.expectations.deletionObserved(owner, pod.id);
           if (outcome !== "notFound") ok = false;
         }
-        if (--waiting === 0) then(ok);
+        if (--waiting === 0) done(ok);
       });
     }
   }
 }
 
-/** A deletion with the pod's own grace period. */
+/** Returns a delete request with the pod's own grace period. */
 function deletionOf(pod: PodRecord): ApiWrite {
   return { type: "deletePod", pod: pod.id, gracePeriodUs: gracePeriodUs(pod.template.spec) };
 }

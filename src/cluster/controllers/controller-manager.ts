@@ -19,9 +19,10 @@ import { type ControllerSet, createControllerSet, type SharedParts } from "./con
 const NAME = "kube-controller-manager";
 
 /**
- * An event has only a subject and a detail, and controllers use both. The number of processes is not known in advance,
- * so they cannot have their own kinds of event either. Instead, each process owns a range of subjects of this size,
- * which is larger than any pod or node id. The first process owns the range from 0 and needs no translation.
+ * An event has only a subject and a detail, and controllers use both. The number of processes is not known in
+ * advance, so they cannot have their own kinds of event either. Instead, each process owns a range of
+ * subjects of this size, which is larger than any pod or node id. The first process owns the range from 0 and
+ * needs no translation.
  */
 const SUBJECTS_PER_PROCESS = 2 ** 40;
 
@@ -31,7 +32,7 @@ interface Process {
   readonly set: ControllerSet;
   readonly clients: readonly ApiClient[];
   readonly inbox: Inbox;
-  /** -1: the process is not leading, and can be reused. */
+  /** The centre in which the process leads, or -1 if it is not leading and can be reused. */
   centre: number;
 }
 

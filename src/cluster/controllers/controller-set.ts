@@ -21,7 +21,7 @@ export interface SharedParts {
   readonly volumes: Controller;
   /** Shared controllers that are undefined unless the scenario needs them. */
   readonly optional: readonly (Controller | undefined)[];
-  /** Whether the node monitor runs every pass, without the idle fast-forward. */
+  /** Whether the node lifecycle controller runs unoptimised, visiting every node in every pass. */
   readonly isReference: boolean;
 }
 

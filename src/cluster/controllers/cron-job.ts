@@ -1,6 +1,7 @@
 /**
- * The CronJob controller (pkg/controller/cronjob/cronjob_controllerv2.go): starts a Job when its schedule is due. Of runs
- * that were missed, while nobody led or another run was in the way, only the last is made up for, within its deadline.
+ * The CronJob controller (pkg/controller/cronjob/cronjob_controllerv2.go), which starts a Job when its
+ * schedule is due. If runs were missed, because there was no leader or an earlier Job was still active, only
+ * the most recent one is started, and only within its starting deadline.
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
@@ -10,14 +11,17 @@ import type { CronJobModel } from "../model.js";
 import type { JobRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 
-/** The controller wakes so long after a scheduled moment (nextScheduleDelta). */
+/** The controller wakes up this long after a scheduled time (nextScheduleDelta). */
 const DELTA_US: Micros = 100 * MILLISECOND;
 
 interface Schedule {
   readonly model: CronJobModel;
-  /** Ids of the Jobs, by run. */
+  /** The id of the Job for each scheduled run. */
   readonly jobs: readonly number[];
-  /** status.lastScheduleTime: runs before this one are settled. */
+  /**
+   * The index of the first run that has been neither started nor skipped. It stands for
+   * `status.lastScheduleTime`.
+   */
   next: number;
 }
 
@@ -29,7 +33,7 @@ export class CronJobController implements Controller {
   #centre = -1;
   #generation = 0;
 
-  /** After the initial objects are in the store. */
+  /** The initial objects must already be in the store. */
   constructor(core: ClusterCore) {
     const { clientQps, clientBurst } = core.model.controlPlane.controllerManager;
     this.#core = core;
@@ -43,7 +47,7 @@ export class CronJobController implements Controller {
 
   readonly handlers = { "cron-job": (index: number, generation: number) => this.due(index, generation) };
 
-  /** The next run of a CronJob is due. */
+  /** Syncs a CronJob whose next run is due. */
   due(index: number, generation: number): void {
     if (generation === this.#generation) this.#sync(index);
   }
@@ -62,7 +66,7 @@ export class CronJobController implements Controller {
     this.#client.reset();
   }
 
-  /** A run that ended may have been in the way of the next. */
+  /** Syncs a CronJob when one of its Jobs finishes, because that Job may have blocked the next run. */
   onChange(change: ApiChange): void {
     if (change.type !== "workload" || change.kind !== "Job") return;
     if (this.#core.store.job(change.id).finished === "") return;

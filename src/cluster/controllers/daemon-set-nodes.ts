@@ -1,4 +1,7 @@
-/** What a DaemonSet has to do on which nodes: found anew only where its pods, or what a node allows, have changed. */
+/**
+ * Tracks what a DaemonSet has to do on each node. A node is evaluated again only when its pods or its
+ * eligibility have changed.
+ */
 
 import type { Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -14,62 +17,74 @@ import {
   updateStep,
 } from "./daemon-set-update.js";
 import { Marks } from "./marks.js";
-import type { PodPlaces } from "./pod-places.js";
+import type { PodSlots } from "./pod-slots.js";
 import { isTerminating } from "./pods.js";
 
-/** Of one set, for one term of a leader. Who changes a node's eligibility touches its place. */
+/**
+ * The node state of one DaemonSet during one leader's term. A caller that changes a node's eligibility must
+ * `touch` the node's slot.
+ */
 export class DaemonSetNodes {
   readonly #store: ClusterStore;
   readonly #set: DaemonSetRecord;
-  readonly #places: PodPlaces;
+  readonly #slots: PodSlots;
   readonly #eligibility: (node: number) => DaemonEligibility;
   readonly #byNode = new Marks<"wanted" | "missing" | "surplus">();
-  /** By the id of a node's oldest pod: an update takes nodes in that order. */
+  /**
+   * The update marks of each node, keyed by the id of its oldest pod, because a rolling update takes nodes in
+   * that order.
+   */
   readonly #byAge = new Marks<UpdateMark>();
-  /** That id by node. */
+  /** The id of the oldest pod on each node. */
   readonly #oldest = new Map<number, number>();
-  /** That the marks are for. */
+  /** The revision for which the marks were computed. */
   #revision: number;
 
   constructor(
     store: ClusterStore,
     set: DaemonSetRecord,
-    places: PodPlaces,
+    slots: PodSlots,
     eligibility: (node: number) => DaemonEligibility,
   ) {
     this.#store = store;
     this.#set = set;
-    this.#places = places;
+    this.#slots = slots;
     this.#eligibility = eligibility;
     this.#revision = set.revision;
-    for (const { id } of store.nodes) places.touch(id);
+    for (const { id } of store.nodes) slots.touch(id);
   }
 
-  /** The first nodes without their pod, and pods that should not be (podsShouldBeOnNode); of each `most` at most. */
-  manage(now: Micros, most: number): { missing: number[]; surplus: PodRecord[] } {
+  /**
+   * Returns the nodes that lack a pod and the pods that should be deleted, at most `limit` of each
+   * (podsShouldBeOnNode).
+   */
+  manage(now: Micros, limit: number): { missing: number[]; surplus: PodRecord[] } {
     this.#markChanged(now);
-    const crowded = this.#byNode.with("surplus").lowest(most);
+    const surplusNodes = this.#byNode.with("surplus").lowest(limit);
     return {
-      missing: this.#byNode.with("missing").lowest(most),
-      surplus: crowded.flatMap((node) => this.#surplusOn(node, now)).slice(0, most),
+      missing: this.#byNode.with("missing").lowest(limit),
+      surplus: surplusNodes.flatMap((node) => this.#surplusOn(node, now)).slice(0, limit),
     };
   }
 
-  /** A rolling update's next step, with `most` of each at most. */
-  update(now: Micros, most: number): UpdateStep {
+  /** Returns the next step of a rolling update, with at most `limit` creations and `limit` deletions. */
+  update(now: Micros, limit: number): UpdateStep {
     this.#markChanged(now);
-    const podsWith = (oldest: number) => this.#places.on(this.#store.pod(oldest).onlyNode);
-    return updateStep(this.#set, this.#byAge, podsWith, { wanted: this.#byNode.with("wanted").size, most });
+    const podsWith = (oldest: number) => this.#slots.on(this.#store.pod(oldest).onlyNode);
+    return updateStep(this.#set, this.#byAge, podsWith, {
+      wanted: this.#byNode.with("wanted").size,
+      most: limit,
+    });
   }
 
   #markChanged(now: Micros): void {
-    if (this.#revision !== this.#set.revision) this.#places.touchAll();
+    if (this.#revision !== this.#set.revision) this.#slots.touchAll();
     this.#revision = this.#set.revision;
-    for (const node of this.#places.takeChanged(now)) this.#mark(node, now);
+    for (const node of this.#slots.takeChanged(now)) this.#mark(node, now);
   }
 
   #mark(node: number, now: Micros): void {
-    const pods = this.#places.on(node);
+    const pods = this.#slots.on(node);
     const { run } = this.#eligibility(node);
     const marks: ("wanted" | "missing" | "surplus")[] = run ? ["wanted"] : [];
     if (run && pods.length === 0) marks.push("missing");
@@ -85,7 +100,7 @@ export class DaemonSetNodes {
   }
 
   #surplusOn(node: number, now: Micros): PodRecord[] {
-    const pods = this.#places.on(node);
+    const pods = this.#slots.on(node);
     const { keep } = this.#eligibility(node);
     const surging = maySurge(this.#set);
     const surplus: PodRecord[] = [];

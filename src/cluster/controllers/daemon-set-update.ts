@@ -1,6 +1,7 @@
 /**
- * A DaemonSet's rolling update (pkg/controller/daemon/update.go, rollingUpdate), by the pods on each node. Without a surge
- * old pods are taken down and their nodes get new ones as if they had none; with one the new pod comes first. Pure.
+ * Pure functions for a DaemonSet's rolling update (rollingUpdate in pkg/controller/daemon/update.go), based
+ * on the pods on each node. Without a surge, old pods are deleted first, and their nodes then get a new pod
+ * like any node without one. With a surge, the new pod is created first.
  */
 
 import { present } from "../../base/assert.js";
@@ -11,36 +12,48 @@ import type { DaemonSetRecord, PodRecord } from "../store/records.js";
 import type { Marks } from "./marks.js";
 import { isAvailable, isTerminating } from "./pods.js";
 
-/** What the pods of a node mean to an update. */
+/** The state of a node's pods during a rolling update. */
 export type UpdateMark =
-  /** It has an old pod and no new one: available or not. */
+  /** The node has an old pod and no new one. The old pod is available (`oldUp`) or not (`oldDown`). */
   | "oldUp"
   | "oldDown"
-  /** Without a surge it counts as unavailable. */
+  /** The node counts as unavailable in an update without a surge. */
   | "down"
-  /** The others are for a surge. Its old pod, or else its new one, is available. */
+  /**
+   * The old pod is available, or the new pod if there is no old one. This mark and the following ones apply
+   * to updates with a surge.
+   */
   | "serving"
-  /** It has a pod more than it will keep, and that has to be waited for. */
+  /** The node has an extra pod, which counts against `maxSurge` until the new pod is available. */
   | "surging"
-  /** Its old pod goes at once, or as soon as the others make up for it: none should be there. */
+  /**
+   * The old pod is deleted now (`deleteNow`). Or the node should not run a pod at all, and its old pod is
+   * deleted once enough others are available (`misplaced`).
+   */
   | "spent"
   | "misplaced"
-  /** It gets a new pod beside the old one: at once, or in its turn. */
+  /**
+   * The node gets a new pod next to the old one, either immediately (`surgeNow`) or as `maxSurge` allows
+   * (`surgeCandidate`).
+   */
   | "urgent"
   | "due";
 
 export interface UpdateStep {
   readonly remove: readonly PodRecord[];
-  /** Nodes that get a new pod beside their old one. */
+  /** The nodes that get a new pod next to their old one. */
   readonly create: readonly number[];
 }
 
-/** Whether new pods may stand beside old ones. */
+/** Returns whether a new pod may run next to an old one. */
 export function maySurge({ onDelete, maxSurge }: DaemonSetRecord): boolean {
   return !onDelete && resolveIntOrPercent(maxSurge, 1, "up") > 0;
 }
 
-/** `pods`: all on one node, terminating ones included, in order of creation. `run`: the node should have one. */
+/**
+ * Returns the marks of one node. `pods` are all its pods in order of creation, including terminating ones.
+ * `run` says whether the node should have a pod.
+ */
 export function updateMarksOf(
   set: DaemonSetRecord,
   pods: readonly PodRecord[],
@@ -49,11 +62,11 @@ export function updateMarksOf(
 ): UpdateMark[] {
   const available = (pod: PodRecord | undefined): boolean =>
     pod !== undefined && isAvailable(pod, set.minReadySeconds, now);
-  const { fresh, old, excess } = pairOn(set, pods);
+  const { updated, old, excess } = pairOn(set, pods);
   if (excess) return ["down", "surging"];
-  if (old === undefined) return available(fresh) ? ["serving"] : ["down"];
-  if (fresh !== undefined) {
-    const marks: UpdateMark[] = ["down", available(fresh) ? "spent" : "surging"];
+  if (old === undefined) return available(updated) ? ["serving"] : ["down"];
+  if (updated !== undefined) {
+    const marks: UpdateMark[] = ["down", available(updated) ? "spent" : "surging"];
     return available(old) ? [...marks, "serving"] : marks;
   }
   return available(old)
@@ -62,20 +75,21 @@ export function updateMarksOf(
 }
 
 /**
- * What a sync does for the update once every node has the pods that it should have. `nodes` are taken in the order of their ids,
- * for which `podsOf` gives their pods. `wanted`: how many nodes should have one. `most`: of deletions, and of creations.
+ * Returns the rolling update step of a sync in which every node has the pods that it should have. Nodes are
+ * taken in the order of their ids in `nodes`, and `podsOf` returns the pods for such an id. `wanted` is the
+ * number of nodes that should have a pod, and `limit` caps both deletions and creations.
  */
 export function updateStep(
   set: DaemonSetRecord,
   nodes: Marks<UpdateMark>,
   podsOf: (id: number) => readonly PodRecord[],
-  { wanted, most }: { readonly wanted: number; readonly most: number },
+  { wanted, most: limit }: { readonly wanted: number; readonly most: number },
 ): UpdateStep {
   const count = (mark: UpdateMark): number => nodes.with(mark).size;
-  /** The old pods of all nodes with one mark, and of `more` with another. */
+  /** Returns the old pods of all nodes marked `all`, and of up to `more` nodes marked `some`. */
   const oldPods = (all: UpdateMark, some: UpdateMark, more: number): PodRecord[] => {
-    const first = nodes.with(all).lowest(most);
-    return [...first, ...nodes.with(some).lowest(Math.min(more, most - first.length))].map((id) =>
+    const first = nodes.with(all).lowest(limit);
+    return [...first, ...nodes.with(some).lowest(Math.min(more, limit - first.length))].map((id) =>
       present(pairOn(set, podsOf(id)).old, "such a node has an old pod"),
     );
   };
@@ -86,32 +100,40 @@ export function updateStep(
       create: oldPods("urgent", "due", surge - count("surging")).map(({ onlyNode }) => onlyNode),
     };
   }
-  // The API server takes no set that may change nothing; one from elsewhere updates one at a time.
+  // The API server rejects a DaemonSet whose maxSurge and maxUnavailable are both 0. If one gets here anyway,
+  // it updates one node at a time.
   const unavailable = Math.max(1, resolveIntOrPercent(set.maxUnavailable, wanted, "up"));
-  // Old pods that are out of service, and so many more that no more than `unavailable` nodes are without.
+  // Delete all unavailable old pods, and as many available ones as keep the number of unavailable nodes
+  // within the limit.
   return { remove: oldPods("oldDown", "oldUp", unavailable - count("down")), create: [] };
 }
 
-/** Pods that a surging set has too many on a node: more than an old and a new one, or an old one that is done with. */
+/**
+ * Returns the surplus pods on a node of a surging DaemonSet: any beyond one old and one new pod, and an old
+ * pod that is no longer needed.
+ */
 export function surplusOfSurge(set: DaemonSetRecord, pods: readonly PodRecord[], now: Micros): PodRecord[] {
-  const living = pods.filter((pod) => !isTerminating(pod) && !isTerminal(pod));
-  if (living.length <= 1) return [];
-  const fresh = living.find(({ revision }) => revision === set.revision);
-  const old = living.find(({ revision }) => revision !== set.revision);
-  const surplus = living.filter((pod) => pod !== fresh && pod !== old);
-  const done = fresh !== undefined && isAvailable(fresh, set.minReadySeconds, now);
-  if (fresh !== undefined && old !== undefined && (!old.ready || done)) surplus.push(old);
+  const livePods = pods.filter((pod) => !isTerminating(pod) && !isTerminal(pod));
+  if (livePods.length <= 1) return [];
+  const updated = livePods.find(({ revision }) => revision === set.revision);
+  const old = livePods.find(({ revision }) => revision !== set.revision);
+  const surplus = livePods.filter((pod) => pod !== updated && pod !== old);
+  const done = updated !== undefined && isAvailable(updated, set.minReadySeconds, now);
+  if (updated !== undefined && old !== undefined && (!old.ready || done)) surplus.push(old);
   return surplus;
 }
 
-/** The new and the old pod of a node; `excess`: there are several of one kind (findUpdatedPodsOnNode). */
+/**
+ * Returns the new and the old pod of a node. `excess` is true if there are several of either kind
+ * (findUpdatedPodsOnNode).
+ */
 export function pairOn(
   set: DaemonSetRecord,
   pods: readonly PodRecord[],
-): { readonly fresh?: PodRecord; readonly old?: PodRecord; readonly excess: boolean } {
-  const living = pods.filter((pod) => !isTerminating(pod));
-  const [fresh, secondFresh] = living.filter(({ revision }) => revision === set.revision);
-  const [old, secondOld] = living.filter(({ revision }) => revision !== set.revision);
-  const excess = secondFresh !== undefined || secondOld !== undefined;
-  return { ...(fresh === undefined ? {} : { fresh }), ...(old === undefined ? {} : { old }), excess };
+): { readonly updated?: PodRecord; readonly old?: PodRecord; readonly excess: boolean } {
+  const livePods = pods.filter((pod) => !isTerminating(pod));
+  const [updated, secondUpdated] = livePods.filter(({ revision }) => revision === set.revision);
+  const [old, secondOld] = livePods.filter(({ revision }) => revision !== set.revision);
+  const excess = secondUpdated !== undefined || secondOld !== undefined;
+  return { ...(updated === undefined ? {} : { updated }), ...(old === undefined ? {} : { old }), excess };
 }

@@ -1,4 +1,4 @@
-/** The DaemonSet controller (pkg/controller/daemon): one pod on each node that fits, and none is moved. */
+/** The DaemonSet controller (pkg/controller/daemon), which keeps one pod on each eligible node. */
 
 import { present } from "../../base/assert.js";
 import { type DaemonEligibility, daemonEligibility, NOT_ELIGIBLE } from "../../kube/rules/daemon-pods.js";
@@ -10,12 +10,12 @@ import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { DaemonSetNodes } from "./daemon-set-nodes.js";
 import type { UpdateStep } from "./daemon-set-update.js";
-import { PodPlaces } from "./pod-places.js";
+import { PodSlots } from "./pod-slots.js";
 import type { WorkQueues } from "./work-queue.js";
 
-/** Creations or deletions of one sync at most (daemon.BurstReplicas). */
+/** The maximum number of creations or deletions per sync (daemon.BurstReplicas). */
 const BURST_REPLICAS = 250;
-/** --concurrent-daemonset-syncs. */
+/** The default of --concurrent-daemonset-syncs. */
 const WORKERS = 2;
 
 export class DaemonSetController implements Controller {
@@ -23,16 +23,16 @@ export class DaemonSetController implements Controller {
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #statuses = new Map<number, string>();
-  /** By set, then node; an entry is empty after its node's taints changed. */
+  /** Cached eligibility by DaemonSet, then node. An entry is cleared when the node's taints change. */
   readonly #eligible: (DaemonEligibility | undefined)[][] = [];
   readonly #affinity: (NodePredicate | undefined)[] = [];
-  /** By set. */
-  readonly #places: readonly PodPlaces[];
+  /** Indexed by DaemonSet id. */
+  readonly #slots: readonly PodSlots[];
   #nodes: readonly DaemonSetNodes[] = [];
 
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
-    this.#places = PodPlaces.follow(core.store, "DaemonSet");
+    this.#slots = PodSlots.track(core.store, "DaemonSet");
     const sync = (id: number, done: (ok: boolean) => void): void => this.#sync(id, done);
     this.#loop = new ControllerLoop(core, queues, this.name, sync, { workers: WORKERS });
   }
@@ -46,7 +46,7 @@ export class DaemonSetController implements Controller {
       this.#affinity[id] = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
     });
     this.#nodes = sets.map(
-      (set) => new DaemonSetNodes(store, set, this.#placesOf(set), (node) => this.#eligibility(set, node)),
+      (set) => new DaemonSetNodes(store, set, this.#slotsOf(set), (node) => this.#eligibility(set, node)),
     );
     this.#loop.start(centre, sets.length);
   }
@@ -63,13 +63,13 @@ export class DaemonSetController implements Controller {
       case "nodeAdded":
       case "nodeRemoved":
       case "nodeTaints":
-        for (const set of this.#core.store.daemonSets) this.#reconsider(set, change.node);
+        for (const set of this.#core.store.daemonSets) this.#onNodeChanged(set, change.node);
         return;
       case "podAdded":
       case "podDeleting":
       case "podRemoved":
         if (change.pod.owner.kind !== "DaemonSet") return;
-        this.#loop.saw(change.pod.owner.id, change.type, change.pod);
+        this.#loop.observePod(change.pod.owner.id, change.type, change.pod);
         this.#loop.queue.add(change.pod.owner.id);
         return;
       case "podStatus":
@@ -80,15 +80,15 @@ export class DaemonSetController implements Controller {
     }
   }
 
-  /** A node's taints changed: the set is synced only if that changes the answer. */
-  #reconsider(set: DaemonSetRecord, node: number): void {
+  /** Handles a change to a node, and queues the DaemonSet only if the node's eligibility changed. */
+  #onNodeChanged(set: DaemonSetRecord, node: number): void {
     const row = this.#eligible[set.id];
     const before = row?.[node];
     if (row === undefined || before === undefined) return;
     row[node] = undefined;
     const after = this.#eligibility(set, node);
     if (before.run === after.run && before.keep === after.keep) return;
-    this.#placesOf(set).touch(node);
+    this.#slotsOf(set).touch(node);
     this.#loop.queue.add(set.id);
   }
 
@@ -108,16 +108,16 @@ export class DaemonSetController implements Controller {
       (index) => newPodOf(this.#core.store, set, missing[index] ?? 0),
       (created) => {
         this.#loop.deletePods(id, surplus, (deleted) => {
-          const quiet = missing.length === 0 && surplus.length === 0;
-          const isUpdated = this.#placesOf(set).ofRevision(set.revision) === set.pods.size;
-          if (!(created && deleted && quiet) || set.onDelete || isUpdated) finish(created && deleted);
+          const isSettled = missing.length === 0 && surplus.length === 0;
+          const isUpdated = this.#slotsOf(set).ofRevision(set.revision) === set.pods.size;
+          if (!(created && deleted && isSettled) || set.onDelete || isUpdated) finish(created && deleted);
           else this.#update(set, nodes.update(now, BURST_REPLICAS), finish);
         });
       },
     );
   }
 
-  /** A rolling update's next step. */
+  /** Performs one step of a rolling update. */
   #update(set: DaemonSetRecord, { remove, create }: UpdateStep, done: (ok: boolean) => void): void {
     this.#loop.createPods(
       set.id,
@@ -127,18 +127,18 @@ export class DaemonSetController implements Controller {
     );
   }
 
-  #placesOf({ id }: DaemonSetRecord): PodPlaces {
-    return present(this.#places[id], "each set's pods are followed");
+  #slotsOf({ id }: DaemonSetRecord): PodSlots {
+    return present(this.#slots[id], "each set's pods are followed");
   }
 
   #eligibility(set: DaemonSetRecord, node: number): DaemonEligibility {
     const row = this.#eligible[set.id] ?? [];
-    let answer = row[node];
-    if (answer === undefined) {
-      answer = this.#computeEligibility(set, node);
-      row[node] = answer;
+    let eligibility = row[node];
+    if (eligibility === undefined) {
+      eligibility = this.#computeEligibility(set, node);
+      row[node] = eligibility;
     }
-    return answer;
+    return eligibility;
   }
 
   #computeEligibility(set: DaemonSetRecord, node: number): DaemonEligibility {
@@ -151,9 +151,9 @@ export class DaemonSetController implements Controller {
   }
 
   #writeStatus(set: DaemonSetRecord, done: (ok: boolean) => void): void {
-    const places = this.#placesOf(set);
-    this.#loop.lookWhenAvailable(set.id, places.ripening(this.#core.sim.now), set.minReadySeconds);
-    const status = [set.revision, set.pods.size, places.ready, places.ofRevision(set.revision)].join();
+    const slots = this.#slotsOf(set);
+    this.#loop.requeueWhenAvailable(set.id, slots.notYetAvailable(this.#core.sim.now), set.minReadySeconds);
+    const status = [set.revision, set.pods.size, slots.ready, slots.ofRevision(set.revision)].join();
     if (this.#statuses.get(set.id) === status) {
       done(true);
       return;

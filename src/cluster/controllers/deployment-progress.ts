@@ -1,30 +1,31 @@
 /**
- * Whether a Deployment's roll-out gets on: its condition Progressing (pkg/controller/deployment/progress.go). Pure: what the
- * status said before and the counts of now in, the new condition out.
+ * Computes a Deployment's Progressing condition (pkg/controller/deployment/progress.go) as a pure function of
+ * the previous condition and the current counts.
  */
 import type { Micros } from "../../base/units/time.js";
 
-/** What a Deployment's status counts of its pods. */
+/** The pod counts in a Deployment's status. */
 export interface RolloutCounts {
-  /** Of the newest ReplicaSet. */
+  /** The number of pods of the newest ReplicaSet. */
   readonly updated: number;
-  /** Of all. */
+  /** The number of pods of all ReplicaSets. */
   readonly replicas: number;
   readonly ready: number;
   readonly available: number;
 }
 
-/** The condition's reason, with the moment from which the deadline runs. */
+/** The reason of the Progressing condition, and the time from which the deadline counts. */
 export interface RolloutProgress {
   readonly reason: "ReplicaSetUpdated" | "NewReplicaSetAvailable" | "ProgressDeadlineExceeded";
-  /** lastUpdateTime */
+  /** The condition's `lastUpdateTime`. */
   readonly sinceUs: Micros;
   readonly counts: RolloutCounts;
 }
 
 /**
- * The condition after a sync. `before`: undefined for a new Deployment and for one that just got a new ReplicaSet. A roll-out that
- * was complete once is not measured again, whatever happens to its pods.
+ * Returns the condition after a sync. `before` is undefined for a new Deployment and for one that has just
+ * got a new ReplicaSet. Once a rollout is complete, the deadline no longer applies, whatever happens to its
+ * pods.
  */
 export function progressAfter(
   before: RolloutProgress | undefined,
@@ -33,10 +34,12 @@ export function progressAfter(
   deadlineUs: Micros,
   nowUs: Micros,
 ): RolloutProgress {
-  const reached = before?.reason === "NewReplicaSetAvailable";
-  if (reached && counts.replicas === counts.updated) return recounted(before, counts);
+  const wasComplete = before?.reason === "NewReplicaSetAvailable";
+  if (wasComplete && counts.replicas === counts.updated) return withCounts(before, counts);
   if (counts.updated === wanted && counts.replicas === wanted && counts.available === wanted) {
-    return reached ? recounted(before, counts) : { reason: "NewReplicaSetAvailable", sinceUs: nowUs, counts };
+    return wasComplete
+      ? withCounts(before, counts)
+      : { reason: "NewReplicaSetAvailable", sinceUs: nowUs, counts };
   }
   if (before === undefined || hasAdvanced(before.counts, counts)) {
     return { reason: "ReplicaSetUpdated", sinceUs: nowUs, counts };
@@ -44,15 +47,18 @@ export function progressAfter(
   const isOverdue = before.reason === "ReplicaSetUpdated" && nowUs > before.sinceUs + deadlineUs;
   return isOverdue
     ? { reason: "ProgressDeadlineExceeded", sinceUs: nowUs, counts }
-    : recounted(before, counts);
+    : withCounts(before, counts);
 }
 
-/** Field by field: V8 is slow to spread what was spread itself. */
-function recounted({ reason, sinceUs }: RolloutProgress, counts: RolloutCounts): RolloutProgress {
+/** Copies field by field, because V8 is slow to spread an object that was itself built by a spread. */
+function withCounts({ reason, sinceUs }: RolloutProgress, counts: RolloutCounts): RolloutProgress {
   return { reason, sinceUs, counts };
 }
 
-/** More new pods, fewer old ones, or more that are Ready or available (DeploymentProgressing). */
+/**
+ * Returns whether there are more new pods, fewer old pods, or more Ready or available pods
+ * (DeploymentProgressing).
+ */
 function hasAdvanced(before: RolloutCounts, now: RolloutCounts): boolean {
   return (
     now.updated > before.updated ||

@@ -1,6 +1,6 @@
 /**
- * A Deployment's arithmetic (pkg/controller/deployment/util): how many pods each of its ReplicaSets should have. Pure;
- * sizes in, sizes out.
+ * Pure functions that compute how many pods each ReplicaSet of a Deployment should have
+ * (pkg/controller/deployment/util).
  */
 
 import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
@@ -12,7 +12,10 @@ export interface Resize {
   readonly replicas: number;
 }
 
-/** maxSurge is rounded up, maxUnavailable down, and not both are 0 (ResolveFenceposts). */
+/**
+ * Resolves maxSurge (rounded up) and maxUnavailable (rounded down). If both are 0, maxUnavailable becomes 1
+ * (ResolveFenceposts).
+ */
 function rollingLimits(deployment: DeploymentRecord): { surge: number; unavailable: number } {
   return rollingLimitsFor(deployment, deployment.replicas);
 }
@@ -36,23 +39,27 @@ export function totalAvailable(replicaSets: readonly ReplicaSetRecord[]): number
   return replicaSets.reduce((sum, { status }) => sum + status.availableReplicas, 0);
 }
 
-/** Size of the new ReplicaSet, from `current` replicas among `all` pods wanted now (NewRSNewReplicas). */
+/**
+ * Returns the size of the new ReplicaSet, given its `current` size and the total size of `all` ReplicaSets
+ * (NewRSNewReplicas).
+ */
 export function newReplicaSetSize(deployment: DeploymentRecord, current: number, all: number): number {
   if (deployment.recreate) return deployment.replicas;
-  const room = deployment.replicas + rollingLimits(deployment).surge - all;
-  return room <= 0 ? current : current + Math.min(room, deployment.replicas - current);
+  const headroom = deployment.replicas + rollingLimits(deployment).surge - all;
+  return headroom <= 0 ? current : current + Math.min(headroom, deployment.replicas - current);
 }
 
 /**
- * How old ReplicaSets shrink in a rolling update (reconcileOldReplicaSets): unhealthy pods first, then as many as the
- * available ones allow. "stale": their status is older than their spec, so the sync is to be repeated.
+ * Scales down the old ReplicaSets in a rolling update (reconcileOldReplicaSets), first by their unhealthy
+ * pods and then as far as availability allows. Returns "stale" if a status lags behind its spec, in which
+ * case the sync has to be retried.
  */
 export function shrinkOld(
   deployment: DeploymentRecord,
   newest: ReplicaSetRecord,
   allOld: readonly ReplicaSetRecord[],
 ): Resize[] | "stale" {
-  // One that was emptied may still report pods of before; they do not count.
+  // A ReplicaSet that was scaled to zero may still report pods, which do not count.
   const old = allOld.filter(({ replicas }) => replicas > 0);
   const minAvailable = deployment.replicas - rollingLimits(deployment).unavailable;
   const newUnavailable = newest.replicas - newest.status.availableReplicas;
@@ -81,8 +88,9 @@ export function shrinkOld(
 }
 
 /**
- * New sizes after the Deployment's `replicas` changed in the middle of a roll-out or at rest (sync.go, scale): one
- * active ReplicaSet takes all; a finished roll-out empties the old ones; otherwise each gets its share.
+ * Returns the new sizes after the Deployment's `replicas` changed (`scale` in sync.go). A single active
+ * ReplicaSet gets all replicas. If the rollout is complete, the old ones are scaled to zero. Otherwise all
+ * are scaled proportionally.
  */
 export function scaledSizes(
   deployment: DeploymentRecord,
@@ -115,20 +123,20 @@ function isSaturated(deployment: DeploymentRecord, newest: ReplicaSetRecord): bo
 function proportionalSizes(deployment: DeploymentRecord, active: readonly ReplicaSetRecord[]): Resize[] {
   const allowed = deployment.replicas > 0 ? deployment.replicas + rollingLimits(deployment).surge : 0;
   const toAdd = allowed - totalReplicas(active);
-  // The biggest first; among equals the newer grows first and the older shrinks first.
+  // The largest comes first. Among equals, the newer one grows first and the older one shrinks first.
   const ordered = [...active].sort(
     (a, b) => b.replicas - a.replicas || (toAdd > 0 ? b.revision - a.revision : a.revision - b.revision),
   );
   let added = 0;
-  const shares = ordered.map((replicaSet) => {
+  const proportions = ordered.map((replicaSet) => {
     const fraction = toAdd === added ? 0 : fractionOf(deployment, replicaSet);
-    const share = toAdd > 0 ? Math.min(fraction, toAdd - added) : Math.max(fraction, toAdd - added);
-    added += share;
-    return share;
+    const proportion = toAdd > 0 ? Math.min(fraction, toAdd - added) : Math.max(fraction, toAdd - added);
+    added += proportion;
+    return proportion;
   });
   return ordered.map((replicaSet, index) => {
     const leftover = index === 0 ? toAdd - added : 0;
-    return { replicaSet, replicas: Math.max(0, replicaSet.replicas + (shares[index] ?? 0) + leftover) };
+    return { replicaSet, replicas: Math.max(0, replicaSet.replicas + (proportions[index] ?? 0) + leftover) };
   });
 }
 

@@ -1,6 +1,7 @@
 /**
- * The Deployment controller (pkg/controller/deployment): a ReplicaSet for each template, grown and shrunk step by
- * step. It goes by what the ReplicaSet controller reports, so each step waits for two controllers and their clients.
+ * The Deployment controller (pkg/controller/deployment). It creates a ReplicaSet for each template and scales
+ * the ReplicaSets step by step. It relies on the status that the ReplicaSet controller writes, so each step
+ * waits for both controllers and their rate limiters.
  */
 
 import { SECOND } from "../../base/units/time.js";
@@ -26,7 +27,7 @@ export class DeploymentController implements Controller {
   readonly name = "deployment-controller";
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
-  /** Last status written, by Deployment. */
+  /** The last status written for each Deployment. */
   readonly #statuses = new Map<number, string>();
 
   constructor(core: ClusterCore, queues: WorkQueues) {
@@ -45,8 +46,8 @@ export class DeploymentController implements Controller {
 
   onChange(change: ApiChange): void {
     if (change.type === "workload" && change.kind === "Deployment") this.#loop.queue.add(change.id);
-    else if (change.type === "replicaSet") this.#add(change.replicaSet);
-    // A Recreate roll-out waits for the last old pod.
+    else if (change.type === "replicaSet") this.#enqueueOwner(change.replicaSet);
+    // A Recreate rollout waits until the last old pod is gone.
     else if (change.type === "podRemoved" && change.pod.owner.kind === "ReplicaSet") {
       const { deployment } = this.#core.store.replicaSet(change.pod.owner.id);
       if (deployment >= 0 && this.#core.store.deployment(deployment).recreate)
@@ -54,7 +55,7 @@ export class DeploymentController implements Controller {
     }
   }
 
-  #add(replicaSet: number): void {
+  #enqueueOwner(replicaSet: number): void {
     const { deployment } = this.#core.store.replicaSet(replicaSet);
     if (deployment >= 0) this.#loop.queue.add(deployment);
   }
@@ -66,9 +67,9 @@ export class DeploymentController implements Controller {
     const newest = replicaSets.find(({ revision }) => revision === deployment.revision);
     const old = replicaSets.filter((replicaSet) => replicaSet !== newest);
     const finishWith =
-      (look: ProgressLook): Done =>
+      (mode: ProgressMode): Done =>
       (ok) =>
-        ok ? this.#writeStatus(deployment, look, done) : done(false);
+        ok ? this.#writeStatus(deployment, mode, done) : done(false);
     const finish = finishWith("measure");
     if (deployment.paused || isScaling(deployment, replicaSets)) {
       this.#resize(deployment, scaledSizes(deployment, newest, old), finishWith("keep"));
@@ -106,7 +107,10 @@ export class DeploymentController implements Controller {
     else this.#resize(deployment, shrunk, done);
   }
 
-  /** Recreate: first the old ReplicaSets are emptied, then their last pod has to be gone. Calls `done` if not yet. */
+  /**
+   * Returns whether a Recreate rollout may create new pods, which requires that the old ReplicaSets are
+   * scaled to zero and their pods are gone. If not, it takes the next step and calls `done`.
+   */
   #mayRecreate(deployment: DeploymentRecord, old: readonly ReplicaSetRecord[], done: Done): boolean {
     const active = old.filter(({ replicas }) => replicas > 0);
     if (active.length > 0) {
@@ -127,7 +131,7 @@ export class DeploymentController implements Controller {
     return true;
   }
 
-  /** One ReplicaSet after another, as the controller's loop does. */
+  /** Scales the ReplicaSets one after another, as the real controller does. */
   #resize(deployment: DeploymentRecord, sizes: readonly Resize[], done: Done): void {
     const desired = deployment.replicas;
     const due = sizes.filter(
@@ -157,7 +161,7 @@ export class DeploymentController implements Controller {
     });
   }
 
-  #writeStatus(deployment: DeploymentRecord, look: ProgressLook, done: Done): void {
+  #writeStatus(deployment: DeploymentRecord, mode: ProgressMode, done: Done): void {
     const { store } = this.#core;
     const replicaSets = deployment.replicaSets.map((id) => store.replicaSet(id));
     const pods = replicaSets.reduce((sum, { status }) => sum + status.replicas, 0);
@@ -166,9 +170,9 @@ export class DeploymentController implements Controller {
     const updated = newest?.status.replicas ?? 0;
     const available = totalAvailable(replicaSets);
     const { now } = this.#core.sim;
-    const before = look === "begin" ? undefined : deployment.progress;
+    const before = mode === "begin" ? undefined : deployment.progress;
     const progress =
-      look === "keep" || deployment.progressDeadlineUs === Number.POSITIVE_INFINITY
+      mode === "keep" || deployment.progressDeadlineUs === Number.POSITIVE_INFINITY
         ? before
         : progressAfter(
             before,
@@ -188,9 +192,9 @@ export class DeploymentController implements Controller {
       hasFailed ? "failed" : "",
     ].join();
     if (progress?.reason === "ReplicaSetUpdated") {
-      // A second more, as times are written in whole ones (requeueStuckDeployment).
-      const restUs = progress.sinceUs + deployment.progressDeadlineUs + SECOND - now;
-      this.#loop.queue.addAfter(deployment.id, Math.max(SECOND, restUs));
+      // One second is added because API timestamps have whole seconds (requeueStuckDeployment).
+      const remainingUs = progress.sinceUs + deployment.progressDeadlineUs + SECOND - now;
+      this.#loop.queue.addAfter(deployment.id, Math.max(SECOND, remainingUs));
     }
     if (this.#statuses.get(deployment.id) === status) {
       done(true);
@@ -200,14 +204,20 @@ export class DeploymentController implements Controller {
     this.#loop.client.submit(operation, (outcome) => {
       if (outcome === "ok") {
         this.#statuses.set(deployment.id, status);
-        this.#tell(deployment, progress);
+        this.#reportProgress(deployment, progress);
       }
       done(outcome === "ok");
     });
   }
 
-  /** The first version of all is not a roll-out: what keeps its pods is told with them. */
-  #tell({ id, workload, revision, progressDeadlineUs }: DeploymentRecord, progress?: RolloutProgress): void {
+  /**
+   * Reports a failed rollout in the results. The first revision does not count as a rollout, because whatever
+   * blocks its pods is reported for those pods.
+   */
+  #reportProgress(
+    { id, workload, revision, progressDeadlineUs }: DeploymentRecord,
+    progress?: RolloutProgress,
+  ): void {
     const hasFailed = progress?.reason === "ProgressDeadlineExceeded" && revision > 1;
     this.#core.observer.condition(
       `progress/${id}`,
@@ -226,10 +236,16 @@ export class DeploymentController implements Controller {
   }
 }
 
-/** keep: a Deployment that is paused or scaled is not measured; begin: it has a new ReplicaSet. */
-type ProgressLook = "keep" | "begin" | "measure";
+/**
+ * How a sync treats the Progressing condition: `keep` it for a paused or scaling Deployment, `begin` again
+ * for a new ReplicaSet, or `measure` progress.
+ */
+type ProgressMode = "keep" | "begin" | "measure";
 
-/** Was the Deployment scaled since it last set the size of an active ReplicaSet (isScalingEvent)? */
+/**
+ * Returns whether the Deployment was scaled since it last set the size of an active ReplicaSet
+ * (isScalingEvent).
+ */
 function isScaling(deployment: DeploymentRecord, replicaSets: readonly ReplicaSetRecord[]): boolean {
   return replicaSets.some(
     ({ replicas, desiredReplicas }) =>

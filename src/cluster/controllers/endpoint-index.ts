@@ -1,4 +1,4 @@
-/** Which pods stand behind each Service, kept up to date by each change of a pod instead of found by a walk over all of them. */
+/** The pods behind each Service. The index is updated on each pod change, which avoids scanning all pods. */
 
 import { countBelow } from "../../base/units/lists.js";
 import { avalanche } from "../../engine/digest.js";
@@ -7,51 +7,51 @@ import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { isTerminating } from "./pods.js";
 
-/** What an EndpointSlice says of a pod; one without an address, or that has ended, is not in it. */
+/** A pod's condition in an EndpointSlice. A pod that has no address or has ended is absent. */
 const ABSENT = 0;
 const READY = 1;
 const NOT_READY = 2;
 const TERMINATING = 3;
 
 interface Endpoints {
-  /** Pod ids, ascending. */
+  /** The ids of the ready pods, in ascending order. */
   readonly ready: number[];
-  /** Those that are told to go and still answer, ascending. */
+  /** The ids of the pods that are terminating but still Ready. */
   readonly serving: Set<number>;
-  /** Sums of the endpoints' hashes, each pod with its condition: equal sums, equal endpoints. */
+  /** Two sums of hashes over all pairs of pod and condition. Equal sums are taken to mean equal endpoints. */
   low: number;
   high: number;
 }
 
 export class EndpointIndex {
   readonly #services: Endpoints[] = [];
-  /** By pod id. */
+  /** The condition of each pod, by pod id. */
   readonly #conditions: number[] = [];
 
-  /** Follows the newest state of the store, as the controller's lister shows it. */
+  /** The index follows the latest state of the store, which stands for the controller's lister. */
   constructor(store: ClusterStore) {
-    for (const pod of store.livePods) this.#note(pod);
+    for (const pod of store.livePods) this.#update(pod);
     store.listen((change) => {
-      if ("pod" in change) this.#note(change.pod);
+      if ("pod" in change) this.#update(change.pod);
     });
   }
 
   /**
-   * Pods that proxies send to, ascending: the ready ones; where there are none, those that are told to go and still answer.
-   * Changes with the store: copy what is kept.
+   * Returns the pods that proxies route to, in ascending order. These are the ready pods or, if there are
+   * none, the terminating pods that still serve. The array changes with the store, so copy it to keep it.
    */
   ready(service: number): readonly number[] {
     const { ready, serving } = this.#endpoints(service);
     return ready.length > 0 || serving.size === 0 ? ready : [...serving].sort((a, b) => a - b);
   }
 
-  /** Stands for all endpoints with their conditions. */
+  /** Returns a fingerprint of all the Service's endpoints and their conditions. */
   fingerprint(service: number): string {
     const { low, high } = this.#endpoints(service);
     return `${low},${high}`;
   }
 
-  #note(pod: PodRecord): void {
+  #update(pod: PodRecord): void {
     if (pod.services.length === 0) return;
     const before = this.#conditions[pod.id] ?? ABSENT;
     const after = conditionOf(pod);

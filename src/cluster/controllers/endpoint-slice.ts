@@ -1,4 +1,6 @@
-/** The EndpointSlice controller (pkg/controller/endpointslice): which pods stand behind each Service. */
+/**
+ * The EndpointSlice controller (pkg/controller/endpointslice), which publishes the pods behind each Service.
+ */
 import { SECOND } from "../../base/units/time.js";
 import type { ClusterCore, Controller } from "../core.js";
 import type { ApiChange } from "../store/writes.js";
@@ -6,7 +8,7 @@ import { ControllerLoop } from "./controller-loop.js";
 import { EndpointIndex } from "./endpoint-index.js";
 import type { WorkQueues } from "./work-queue.js";
 
-/** First delay after a failed sync (endpointslice.defaultSyncBackOff). */
+/** The initial back-off after a failed sync (endpointslice.defaultSyncBackOff). */
 const SYNC_BACKOFF_US = SECOND;
 
 export class EndpointSliceController implements Controller {
@@ -14,10 +16,10 @@ export class EndpointSliceController implements Controller {
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #index: EndpointIndex;
-  /** What was last written, by service: stands for the endpoints with their conditions. */
+  /** The fingerprint of the endpoints last written for each Service. */
   readonly #written = new Map<number, string>();
-  /** Services whose next sync comes from a retry and is not put off again. */
-  readonly #late = new Set<number>();
+  /** Services whose sync was deferred. Their next sync is not deferred again. */
+  readonly #deferred = new Set<number>();
 
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
@@ -29,7 +31,7 @@ export class EndpointSliceController implements Controller {
 
   start(centre: number): void {
     this.#written.clear();
-    this.#late.clear();
+    this.#deferred.clear();
     this.#loop.start(centre, this.#core.store.services.length);
   }
 
@@ -59,33 +61,37 @@ export class EndpointSliceController implements Controller {
     const conditions = this.#index.fingerprint(id);
     const readyChanged = !sameNumbers(ready, service.endpoints);
     if (!readyChanged && this.#written.get(id) === conditions) {
-      this.#late.delete(id);
+      this.#deferred.delete(id);
       done(true);
       return;
     }
-    if (this.#putOff(id)) {
+    if (this.#maybeDefer(id)) {
       done(true);
       return;
     }
-    const answered = (ok: boolean): void => {
+    const onResponse = (ok: boolean): void => {
       if (ok) this.#written.set(id, conditions);
       done(ok);
     };
-    // A change of the other endpoints' conditions is a write too, but nobody here looks at them.
+    // If only the conditions of unready endpoints changed, the write is still sent, but nothing in the model
+    // reads it.
     if (readyChanged) {
       this.#loop.client.submit({ type: "endpoints", service: id, pods: ready.slice() }, (outcome) =>
-        answered(outcome === "ok"),
+        onResponse(outcome === "ok"),
       );
-    } else this.#loop.client.submitNoop((outcome) => answered(outcome === "ok"));
+    } else this.#loop.client.submitNoop((outcome) => onResponse(outcome === "ok"));
   }
 
-  /** Some syncs find the controller's own cache of slices behind and come again later (measured: one in ten, 1 s). */
-  #putOff(id: number): boolean {
-    if (this.#late.delete(id)) return false;
+  /**
+   * Randomly defers a sync, as happens when the controller finds its own cache of slices stale (measured: one
+   * sync in ten, by 1 s).
+   */
+  #maybeDefer(id: number): boolean {
+    if (this.#deferred.delete(id)) return false;
     const { endpointRetryShare, endpointRetryUs } = this.#core.model.controlPlane.controllerManager;
     if (endpointRetryShare === 0 || this.#core.noise.uniform("endpoint-retry") >= endpointRetryShare)
       return false;
-    this.#late.add(id);
+    this.#deferred.add(id);
     this.#loop.queue.addAfter(id, endpointRetryUs);
     return true;
   }

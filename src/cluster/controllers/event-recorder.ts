@@ -1,15 +1,15 @@
 /**
- * A controller's Events. They change nothing modelled, but they go through the controller's own client, one after
- * another, and so take tokens from its real work (measured: reference roll-outs are slower by it).
+ * Records a controller's Events. They change nothing in the model, but they are sent one at a time through
+ * the controller's client and so use up its rate limit (measured: this slows down real rollouts).
  */
 import type { ApiClient } from "../core.js";
 
 /**
- * Events for one object before the rest is dropped (client-go EventCorrelator: burst 25, refilled one in five minutes;
- * the refill is left out, it is one request in 300 s).
+ * The number of Events per object after which further ones are dropped. client-go's EventCorrelator has a
+ * burst of 25. Its refill of one Event per five minutes is negligible and not modelled.
  */
 const BURST_PER_OBJECT = 25;
-/** Events that may wait (client-go broadcaster's queue). */
+/** The capacity of the queue of client-go's event broadcaster. */
 const WAITING_MAX = 1_000;
 
 export class EventRecorder {
@@ -22,7 +22,7 @@ export class EventRecorder {
     this.#client = client;
   }
 
-  /** One Event about the object. */
+  /** Records one Event about the object. */
   event(object: number): void {
     const sent = this.#sent.get(object) ?? 0;
     if (sent >= BURST_PER_OBJECT || this.#waiting >= WAITING_MAX) return;
@@ -31,7 +31,7 @@ export class EventRecorder {
     this.#next();
   }
 
-  /** The process died, and its client with it. */
+  /** Clears all state when the controller's process ends. */
   reset(): void {
     this.#sent.clear();
     this.#waiting = 0;

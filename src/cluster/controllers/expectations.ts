@@ -1,10 +1,10 @@
 /**
- * UIDTrackingControllerExpectations of pkg/controller: while creations and deletions of an owner have not come back
- * through the watch, its pods are not counted again.
+ * Controller expectations (UIDTrackingControllerExpectations in pkg/controller). A controller does not create
+ * or delete more pods for an owner until its watch has delivered the earlier creations and deletions.
  */
 import { MINUTE, type Micros } from "../../base/units/time.js";
 
-/** ExpectationsTimeout: what was not seen by then is not waited for. */
+/** Expectations expire after this time (ExpectationsTimeout). */
 const TIMEOUT_US = 5 * MINUTE;
 
 interface Expected {
@@ -40,7 +40,7 @@ export class Expectations {
     expected.sinceUs = this.#now();
   }
 
-  /** Seen, or known never to come. */
+  /** Records that an expected creation was observed or has failed. */
   creationObserved(owner: number): void {
     const expected = this.#owners.get(owner);
     if (expected !== undefined && expected.creations > 0) expected.creations--;

@@ -1,54 +1,63 @@
-/** What a Job's sync asks of its pods, kept by each change of one: those that have ended stay, and would be walked over for ever. */
+/**
+ * The pod sets that a Job's sync needs. They are updated on each pod change, because finished pods remain in
+ * the API and would make every scan slower.
+ */
 import { isTerminal } from "../../kube/api/pods.js";
 import type { JobRecord, PodRecord } from "../store/records.js";
-import { isActive, isTerminating, keepIn } from "./pods.js";
+import { isActive, isTerminating, setMembership } from "./pods.js";
 
-/** Of one Job. Who has it tells it of each change of a pod, as it is applied. */
+/** The pods of one Job. The owner must call `update` for each pod change when it is applied. */
 export class JobPods {
   readonly #job: JobRecord;
   readonly #active = new Set<PodRecord>();
   readonly #terminating = new Set<PodRecord>();
   readonly #ready = new Set<PodRecord>();
   readonly #newlyEnded = new Set<PodRecord>();
-  /** By index: how many pods work on it. */
+  /** The number of pods that work on each completion index. */
   readonly #working: number[] = [];
-  /** Each index below is worked on, or is one of these done ones. */
+  /** Every index below `#pendingFrom` either has a pod working on it or is in `#done`. */
   #pendingFrom = 0;
   #done: ReadonlySet<number>;
 
   constructor(job: JobRecord) {
     this.#job = job;
     this.#done = job.doneIndexes;
-    for (const pod of job.pods) this.note(pod);
+    for (const pod of job.pods) this.update(pod);
   }
 
-  /** In order of creation. */
+  /** The active pods, in order of creation. */
   get active(): ReadonlySet<PodRecord> {
     return this.#active;
   }
 
-  /** Being deleted, and not ended yet. */
+  /** The pods that are being deleted and have not ended yet. */
   get terminating(): ReadonlySet<PodRecord> {
     return this.#terminating;
   }
 
-  /** How many are Ready. */
+  /** The number of Ready pods. */
   get ready(): number {
     return this.#ready.size;
   }
 
-  /** Pods that have ended and are still there: each that has since the last call, and perhaps others. */
+  /**
+   * Returns the existing pods that have ended since the last call. It may also return pods that ended
+   * earlier.
+   */
   takeEnded(): PodRecord[] {
     const ended = [...this.#newlyEnded];
     this.#newlyEnded.clear();
     return ended;
   }
 
-  /** The lowest numbers that are not done and that no pod works on; empty where pods have none (firstPendingIndexes). */
+  /**
+   * Returns the lowest completion indexes that are neither done nor being worked on, or none if the Job is
+   * not indexed (firstPendingIndexes).
+   */
   pendingIndexes(count: number): number[] {
     const { indexed, doneIndexes, completions } = this.#job;
     if (!indexed) return [];
-    // Indexes are undone only by a restore of etcd, which brings a set of its own.
+    // Only an etcd restore can undo completed indexes, and it replaces the set object.
     if (doneIndexes !== this.#done) this.#pendingFrom = 0;
     this.#done = doneIndexes;
     const pending: number[] = [];
@@ -59,21 +68,21 @@ export class JobPods {
     return pending;
   }
 
-  note(pod: PodRecord): void {
+  update(pod: PodRecord): void {
     const { removed, ordinal } = pod;
     const { indexed, replaceFailedOnly, doneIndexes } = this.#job;
-    const moreActive = keepIn(this.#active, pod, !removed && isActive(pod));
-    const moreTerminating = keepIn(
+    const activeDelta = setMembership(this.#active, pod, !removed && isActive(pod));
+    const terminatingDelta = setMembership(
       this.#terminating,
       pod,
       !removed && isTerminating(pod) && !isTerminal(pod),
     );
-    keepIn(this.#ready, pod, pod.ready);
-    keepIn(this.#newlyEnded, pod, !removed && isTerminal(pod));
-    // A snapshot's pod may say anything of its index.
+    setMembership(this.#ready, pod, pod.ready);
+    setMembership(this.#newlyEnded, pod, !removed && isTerminal(pod));
+    // A pod from a snapshot may have an invalid index.
     if (!indexed || !Number.isInteger(ordinal) || ordinal < 0) return;
-    const more = moreActive + (replaceFailedOnly ? moreTerminating : 0);
-    this.#working[ordinal] = (this.#working[ordinal] ?? 0) + more;
-    if (more < 0 && !doneIndexes.has(ordinal)) this.#pendingFrom = Math.min(this.#pendingFrom, ordinal);
+    const delta = activeDelta + (replaceFailedOnly ? terminatingDelta : 0);
+    this.#working[ordinal] = (this.#working[ordinal] ?? 0) + delta;
+    if (delta < 0 && !doneIndexes.has(ordinal)) this.#pendingFrom = Math.min(this.#pendingFrom, ordinal);
   }
 }

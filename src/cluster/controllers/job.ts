@@ -1,4 +1,7 @@
-/** The Job controller (pkg/controller/job): pods until enough have succeeded, or too many failed. */
+/**
+ * The Job controller (pkg/controller/job), which creates pods until enough have succeeded or too many have
+ * failed.
+ */
 
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -13,24 +16,30 @@ import { jobSurplus } from "./pod-ranking.js";
 import { isTerminating } from "./pods.js";
 import type { WorkQueues } from "./work-queue.js";
 
-/** Creations or deletions of one sync at most (job.MaxPodCreateDeletePerSync). */
+/** The maximum number of creations or deletions per sync (job.MaxPodCreateDeletePerSync). */
 const BURST_PODS = 500;
-/** After the n-th failure in a row the next pod waits 10 s × 2^(n−1), at most 10 minutes (job.DefaultJobPodFailureBackOff). */
+/**
+ * After the n-th consecutive failure, the next pod is delayed by 10 s × 2^(n−1), up to 10 minutes
+ * (job.DefaultJobPodFailureBackOff).
+ */
 const BACKOFF_BASE_US = 10 * SECOND;
 const BACKOFF_MAX_US = 10 * MINUTE;
 
 type Done = (ok: boolean) => void;
 
-/** What the controller remembers of a Job. */
-interface Memory {
-  /** Pods whose end was counted (their finalizer is off). */
+/** The controller's in-memory state for one Job. */
+interface JobState {
+  /** The pods that have been counted as finished, and whose finalizer is therefore removed. */
   readonly counted: Set<number>;
-  /** Failures since the last success. */
+  /** The number of failures since the last success. */
   failures: number;
   lastFailureUs: Micros;
-  /** A batched sync is on its way. */
+  /** A batched sync is scheduled. */
   waiting: boolean;
-  /** What it will end as, once its last pods are gone (the conditions FailureTarget and SuccessCriteriaMet). */
+  /**
+   * The outcome that the Job gets once its last pods are gone (the FailureTarget and SuccessCriteriaMet
+   * conditions).
+   */
   outcome: JobRecord["finished"];
   status: string;
 }
@@ -39,8 +48,8 @@ export class JobController implements Controller {
   readonly name = "job-controller";
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
-  readonly #memory = new Map<number, Memory>();
-  /** By Job, from its first sync to its end. */
+  readonly #states = new Map<number, JobState>();
+  /** The pods of each Job, kept from its first sync until it finishes. */
   readonly #pods = new Map<number, JobPods>();
 
   constructor(core: ClusterCore, queues: WorkQueues) {
@@ -48,16 +57,16 @@ export class JobController implements Controller {
     this.#loop = new ControllerLoop(core, queues, this.name, (id, done) => this.#sync(id, done));
     core.store.listen((change) => {
       if ("pod" in change && change.pod.owner.kind === "Job")
-        this.#pods.get(change.pod.owner.id)?.note(change.pod);
+        this.#pods.get(change.pod.owner.id)?.update(change.pod);
     });
   }
 
   start(centre: number): void {
-    this.#memory.clear();
+    this.#states.clear();
     const { jobs } = this.#core.store;
-    // What ended under an earlier leader is in the status already and delays nothing.
+    // Pods that ended under an earlier leader are already counted in the status and cause no back-off.
     for (const job of jobs) {
-      const { counted } = this.#remember(job.id);
+      const { counted } = this.#stateOf(job.id);
       for (const pod of job.pods) if (isTerminal(pod)) counted.add(pod.id);
     }
     this.#loop.start(centre, jobs.length);
@@ -76,7 +85,7 @@ export class JobController implements Controller {
       case "podDeleting":
       case "podRemoved":
         if (change.pod.owner.kind !== "Job") return;
-        this.#loop.saw(change.pod.owner.id, change.type, change.pod);
+        this.#loop.observePod(change.pod.owner.id, change.type, change.pod);
         this.#addBatched(change.pod.owner.id);
         return;
       case "podStatus":
@@ -87,18 +96,18 @@ export class JobController implements Controller {
     }
   }
 
-  /** Pod events are gathered; the first one starts the wait. */
+  /** Batches pod events into one sync, whose delay starts with the first event. */
   #addBatched(id: number): void {
-    const memory = this.#remember(id);
-    if (memory.waiting) return;
-    memory.waiting = true;
+    const state = this.#stateOf(id);
+    if (state.waiting) return;
+    state.waiting = true;
     this.#loop.queue.addAfter(id, this.#core.model.controlPlane.controllerManager.jobSyncDelayUs);
   }
 
   #sync(id: number, done: Done): void {
     const job = this.#core.store.job(id);
-    const memory = this.#remember(id);
-    memory.waiting = false;
+    const state = this.#stateOf(id);
+    state.waiting = false;
     if (job.finished !== "") {
       this.#pods.delete(id);
       done(true);
@@ -112,44 +121,47 @@ export class JobController implements Controller {
       return;
     }
     const pods = this.#podsOf(job);
-    const ended = this.#countEnded(job, memory, pods);
-    if (memory.outcome === "") memory.outcome = this.#isOverdue(job) ? "Failed" : outcomeOf(job, pods);
-    const { outcome } = memory;
-    const finish = (ok: boolean): void => (ok ? this.#writeStatus(job, memory, ended, done) : done(false));
+    const ended = this.#countEnded(job, state, pods);
+    if (state.outcome === "") state.outcome = this.#isOverdue(job) ? "Failed" : outcomeOf(job, pods);
+    const { outcome } = state;
+    const finish = (ok: boolean): void => (ok ? this.#writeStatus(job, state, ended, done) : done(false));
     if (outcome !== "") this.#finish(job, outcome, pods, finish);
-    else if (this.#loop.expectations.satisfied(id)) this.#manage(job, memory, pods, finish);
+    else if (this.#loop.expectations.satisfied(id)) this.#manage(job, state, pods, finish);
     else finish(true);
   }
 
-  /** The deadline runs from a Job's start, its first sync while it is not suspended (pastActiveDeadline). */
+  /**
+   * Returns whether the active deadline has passed. It counts from the first sync in which the Job is not
+   * suspended (pastActiveDeadline).
+   */
   #isOverdue({ id, suspended, activeDeadlineUs, startedUs }: JobRecord): boolean {
     if (suspended || startedUs < 0 || activeDeadlineUs === Number.POSITIVE_INFINITY) return false;
-    const restUs = startedUs + activeDeadlineUs - this.#core.sim.now;
-    if (restUs > 0) this.#loop.queue.addAfter(id, restUs);
-    return restUs <= 0;
+    const remainingUs = startedUs + activeDeadlineUs - this.#core.sim.now;
+    if (remainingUs > 0) this.#loop.queue.addAfter(id, remainingUs);
+    return remainingUs <= 0;
   }
 
-  /** Pods that ended since the last look, with their part in the back-off. Returns how many. */
-  #countEnded(job: JobRecord, memory: Memory, pods: JobPods): number {
+  /** Counts the pods that have ended since the last sync and updates the back-off. Returns their number. */
+  #countEnded(job: JobRecord, state: JobState, pods: JobPods): number {
     let ended = 0;
-    const fresh = [...pods.takeEnded(), ...pods.terminating].filter(
-      (pod) => !memory.counted.has(pod.id) && hasEnded(job, pod),
+    const newlyEnded = [...pods.takeEnded(), ...pods.terminating].filter(
+      (pod) => !state.counted.has(pod.id) && hasEnded(job, pod),
     );
-    fresh.sort((a, b) => endedAt(a) - endedAt(b) || a.id - b.id);
-    for (const pod of fresh) {
-      memory.counted.add(pod.id);
+    newlyEnded.sort((a, b) => endedAt(a) - endedAt(b) || a.id - b.id);
+    for (const pod of newlyEnded) {
+      state.counted.add(pod.id);
       ended++;
       if (pod.phase === "Succeeded") {
-        memory.failures = 0;
+        state.failures = 0;
       } else {
-        memory.failures++;
-        memory.lastFailureUs = endedAt(pod);
+        state.failures++;
+        state.lastFailureUs = endedAt(pod);
       }
     }
     return ended;
   }
 
-  #manage(job: JobRecord, memory: Memory, pods: JobPods, done: Done): void {
+  #manage(job: JobRecord, state: JobState, pods: JobPods, done: Done): void {
     const { active } = pods;
     const wanted = desiredJobPods(job, active.size);
     if (active.size > wanted) {
@@ -163,7 +175,7 @@ export class JobController implements Controller {
       done(true);
       return;
     }
-    const waitUs = backoffEndUs(memory) - this.#core.sim.now;
+    const waitUs = backoffEndUs(state) - this.#core.sim.now;
     if (waitUs > 0) {
       this.#loop.queue.addAfter(job.id, waitUs);
       done(true);
@@ -174,7 +186,7 @@ export class JobController implements Controller {
     this.#loop.createPods(job.id, count, (nth) => newPodOf(this.#core.store, job, indexes[nth]), done);
   }
 
-  /** The remaining pods go first; the Job has its last word when none runs any more. */
+  /** Deletes the remaining pods, and marks the Job finished once none of them is running. */
   #finish(job: JobRecord, outcome: "Complete" | "Failed", pods: JobPods, done: Done): void {
     if (pods.active.size > 0) {
       this.#loop.deletePods(job.id, [...pods.active], done);
@@ -184,22 +196,22 @@ export class JobController implements Controller {
       done(true);
       return;
     }
-    this.#loop.client.submit({ type: "jobFinished", job: job.id, outcome }, (answer) =>
-      done(answer === "ok"),
+    this.#loop.client.submit({ type: "jobFinished", job: job.id, outcome }, (result) =>
+      done(result === "ok"),
     );
   }
 
-  /** One request for each ended pod (its finalizer) and one for the counts. */
-  #writeStatus(job: JobRecord, memory: Memory, ended: number, done: Done): void {
+  /** Sends one request per ended pod to remove its finalizer, and one to update the counts. */
+  #writeStatus(job: JobRecord, state: JobState, ended: number, done: Done): void {
     const { active, ready } = this.#podsOf(job);
     const status = [active.size, ready, job.succeeded, job.failed].join();
     for (let pod = 0; pod < ended; pod++) this.#loop.client.submitNoop();
-    if (memory.status === status) {
+    if (state.status === status) {
       done(true);
       return;
     }
     this.#loop.client.submitNoop((outcome) => {
-      if (outcome === "ok") memory.status = status;
+      if (outcome === "ok") state.status = status;
       done(outcome === "ok");
     });
   }
@@ -210,30 +222,36 @@ export class JobController implements Controller {
     return pods;
   }
 
-  #remember(id: number): Memory {
-    let memory = this.#memory.get(id);
-    if (memory === undefined) {
-      memory = { counted: new Set(), failures: 0, lastFailureUs: 0, waiting: false, outcome: "", status: "" };
-      this.#memory.set(id, memory);
+  #stateOf(id: number): JobState {
+    let state = this.#states.get(id);
+    if (state === undefined) {
+      state = { counted: new Set(), failures: 0, lastFailureUs: 0, waiting: false, outcome: "", status: "" };
+      this.#states.set(id, state);
     }
-    return memory;
+    return state;
   }
 }
 
-/** Ended, or (unless only failed pods are replaced) about to be: a deleted pod counts as a failure at once. */
+/**
+ * Returns whether the pod has ended. A terminating pod counts as failed immediately, unless
+ * `podReplacementPolicy` is Failed.
+ */
 function hasEnded(job: JobRecord, pod: PodRecord): boolean {
   return isTerminal(pod) || (isTerminating(pod) && !job.replaceFailedOnly);
 }
 
-/** When a pod ended as the back-off counts it: since it was last seen Ready, if it was lost before it was deleted. */
+/**
+ * Returns the end time from which the back-off counts. For a pod that is no longer Ready, this is when its
+ * readiness last changed.
+ */
 function endedAt(pod: PodRecord): Micros {
   if (!pod.ready && pod.readyChangedUs >= 0) return pod.readyChangedUs;
   return isTerminal(pod) ? pod.endedUs : pod.deletingUs;
 }
 
-function backoffEndUs(memory: Memory): Micros {
-  if (memory.failures === 0) return 0;
-  return memory.lastFailureUs + Math.min(BACKOFF_MAX_US, BACKOFF_BASE_US * 2 ** (memory.failures - 1));
+function backoffEndUs(state: JobState): Micros {
+  if (state.failures === 0) return 0;
+  return state.lastFailureUs + Math.min(BACKOFF_MAX_US, BACKOFF_BASE_US * 2 ** (state.failures - 1));
 }
 
 function outcomeOf(job: JobRecord, { active, terminating }: JobPods): JobRecord["finished"] {
@@ -250,14 +268,17 @@ function outcomeOf(job: JobRecord, { active, terminating }: JobPods): JobRecord[
   return job.succeeded > 0 && active.size === 0 ? "Complete" : "";
 }
 
-/** With restartPolicy OnFailure the limit counts restarts in place (pastBackoffLimitOnFailure). */
+/**
+ * With `restartPolicy: OnFailure`, the back-off limit also applies to container restarts
+ * (pastBackoffLimitOnFailure).
+ */
 function isRestartedTooOften({ template, backoffLimit }: JobRecord, active: ReadonlySet<PodRecord>): boolean {
   if (template.spec.restartPolicy !== "OnFailure") return false;
   const restarts = [...active].reduce((sum, pod) => sum + pod.restarts, 0);
   return restarts > 0 && restarts >= backoffLimit;
 }
 
-/** `index`: its number in an indexed Job. */
+/** `index` is the completion index if the Job is indexed. */
 function newPodOf(store: ClusterStore, job: JobRecord, index?: number): NewPod {
   const owner = { kind: "Job", id: job.id } as const;
   const incarnation = index === undefined ? 0 : store.numberPod(owner, index);

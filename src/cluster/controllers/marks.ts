@@ -1,20 +1,23 @@
-/** What a controller has found of each of many places, kept so that it can ask for those of one kind without a walk. */
+/**
+ * An index from marks (such as "missing") to the ids that carry them, with which a controller can find
+ * ordinals or nodes in a given state without scanning them all.
+ */
 import { countBelow } from "../../base/units/lists.js";
 
-/** Whole numbers, each once, in rising order. */
-export class RisingIds {
+/** A set of integers in ascending order. */
+export class SortedIds {
   readonly #ids: number[] = [];
 
   get size(): number {
     return this.#ids.length;
   }
 
-  /** It is not there yet. */
+  /** Adds an id, which must not be in the set. */
   add(id: number): void {
     this.#ids.splice(this.countBelow(id), 0, id);
   }
 
-  /** It is there. */
+  /** Removes an id, which must be in the set. */
   delete(id: number): void {
     this.#ids.splice(this.countBelow(id), 1);
   }
@@ -23,24 +26,24 @@ export class RisingIds {
     return countBelow(this.#ids, end);
   }
 
-  /** The lowest `count` of those below `end`, rising. */
+  /** Returns the lowest `count` ids below `end`, in ascending order. */
   lowest(count: number, end = Number.POSITIVE_INFINITY): number[] {
     return this.#ids.slice(0, Math.max(0, Math.min(count, this.countBelow(end))));
   }
 
-  /** The highest `count` of those from `from` to before `end`, falling. */
+  /** Returns the highest `count` ids in the range [`from`, `end`), in descending order. */
   highest(count: number, from: number, end = Number.POSITIVE_INFINITY): number[] {
     const last = this.countBelow(end);
     return this.#ids.slice(Math.max(this.countBelow(from), last - count), last).reverse();
   }
 }
 
-/** Ids by their marks. */
+/** Stores the marks of each id, and the ids that have each mark. */
 export class Marks<Mark extends string> {
   readonly #byId = new Map<number, readonly Mark[]>();
-  readonly #byMark = new Map<Mark, RisingIds>();
+  readonly #byMark = new Map<Mark, SortedIds>();
 
-  /** From now on the id has these marks, each named once, and no others. */
+  /** Replaces the marks of an id. `marks` must not contain duplicates. */
   set(id: number, marks: readonly Mark[]): void {
     const before = this.#byId.get(id) ?? [];
     for (const mark of before) if (!marks.includes(mark)) this.with(mark).delete(id);
@@ -53,11 +56,11 @@ export class Marks<Mark extends string> {
     return this.#byId.get(id)?.includes(mark) === true;
   }
 
-  /** The ids that have it; to be read only. */
-  with(mark: Mark): RisingIds {
+  /** Returns the ids that have the mark. The caller must not modify the result. */
+  with(mark: Mark): SortedIds {
     let ids = this.#byMark.get(mark);
     if (ids === undefined) {
-      ids = new RisingIds();
+      ids = new SortedIds();
       this.#byMark.set(mark, ids);
     }
     return ids;

@@ -1,7 +1,8 @@
 /**
- * The TTL controller (pkg/controller/ttl): annotates each new Node with how long kubelets may cache Secrets. Nobody
- * here reads it, but its write comes between the node lifecycle controller's read of a new Node and its patch, which
- * is then tried again: most new nodes lose their not-ready taint only 0.1 to 0.3 s after they appear (measured).
+ * The TTL controller (pkg/controller/ttl), which annotates each new Node with how long kubelets may cache
+ * Secrets. Nothing in the model reads the annotation. It matters because the write conflicts with the node
+ * lifecycle controller's patch of the new Node, which is then retried. Most new nodes therefore lose their
+ * not-ready taint only after 0.1 to 0.3 s (measured).
  */
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { ApiChange } from "../store/writes.js";

@@ -38,15 +38,15 @@ export function isDrained({ phase, template, owner }: PodRecord): boolean {
 }
 
 /** Returns the Ready pods that would block a drain now, because a budget of theirs allows no disruption. */
-export function keptByBudgets(store: ClusterStore): PodRecord[] {
+export function podsBlockedByBudgets(store: ClusterStore): PodRecord[] {
   const { budgetCounts } = store;
   const exhausted = new Set(
     budgetCounts.all().filter((budget) => statusOf(store, budget).disruptionsAllowed === 0),
   );
   if (exhausted.size === 0) return [];
-  const isKept = (pod: PodRecord): boolean => budgetCounts.of(pod).some((budget) => exhausted.has(budget));
+  const isBlocked = (pod: PodRecord): boolean => budgetCounts.of(pod).some((budget) => exhausted.has(budget));
   return [...store.livePods].filter(
-    (pod) => pod.ready && !isTerminating(pod) && isDrained(pod) && isKept(pod),
+    (pod) => pod.ready && !isTerminating(pod) && isDrained(pod) && isBlocked(pod),
   );
 }
 
@@ -54,7 +54,10 @@ function statusOf(store: ClusterStore, budget: Readonly<CountedBudget>): BudgetS
   return budgetStatus(budget.record, budget.healthy, () => expectedScale(store, budget));
 }
 
-/** See {@link budgetStatus}. */
+/**
+ * Returns the total replicas of the owners of the budget's pods, or undefined if an owner has no scale
+ * subresource. See {@link budgetStatus}.
+ */
 function expectedScale(
   store: ClusterStore,
   { ofReplicaSets, ofStatefulSets, ofUnscalable }: Readonly<CountedBudget>,

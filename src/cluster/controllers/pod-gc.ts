@@ -1,7 +1,10 @@
 /**
- * The pod garbage collector (pkg/controller/podgc): each 20 s it force-deletes terminating pods of nodes that are not
- * ready and marked out of service, pods of nodes whose object has been gone for 40 s, and the oldest ended pods beyond a
- * limit. (An unbound pod goes at once when it is deleted, see the store.)
+ * The pod garbage collector (pkg/controller/podgc). Every 20 s it force-deletes:
+ * - terminating pods on nodes that are not Ready and have the out-of-service taint,
+ * - pods whose Node has been missing for 40 s,
+ * - the oldest terminated pods above a threshold.
+ *
+ * Unbound terminating pods need no collection, because the store removes them as soon as they are deleted.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -11,23 +14,26 @@ import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { NodeRecord, PodRecord } from "../store/records.js";
 import type { ApiChange, ApiWrite } from "../store/writes.js";
 
-/** kube-controller-manager --terminated-pod-gc-threshold. */
+/** The default of kube-controller-manager's --terminated-pod-gc-threshold. */
 const TERMINATED_MAX = 12_500;
-/** quarantineTime, counted from the round that first misses the Node. */
+/** The quarantineTime of orphaned pods, counted from the first round that finds the Node missing. */
 const QUARANTINE_US = 40 * SECOND;
 
 export class PodGc implements Controller {
   readonly name = "pod-garbage-collector-controller";
   readonly #core: ClusterCore;
   readonly #client: ApiClient;
-  /** Pods under way; forgotten when answered, so that a failure is tried again with the next round. */
+  /**
+   * Pods with a request in flight. They are removed on any response, so that the next round retries a
+   * failure.
+   */
   readonly #pending = new Set<number>();
-  /** Pods that have ended and are still there. */
+  /** Terminated pods that still exist. */
   readonly #ended = new Set<PodRecord>();
-  /** Nodes whose object is gone, and since when a round knows. */
-  readonly #missedUs = new Map<number, Micros>();
-  /** Those that a round has to look at; undefined after a Node has changed. */
-  #suspects: readonly NodeRecord[] | undefined;
+  /** For each deleted Node, when a round first found it missing. */
+  readonly #missingSinceUs = new Map<number, Micros>();
+  /** The nodes that a round has to check. Reset to undefined when a Node changes. */
+  #nodesToCheck: readonly NodeRecord[] | undefined;
   #centre = -1;
   #generation = 0;
 
@@ -39,7 +45,7 @@ export class PodGc implements Controller {
     core.store.listen((change) => {
       if (change.type === "podStatus" && isTerminal(change.pod)) this.#ended.add(change.pod);
       else if (change.type === "podRemoved") this.#ended.delete(change.pod);
-      else if (change.type === "nodeRemoved" || change.type === "nodeTaints") this.#suspects = undefined;
+      else if (change.type === "nodeRemoved" || change.type === "nodeTaints") this.#nodesToCheck = undefined;
     });
   }
 
@@ -59,21 +65,21 @@ export class PodGc implements Controller {
     this.#generation++;
     this.#centre = -1;
     this.#pending.clear();
-    this.#missedUs.clear();
+    this.#missingSinceUs.clear();
     this.#client.reset();
   }
 
-  /** It only looks at its rounds. */
+  /** The collector acts only in its periodic rounds. */
   onChange(_: ApiChange): void {}
 
   #round(): void {
     const { sim, model, store } = this.#core;
-    this.#suspects ??= store.nodes.filter(
-      (node) => !node.exists || this.#missedUs.has(node.id) || isOutOfService(node),
+    this.#nodesToCheck ??= store.nodes.filter(
+      (node) => !node.exists || this.#missingSinceUs.has(node.id) || isOutOfService(node),
     );
-    for (const node of this.#suspects) {
+    for (const node of this.#nodesToCheck) {
       if (!node.exists && this.#isOverdue(node)) for (const pod of node.pods) this.#collect(pod);
-      else if (node.exists && this.#missedUs.size > 0) this.#missedUs.delete(node.id);
+      else if (node.exists && this.#missingSinceUs.size > 0) this.#missingSinceUs.delete(node.id);
       if (node.ready === "True" || !isOutOfService(node)) continue;
       for (const pod of node.pods) if (pod.deletingUs >= 0) this.#collect(pod);
     }
@@ -84,8 +90,8 @@ export class PodGc implements Controller {
   #isOverdue({ id, pods }: NodeRecord): boolean {
     if (pods.size === 0) return false;
     const { now } = this.#core.sim;
-    const sinceUs = this.#missedUs.get(id) ?? now;
-    this.#missedUs.set(id, sinceUs);
+    const sinceUs = this.#missingSinceUs.get(id) ?? now;
+    this.#missingSinceUs.set(id, sinceUs);
     return now - sinceUs >= QUARANTINE_US;
   }
 
@@ -96,7 +102,7 @@ export class PodGc implements Controller {
     for (const pod of oldestFirst.slice(0, surplus)) this.#collect(pod);
   }
 
-  /** A pod that did not end by itself is first said to have failed. */
+  /** Removes a pod, after marking it Failed if it has not terminated. */
   #collect(pod: PodRecord): void {
     if (this.#pending.has(pod.id)) return;
     this.#pending.add(pod.id);

@@ -1,6 +1,6 @@
 /**
- * Which of an owner's pods go first when there are too many: ReplicaSets go by controller.ActivePodsWithRanks, Jobs by
- * controller.ActivePods (pkg/controller/controller_utils.go).
+ * The order in which an owner's surplus pods are deleted. ReplicaSets use ActivePodsWithRanks and Jobs use
+ * ActivePods (pkg/controller/controller_utils.go).
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -16,13 +16,14 @@ interface Ranked {
   readonly ready: number;
   readonly readyUs: Micros;
   readonly createdUs: Micros;
-  /** Stands for the UID: the order among pods of nearly the same age. */
+  /** A random number that stands in for the UID, which breaks ties between pods of similar age. */
   readonly uid: number;
 }
 
 /**
- * The `count` pods that a ReplicaSet deletes. `related`: active pods that count for doubling up on a node, those of the
- * same Deployment; none for a ReplicaSet that nobody owns (getReplicaSetsWithSameController).
+ * Returns the `count` pods that a ReplicaSet deletes. Pods that share a node with `related` pods go earlier.
+ * These are the active pods of the same Deployment, or none if the ReplicaSet has no owner
+ * (getReplicaSetsWithSameController).
  */
 export function replicaSetSurplus(
   core: ClusterCore,
@@ -45,7 +46,10 @@ export function replicaSetSurplus(
   );
 }
 
-/** The `count` pods that a Job deletes (activePodsForRemoval): the youngest of the least advanced. */
+/**
+ * Returns the `count` pods that a Job deletes, which are the youngest among the least advanced
+ * (activePodsForRemoval).
+ */
 export function jobSurplus(core: ClusterCore, pods: readonly PodRecord[], count: number): PodRecord[] {
   return first(
     core,
@@ -83,14 +87,14 @@ function rank(core: ClusterCore, pod: PodRecord): Ranked {
   };
 }
 
-/** Without a node, Pending, not Ready first. */
+/** Unscheduled pods come first, then Pending pods, then pods that are not Ready. */
 function byState(a: Ranked, b: Ranked): number {
   return a.assigned - b.assigned || a.phase - b.phase || a.ready - b.ready;
 }
 
 /**
- * Newest first, but ages of one power of two are as good as equal (LogarithmicScaleDown): then the UIDs decide at once,
- * without a look at restarts and creation.
+ * Newer pods come first, but ages are compared by their base-2 logarithm (LogarithmicScaleDown). If different
+ * Ready times have the same logarithm, the UIDs decide, and restarts and creation time are ignored.
  */
 function byAge(a: Ranked, b: Ranked, now: Micros): number {
   if (a.ready === 1 && a.readyUs !== b.readyUs) {
@@ -103,12 +107,12 @@ function costOf({ pod }: Ranked): number {
   return podDeletionCost(pod.template.annotations);
 }
 
-/** ⌊log2⌋ of the age in nanoseconds, -1 where it is not positive. */
+/** Returns ⌊log2⌋ of the age in nanoseconds, or -1 if the age is not positive. */
 function ageLogarithm(ageUs: Micros): number {
   return ageUs <= 0 ? -1 : Math.floor(Math.log2(ageUs * NANOS_PER_MICRO));
 }
 
-/** API timestamps have whole seconds. */
+/** API timestamps have a resolution of one second. */
 function wholeSeconds(at: Micros): Micros {
   return Math.floor(at / SECOND) * SECOND;
 }

@@ -1,4 +1,4 @@
-/** What controllers ask of pods (pkg/controller, pkg/api/v1/pod). */
+/** Pod predicates that the controllers share (pkg/controller, pkg/api/v1/pod). */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -8,18 +8,18 @@ export function isTerminating(pod: PodRecord): boolean {
   return pod.deletingUs >= 0;
 }
 
-/** Neither terminating nor ended (controller.IsPodActive). */
+/** Returns whether the pod is neither terminating nor terminated (controller.IsPodActive). */
 export function isActive(pod: PodRecord): boolean {
   return !isTerminating(pod) && !isTerminal(pod);
 }
 
-/** Ready for at least `minReadySeconds`. */
+/** Returns whether the pod has been Ready for at least `minReadySeconds`. */
 export function isAvailable(pod: PodRecord, minReadySeconds: number, now: Micros): boolean {
   return pod.ready && now - pod.readyChangedUs >= minReadySeconds * SECOND;
 }
 
-/** Has the pod in the set or not, as it `belongs`. Returns by how many the set has grown. */
-export function keepIn(pods: Set<PodRecord>, pod: PodRecord, belongs: boolean): number {
+/** Adds the pod to the set or removes it, according to `belongs`. Returns the change in the set's size. */
+export function setMembership(pods: Set<PodRecord>, pod: PodRecord, belongs: boolean): number {
   const { size } = pods;
   if (belongs) pods.add(pod);
   else pods.delete(pod);

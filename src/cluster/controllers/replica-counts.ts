@@ -1,37 +1,41 @@
-/** How many active pods each ReplicaSet has, and how many of them are Ready: kept by each change of a pod, not counted anew. */
+/**
+ * The number of active and Ready pods of each ReplicaSet. The counts are updated on each pod change instead
+ * of being recomputed.
+ */
 import type { Micros } from "../../base/units/time.js";
 import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import { NotYetAvailablePods } from "./not-yet-available-pods.js";
 import { isActive } from "./pods.js";
-import { RipeningPods } from "./ripening-pods.js";
 
-/** A pod that is not active counts nowhere. */
+/** How a pod is counted. Inactive pods are not counted at all. */
 const INACTIVE = 0;
 const ACTIVE = 1;
 const READY = 2;
 
 export class ReplicaCounts {
-  /** By ReplicaSet. */
+  /** Indexed by ReplicaSet id. */
   readonly #active: number[] = [];
   readonly #ready: number[] = [];
   readonly #newest: number[] = [];
-  /** How each pod counts, by its id. */
+  /** How each pod is currently counted, by pod id. */
   readonly #counted: number[] = [];
-  /** By ReplicaSet, of those with minReadySeconds. */
-  readonly #ripening = new Map<number, RipeningPods>();
+  /** Has entries only for ReplicaSets with `minReadySeconds`. */
+  readonly #notYetAvailable = new Map<number, NotYetAvailablePods>();
   readonly #store: ClusterStore;
 
   constructor(store: ClusterStore) {
     this.#store = store;
-    for (const pod of store.livePods) this.#note(pod);
+    for (const pod of store.livePods) this.#update(pod);
     store.listen((change) => {
-      if ("pod" in change) this.#note(change.pod);
+      if ("pod" in change) this.#update(change.pod);
     });
   }
 
   /**
-   * The status of a ReplicaSet that has as many active pods as it should, or `isWaiting` to see those that it asked for; undefined
-   * where pods are to be made or deleted.
+   * Returns the status of a ReplicaSet that needs no action, because it has the desired number of active pods
+   * or is waiting for its expectations (`isWaiting`). Returns undefined if pods have to be created or
+   * deleted.
    */
   settledStatus(
     { id, replicas }: ReplicaSetRecord,
@@ -41,34 +45,34 @@ export class ReplicaCounts {
     const active = this.#active[id] ?? 0;
     if (active !== replicas && !isWaiting) return undefined;
     const ready = this.#ready[id] ?? 0;
-    const availableReplicas = ready - this.ripening(id, now).length;
+    const availableReplicas = ready - this.notYetAvailable(id, now).length;
     return { replicas: active, readyReplicas: ready, availableReplicas, observedReplicas: replicas };
   }
 
-  /** The ReplicaSet's active pods that are Ready but not yet available. */
-  ripening(id: number, now: Micros): PodRecord[] {
-    const pods = this.#ripening.get(id);
+  /** Returns the ReplicaSet's active pods that are Ready but not yet available. */
+  notYetAvailable(id: number, now: Micros): PodRecord[] {
+    const pods = this.#notYetAvailable.get(id);
     return pods === undefined ? [] : [...pods.at(now)].filter(isActive);
   }
 
-  /** Id of the ReplicaSet's newest pod, or -1. */
+  /** Returns the id of the ReplicaSet's newest pod, or -1. */
   newestPod(id: number): number {
     return this.#newest[id] ?? -1;
   }
 
-  #ripeningOf(id: number): RipeningPods | undefined {
+  #notYetAvailableOf(id: number): NotYetAvailablePods | undefined {
     const { minReadySeconds } = this.#store.replicaSet(id);
-    if (minReadySeconds > 0 && !this.#ripening.has(id))
-      this.#ripening.set(id, new RipeningPods(minReadySeconds));
-    return this.#ripening.get(id);
+    if (minReadySeconds > 0 && !this.#notYetAvailable.has(id))
+      this.#notYetAvailable.set(id, new NotYetAvailablePods(minReadySeconds));
+    return this.#notYetAvailable.get(id);
   }
 
-  #note(pod: PodRecord): void {
+  #update(pod: PodRecord): void {
     if (pod.owner.kind !== "ReplicaSet") return;
     const { id } = pod.owner;
     const before = this.#counted[pod.id] ?? INACTIVE;
     const after = pod.removed || !isActive(pod) ? INACTIVE : pod.ready ? READY : ACTIVE;
-    this.#ripeningOf(id)?.note(pod);
+    this.#notYetAvailableOf(id)?.update(pod);
     if (after === before) return;
     this.#counted[pod.id] = after;
     if (pod.id > this.newestPod(id)) this.#newest[id] = pod.id;

@@ -1,4 +1,7 @@
-/** The ReplicaSet controller (pkg/controller/replicaset): as many active pods as the spec says. */
+/**
+ * The ReplicaSet controller (pkg/controller/replicaset), which keeps the number of active pods equal to
+ * `replicas`.
+ */
 
 import type { ClusterCore, Controller } from "../core.js";
 import type { PodRecord, ReplicaSetRecord, ReplicaSetStatus } from "../store/records.js";
@@ -10,7 +13,7 @@ import { isActive, isAvailable } from "./pods.js";
 import { ReplicaCounts } from "./replica-counts.js";
 import type { WorkQueues } from "./work-queue.js";
 
-/** Creations or deletions of one sync at most (replicaset.BurstReplicas). */
+/** The maximum number of creations or deletions per sync (replicaset.BurstReplicas). */
 const BURST_REPLICAS = 500;
 
 export class ReplicaSetController implements Controller {
@@ -18,8 +21,8 @@ export class ReplicaSetController implements Controller {
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #counts: ReplicaCounts;
-  /** Pods up to this id are known to this controller's watch. */
-  #heardPod = -1;
+  /** The highest pod id that this controller's watch has delivered. */
+  #lastObservedPod = -1;
 
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
@@ -28,7 +31,7 @@ export class ReplicaSetController implements Controller {
   }
 
   start(centre: number): void {
-    this.#heardPod = this.#core.store.pods.length - 1;
+    this.#lastObservedPod = this.#core.store.pods.length - 1;
     this.#loop.start(centre, this.#core.store.replicaSets.length);
   }
 
@@ -42,12 +45,12 @@ export class ReplicaSetController implements Controller {
         this.#loop.queue.add(change.replicaSet);
         return;
       case "podAdded":
-        this.#heardPod = Math.max(this.#heardPod, change.pod.id);
-        this.#seePod(change.type, change.pod);
+        this.#lastObservedPod = Math.max(this.#lastObservedPod, change.pod.id);
+        this.#onPodChange(change.type, change.pod);
         return;
       case "podDeleting":
       case "podRemoved":
-        this.#seePod(change.type, change.pod);
+        this.#onPodChange(change.type, change.pod);
         return;
       case "podStatus":
       case "podBound":
@@ -58,53 +61,63 @@ export class ReplicaSetController implements Controller {
     }
   }
 
-  #seePod(type: "podAdded" | "podDeleting" | "podRemoved", pod: PodRecord): void {
+  #onPodChange(type: "podAdded" | "podDeleting" | "podRemoved", pod: PodRecord): void {
     if (pod.owner.kind !== "ReplicaSet") return;
-    this.#loop.saw(pod.owner.id, type, pod);
+    this.#loop.observePod(pod.owner.id, type, pod);
     this.#loop.queue.add(pod.owner.id);
   }
 
-  /** Another leader, one that was overtaken or overtook this one, has made a pod that this one's cache lacks. */
-  #isBehind(id: number): boolean {
-    return this.#counts.newestPod(id) > this.#heardPod && this.#loop.expectations.satisfied(id);
+  /**
+   * Returns whether another leader, running at the same time as this one, has created a pod that is not in
+   * this controller's cache yet.
+   */
+  #isCacheStale(id: number): boolean {
+    return this.#counts.newestPod(id) > this.#lastObservedPod && this.#loop.expectations.satisfied(id);
   }
 
   #sync(id: number, done: (ok: boolean) => void): void {
     const replicaSet = this.#core.store.replicaSet(id);
     const isWaiting = !this.#loop.expectations.satisfied(id);
     const { now } = this.#core.sim;
-    const settled = this.#isBehind(id) ? undefined : this.#counts.settledStatus(replicaSet, now, isWaiting);
+    const settled = this.#isCacheStale(id)
+      ? undefined
+      : this.#counts.settledStatus(replicaSet, now, isWaiting);
     if (settled !== undefined) {
-      this.#loop.lookWhenAvailable(id, this.#counts.ripening(id, now), replicaSet.minReadySeconds);
+      this.#loop.requeueWhenAvailable(id, this.#counts.notYetAvailable(id, now), replicaSet.minReadySeconds);
       this.#writeStatus(replicaSet, settled, done);
       return;
     }
-    const active = activePods(replicaSet).filter((pod) => pod.id <= this.#heardPod || !this.#isBehind(id));
-    // The status is that of the pods found at the start, as in syncReplicaSet.
+    const active = activePods(replicaSet).filter(
+      (pod) => pod.id <= this.#lastObservedPod || !this.#isCacheStale(id),
+    );
+    // As in syncReplicaSet, the status describes the pods found at the start of the sync.
     const status = this.#statusOf(replicaSet, active);
     this.#manage(replicaSet, active, (managed) => {
       this.#writeStatus(replicaSet, status, (written) => done(managed && written));
     });
   }
 
-  #manage(replicaSet: ReplicaSetRecord, active: readonly PodRecord[], then: (ok: boolean) => void): void {
+  #manage(replicaSet: ReplicaSetRecord, active: readonly PodRecord[], done: (ok: boolean) => void): void {
     const { id, replicas } = replicaSet;
     const missing = replicas - active.length;
     if (missing === 0 || !this.#loop.expectations.satisfied(id)) {
-      then(true);
+      done(true);
       return;
     }
     if (missing > 0) {
       const count = Math.min(missing, BURST_REPLICAS);
-      this.#loop.createPods(id, count, () => newPodOf(this.#core.store, replicaSet), then);
+      this.#loop.createPods(id, count, () => newPodOf(this.#core.store, replicaSet), done);
       return;
     }
     const count = Math.min(-missing, BURST_REPLICAS);
     const surplus = replicaSetSurplus(this.#core, active, this.#relatedPods(replicaSet), count);
-    this.#loop.deletePods(id, surplus, then);
+    this.#loop.deletePods(id, surplus, done);
   }
 
-  /** Active pods of all ReplicaSets of the same Deployment; a ReplicaSet without one has no relatives. */
+  /**
+   * Returns the active pods of all ReplicaSets of the same Deployment, or none if the ReplicaSet has no
+   * Deployment.
+   */
   #relatedPods(replicaSet: ReplicaSetRecord): readonly PodRecord[] {
     if (replicaSet.deployment < 0) return [];
     const { store } = this.#core;
@@ -122,7 +135,7 @@ export class ReplicaSetController implements Controller {
       readyReplicas++;
       if (isAvailable(pod, minReadySeconds, now)) availableReplicas++;
     }
-    this.#loop.lookWhenAvailable(replicaSet.id, active, minReadySeconds);
+    this.#loop.requeueWhenAvailable(replicaSet.id, active, minReadySeconds);
     return {
       replicas: active.length,
       readyReplicas,
@@ -131,13 +144,13 @@ export class ReplicaSetController implements Controller {
     };
   }
 
-  #writeStatus(replicaSet: ReplicaSetRecord, status: ReplicaSetStatus, then: (ok: boolean) => void): void {
+  #writeStatus(replicaSet: ReplicaSetRecord, status: ReplicaSetStatus, done: (ok: boolean) => void): void {
     if (sameStatus(replicaSet.status, status)) {
-      then(true);
+      done(true);
       return;
     }
     this.#loop.client.submit({ type: "replicaSetStatus", replicaSet: replicaSet.id, status }, (outcome) =>
-      then(outcome === "ok"),
+      done(outcome === "ok"),
     );
   }
 }

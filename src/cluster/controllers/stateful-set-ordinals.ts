@@ -1,4 +1,7 @@
-/** What a StatefulSet does next (updateStatefulSet), by marks on its ordinals that are set anew only where a pod has changed. */
+/**
+ * Decides what a StatefulSet does next (updateStatefulSet). Each ordinal has marks that describe its state,
+ * and they are recomputed only where a pod has changed.
+ */
 
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -7,10 +10,10 @@ import type { IntOrPercent } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { PodRecord, StatefulSetRecord } from "../store/records.js";
 import { Marks } from "./marks.js";
-import type { PodPlaces } from "./pod-places.js";
+import type { PodSlots } from "./pod-slots.js";
 import { isAvailable, isTerminating } from "./pods.js";
 
-/** One sync's deed. */
+/** The action of one sync. */
 export type Action =
   | { readonly kind: "create"; readonly ordinals: readonly number[] }
   | { readonly kind: "delete"; readonly pods: readonly PodRecord[] }
@@ -22,47 +25,49 @@ const ALL = Number.POSITIVE_INFINITY;
 type Mark =
   | "missing"
   | "present"
-  /** It has a pod that is not terminating. */
+  /** The ordinal has a pod that is not terminating. */
   | "staying"
-  /** That pod has ended. */
+  /** The non-terminating pod has succeeded or failed. */
   | "ended"
-  /** That pod is of another revision. */
+  /** The non-terminating pod has another revision than the StatefulSet. */
   | "old"
-  /** It has a pod that is not Running and Ready, or is terminating. */
+  /** The ordinal has a pod that is terminating, or is not Running and Ready. */
   | "unhealthy"
-  /** It has no pod that has been healthy for minReadySeconds (isRunningAndAvailable). */
+  /** The ordinal has no pod that has been healthy for `minReadySeconds` (isRunningAndAvailable). */
   | "down";
 
-/** Of one set. */
+/** The ordinals of one StatefulSet. */
 export class StatefulSetOrdinals {
   readonly #set: StatefulSetRecord;
-  readonly #places: PodPlaces;
+  readonly #slots: PodSlots;
   readonly #marks = new Marks<Mark>();
-  /** That the marks are for. */
+  /** The revision for which the marks were computed. */
   #revision: number;
-  /** Ordinals below have their marks even if they never had a pod. */
+  /** All ordinals below this one have marks, even if they never had a pod. */
   #end = 0;
 
-  constructor(set: StatefulSetRecord, places: PodPlaces) {
+  constructor(set: StatefulSetRecord, slots: PodSlots) {
     this.#set = set;
-    this.#places = places;
+    this.#slots = slots;
     this.#revision = set.revision;
   }
 
-  /** OrderedReady takes one step at a time and waits for the pod before. */
+  /**
+   * Returns the action for this sync. With OrderedReady, it affects one pod at a time and waits for the
+   * preceding pods.
+   */
   nextAction(now: Micros): Action {
     const { revision, replicas, parallel } = this.#set;
-    if (this.#revision !== revision) this.#places.touchAll();
+    if (this.#revision !== revision) this.#slots.touchAll();
     this.#revision = revision;
-    while (this.#end < replicas) this.#places.touch(this.#end++);
-    for (const ordinal of this.#places.takeChanged(now))
-      this.#marks.set(ordinal, this.#marksOf(ordinal, now));
-    const scaling = parallel ? this.#scaleAtOnce() : (this.#fill() ?? this.#condemn());
+    while (this.#end < replicas) this.#slots.touch(this.#end++);
+    for (const ordinal of this.#slots.takeChanged(now)) this.#marks.set(ordinal, this.#marksOf(ordinal, now));
+    const scaling = parallel ? this.#scaleInParallel() : (this.#scaleUpOrdered() ?? this.#scaleDownOrdered());
     return scaling ?? this.#update() ?? WAIT;
   }
 
   #marksOf(ordinal: number, now: Micros): Mark[] {
-    const pod = this.#places.on(ordinal).at(-1);
+    const pod = this.#slots.on(ordinal).at(-1);
     if (pod === undefined) return ["missing", "down"];
     if (isTerminating(pod)) return ["present", "unhealthy", "down"];
     const marks: Mark[] = ["present", "staying"];
@@ -73,8 +78,11 @@ export class StatefulSetOrdinals {
     return marks;
   }
 
-  /** Missing pods are made, else ended ones go, else those beyond `replicas`, from the highest ordinal down. */
-  #scaleAtOnce(): Action | undefined {
+  /**
+   * Scales a Parallel StatefulSet. It creates missing pods, or else deletes terminated pods, or else deletes
+   * the pods beyond `replicas` from the highest ordinal down.
+   */
+  #scaleInParallel(): Action | undefined {
     const { replicas } = this.#set;
     const ordinals = this.#marks.with("missing").lowest(ALL, replicas);
     if (ordinals.length > 0) return { kind: "create", ordinals };
@@ -84,28 +92,31 @@ export class StatefulSetOrdinals {
     );
   }
 
-  /** The lowest ordinal that does not serve: its pod is made, or replaced if it has ended, or waited for. */
-  #fill(): Action | undefined {
+  /** Handles the lowest unavailable ordinal: creates its pod, deletes its terminated pod, or waits for it. */
+  #scaleUpOrdered(): Action | undefined {
     const [ordinal] = this.#marks.with("down").lowest(1, this.#set.replicas);
     if (ordinal === undefined) return undefined;
     if (this.#marks.has(ordinal, "missing")) return { kind: "create", ordinals: [ordinal] };
     return this.#marks.has(ordinal, "ended") ? this.#deletion([ordinal]) : WAIT;
   }
 
-  /** Of pods beyond `replicas` the highest goes. */
-  #condemn(): Action | undefined {
+  /** Deletes the pod with the highest ordinal beyond `replicas`. */
+  #scaleDownOrdered(): Action | undefined {
     const { replicas } = this.#set;
     const marks = this.#marks;
     const [highest] = marks.with("present").highest(1, replicas);
     if (highest === undefined) return undefined;
     if (!marks.has(highest, "staying")) return WAIT;
-    // An unhealthy pod is waited for, unless it is the first unhealthy one of all.
+    // The controller waits for an unavailable pod, unless it is the first unhealthy one.
     const firstUnhealthy =
       marks.has(highest, "unhealthy") && marks.with("unhealthy").highest(1, replicas, highest).length === 0;
     return !marks.has(highest, "down") || firstUnhealthy ? this.#deletion([highest]) : WAIT;
   }
 
-  /** Rolling update from the highest ordinal down to the partition, one pod at a time, Parallel sets included. */
+  /**
+   * Performs a rolling update from the highest ordinal down to the partition, one pod at a time, also for
+   * Parallel StatefulSets.
+   */
   #update(): Action | undefined {
     const { onDelete, maxUnavailable, partition = 0, replicas } = this.#set;
     if (onDelete) return undefined;
@@ -117,21 +128,21 @@ export class StatefulSetOrdinals {
   }
 
   /**
-   * With the feature gate MaxUnavailableStatefulSet, from the highest ordinal down to the partition: as many as may still be
-   * missed. Whoever is unavailable counts, below the partition and of the old template too (updateStatefulSetAfterInvariantEstablished
-   * of 1.36).
+   * With the MaxUnavailableStatefulSet feature gate, deletes as many old pods as `maxUnavailable` still
+   * allows, from the highest ordinal down to the partition. Every unavailable ordinal counts, including those
+   * below the partition and those with an old pod (updateStatefulSetAfterInvariantEstablished in 1.36).
    */
   #updateSeveral(maxUnavailable: IntOrPercent): Action | undefined {
     const { partition = 0, replicas } = this.#set;
     const allowed = Math.max(1, resolveIntOrPercent(maxUnavailable, replicas, "down"));
-    const left = allowed - this.#marks.with("down").countBelow(replicas);
-    return this.#deletion(this.#marks.with("old").highest(left, partition, replicas));
+    const remaining = allowed - this.#marks.with("down").countBelow(replicas);
+    return this.#deletion(this.#marks.with("old").highest(remaining, partition, replicas));
   }
 
-  /** undefined where there are none. */
+  /** Returns the action that deletes the ordinals' pods, or undefined if there are none. */
   #deletion(ordinals: readonly number[]): Action | undefined {
     const pods = ordinals.map((ordinal) =>
-      present(this.#places.on(ordinal).at(-1), "what is deleted is there"),
+      present(this.#slots.on(ordinal).at(-1), "what is deleted is there"),
     );
     return pods.length > 0 ? { kind: "delete", pods } : undefined;
   }

@@ -1,7 +1,8 @@
 /**
- * The StatefulSet controller (pkg/controller/statefulset): one pod an ordinal, and no second one until the first is
- * gone from the API. A missing pod whose ordinal an update has not reached comes from the old template only where a
- * partition, or no strategy's details at all, says so (newVersionedStatefulSetPod).
+ * The StatefulSet controller (pkg/controller/statefulset). It keeps one pod per ordinal, and creates no
+ * replacement until the previous pod is gone from the API. If a pod is lost before a rolling update has
+ * reached its ordinal, it is recreated from the old template only if it is below the partition or the
+ * strategy has no `rollingUpdate` settings (newVersionedStatefulSetPod).
  */
 import { present } from "../../base/assert.js";
 import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.js";
@@ -10,7 +11,7 @@ import type { StatefulSetRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
-import { PodPlaces } from "./pod-places.js";
+import { PodSlots } from "./pod-slots.js";
 import { StatefulSetOrdinals } from "./stateful-set-ordinals.js";
 import type { WorkQueues } from "./work-queue.js";
 
@@ -19,15 +20,15 @@ export class StatefulSetController implements Controller {
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #statuses = new Map<number, string>();
-  /** By set. */
-  readonly #places: readonly PodPlaces[];
+  /** Indexed by StatefulSet id. */
+  readonly #slots: readonly PodSlots[];
   readonly #ordinals: readonly StatefulSetOrdinals[];
 
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
-    this.#places = PodPlaces.follow(core.store, "StatefulSet");
-    this.#ordinals = this.#places.map(
-      (places, id) => new StatefulSetOrdinals(core.store.statefulSet(id), places),
+    this.#slots = PodSlots.track(core.store, "StatefulSet");
+    this.#ordinals = this.#slots.map(
+      (slots, id) => new StatefulSetOrdinals(core.store.statefulSet(id), slots),
     );
     this.#loop = new ControllerLoop(core, queues, this.name, (id, done) => this.#sync(id, done));
   }
@@ -82,14 +83,14 @@ export class StatefulSetController implements Controller {
   }
 
   #writeStatus(set: StatefulSetRecord, done: (ok: boolean) => void): void {
-    const places = present(this.#places[set.id], "each set's pods are followed");
-    const { ready } = places;
-    const updated = places.stayingOfRevision(set.revision);
+    const slots = present(this.#slots[set.id], "each set's pods are followed");
+    const { ready } = slots;
+    const updated = slots.nonTerminatingOfRevision(set.revision);
     let { currentRevision } = set.status;
-    let currentReplicas = places.stayingOfRevision(currentRevision);
+    let currentReplicas = slots.nonTerminatingOfRevision(currentRevision);
     const { replicas } = set;
-    this.#loop.lookWhenAvailable(set.id, places.ripening(this.#core.sim.now), set.minReadySeconds);
-    // The roll-out has ended (completeRollingUpdate).
+    this.#loop.requeueWhenAvailable(set.id, slots.notYetAvailable(this.#core.sim.now), set.minReadySeconds);
+    // The rollout is complete (completeRollingUpdate).
     if (!set.onDelete && [set.pods.size, ready, updated].every((count) => count === replicas)) {
       currentRevision = set.revision;
       currentReplicas = updated;
@@ -110,7 +111,7 @@ export class StatefulSetController implements Controller {
   }
 }
 
-/** The revision that a missing pod is made from. */
+/** Returns the revision from which a missing pod is created. */
 function revisionFor({ onDelete, partition, revision, status }: StatefulSetRecord, ordinal: number): number {
   return !onDelete && ordinal < (partition ?? status.currentReplicas) ? status.currentRevision : revision;
 }

@@ -1,7 +1,8 @@
 /**
- * client-go's rate-limited work queue: a key is waiting at most once, is worked on by one worker at a time, and comes
- * again later where its sync failed. A controller has so many workers; each has one key in hand until its requests are
- * answered, the waits of the client's rate limit included. One host for all controllers owns the events.
+ * client-go's rate-limited work queue. A key is queued at most once, is processed by one worker at a time,
+ * and is requeued with back-off if its sync fails. A controller has a fixed number of workers. Each holds its
+ * key until all its requests have completed, including the time spent in the client's rate limiter. {@link
+ * WorkQueues} handles the simulation events of all queues.
  */
 import { assert, fail } from "../../base/assert.js";
 import { dropFirst } from "../../base/units/lists.js";
@@ -9,19 +10,25 @@ import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
 import type { ClusterCore } from "../core.js";
 
-/** workqueue.DefaultControllerRateLimiter: 5 ms doubling to 1000 s. */
+/** The back-off of workqueue.DefaultControllerRateLimiter: 5 ms, doubling up to 1000 s. */
 const BACKOFF_BASE_US = 5 * MILLISECOND;
 const BACKOFF_MAX_US = 1_000 * SECOND;
-/** An event's detail is epoch × this + key. */
+/** An event's detail is `epoch × KEYS_END + key`. */
 const KEYS_END = 0x1_0000_0000;
 
-/** Workers of a queue where its controller says nothing else (--concurrent-deployment-syncs and its like). */
+/** The default number of workers (--concurrent-deployment-syncs and similar flags). */
 const WORKERS = 5;
 
-/** Works on one key; calls `done` once, with whether it went well. A key is the id of a store's record. */
+/**
+ * Processes one key, which is the id of a record in the store, and calls `done` once with whether it
+ * succeeded.
+ */
 export type Sync = (key: number, done: (ok: boolean) => void) => void;
 
-/** The queues of all controllers, and the handlers of their events (subject: queue; detail: epoch and key). */
+/**
+ * The queues of all controllers and their event handlers. An event's subject is the queue, and its detail
+ * holds the epoch and the key.
+ */
 export class WorkQueues {
   readonly #core: ClusterCore;
   readonly #queues: WorkQueue[] = [];
@@ -30,7 +37,7 @@ export class WorkQueues {
     this.#core = core;
   }
 
-  /** A new queue, stopped. */
+  /** Creates a queue, which is initially stopped. */
   create(name: string, sync: Sync, options: QueueOptions = {}): WorkQueue {
     const queue = new WorkQueue(this.#core, this.#queues.length, name, sync, options);
     this.#queues.push(queue);
@@ -50,14 +57,14 @@ export class WorkQueues {
 }
 
 export interface QueueOptions {
-  /** First delay after a failed sync. */
+  /** The initial back-off after a failed sync. */
   readonly backoffBaseUs?: Micros;
-  /** Keys that are worked on side by side. */
+  /** The number of keys that are processed concurrently. */
   readonly workers?: number;
 }
 
 interface KeyState {
-  /** To be worked on (again). */
+  /** The key needs a sync. */
   dirty: boolean;
   processing: boolean;
   failures: number;
@@ -71,17 +78,17 @@ export class WorkQueue {
   readonly #backoffBaseUs: Micros;
   readonly #workers: number;
   #keys = new IdMap<KeyState>();
-  /** When a key is added that waits. */
+  /** The time at which each delayed key is added. */
   readonly #delayed = new Map<number, Micros>();
-  /** Keys whose time has come and that wait for a worker, first come first served. */
+  /** Keys that are due and wait for a worker, in FIFO order. */
   readonly #ready: number[] = [];
-  /** How many of them were taken. */
+  /** The number of keys at the front of `#ready` that workers have taken. */
   #taken = 0;
   #taking = false;
-  /** Workers with a key in hand. */
+  /** The number of busy workers. */
   #busy = 0;
   #running = false;
-  /** Events of an earlier epoch belong to a process that died. */
+  /** Incremented when the queue stops. Events from an earlier epoch are ignored. */
   #epoch = 0;
 
   constructor(core: ClusterCore, id: number, name: string, sync: Sync, options: QueueOptions) {
@@ -93,13 +100,13 @@ export class WorkQueue {
     this.#workers = options.workers ?? WORKERS;
   }
 
-  /** Empty, and taking keys. */
+  /** Empties the queue and starts accepting keys. */
   start(): void {
     this.stop();
     this.#running = true;
   }
 
-  /** Forgets everything and takes no keys. */
+  /** Empties the queue and stops accepting keys. */
   stop(): void {
     this.#running = false;
     this.#epoch++;
@@ -110,7 +117,7 @@ export class WorkQueue {
     this.#busy = 0;
   }
 
-  /** Something happened to the key: it is synced soon, once for all that happens until then. */
+  /** Schedules a sync of the key. Further additions before the sync starts are merged into it. */
   add(key: number): void {
     if (!this.#running) return;
     const state = this.#state(key);
@@ -119,7 +126,7 @@ export class WorkQueue {
     if (!state.processing) this.#scheduleSync(key);
   }
 
-  /** As {@link add}, so much later. Of several waits the earliest counts, and the key is added once. */
+  /** Adds the key after a delay. If the key is already delayed, only the earlier time counts. */
   addAfter(key: number, delayUs: Micros): void {
     if (!this.#running) return;
     const { sim } = this.#core;
@@ -129,7 +136,7 @@ export class WorkQueue {
     sim.after(delayUs, sim.kinds["controller-timer"], this.#id, this.#epoch * KEYS_END + key);
   }
 
-  /** A sync's time has come. */
+  /** Hands a key whose sync is due to the workers. */
   work(detail: number): void {
     if (!this.#isCurrent(detail)) return;
     const key = keyOf(detail);
@@ -137,7 +144,10 @@ export class WorkQueue {
     this.#takeReady();
   }
 
-  /** A loop, not a recursion: syncs that end at once hand on to the next one. */
+  /**
+   * Starts syncs while workers are free. It loops instead of recursing, because many syncs finish
+   * synchronously.
+   */
   #takeReady(): void {
     if (this.#taking) return;
     this.#taking = true;
@@ -151,7 +161,7 @@ export class WorkQueue {
     this.#taking = false;
   }
 
-  /** A free worker begins with a key. */
+  /** Starts the sync of a key on a free worker. */
   #take(key: number): void {
     const state = this.#state(key);
     assert(state.dirty && !state.processing, "a key is worked on once at a time, and only when it was added");
@@ -164,7 +174,7 @@ export class WorkQueue {
     });
   }
 
-  /** A delayed key's time has come. */
+  /** Adds a key whose delay has ended. */
   timeUp(detail: number): void {
     const key = keyOf(detail);
     if (!this.#isCurrent(detail) || this.#delayed.get(key) !== this.#core.sim.now) return;
@@ -203,7 +213,10 @@ export class WorkQueue {
   }
 }
 
-/** Its low 32 bits. A remainder would be a double, here and in every record that gets the key. */
+/**
+ * Extracts the key from the low 32 bits. With `%`, V8 would represent the key as a double, here and in every
+ * record that stores it.
+ */
 function keyOf(detail: number): number {
   return detail | 0;
 }

@@ -1,6 +1,7 @@
 /**
- * People and runbooks: each waits for its moment, or looks at the API and at etcd's members every 10 s for what it is to act on, and then takes
- * its steps one after another. What it has acted on it leaves alone until that was well in between.
+ * Actors, which stand for operators and runbooks. An actor either starts at fixed times or polls the API and
+ * etcd every 10 s for its trigger, and then runs its steps in order. It does not act on the same object again
+ * until that object has recovered in between.
  */
 
 import { present } from "../../base/assert.js";
@@ -16,27 +17,27 @@ import type { Etcdctl } from "./etcdctl.js";
 import type { Kubectl } from "./kubectl.js";
 import type { NodeUpgrades } from "./node-upgrades.js";
 
-/** A dashboard's or an alert's rhythm; assumed. */
-const LOOK_US = 10 * SECOND;
+/** The assumed refresh interval of a dashboard or an alert. */
+const POLL_US = 10 * SECOND;
 
 const NO_MEMBER = -1;
 
-/** What an actor acts on. */
-interface Seen {
+/** The objects that triggered an actor. */
+interface Triggering {
   readonly nodes: readonly number[];
   readonly pods: readonly PodRecord[];
-  /** Of etcd. */
+  /** The ids of etcd members. */
   readonly members: readonly number[];
 }
 
-const NOTHING: Seen = { nodes: [], pods: [], members: [] };
+const NO_OBJECTS: Triggering = { nodes: [], pods: [], members: [] };
 
-/** What people work with. */
+/** The tools that operators use. */
 export interface ActorTools {
   readonly kubectl: Kubectl;
   readonly etcdctl: Etcdctl;
   readonly upgrades: NodeUpgrades;
-  /** The processes' files are written, and the processes asked to end. */
+  /** Writes the control-plane components' configuration files and asks their processes to exit. */
   readonly reconfigure: (settings: Extract<ActorStep, { kind: "reconfigure" }>) => void;
 }
 
@@ -46,9 +47,12 @@ export class Actors {
   readonly #etcdctl: Etcdctl;
   readonly #upgrades: NodeUpgrades;
   readonly #reconfigure: ActorTools["reconfigure"];
-  /** By actor, then node or pod: when it was first seen so, and whether that was acted on. */
-  readonly #troubles: readonly Map<number, { readonly sinceUs: Micros; acted: boolean }>[];
-  readonly #turns: number[];
+  /**
+   * By actor, then object id: since when the object has matched the trigger, and whether the actor has acted
+   * on it.
+   */
+  readonly #matches: readonly Map<number, { readonly sinceUs: Micros; acted: boolean }>[];
+  readonly #runCounts: number[];
 
   constructor(core: ClusterCore, { kubectl, etcdctl, upgrades, reconfigure }: ActorTools) {
     this.#core = core;
@@ -56,45 +60,45 @@ export class Actors {
     this.#etcdctl = etcdctl;
     this.#upgrades = upgrades;
     this.#reconfigure = reconfigure;
-    this.#troubles = core.model.actors.map(() => new Map());
-    this.#turns = core.model.actors.map(() => 0);
+    this.#matches = core.model.actors.map(() => new Map());
+    this.#runCounts = core.model.actors.map(() => 0);
   }
 
   readonly handlers = {
-    /** `at`: its moment has come; else it looks. */
+    /** Starts an actor with an `at` trigger, or lets any other actor poll. */
     actor: (index: number) => {
       const actor = this.#core.model.actors[index] as ActorModel;
-      if (actor.trigger.kind === "at") this.#act(index, NOTHING);
-      else this.#look(index);
+      if (actor.trigger.kind === "at") this.#act(index, NO_OBJECTS);
+      else this.#poll(index);
     },
   };
 
-  /** Before the run. */
+  /** Schedules the actors' first events. Called before the run. */
   start(): void {
     const { sim, model } = this.#core;
     model.actors.forEach(({ trigger }, index) => {
-      const moments = trigger.kind === "at" ? trigger.timesUs : [LOOK_US];
-      for (const atUs of moments) if (atUs <= model.horizonUs) sim.schedule(atUs, sim.kinds.actor, index);
+      const timesUs = trigger.kind === "at" ? trigger.timesUs : [POLL_US];
+      for (const atUs of timesUs) if (atUs <= model.horizonUs) sim.schedule(atUs, sim.kinds.actor, index);
     });
   }
 
-  #look(index: number): void {
+  #poll(index: number): void {
     const { sim, store } = this.#core;
-    sim.after(LOOK_US, sim.kinds.actor, index);
+    sim.after(POLL_US, sim.kinds.actor, index);
     const { trigger } = this.#core.model.actors[index] as ActorModel;
     if (trigger.kind === "at") return;
     if (trigger.kind === "noEtcdLeader" || trigger.kind === "etcdMemberDown") {
-      const members = this.#membersThat(trigger.kind);
+      const members = this.#matchingMembers(trigger.kind);
       const due = this.#due(index, members, () => sim.now, trigger.forUs);
-      if (due.length > 0) this.#act(index, { ...NOTHING, members: due.map(({ id }) => id) });
+      if (due.length > 0) this.#act(index, { ...NO_OBJECTS, members: due.map(({ id }) => id) });
       return;
     }
-    // Without an API nobody sees anything new there.
+    // The remaining triggers need the API.
     if (firstCentreWithApi(this.#core) < 0) return;
     if (trigger.kind === "nodeNotReady") {
-      const unwell = store.nodes.filter(({ exists, ready }) => exists && ready !== "True");
-      const due = this.#due(index, unwell, () => sim.now, trigger.forUs);
-      if (due.length > 0) this.#act(index, { ...NOTHING, nodes: due.map(({ id }) => id) });
+      const notReady = store.nodes.filter(({ exists, ready }) => exists && ready !== "True");
+      const due = this.#due(index, notReady, () => sim.now, trigger.forUs);
+      if (due.length > 0) this.#act(index, { ...NO_OBJECTS, nodes: due.map(({ id }) => id) });
       return;
     }
     if (trigger.kind === "rolloutFailed") {
@@ -102,7 +106,7 @@ export class Actors {
         ({ workload, progress }) =>
           workload === trigger.of && progress?.reason === "ProgressDeadlineExceeded",
       );
-      if (this.#due(index, failed, () => sim.now, 0).length > 0) this.#act(index, NOTHING);
+      if (this.#due(index, failed, () => sim.now, 0).length > 0) this.#act(index, NO_OBJECTS);
       return;
     }
     const pods = [...store.livePods].filter(({ node, deletingUs }) =>
@@ -113,50 +117,53 @@ export class Actors {
     const due = this.#due(index, pods, since, trigger.forUs);
     if (due.length === 0) return;
     const nodes = [...new Set(due.map(({ node }) => node))].filter((node) => node >= 0);
-    this.#act(index, { ...NOTHING, nodes, pods: due });
+    this.#act(index, { ...NO_OBJECTS, nodes, pods: due });
   }
 
-  /** Members that are down; or, while nobody leads, the group as a whole. */
-  #membersThat(kind: "noEtcdLeader" | "etcdMemberDown"): { readonly id: number }[] {
+  /**
+   * Returns the members that are down or, for `noEtcdLeader`, one placeholder for the whole group while it
+   * has no leader.
+   */
+  #matchingMembers(kind: "noEtcdLeader" | "etcdMemberDown"): { readonly id: number }[] {
     const { etcd } = this.#core;
     if (kind === "noEtcdLeader") return etcd.leader() < 0 ? [{ id: NO_MEMBER }] : [];
     const down = etcd.voters().filter((member) => !etcd.memberUp(member));
     return down.map((id) => ({ id }));
   }
 
-  /** Those that have been so for long enough and were not acted on yet. */
-  #due<Thing extends { readonly id: number }>(
+  /** Returns the objects that have matched the trigger for `forUs` and have not been acted on yet. */
+  #due<Item extends { readonly id: number }>(
     index: number,
-    things: readonly Thing[],
-    since: (thing: Thing) => Micros,
+    items: readonly Item[],
+    since: (item: Item) => Micros,
     forUs: Micros,
-  ): Thing[] {
-    const known = this.#troubles[index] as Map<number, { readonly sinceUs: Micros; acted: boolean }>;
-    const ids = new Set(things.map(({ id }) => id));
+  ): Item[] {
+    const known = this.#matches[index] as Map<number, { readonly sinceUs: Micros; acted: boolean }>;
+    const ids = new Set(items.map(({ id }) => id));
     for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
-    return things.filter((thing) => {
-      const trouble = known.get(thing.id) ?? { sinceUs: since(thing), acted: false };
-      known.set(thing.id, trouble);
-      if (trouble.acted || this.#core.sim.now - trouble.sinceUs < forUs) return false;
-      trouble.acted = true;
+    return items.filter((item) => {
+      const match = known.get(item.id) ?? { sinceUs: since(item), acted: false };
+      known.set(item.id, match);
+      if (match.acted || this.#core.sim.now - match.sinceUs < forUs) return false;
+      match.acted = true;
       return true;
     });
   }
 
-  #act(index: number, seen: Seen): void {
+  #act(index: number, triggering: Triggering): void {
     const { streams, model } = this.#core;
     const { name, afterUs, steps } = model.actors[index] as ActorModel;
-    const turn = this.#turns[index] ?? 0;
-    this.#turns[index] = turn + 1;
-    const delay = quantile(afterUs, streams.counted(`actor/${name}`).uniform(turn));
-    this.#kubectl.wait(Math.max(0, Math.round(delay)), () => this.#step(name, steps, 0, seen));
+    const runIndex = this.#runCounts[index] ?? 0;
+    this.#runCounts[index] = runIndex + 1;
+    const delay = quantile(afterUs, streams.counted(`actor/${name}`).uniform(runIndex));
+    this.#kubectl.wait(Math.max(0, Math.round(delay)), () => this.#step(name, steps, 0, triggering));
   }
 
-  #step(name: string, steps: readonly ActorStep[], nth: number, seen: Seen): void {
+  #step(name: string, steps: readonly ActorStep[], nth: number, triggering: Triggering): void {
     const step = steps[nth];
     if (step === undefined) return;
     this.#core.observer.actor(name, step.kind);
-    const next = (): void => this.#step(name, steps, nth + 1, seen);
+    const next = (): void => this.#step(name, steps, nth + 1, triggering);
     const kubectl = this.#kubectl;
     switch (step.kind) {
       case "wait":
@@ -186,19 +193,23 @@ export class Actors {
       case "promote":
       case "removeMember": {
         const request = requestOf(step.kind);
-        const members = step.member === "seen" ? seen.members : [step.member];
-        all(members, (member, done) => this.#etcdctl.change({ ...request, member }, done), next);
+        const members = step.member === "seen" ? triggering.members : [step.member];
+        inParallel(members, (member, done) => this.#etcdctl.change({ ...request, member }, done), next);
         return;
       }
       case "upgrade":
-        this.#upgrades.run(step.nodes === "seen" ? seen.nodes : this.#nodesOf(step.nodes), step, next);
+        this.#upgrades.run(step.nodes === "seen" ? triggering.nodes : this.#nodesOf(step.nodes), step, next);
         return;
       case "deletePods":
-        all(this.#podsOf(step.of, seen), (pod, done) => kubectl.deletePod(pod, step.force, done), next);
+        inParallel(
+          this.#podsOf(step.of, triggering),
+          (pod, done) => kubectl.deletePod(pod, step.force, done),
+          next,
+        );
         return;
       default:
-        all(
-          step.nodes === "seen" ? seen.nodes : this.#nodesOf(step.nodes),
+        inParallel(
+          step.nodes === "seen" ? triggering.nodes : this.#nodesOf(step.nodes),
           (node, done) => {
             if (step.kind === "drain") kubectl.drain(node, done);
             else if (step.kind === "cordon" || step.kind === "uncordon") {
@@ -215,11 +226,13 @@ export class Actors {
     return resolveTargets(targets, store.livePods).flatMap((target) => nodesOf(model.topology, target));
   }
 
-  /** Pods of a workload, one by its name, or those that were seen. */
-  #podsOf(of: string | undefined, seen: Seen): readonly PodRecord[] {
+  /** Returns the pods of a workload, a single pod by name, or the pods that triggered the actor. */
+  #podsOf(of: string | undefined, triggering: Triggering): readonly PodRecord[] {
     if (of === undefined) {
       const { store } = this.#core;
-      return seen.pods.length > 0 ? seen.pods : seen.nodes.flatMap((node) => [...store.node(node).pods]);
+      return triggering.pods.length > 0
+        ? triggering.pods
+        : triggering.nodes.flatMap((node) => [...store.node(node).pods]);
     }
     return [...this.#core.store.livePods].filter((pod) => pod.workload === of || podKey(pod) === of);
   }
@@ -237,17 +250,17 @@ function requestOf(kind: "addMember" | "promote" | "removeMember") {
   return { type: kind === "promote" ? "memberPromote" : "memberRemove" } as const;
 }
 
-/** Does `each` for all things at once, then `done`. */
-function all<Thing>(
-  things: readonly Thing[],
-  each: (thing: Thing, done: () => void) => void,
+/** Runs `each` for all items in parallel, and calls `done` when all have finished. */
+function inParallel<Item>(
+  items: readonly Item[],
+  each: (item: Item, done: () => void) => void,
   done: () => void,
 ): void {
-  let left = things.length;
-  if (left === 0) done();
-  for (const thing of things) {
-    each(thing, () => {
-      if (--left === 0) done();
+  let remaining = items.length;
+  if (remaining === 0) done();
+  for (const item of items) {
+    each(item, () => {
+      if (--remaining === 0) done();
     });
   }
 }

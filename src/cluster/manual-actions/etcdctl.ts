@@ -1,4 +1,4 @@
-/** What people do to etcd's members by hand. */
+/** Manual operations on etcd's members. */
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
@@ -6,87 +6,90 @@ import type { LostWrites, MemberChange } from "../etcd/etcd-membership.js";
 import type { EtcdLoss } from "../results/etcd-losses.js";
 import type { Kubectl } from "./kubectl.js";
 
-/** What was refused is typed again after this; assumed. */
+/** The assumed time after which an operator retries a failed command. */
 const RETRY_US = SECOND;
-/** etcdctl's --command-timeout. */
-const PATIENCE_US = 5 * SECOND;
+/** The default of etcdctl's --command-timeout. */
+const COMMAND_TIMEOUT_US = 5 * SECOND;
 
 type EtcdTools = Pick<EtcdMembers, "backUp" | "change" | "forceNewCluster" | "restore" | "writtenUntilUs">;
 
 export class Etcdctl {
   readonly #core: ClusterCore;
   readonly #etcd: EtcdTools;
-  readonly #lost: (loss: EtcdLoss) => void;
+  readonly #onLoss: (loss: EtcdLoss) => void;
   readonly #kubectl: Pick<Kubectl, "wait">;
 
-  /** `lost` hears what was lost when etcd goes on, also where that is nothing. */
+  /** `onLoss` is called after each successful recovery with the lost writes, even if there are none. */
   constructor(
     core: ClusterCore,
     kubectl: Pick<Kubectl, "wait">,
     etcd: EtcdTools,
-    lost: (loss: EtcdLoss) => void,
+    onLoss: (loss: EtcdLoss) => void,
   ) {
-    this.#lost = lost;
+    this.#onLoss = onLoss;
     this.#etcd = etcd;
     this.#core = core;
     this.#kubectl = kubectl;
   }
 
-  /** Is asked again until the group has agreed; then comes `done`. */
+  /** Retries the membership change until it succeeds, and then calls `done`. */
   change(request: MemberChange, done: () => void): void {
-    let isAnswered = false;
-    const answered = (refusal: string | undefined): void => {
-      if (isAnswered) return;
-      isAnswered = true;
-      // The answer comes from within etcd's own events: what follows is an event of the cluster.
-      if (refusal === undefined) this.#kubectl.wait(0, done);
+    let isFinished = false;
+    const onResult = (error: string | undefined): void => {
+      if (isFinished) return;
+      isFinished = true;
+      // The response arrives inside etcd's nested simulation, so the next step is scheduled as a cluster
+      // event.
+      if (error === undefined) this.#kubectl.wait(0, done);
       else this.#kubectl.wait(RETRY_US, () => this.change(request, done));
     };
-    this.#etcd.change(request, answered);
-    if (!isAnswered) this.#kubectl.wait(PATIENCE_US, () => answered("no answer"));
+    this.#etcd.change(request, onResult);
+    if (!isFinished) this.#kubectl.wait(COMMAND_TIMEOUT_US, () => onResult("no answer"));
   }
 
-  /** One member goes on alone. Where that is refused, `by` has stopped there, and `done` is not called. */
-  forceNewCluster(member: number, by: string, done: () => void): void {
+  /**
+   * Restarts one member as a single-member cluster. If that fails, the actor stops and `done` is not called.
+   */
+  forceNewCluster(member: number, actor: string, done: () => void): void {
     const name = this.#core.model.controlPlane.etcd.members[member]?.name;
     const untilUs = this.#etcd.writtenUntilUs;
-    this.#recover("forceNewCluster", untilUs, this.#etcd.forceNewCluster(member), `${name}: `, by, done);
+    this.#recover("forceNewCluster", untilUs, this.#etcd.forceNewCluster(member), `${name}: `, actor, done);
   }
 
-  /** etcdctl snapshot save. */
+  /** Saves a backup (`etcdctl snapshot save`). */
   backUp(member: number): void {
     this.#etcd.backUp(member);
   }
 
-  /** The members begin anew with the last backup; the same of refusals. */
-  restore(members: readonly number[], by: string, done: () => void): void {
+  /** Restores the members from the last backup. If that fails, the actor stops and `done` is not called. */
+  restore(members: readonly number[], actor: string, done: () => void): void {
     const untilUs = this.#etcd.writtenUntilUs;
-    this.#recover("restore", untilUs, this.#etcd.restore(members), "", by, done);
+    this.#recover("restore", untilUs, this.#etcd.restore(members), "", actor, done);
   }
 
   #recover(
     step: string,
     untilUs: Micros,
     outcome: string | LostWrites,
-    who: string,
-    by: string,
+    prefix: string,
+    actor: string,
     done: () => void,
   ): void {
     const { observer, sim } = this.#core;
     if (typeof outcome !== "string") {
       const { writes, sinceUs } = outcome;
-      this.#lost({ atUs: sim.now, sinceUs, untilUs: Math.max(sinceUs, untilUs), writes });
+      this.#onLoss({ atUs: sim.now, sinceUs, untilUs: Math.max(sinceUs, untilUs), writes });
       done();
       return;
     }
-    observer.actor(by, `${step} refused: ${outcome}`);
-    observer.condition(`${step}/${by}`, {
+    observer.actor(actor, `${step} refused: ${outcome}`);
+    observer.condition(`${step}/${actor}`, {
       of: "etcd",
       condition: "notRecovered",
       cause: null,
       amount: 1,
       unit: "members",
-      detail: `${who}${outcome}`,
+      detail: `${prefix}${outcome}`,
     });
   }
 }

@@ -1,4 +1,6 @@
-/** Nodes that people take out one after the other: drained, off for a while, on again, uncordoned. */
+/**
+ * Rolling node upgrades, in which each node is drained, shut down for a while, started again and uncordoned.
+ */
 
 import { SECOND } from "../../base/units/time.js";
 import type { CounterBasedStream } from "../../engine/random.js";
@@ -8,12 +10,12 @@ import type { ActorStep } from "../model.js";
 import type { ConditionFact } from "../observer.js";
 import type { Kubectl } from "./kubectl.js";
 
-/** Whoever waits for a node to be Ready looks so often; assumed. */
-const LOOK_US = SECOND;
+/** The assumed interval at which an operator checks whether a node is Ready. */
+const POLL_US = SECOND;
 
-/** What switches machines. */
+/** Turns machines off and on. */
 export interface Machines {
-  /** In order: the kubelet stops what runs first. */
+  /** Shuts the node down gracefully, so that the kubelet stops its pods first. */
   shutDown(node: number): void;
   start(node: number): void;
 }
@@ -24,25 +26,25 @@ export class NodeUpgrades {
   readonly #core: ClusterCore;
   readonly #kubectl: Kubectl;
   readonly #machines: Machines;
-  readonly #draws: CounterBasedStream;
+  readonly #stream: CounterBasedStream;
   #runs = 0;
-  /** By node: how often it was upgraded. */
+  /** The number of upgrades of each node so far. */
   readonly #counts: number[] = [];
 
   constructor(core: ClusterCore, kubectl: Kubectl, machines: Machines) {
     this.#core = core;
     this.#kubectl = kubectl;
     this.#machines = machines;
-    this.#draws = core.streams.counted("node-upgrades");
+    this.#stream = core.streams.counted("node-upgrades");
   }
 
-  /** All nodes in their order, at most `atOnce` at a time; `done` when the last one is back. */
-  run(nodes: readonly number[], how: Upgrade, done: () => void): void {
+  /** Upgrades the nodes in order, at most `atOnce` at a time, and calls `done` when the last one is back. */
+  run(nodes: readonly number[], settings: Upgrade, done: () => void): void {
     const waiting = [...nodes];
     const key = `upgrade/${this.#runs++}`;
-    let underWay = 0;
+    let inProgress = 0;
     let upgraded = 0;
-    const tell = (): void => {
+    const report = (): void => {
       const { observer } = this.#core;
       const fact: ConditionFact = {
         of: "nodes",
@@ -59,25 +61,25 @@ export class NodeUpgrades {
     const next = (): void => {
       const node = waiting.shift();
       if (node !== undefined) {
-        underWay++;
-        this.#upgrade(node, how, () => {
-          underWay--;
+        inProgress++;
+        this.#upgrade(node, settings, () => {
+          inProgress--;
           upgraded++;
-          tell();
+          report();
           next();
         });
-      } else if (underWay === 0) done();
+      } else if (inProgress === 0) done();
     };
-    if (nodes.length > 0) tell();
+    if (nodes.length > 0) report();
     if (nodes.length === 0) done();
-    for (let place = 0; place < Math.min(how.atOnce, nodes.length); place++) next();
+    for (let slot = 0; slot < Math.min(settings.atOnce, nodes.length); slot++) next();
   }
 
   #upgrade(node: number, { takesUs }: Upgrade, done: () => void): void {
     const { observer } = this.#core;
     const count = this.#counts[node] ?? 0;
     this.#counts[node] = count + 1;
-    const offUs = Math.max(1, Math.round(quantile(takesUs, this.#draws.uniform(node, count))));
+    const offUs = Math.max(1, Math.round(quantile(takesUs, this.#stream.uniform(node, count))));
     this.#kubectl.drain(node, () => {
       observer.maintenance(node, true);
       this.#machines.shutDown(node);
@@ -92,7 +94,7 @@ export class NodeUpgrades {
   }
 
   #whenReady(node: number, done: () => void): void {
-    this.#kubectl.wait(LOOK_US, () => {
+    this.#kubectl.wait(POLL_US, () => {
       if (this.#core.store.node(node).ready === "True") done();
       else this.#whenReady(node, done);
     });

@@ -1,10 +1,10 @@
-/** What has become of the API's objects, change by change: a watcher is as far as it has come in this list. */
+/** The log of all changes to API objects. A watcher's progress is its position in this log. */
 import type { ApiChange, ChangeListener } from "./writes.js";
 
 export class ChangeLog {
-  /** In order; the index + 1 of one is its revision. */
+  /** The changes in order. A change's revision is its index + 1. */
   readonly changes: ApiChange[] = [];
-  /** Told of each change at once, in the order in which they came. */
+  /** Called synchronously for each change, in order of registration. */
   readonly listeners: ChangeListener[] = [];
 
   append(change: ApiChange): void {

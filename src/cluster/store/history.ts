@@ -1,4 +1,7 @@
-/** What was written to the API, in order, so that its objects can be made again as they were at some moment. */
+/**
+ * The successful writes to the API, in order. Replaying them rebuilds the objects as they were at an earlier
+ * time.
+ */
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model.js";
 import { applyInitialObjects } from "./initial-objects.js";
@@ -7,8 +10,8 @@ import type { ApiWrite } from "./writes.js";
 
 type Step =
   | { readonly atUs: Micros; readonly write: ApiWrite }
-  /** The objects went back to how they were before that many steps. */
-  | { readonly atUs: Micros; readonly backTo: number; readonly lit: ReadonlySet<number> };
+  /** A rollback to the state after `backTo` steps. */
+  | { readonly atUs: Micros; readonly backTo: number; readonly poweredNodes: ReadonlySet<number> };
 
 export class StoreHistory {
   readonly #model: Model;
@@ -18,40 +21,42 @@ export class StoreHistory {
     this.#model = model;
   }
 
-  /** Somebody in the scenario may have the objects go back. */
+  /** Returns whether an actor in the scenario can roll the objects back. */
   static isNeeded({ actors }: Model): boolean {
     return actors.some(({ steps }) =>
       steps.some(({ kind }) => kind === "forceNewCluster" || kind === "restore"),
     );
   }
 
-  /** Steps so far. */
+  /** The number of steps so far. */
   get length(): number {
     return this.#steps.length;
   }
 
-  /** One that was done: `write` is applied again in its place. */
+  /** Records a successful write. */
   add(write: ApiWrite, atUs: Micros): void {
     this.#steps.push({ atUs, write });
   }
 
-  /** When the step of that number was taken; undefined: there is none yet. */
+  /** Returns the time of the step with this index, or undefined if it does not exist yet. */
   atUs(step: number): Micros | undefined {
     return this.#steps[step]?.atUs;
   }
 
-  /** The store goes back to how it was after `length` steps. `lit`: nodes that run now. */
-  goBack(store: ClusterStore, length: number, lit: ReadonlySet<number>, atUs: Micros): void {
-    store.restore(this.#after(length), lit, atUs);
-    this.#steps.push({ atUs, backTo: length, lit });
+  /**
+   * Rolls the store back to its state after `length` steps. `poweredNodes` are the nodes that have power now.
+   */
+  rollBack(store: ClusterStore, length: number, poweredNodes: ReadonlySet<number>, atUs: Micros): void {
+    store.restore(this.#replay(length), poweredNodes, atUs);
+    this.#steps.push({ atUs, backTo: length, poweredNodes });
   }
 
-  #after(length: number): ClusterStore {
+  #replay(length: number): ClusterStore {
     const store = new ClusterStore();
     applyInitialObjects(store, this.#model);
     for (const step of this.#steps.slice(0, length)) {
       if ("write" in step) store.apply(step.write, step.atUs);
-      else store.restore(this.#after(step.backTo), step.lit, step.atUs);
+      else store.restore(this.#replay(step.backTo), step.poweredNodes, step.atUs);
     }
     return store;
   }

@@ -1,7 +1,7 @@
 /**
- * What is applied at time 0: the model's objects become records of the store. Controllers look at everything when
- * they start, so workloads need no events; pods go through the store's operations like any other. A snapshot's
- * ReplicaSets and pods find their owners by owner reference and stay where they were.
+ * Fills the store with the model's objects at time 0. Workloads need no change events, because controllers
+ * list everything when they start. Pods go through the store's normal operations. The ReplicaSets and pods of
+ * a snapshot are linked to their owners by owner reference, and the pods keep their nodes.
  */
 
 import { assert, present, unreachable } from "../../base/assert.js";
@@ -39,9 +39,12 @@ import { EMPTY_REPLICA_SET_STATUS } from "./records.js";
 import type { ClusterStore } from "./store.js";
 import type { StoreTables } from "./tables.js";
 
-/** On a Job or Pod (or its template): how long its containers run, e.g. `4m`. Without: for ever. */
+/**
+ * The annotation on a Job, a Pod or a pod template that says how long the containers run, such as `4m`.
+ * Without it they run indefinitely.
+ */
 export const DURATION_ANNOTATION = "seatrial.dev/duration";
-/** Written by the Deployment controller on its ReplicaSets. */
+/** The annotation that the Deployment controller writes on its ReplicaSets. */
 const REVISION_ANNOTATION = "deployment.kubernetes.io/revision";
 const UNSCHEDULABLE_TAINT = {
   key: TAINT_UNSCHEDULABLE,
@@ -49,7 +52,7 @@ const UNSCHEDULABLE_TAINT = {
   effect: "NoSchedule",
 } as const;
 
-/** Fills an empty store: nodes of the topology, then the model's objects, in an order in which owners come first. */
+/** Fills an empty store with the topology's nodes and then the model's objects, owners first. */
 export function applyInitialObjects(store: ClusterStore, model: Model): void {
   assert(store.nodes.length === 0 && store.pods.length === 0, "initial objects go into an empty store");
   new InitialObjects(store, model).apply();
@@ -73,15 +76,16 @@ class InitialObjects {
   apply(): void {
     this.#nodes();
     const { objects } = this.#model;
-    // Services first: a pod's services are found when it is made. Then owners before what they own.
+    // Services come first, because a pod's Services are resolved when it is created. Owners come before the
+    // objects that they own.
     for (const object of objects) if (object.kind === "Service") this.#service(object);
     for (const object of objects) {
       if (isWorkload(object)) this.#workload(withController(object));
       else if (object.kind === "PodDisruptionBudget") this.#budget(object);
     }
     const replicaSets = objects.filter((object) => object.kind === "ReplicaSet");
-    // Where no revision is written, the ReplicaSet with most pods is taken for the newest.
-    replicaSets.sort((a, b) => writtenRevision(a) - writtenRevision(b) || a.replicas - b.replicas);
+    // Without revision annotations, the ReplicaSet with the most replicas counts as the newest.
+    replicaSets.sort((a, b) => annotatedRevision(a) - annotatedRevision(b) || a.replicas - b.replicas);
     for (const object of replicaSets) this.#replicaSet(object);
     const revisionOf = (replicaSet: number): number => this.#store.replicaSet(replicaSet).revision;
     for (const deployment of this.#tables.deployments) {
@@ -94,15 +98,15 @@ class InitialObjects {
   }
 
   #nodes(): void {
-    // A node without a range for its pods has no container network, and is not Ready.
-    const rangesFor = this.#model.network.podAddresses?.nodes ?? Infinity;
+    // A node without a pod CIDR has no container network and is not Ready.
+    const nodesWithCidr = this.#model.network.podAddresses?.nodes ?? Infinity;
     for (const { id, taints, unschedulable, joinsAtUs } of this.#model.topology.nodes) {
       const cordoned = unschedulable && taints.every(({ key }) => key !== UNSCHEDULABLE_TAINT.key);
       this.#tables.nodes.push({
         id,
         exists: joinsAtUs === undefined,
-        ready: joinsAtUs !== undefined ? "Unknown" : id < rangesFor ? "True" : "False",
-        // The node lifecycle controller keeps this taint beside spec.unschedulable.
+        ready: joinsAtUs !== undefined ? "Unknown" : id < nodesWithCidr ? "True" : "False",
+        // The node lifecycle controller keeps this taint in sync with `spec.unschedulable`.
         taints: cordoned ? [...taints, UNSCHEDULABLE_TAINT] : taints,
         ownTaints: taints,
         unschedulable,
@@ -113,7 +117,7 @@ class InitialObjects {
   }
 
   #service({ metadata, selector, type, routing, headless }: Service): void {
-    // Without a selector endpoints are managed by hand; an ExternalName has none.
+    // A Service without a selector has manually managed endpoints, and an ExternalName Service has none.
     const selects = selector !== undefined && Object.keys(selector).length > 0 && type !== "ExternalName";
     this.#tables.services.push({
       id: this.#tables.services.length,
@@ -134,7 +138,7 @@ class InitialObjects {
         tables.deployments.push(deploymentRecord(object, tables.deployments.length));
         return;
       case "ReplicaSet":
-        // A ReplicaSet proper may belong to a Deployment, so it is added after all Deployments.
+        // An object of kind ReplicaSet may belong to a Deployment, so it is added after all Deployments.
         if (object.kind !== "ReplicaSet") this.#addReplicaSet(object, -1, subjectOf(object), 1);
         return;
       case "StatefulSet":
@@ -219,13 +223,13 @@ class InitialObjects {
       return;
     }
     const deployment = present(this.#tables.deployments[id], "an owner that was found");
-    const written = writtenRevision(object);
+    const annotated = annotatedRevision(object);
     const taken = deployment.replicaSets.map((replicaSet) => this.#store.replicaSet(replicaSet).revision);
-    const revision = written > 0 && !taken.includes(written) ? written : Math.max(0, ...taken) + 1;
+    const revision = annotated > 0 && !taken.includes(annotated) ? annotated : Math.max(0, ...taken) + 1;
     const record = this.#addReplicaSet(object, id, deployment.workload, revision);
     record.desiredReplicas = deployment.replicas;
     deployment.replicaSets = [...deployment.replicaSets, record.id];
-    // The newest ReplicaSet is that of the Deployment's present template.
+    // The newest ReplicaSet is taken to have the Deployment's current template.
     deployment.revision = Math.max(revision, taken.length === 0 ? 0 : deployment.revision);
   }
 
@@ -259,7 +263,7 @@ class InitialObjects {
     const template: PodTemplate = { labels: metadata.labels, annotations: metadata.annotations, spec };
     const node = spec.nodeName === undefined ? -1 : this.#nodeNamed(spec.nodeName);
     const store = this.#store;
-    const made = store.apply(
+    const outcome = store.apply(
       {
         type: "createPod",
         pod: { ...this.#ownership(pod, node), template, durationUs: durationOf(metadata, template) },
@@ -267,8 +271,8 @@ class InitialObjects {
       0,
     );
     const record = store.lastCreated;
-    if (made !== "ok" || record === undefined) return;
-    // A pod with spec.nodeName is bound from the start and meets no scheduler.
+    if (outcome !== "ok" || record === undefined) return;
+    // A pod with `spec.nodeName` is bound from the start and bypasses the scheduler.
     if (node >= 0) store.apply({ type: "bindPod", pod: record.id, node }, 0);
     if (status.phase !== "Pending" && (node >= 0 || status.phase !== "Running")) {
       const { phase, ready } = status;
@@ -279,32 +283,32 @@ class InitialObjects {
     }
   }
 
-  /** Who owns the pod, and the names that follow from it. */
+  /** Returns the pod's owner and the identity that follows from it. */
   #ownership(pod: Pod, node: number) {
     const { metadata } = pod;
     const named = { namespace: metadata.namespace, name: metadata.name };
     const owner = this.#controllerOf(metadata);
-    const free = { ...named, incarnation: 0, revision: 0, onlyNode: -1 };
+    const base = { ...named, incarnation: 0, revision: 0, onlyNode: -1 };
     const store = this.#store;
     switch (owner?.kind) {
       case "ReplicaSet": {
         const { workload, revision } = store.replicaSet(owner.id);
         const controller = { kind: "ReplicaSet", id: owner.id } as const;
-        return { ...free, workload, revision, owner: controller, ordinal: store.numberPod(controller) };
+        return { ...base, workload, revision, owner: controller, ordinal: store.numberPod(controller) };
       }
       case "StatefulSet": {
         const { workload, revision } = store.statefulSet(owner.id);
         const controller = { kind: "StatefulSet", id: owner.id } as const;
         const ordinal = statefulPodOrdinal(metadata.name);
         const incarnation = store.numberPod(controller, ordinal);
-        return { ...free, workload, revision, owner: controller, ordinal, incarnation };
+        return { ...base, workload, revision, owner: controller, ordinal, incarnation };
       }
       case "DaemonSet": {
         const { workload, revision } = store.daemonSet(owner.id);
         if (node < 0) break;
         const controller = { kind: "DaemonSet", id: owner.id } as const;
-        const place = { ordinal: node, onlyNode: node, incarnation: store.numberPod(controller, node) };
-        return { ...free, workload, revision, owner: controller, ...place };
+        const slot = { ordinal: node, onlyNode: node, incarnation: store.numberPod(controller, node) };
+        return { ...base, workload, revision, owner: controller, ...slot };
       }
       case "Job": {
         const { workload, indexed } = store.job(owner.id);
@@ -312,17 +316,20 @@ class InitialObjects {
         if (indexed) {
           const ordinal = Number(metadata.annotations["batch.kubernetes.io/job-completion-index"] ?? 0);
           const incarnation = store.numberPod(controller, ordinal);
-          return { ...free, workload, owner: controller, ordinal, incarnation };
+          return { ...base, workload, owner: controller, ordinal, incarnation };
         }
-        return { ...free, workload, owner: controller, ordinal: store.numberPod(controller) };
+        return { ...base, workload, owner: controller, ordinal: store.numberPod(controller) };
       }
       default:
         break;
     }
-    return { ...free, workload: subjectOf(pod), owner: { kind: "None" } as const, ordinal: 0 };
+    return { ...base, workload: subjectOf(pod), owner: { kind: "None" } as const, ordinal: 0 };
   }
 
-  /** ReplicaSets that came with their pods know of them; a Deployment goes by that from its first sync on. */
+  /**
+   * Sets the status of ReplicaSets that start with pods, because the Deployment controller relies on it from
+   * its first sync.
+   */
   #adoptStatuses(): void {
     for (const replicaSet of this.#tables.replicaSets) {
       let replicas = 0;
@@ -333,7 +340,7 @@ class InitialObjects {
         replicas++;
         if (pod.ready) {
           readyReplicas++;
-          // It has been ready for long.
+          // The pod counts as available from the start.
           pod.readyChangedUs = 0 - replicaSet.minReadySeconds * SECOND;
         }
       }
@@ -343,7 +350,10 @@ class InitialObjects {
     }
   }
 
-  /** Pods that a Job has counted may be gone; those that are there have been counted when they were applied. */
+  /**
+   * Takes the counts from each Job's status if they are higher, because the status may include pods that no
+   * longer exist.
+   */
   #adoptJobCounts(objects: readonly KubernetesObject[]): void {
     for (const object of objects.flatMap((object) => managedBy("Job", object) ?? [])) {
       const { namespace, name } = object.metadata;
@@ -355,7 +365,7 @@ class InitialObjects {
     }
   }
 
-  /** The EndpointSlices of a snapshot's ready pods are there already. */
+  /** Adds the ready pods of a snapshot to their Services' endpoints. */
   #adoptEndpoints(): void {
     const ready = new Map<number, number[]>();
     for (const pod of this.#store.livePods) {
@@ -394,19 +404,19 @@ class InitialObjects {
   }
 }
 
-/** The Deployment's revision that a ReplicaSet says it belongs to; 0: it says none. */
-function writtenRevision({ metadata }: ReplicaSet): number {
+/** Returns the revision in the ReplicaSet's annotation, or 0 if there is none. */
+function annotatedRevision({ metadata }: ReplicaSet): number {
   const revision = Number(metadata.annotations[REVISION_ANNOTATION]);
   return Number.isSafeInteger(revision) && revision > 0 ? revision : 0;
 }
 
-/** How long the containers of a pod run: its annotation's word, else for ever. */
+/** Returns the run time from the duration annotation, or Infinity without one. */
 function durationOf(metadata: ObjectMeta, template: PodTemplate): Micros {
-  const written = template.annotations[DURATION_ANNOTATION] ?? metadata.annotations[DURATION_ANNOTATION];
-  return (written === undefined ? undefined : parseDuration(written)) ?? Number.POSITIVE_INFINITY;
+  const annotated = template.annotations[DURATION_ANNOTATION] ?? metadata.annotations[DURATION_ANNOTATION];
+  return (annotated === undefined ? undefined : parseDuration(annotated)) ?? Number.POSITIVE_INFINITY;
 }
 
-/** The highest int32 stands for none (util.HasProgressDeadline). */
+/** The largest int32 means that there is no deadline (util.HasProgressDeadline). */
 const NO_DEADLINE = 2_147_483_647;
 
 function deploymentRecord(object: ManagedBy<"Deployment">, id: number) {

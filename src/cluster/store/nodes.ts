@@ -1,4 +1,4 @@
-/** Node objects in the store: how they come and go, their conditions, their taints, and the version that each write raises. */
+/** Node objects in the store: their creation and deletion, conditions, taints and resource versions. */
 import type { Taint } from "../../kube/api/objects.js";
 import { TAINT_NOT_READY } from "../../kube/api/well-known.js";
 import { hasTaint } from "../nodes/node-taints.js";
@@ -16,7 +16,7 @@ const NOT_READY_NO_SCHEDULE: Taint = {
 export class NodeStorage {
   readonly #tables: StoreTables;
   readonly #log: ChangeLog;
-  /** Grows with each write to a Node, as its resourceVersion does; undefined: not written yet. */
+  /** The resource version of each Node, which every write increments. Undefined before the first write. */
   readonly versions: number[] = [];
 
   constructor(tables: StoreTables, log: ChangeLog) {
@@ -24,7 +24,9 @@ export class NodeStorage {
     this.#log = log;
   }
 
-  /** Admission (TaintNodesByCondition) taints every new Node. */
+  /**
+   * Creates the Node. The TaintNodesByCondition admission plugin gives every new Node the not-ready taint.
+   */
   create(id: number): ApplyOutcome {
     const node = this.#node(id);
     if (node.exists) return "conflict";
@@ -37,7 +39,7 @@ export class NodeStorage {
     return "ok";
   }
 
-  /** Should it come again, it begins as it first did. */
+  /** Deletes the Node and resets its taints, in case it registers again. */
   delete(id: number): ApplyOutcome {
     const node = this.#node(id);
     if (!node.exists) return "notFound";
@@ -50,7 +52,7 @@ export class NodeStorage {
     return "ok";
   }
 
-  /** kubectl cordon and uncordon. */
+  /** Implements `kubectl cordon` and `kubectl uncordon`. */
   setUnschedulable(id: number, unschedulable: boolean): ApplyOutcome {
     const node = this.#node(id);
     if (node.unschedulable === unschedulable) return "ok";
@@ -60,7 +62,10 @@ export class NodeStorage {
     return "ok";
   }
 
-  /** Ready and MemoryPressure; without `memoryPressure` that one stays as it is, unless all are Unknown. */
+  /**
+   * Sets the Ready and MemoryPressure conditions. An undefined `memoryPressure` keeps its value, except that
+   * Unknown readiness clears it.
+   */
   setConditions(id: number, ready: NodeReady, memoryPressure: boolean | undefined): ApplyOutcome {
     const node = this.#node(id);
     const pressureBefore = node.memoryPressure;
@@ -85,7 +90,7 @@ export class NodeStorage {
     return "ok";
   }
 
-  /** A write that changes the version, and nothing else by itself. */
+  /** Increments the Node's resource version. */
   touch(id: number): ApplyOutcome {
     this.versions[id] = (this.versions[id] ?? 0) + 1;
     return "ok";

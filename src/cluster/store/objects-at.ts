@@ -1,4 +1,7 @@
-/** The cluster at one moment of a run as `kubectl get` would show it: what questions about placement start from. */
+/**
+ * Takes a snapshot of a running simulation, as `kubectl get` would show it, as input for what-if placement
+ * analysis.
+ */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { RandomStreams } from "../../engine/random.js";
@@ -20,25 +23,34 @@ import { specOf } from "../scheduler/pod-shapes.js";
 import { modelForPolicy } from "../under-policy.js";
 import type { NodeRecord, PodRecord, ReplicaSetRecord } from "./records.js";
 
-/** Plays one replication up to `atUs`, and returns the nodes, pods, ReplicaSets and volumes of that moment, and all else as it was applied. */
+/**
+ * Simulates one replication up to `atUs`. Returns the nodes, pods, ReplicaSets and volumes at that time, and
+ * all other objects as they were applied.
+ */
 export function objectsAt(
   model: Model,
   policy: PolicyModel,
   replication: number,
   atUs: Micros,
-  shelf: ReadonlyMap<string, PluginFactory> = registryWith(),
+  registry: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): KubernetesObject[] {
-  const own = modelForPolicy(model, policy);
-  const cluster = new Cluster(own, policy, shelf, new RandomStreams(`${model.seed}/${replication}`), {});
+  const effectiveModel = modelForPolicy(model, policy);
+  const cluster = new Cluster(
+    effectiveModel,
+    policy,
+    registry,
+    new RandomStreams(`${model.seed}/${replication}`),
+    {},
+  );
   cluster.start();
   cluster.sim.run(atUs);
   const { store, scheduler } = cluster;
-  const { nodes } = own.topology;
+  const { nodes } = effectiveModel.topology;
   const volumes = scheduler.volumes.objects;
-  const remade = new Set<string>([...volumes.map(({ kind }) => kind), "Node", "Pod", "ReplicaSet"]);
+  const replacedKinds = new Set<string>([...volumes.map(({ kind }) => kind), "Node", "Pod", "ReplicaSet"]);
   return [
     ...nodes.flatMap((node) => (store.node(node.id).exists ? [nodeObject(node, store.node(node.id))] : [])),
-    ...own.objects.filter(({ kind }) => !remade.has(kind)),
+    ...effectiveModel.objects.filter(({ kind }) => !replacedKinds.has(kind)),
     ...volumes,
     ...store.replicaSets.filter(({ replicas, pods }) => replicas > 0 || pods.size > 0).map(replicaSetObject),
     ...Array.from(store.livePods, (pod) => podObject(pod, cluster)),
@@ -76,7 +88,7 @@ function replicaSetObject(record: ReplicaSetRecord): ReplicaSet {
 function podObject(pod: PodRecord, { store, core }: Cluster): Pod {
   const { id, name, namespace, template, node, phase, ready, nominatedNode, disruptionReason } = pod;
   const { topology } = core.model;
-  const nameOf = (place: number): string => topology.nodes[place]?.name ?? "";
+  const nameOf = (nodeId: number): string => topology.nodes[nodeId]?.name ?? "";
   return {
     kind: "Pod",
     metadata: {
@@ -84,13 +96,13 @@ function podObject(pod: PodRecord, { store, core }: Cluster): Pod {
       labels: template.labels,
       annotations: template.annotations,
       ownerReferences: ownersOf(pod, store),
-      ...(pod.deletingUs < 0 ? {} : { deletionTimestamp: momentText(pod.deletingUs) }),
+      ...(pod.deletingUs < 0 ? {} : { deletionTimestamp: formatTimestamp(pod.deletingUs) }),
     },
     spec: { ...specOf(pod, topology), ...(node < 0 ? {} : { nodeName: nameOf(node) }) },
     status: {
       phase,
       ready,
-      ...(pod.boundUs < 0 ? {} : { startTime: momentText(pod.boundUs) }),
+      ...(pod.boundUs < 0 ? {} : { startTime: formatTimestamp(pod.boundUs) }),
       ...(nominatedNode < 0 ? {} : { nominatedNodeName: nameOf(nominatedNode) }),
       ...(disruptionReason === "" ? {} : { disruptionReason }),
     },
@@ -112,8 +124,11 @@ function ownersOf({ owner }: PodRecord, store: Cluster["store"]): OwnerReference
   ];
 }
 
-/** RFC 3339, from a first of January on; only which one was earlier counts, so that all months have 28 days. */
-function momentText(us: Micros): string {
+/**
+ * Formats a simulation time as RFC 3339, counting from 1 January 2000. Only the order of timestamps matters,
+ * so every month has 28 days.
+ */
+function formatTimestamp(us: Micros): string {
   const seconds = Math.floor(us / SECOND);
   const days = Math.floor(seconds / 86_400);
   const [month, day] = [(Math.floor(days / 28) % 12) + 1, (days % 28) + 1];

@@ -1,6 +1,6 @@
 /**
- * Pod objects in the store, from creation over binding and status to deletion: what the API server grants, what it refuses,
- * and who has to know of a pod that comes or goes (its owner, its node).
+ * Pod objects in the store, from creation through binding and status updates to deletion. It accepts and
+ * rejects writes as the API server does, and maintains the pod sets of owners and nodes.
  */
 
 import { NO_REASONS } from "../../base/metrics/pending-reasons.js";
@@ -16,16 +16,16 @@ import type { WorkloadStorage } from "./workloads.js";
 import type { ApiWrite, ApplyOutcome, NewPod } from "./writes.js";
 
 export class PodStorage {
-  /** Pods that are not removed, in order of creation. */
+  /** The pods that are not removed, in order of creation. */
   readonly live = new Set<PodRecord>();
-  /** Admission of new pods, besides what is refused here. */
+  /** An additional admission check for new pods. */
   admits: ((pod: NewPod) => boolean) | undefined;
 
   readonly #tables: StoreTables;
   readonly #log: ChangeLog;
   readonly #services: ServiceStorage;
   readonly #workloads: WorkloadStorage;
-  /** `namespace/name` of live pods without an owner. */
+  /** The `namespace/name` of each existing pod without an owner. */
   readonly #barePods = new Set<string>();
   readonly #ungated = new Map<PodTemplate, PodTemplate>();
 
@@ -39,20 +39,21 @@ export class PodStorage {
   create(spec: NewPod, now: Micros): ApplyOutcome {
     const siblings = this.#workloads.podsOf(spec.owner);
     if (spec.owner.kind === "StatefulSet" && siblings !== undefined) {
-      // A name is taken until its object is gone: at most one pod an ordinal.
+      // A pod's name stays taken until its object is gone, so there is at most one pod per ordinal.
       for (const other of siblings) if (other.ordinal === spec.ordinal) return "conflict";
     }
     if (spec.owner.kind === "None") {
-      // AlreadyExists. Pods of a controller other than StatefulSet have generated names.
+      // The API server responds with AlreadyExists. Pods of controllers other than StatefulSet have generated
+      // names and cannot conflict.
       if (this.#barePods.has(`${spec.namespace}/${spec.name}`)) return "conflict";
     }
     if (this.admits?.(spec) === false) return "forbidden";
-    this.make(spec, now);
+    this.insert(spec, now);
     return "ok";
   }
 
-  /** Past all that could refuse it. */
-  make(spec: NewPod, now: Micros): Writable<PodRecord> {
+  /** Creates a pod without any checks. */
+  insert(spec: NewPod, now: Micros): Writable<PodRecord> {
     if (spec.owner.kind === "None") this.#barePods.add(`${spec.namespace}/${spec.name}`);
     const services = this.#services.selecting(spec.namespace, spec.template.labels);
     const pod = new StoredPod(this.#tables.pods.length, spec, services, now);
@@ -63,7 +64,7 @@ export class PodStorage {
     return pod;
   }
 
-  /** The author's script: pods of one template share the one without gates, too. */
+  /** Removes the pod's scheduling gates. Pods that share a template also share its copy without gates. */
   removeGates(id: number): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";
@@ -78,7 +79,7 @@ export class PodStorage {
     return "ok";
   }
 
-  /** The scheduler found no node, for the reason in `message`, and may have nominated one (-1: none). */
+  /** Records why the scheduler found no node, and the nominated node (-1 for none). */
   setUnschedulable({
     pod: id,
     message,
@@ -99,7 +100,7 @@ export class PodStorage {
   bind(id: number, node: number, now: Micros): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";
-    // pkg/registry/core/pod/storage: a pod that has a node or is being deleted cannot be bound.
+    // A pod that has a node or is being deleted cannot be bound (pkg/registry/core/pod/storage).
     if (pod.node >= 0 || pod.deletingUs >= 0) return "conflict";
     pod.node = node;
     pod.boundUs = now;
@@ -111,7 +112,7 @@ export class PodStorage {
     return "ok";
   }
 
-  /** What is undefined stays as it is; a pod that has ended stays so, and is not Ready. */
+  /** Updates the fields that are defined. A terminated pod keeps its phase and is never Ready. */
   setStatus(
     { pod: id, phase, ready, restarts }: Extract<ApiWrite, { type: "podStatus" }>,
     now: Micros,
@@ -136,7 +137,7 @@ export class PodStorage {
     return "ok";
   }
 
-  /** The condition DisruptionTarget. */
+  /** Sets the DisruptionTarget condition. */
   setDisruption(id: number, reason: string): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";
@@ -144,7 +145,7 @@ export class PodStorage {
     return "ok";
   }
 
-  /** The eviction API, once the pod's budget lets it go. */
+  /** Performs an eviction that the pod's disruption budgets have allowed. */
   evict(id: number, now: Micros): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";
@@ -155,7 +156,8 @@ export class PodStorage {
   delete(id: number, gracePeriodUs: Micros, now: Micros): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";
-    // A pod without a node, or one that has ended, has nothing to wait for (CheckGracefulDelete, registry/core/pod).
+    // A pod that is unbound or has terminated needs no grace period (CheckGracefulDelete in
+    // registry/core/pod).
     if (pod.node < 0 || isTerminal(pod) || gracePeriodUs === 0) {
       if (pod.deletingUs >= 0) pod.gracePeriodUs = Math.min(gracePeriodUs, pod.gracePeriodUs);
       return this.remove(id, now);
@@ -167,7 +169,7 @@ export class PodStorage {
     return "ok";
   }
 
-  /** The object goes, whatever its containers do. */
+  /** Removes the object, even if its containers are still running. */
   remove(id: number, now: Micros): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";

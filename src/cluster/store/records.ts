@@ -1,6 +1,6 @@
 /**
- * The API objects of the simulated cluster as the store keeps them, one record an object. Everybody reads them; only
- * the store changes them (as {@link Writable}).
+ * The API objects of the simulated cluster, with one record per object. All components read them, and only
+ * the store changes them (through {@link Writable}).
  */
 
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
@@ -18,7 +18,7 @@ import type { RolloutProgress } from "../controllers/deployment-progress.js";
 
 export type NodeReady = "True" | "False" | "Unknown";
 
-/** Who makes pods. `id` indexes the store's table of that kind. */
+/** The controller that owns a pod. `id` is an index into the store's table of that kind. */
 export type PodController =
   | { readonly kind: "ReplicaSet"; readonly id: number }
   | { readonly kind: "StatefulSet"; readonly id: number }
@@ -27,31 +27,37 @@ export type PodController =
 
 export type PodOwner = PodController | { readonly kind: "None" };
 
-/** One pod object, from creation to its removal; the record stays afterwards for the results. */
+/** A pod object. The record is kept for the results after the object is removed. */
 export interface PodRecord {
   readonly id: number;
   readonly namespace: string;
   readonly name: string;
-  /** What its draws and results are named after, e.g. `deployment/shop/web`, `arrival/batch`. */
+  /**
+   * The name under which the pod appears in results and random streams, such as `deployment/shop/web` or
+   * `arrival/batch`.
+   */
   readonly workload: string;
   /** Changes only when scheduling gates are removed. */
   readonly template: PodTemplate;
   readonly owner: PodOwner;
-  /** StatefulSet ordinal, DaemonSet node, else its number among the pods of its owner. */
+  /**
+   * The StatefulSet ordinal, the DaemonSet pod's node, or the completion index of an indexed Job. For other
+   * pods, the sequence number within the owner.
+   */
   readonly ordinal: number;
-  /** How often this (owner, ordinal) was made before. */
+  /** How many pods with this owner and ordinal were created before this one. */
   readonly incarnation: number;
-  /** Owner's template revision. */
+  /** The revision of the owner's template. */
   readonly revision: number;
-  /** Only this node will do (DaemonSet's node affinity by name); -1 where every node may. */
+  /** The node that a DaemonSet pod is pinned to by node affinity, or -1 for other pods. */
   readonly onlyNode: number;
-  /** How long its containers run once started, in µs; Infinity: for ever. */
+  /** How long the containers run once started, or Infinity if they do not exit. */
   readonly durationUs: Micros;
   readonly createdUs: Micros;
-  /** Ids of the services that select it. */
+  /** The ids of the Services that select the pod. */
   readonly services: readonly number[];
   readonly phase: PodPhase;
-  /** spec.nodeName as a node id, or -1. Invariant: set at most once. */
+  /** `spec.nodeName` as a node id, or -1. It is set at most once. */
   readonly node: number;
   readonly nominatedNode: number;
   readonly ready: boolean;
@@ -61,33 +67,33 @@ export interface PodRecord {
   readonly deletingUs: Micros;
   readonly gracePeriodUs: Micros;
   readonly disruptionReason: string;
-  /** The object is gone from the API. */
+  /** The object has been removed from the API. */
   readonly removed: boolean;
   readonly boundUs: Micros;
-  /** First time Ready, or -1. */
+  /** When the pod first became Ready, or -1. */
   readonly readyUs: Micros;
-  /** Terminal phase or removal, or -1. */
+  /** When the pod reached a terminal phase or was removed, or -1. */
   readonly endedUs: Micros;
   /** Why the last scheduling attempt found no node, or "". */
   readonly message: string;
-  /** The same as data. */
+  /** The reasons in `message` as structured data. */
   readonly reasons: PendingReasons;
-  /** How often its containers were started again (restartCount). */
+  /** The number of container restarts (`restartCount`). */
   readonly restarts: number;
 }
 
 export interface NodeRecord {
   readonly id: number;
-  /** The Node object is in the API; false until a node that joins later has registered. */
+  /** Whether the Node object exists. It is false until a node that joins later has registered. */
   readonly exists: boolean;
   readonly ready: NodeReady;
   readonly taints: readonly Taint[];
-  /** Those that its kubelet registers it with. */
+  /** The taints with which the kubelet registers the node. */
   readonly ownTaints: readonly Taint[];
   readonly unschedulable: boolean;
-  /** Its condition MemoryPressure is True. */
+  /** The MemoryPressure condition is True. */
   readonly memoryPressure: boolean;
-  /** Pods with spec.nodeName = this node and not removed, in order of binding. */
+  /** The existing pods that are bound to this node, in order of binding. */
   readonly pods: ReadonlySet<PodRecord>;
 }
 
@@ -95,23 +101,26 @@ export interface ServiceRecord {
   readonly id: number;
   readonly namespace: string;
   readonly name: string;
-  /** Its selector, compiled; undefined where endpoints are managed by hand. */
+  /** The compiled selector, or undefined if the endpoints are managed manually. */
   readonly matches: ((labels: Labels) => boolean) | undefined;
-  /** Pod ids of ready endpoints in its EndpointSlices, ascending. */
+  /** The pod ids of the ready endpoints in the Service's EndpointSlices, in ascending order. */
   readonly endpoints: readonly number[];
-  /** undefined: any endpoint will do. */
+  /** Undefined if traffic may go to any endpoint. */
   readonly routing: ServiceRouting | undefined;
-  /** No proxy stands before its pods. */
+  /** A headless Service has no cluster IP, so clients connect to its pods directly. */
   readonly headless: boolean;
 }
 
-/** What the ReplicaSet controller last wrote; the Deployment controller goes by it, not by the pods. */
+/**
+ * The status that the ReplicaSet controller last wrote. The Deployment controller uses it instead of counting
+ * pods.
+ */
 export interface ReplicaSetStatus {
-  /** Pods that are neither terminating nor ended. */
+  /** The number of pods that are neither terminating nor terminated. */
   readonly replicas: number;
   readonly readyReplicas: number;
   readonly availableReplicas: number;
-  /** `replicas` of the spec that was looked at: stands for observedGeneration. */
+  /** The `spec.replicas` that this status is based on. It stands in for `observedGeneration`. */
   readonly observedReplicas: number;
 }
 
@@ -127,16 +136,19 @@ export interface ReplicaSetRecord {
   readonly namespace: string;
   readonly name: string;
   readonly workload: string;
-  /** Deployment id, or -1. */
+  /** The id of the owning Deployment, or -1. */
   readonly deployment: number;
   readonly template: PodTemplate;
   readonly revision: number;
   readonly minReadySeconds: number;
   readonly replicas: number;
-  /** Annotation deployment.kubernetes.io/desired-replicas: the Deployment's size when it last set `replicas`; -1: none. */
+  /**
+   * The Deployment's size when it last set `replicas` (the deployment.kubernetes.io/desired-replicas
+   * annotation), or -1.
+   */
   readonly desiredReplicas: number;
   readonly status: ReplicaSetStatus;
-  /** Its pods that are not removed, by creation. */
+  /** The ReplicaSet's existing pods, in order of creation. */
   readonly pods: ReadonlySet<PodRecord>;
 }
 
@@ -146,31 +158,34 @@ export interface DeploymentRecord {
   readonly name: string;
   readonly workload: string;
   readonly template: PodTemplate;
-  /** Grows with each template change; the ReplicaSet of the same revision is the new one. */
+  /** Identifies the current template. The ReplicaSet with the same revision is the new ReplicaSet. */
   readonly revision: number;
   readonly replicas: number;
   readonly recreate: boolean;
-  /** Resolved against replicas by the controller. */
+  /** The controller resolves percentages against `replicas`. */
   readonly maxSurge: IntOrPercent;
   readonly maxUnavailable: IntOrPercent;
   readonly minReadySeconds: number;
-  /** It is scaled, but not rolled out. */
+  /** A paused Deployment is scaled but not rolled out. */
   readonly paused: boolean;
-  /** The revision before this one, to which `kubectl rollout undo` goes back; 0: there is none. */
+  /** The revision that `kubectl rollout undo` returns to, or 0 if there is none. */
   readonly previousRevision: number;
-  /** Without progress for so long a roll-out has failed; Infinity: never. */
+  /** A rollout fails if it makes no progress for this long. Infinity means no deadline. */
   readonly progressDeadlineUs: Micros;
-  /** The condition Progressing as last written. */
+  /** The Progressing condition as last written. */
   readonly progress: RolloutProgress | undefined;
-  /** ReplicaSet ids, oldest first. */
+  /** The ids of the Deployment's ReplicaSets, oldest first. */
   readonly replicaSets: readonly number[];
 }
 
-/** What a pod is made from that a roll-out has not reached yet (newVersionedStatefulSetPod). */
+/**
+ * The status fields that determine the template of a pod that a rollout has not reached yet
+ * (newVersionedStatefulSetPod).
+ */
 export interface StatefulSetStatus {
-  /** The revision of before the roll-out, until that has ended. */
+  /** The revision from before the rollout, until the rollout is complete. */
   readonly currentRevision: number;
-  /** Pods of it. */
+  /** The number of pods of `currentRevision`. */
   readonly currentReplicas: number;
 }
 
@@ -184,9 +199,15 @@ export interface StatefulSetRecord {
   readonly replicas: number;
   readonly parallel: boolean;
   readonly onDelete: boolean;
-  /** Only pods from this ordinal on are updated; undefined: all, but see {@link StatefulSetStatus}. */
+  /**
+   * Only pods with this or a higher ordinal are updated. If undefined, all are, but see {@link
+   * StatefulSetStatus}.
+   */
   readonly partition: number | undefined;
-  /** A rolling update takes so many at a time; undefined: one after the other, without the feature gate. */
+  /**
+   * How many pods a rolling update replaces at a time. Undefined without the feature gate, which means one at
+   * a time.
+   */
   readonly maxUnavailable: IntOrPercent | undefined;
   readonly minReadySeconds: number;
   readonly status: StatefulSetStatus;
@@ -214,29 +235,32 @@ export interface JobRecord {
   readonly workload: string;
   readonly template: PodTemplate;
   readonly parallelism: number;
-  /** -1: work queue. */
+  /** The required number of completions, or -1 for a work-queue Job. */
   readonly completions: number;
-  /** Each completion has a number, from 0, that one pod has to succeed with: its ordinal. */
+  /** Whether `completionMode` is Indexed. A pod's completion index is then its ordinal. */
   readonly indexed: boolean;
-  /** Those that are done; empty where completions have no numbers. */
+  /** The completed indexes. Empty if the Job is not indexed. */
   readonly doneIndexes: ReadonlySet<number>;
   readonly backoffLimit: number;
   readonly replaceFailedOnly: boolean;
-  /** Of pods with the condition DisruptionTarget; undefined: they count as failed. */
+  /**
+   * The `podFailurePolicy` action for pods with the DisruptionTarget condition. If undefined, they count as
+   * failed.
+   */
   readonly onDisruption?: "Ignore" | "FailJob";
-  /** A pod ended in a way that ends the Job. */
+  /** Set when a pod has matched a FailJob rule. */
   readonly failedByRule?: true;
-  /** It has no pods while this holds. */
+  /** A suspended Job runs no pods. */
   readonly suspended: boolean;
-  /** From its start to the end of all its pods; Infinity: no limit. */
+  /** The time after its start at which the Job fails and its pods are deleted. Infinity means no limit. */
   readonly activeDeadlineUs: Micros;
-  /** status.startTime, or -1. */
+  /** `status.startTime`, or -1. */
   readonly startedUs: Micros;
   readonly durationUs: Micros;
   readonly pods: ReadonlySet<PodRecord>;
   readonly succeeded: number;
   readonly failed: number;
-  /** "" while it runs. */
+  /** Empty until the Job has finished. */
   readonly finished: "" | "Complete" | "Failed";
 }
 
@@ -247,11 +271,11 @@ export interface PodDisruptionBudgetRecord {
   readonly selector: LabelSelector | undefined;
   readonly minAvailable: IntOrPercent | undefined;
   readonly maxUnavailable: IntOrPercent | undefined;
-  /** Where it says so: pods that are not ready may be evicted whatever the others are like. */
+  /** If set, pods that are not Ready may be evicted regardless of the health of the others. */
   readonly unhealthyPodEvictionPolicy?: "AlwaysAllow";
 }
 
-/** A record in the hands of its owner. */
+/** The mutable form of a record, for use inside the store. */
 export type Writable<Record> = {
   -readonly [Field in keyof Record]: Record[Field] extends ReadonlySet<infer Member>
     ? Set<Member>

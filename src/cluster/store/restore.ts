@@ -1,9 +1,10 @@
 /**
- * API objects that go back to an earlier state, as when etcd is restored from a backup: what came after it is gone, and what went
- * is there again, whatever has become of it in truth. Watchers list everything and find the differences, which are the changes here.
+ * Rolls the API objects back to an earlier state, as an etcd restore does. Objects created since then
+ * disappear, and deleted objects reappear, whatever the actual state of their containers. Real watchers
+ * relist and find the differences, which are emitted here as changes.
  *
- * A pod that is there again is a record of its own: a record is one life. On a node that runs its kubelet starts it anew; on one
- * that does not it counts as what it was, until somebody finds out.
+ * A pod that reappears gets a new record, because a record covers one lifetime. If its node has power, the
+ * kubelet starts it again. Otherwise it keeps its restored status until a controller corrects it.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -15,7 +16,7 @@ import type { PodRecord } from "./records.js";
 import type { ServiceStorage } from "./services.js";
 import { recordAt, type StoreTables } from "./tables.js";
 
-/** What is written to, and by whom. */
+/** The parts of the store that a restore writes to. */
 interface StoreParts {
   readonly tables: StoreTables;
   readonly log: ChangeLog;
@@ -24,21 +25,24 @@ interface StoreParts {
   readonly pods: PodStorage;
 }
 
-/** `lit`: nodes that run now. */
+/** `poweredNodes` are the nodes that have power now. */
 export function restoreObjects(
   before: StoreTables,
   parts: StoreParts,
-  lit: ReadonlySet<number>,
+  poweredNodes: ReadonlySet<number>,
   now: Micros,
 ): void {
   restoreNodes(before, parts);
-  const back = restorePods(before, parts, lit, now);
+  const recreated = restorePods(before, parts, poweredNodes, now);
   restoreWorkloads(before, parts);
   restoreJobs(before, parts);
-  restoreEndpoints(before, parts, back);
+  restoreEndpoints(before, parts, recreated);
 }
 
-/** Nodes that an autoscaler has ordered or given back since stay as they are: their machines do. */
+/**
+ * Nodes that an autoscaler has added or removed since then are left unchanged, because the restore does not
+ * affect their machines.
+ */
 function restoreNodes(before: StoreTables, { tables, log, nodes }: StoreParts): void {
   for (const node of tables.nodes) {
     const old = recordAt(before.nodes, node.id, "node");
@@ -59,49 +63,55 @@ function restoreNodes(before: StoreTables, { tables, log, nodes }: StoreParts): 
   }
 }
 
-/** Returns the new records by the old ones' ids. */
+/** Returns the ids of the recreated pods, keyed by their old ids. */
 function restorePods(
   before: StoreTables,
   { tables, log, pods }: StoreParts,
-  lit: ReadonlySet<number>,
+  poweredNodes: ReadonlySet<number>,
   now: Micros,
 ): ReadonlyMap<number, number> {
   for (const pod of tables.pods) {
     if (pod.removed) continue;
     const old = before.pods[pod.id];
-    if (old === undefined || !isSameLife(pod, old)) pods.remove(pod.id, now);
-    else if (pod.node >= 0 && !lit.has(pod.node) && (pod.ready !== old.ready || pod.phase !== old.phase)) {
+    if (old === undefined || !canKeepRecord(pod, old)) pods.remove(pod.id, now);
+    else if (
+      pod.node >= 0 &&
+      !poweredNodes.has(pod.node) &&
+      (pod.ready !== old.ready || pod.phase !== old.phase)
+    ) {
       pod.ready = old.ready;
       pod.phase = old.phase;
       log.append({ type: "podStatus", pod });
     }
   }
-  const back = new Map<number, number>();
+  const recreated = new Map<number, number>();
   for (const old of before.pods) {
     if (old.removed || tables.pods[old.id]?.removed !== true) continue;
-    // What was ending, or had ended, has nothing to come back for.
+    // Pods that were terminating or had terminated are not recreated.
     if (old.deletingUs >= 0 || isTerminal(old)) continue;
-    const pod = pods.make(old, now);
-    back.set(old.id, pod.id);
+    const pod = pods.insert(old, now);
+    recreated.set(old.id, pod.id);
     if (old.node < 0) continue;
     pods.bind(pod.id, old.node, now);
-    if (lit.has(old.node) || (!old.ready && old.phase === "Pending")) continue;
+    if (poweredNodes.has(old.node) || (!old.ready && old.phase === "Pending")) continue;
     pod.ready = old.ready;
     pod.phase = old.phase;
     log.append({ type: "podStatus", pod });
   }
-  return back;
+  return recreated;
 }
 
-/** Nothing happened to it since that its node or its containers can't undo. */
-function isSameLife(pod: PodRecord, old: PodRecord): boolean {
+/**
+ * Returns whether the pod's binding, deletion and termination are unchanged, so that its record can be kept.
+ */
+function canKeepRecord(pod: PodRecord, old: PodRecord): boolean {
   return pod.node === old.node && pod.deletingUs === old.deletingUs && isTerminal(pod) === isTerminal(old);
 }
 
 function restoreWorkloads(before: StoreTables, { tables, log }: StoreParts): void {
   for (const replicaSet of tables.replicaSets) {
     const old = before.replicaSets[replicaSet.id];
-    // One that was made since is in no Deployment's list any more, and has no pods.
+    // A ReplicaSet created since then is dropped from its Deployment's list below, and has no pods.
     replicaSet.replicas = old?.replicas ?? 0;
     replicaSet.desiredReplicas = old?.desiredReplicas ?? 0;
     if (old !== undefined) replicaSet.status = old.status;
@@ -140,14 +150,14 @@ function restoreJobs(before: StoreTables, { tables, log }: StoreParts): void {
   }
 }
 
-/** `back`: the new pods by the old ones' ids. */
+/** `recreated` maps old pod ids to the ids of the recreated pods. */
 function restoreEndpoints(
   before: StoreTables,
   { tables, services }: StoreParts,
-  back: ReadonlyMap<number, number>,
+  recreated: ReadonlyMap<number, number>,
 ): void {
   for (const { id, endpoints } of tables.services) {
-    const old = recordAt(before.services, id, "service").endpoints.map((pod) => back.get(pod) ?? pod);
+    const old = recordAt(before.services, id, "service").endpoints.map((pod) => recreated.get(pod) ?? pod);
     const pods = old.filter((pod) => tables.pods[pod]?.removed === false).sort((a, b) => a - b);
     if (pods.join() !== endpoints.join()) services.setEndpoints(id, pods);
   }

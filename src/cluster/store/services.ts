@@ -1,16 +1,16 @@
-/** Services in the store: which pods they select, and the endpoints that were found for them. */
+/** Services in the store: the pods that they select, and their endpoints. */
 import type { Labels } from "../../kube/api/objects.js";
 import { SelectorIndex } from "../../kube/api/selector-index.js";
 import type { ChangeLog } from "./changes.js";
 import { recordAt, type StoreTables } from "./tables.js";
 import type { ApplyOutcome } from "./writes.js";
 
-const nobody = (): boolean => false;
+const matchesNothing = (): boolean => false;
 
 export class ServiceStorage {
   readonly #tables: StoreTables;
   readonly #log: ChangeLog;
-  /** Made for the first pod: there are no new services once pods are made. */
+  /** Built when the first pod is created. No Services are added after that. */
   #selectors: SelectorIndex | undefined;
 
   constructor(tables: StoreTables, log: ChangeLog) {
@@ -18,18 +18,21 @@ export class ServiceStorage {
     this.#log = log;
   }
 
-  /** Ids of the services that select a pod with these labels. Pods of one template share the answer, too. */
+  /**
+   * Returns the ids of the Services that select a pod with these labels. Pods of one template share the
+   * returned array.
+   */
   selecting(namespace: string, labels: Labels): readonly number[] {
     this.#selectors ??= new SelectorIndex(
       this.#tables.services.map((service) => ({
         namespace: service.namespace,
-        matches: service.matches ?? nobody,
+        matches: service.matches ?? matchesNothing,
       })),
     );
     return this.#selectors.matching(namespace, labels);
   }
 
-  /** `pods`: ids, ascending. */
+  /** `pods` must be pod ids in ascending order. */
   setEndpoints(id: number, pods: readonly number[]): ApplyOutcome {
     recordAt(this.#tables.services, id, "service").endpoints = pods;
     this.#log.append({ type: "endpoints", service: id, pods });

@@ -1,10 +1,10 @@
 /**
- * What etcd holds: the API objects of the simulated cluster and the only way to change them, `apply`. An operation is
- * applied when Raft has committed it, in the order of the log; it succeeds or is refused as the API server would
- * refuse it. Every change gets a revision, and watchers see changes in that order.
+ * The contents of etcd: the API objects of the simulated cluster, which are changed through `apply`. An
+ * operation is applied when Raft has committed it, in log order, and succeeds or fails as it would in the API
+ * server. Every change gets a revision, and watchers see changes in that order.
  *
- * Here stand what everybody may read and which write goes where; what a write does to an object says the file of its kind:
- * `store-pods.ts`, `store-nodes.ts`, `store-workloads.ts`, `store-services.ts`.
+ * This file provides read access and dispatches writes. The effect of each write is implemented by object
+ * kind in `pods.ts`, `nodes.ts`, `workloads.ts` and `services.ts`.
  */
 import { assert, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -38,7 +38,7 @@ export class ClusterStore {
   readonly #workloads = new WorkloadStorage(this.#tables, this.#log);
   readonly #nodes = new NodeStorage(this.#tables, this.#log);
   readonly #pods = new PodStorage(this.#tables, this.#log, this.#services, this.#workloads);
-  /** By owner, then by place: see {@link numberPod}. */
+  /** The next pod number by owner, then slot. See {@link numberPod}. */
   readonly #podNumbers = new Map<string, number[]>();
   #budgetCounts: BudgetCounts | undefined;
 
@@ -51,27 +51,30 @@ export class ClusterStore {
   readonly daemonSets: readonly DaemonSetRecord[] = this.#tables.daemonSets;
   readonly jobs: readonly JobRecord[] = this.#tables.jobs;
   readonly podDisruptionBudgets: readonly PodDisruptionBudgetRecord[] = this.#tables.podDisruptionBudgets;
-  /** Every change in order; its index + 1 is its revision. */
+  /** All changes in order. A change's revision is its index + 1. */
   readonly changes: readonly ApiChange[] = this.#log.changes;
-  /** Pods that exist (not removed), in order of creation. */
+  /** The pods that are not removed, in order of creation. */
   readonly livePods: ReadonlySet<PodRecord> = this.#pods.live;
 
   get revision(): number {
     return this.changes.length;
   }
 
-  /** The pods under {@link podDisruptionBudgets}. Asked for once the store is filled. */
+  /** The pod counts of the {@link podDisruptionBudgets}. Do not read this before the store is filled. */
   get budgetCounts(): BudgetCounts {
     this.#budgetCounts ??= new BudgetCounts(this);
     return this.#budgetCounts;
   }
 
-  /** The pod made last, for the caller of `createPod`. */
+  /** The most recently created pod, for the caller of `createPod`. */
   get lastCreated(): PodRecord | undefined {
     return this.pods.at(-1);
   }
 
-  /** The tables themselves, for who fills them at time 0. Once somebody listens, changes come by `apply` alone. */
+  /**
+   * Returns the mutable tables, for filling the store at time 0. Once there is a listener, all changes must
+   * go through `apply`.
+   */
   tablesToFill(): StoreTables {
     assert(this.#log.listeners.length === 0, "nobody listens yet to a store that is being filled");
     return this.#tables;
@@ -81,28 +84,29 @@ export class ClusterStore {
     this.#log.listeners.push(listener);
   }
 
-  /** From now on the API server makes only pods that `admits` lets pass. */
+  /** Sets an admission check that all pods created from now on must pass. */
   admitPods(admits: (pod: NewPod) => boolean): void {
     this.#pods.admits = admits;
   }
 
   /**
-   * The next number, from 0, for a pod of this owner, or for one in a certain place of it (an ordinal, a node). Names and
-   * draws go by it. It counts when it is asked for, not when the pod is made, so that no two attempts have one name.
+   * Returns the next sequence number, starting at 0, for a pod of this owner or of one of its slots (an
+   * ordinal or a node). Pod names and random numbers depend on it. The counter advances on each call, not on
+   * each creation, so that no two attempts use the same name.
    */
-  numberPod({ kind, id }: PodController, place = 0): number {
+  numberPod({ kind, id }: PodController, slot = 0): number {
     const key = `${kind}/${id}`;
     let next = this.#podNumbers.get(key);
     if (next === undefined) {
       next = [];
       this.#podNumbers.set(key, next);
     }
-    const number = next[place] ?? 0;
-    next[place] = number + 1;
+    const number = next[slot] ?? 0;
+    next[slot] = number + 1;
     return number;
   }
 
-  /** Applies a committed operation at time `now`; refused operations change nothing. */
+  /** Applies a committed operation at time `now`. A rejected operation changes nothing. */
   apply(operation: ApiWrite, now: Micros): ApplyOutcome {
     switch (operation.type) {
       case "createPod":
@@ -171,8 +175,11 @@ export class ClusterStore {
     }
   }
 
-  /** The objects are again those of an earlier state of this store. `lit`: nodes that run now. */
-  restore(before: ClusterStore, lit: ReadonlySet<number>, now: Micros): void {
+  /**
+   * Rolls the objects back to `before`, an earlier state of this store. `poweredNodes` are the nodes that
+   * have power now.
+   */
+  restore(before: ClusterStore, poweredNodes: ReadonlySet<number>, now: Micros): void {
     const parts = {
       tables: this.#tables,
       log: this.#log,
@@ -180,7 +187,7 @@ export class ClusterStore {
       nodes: this.#nodes,
       pods: this.#pods,
     };
-    restoreObjects(before.#tables, parts, lit, now);
+    restoreObjects(before.#tables, parts, poweredNodes, now);
   }
 
   pod(id: number): PodRecord {
@@ -189,7 +196,7 @@ export class ClusterStore {
   node(id: number): NodeRecord {
     return recordAt(this.nodes, id, "node");
   }
-  /** Grows with each change of the Node's condition or taints, as its resourceVersion does. */
+  /** Returns the Node's resource version, which increases with each change. */
   nodeVersion(id: number): number {
     return this.#nodes.versions[id] ?? 0;
   }

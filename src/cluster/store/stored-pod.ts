@@ -1,4 +1,4 @@
-/** A pod as the store makes it. What its fields mean says {@link PodRecord}. */
+/** The store's implementation of {@link PodRecord}, which documents the fields. */
 
 import { NO_REASONS } from "../../base/metrics/pending-reasons.js";
 import type { Micros } from "../../base/units/time.js";
@@ -7,11 +7,12 @@ import type { PodRecord } from "./records.js";
 import type { NewPod } from "./writes.js";
 
 /**
- * Moments are declared without a value and set by the constructor. V8 lays a field out for its first value, and after 36 simulated minutes
- * moments are no small integers any more: all pods would be laid out anew, and all that reads them compiled anew, once for each field.
+ * Time fields are declared without an initialiser and assigned in the constructor. V8 chooses a field's
+ * representation from its first value, and after 36 simulated minutes times no longer fit in a small integer.
+ * With initialisers, all pods would then be migrated and all code that reads them recompiled, once per field.
  */
 export class StoredPod implements PodRecord {
-  // What walks over pods read stands together.
+  // The fields that loops over pods read most often come first, for locality.
   id: number;
   node = -1;
   phase: PodRecord["phase"] = "Pending";

@@ -1,4 +1,7 @@
-/** The API's objects by kind and id: what the files of the store (`store-*.ts`) share, and nobody else writes to once time runs. */
+/**
+ * The API objects by kind and id. The modules of the store share these tables, and nothing else writes to
+ * them once the run has started.
+ */
 import { AssertionError } from "../../base/assert.js";
 import type {
   DaemonSetRecord,
@@ -13,7 +16,7 @@ import type {
   Writable,
 } from "./records.js";
 
-/** *Invariant:* the id of a record is its index. */
+/** The id of a record is its index in its table. */
 export class StoreTables {
   readonly pods: Writable<PodRecord>[] = [];
   readonly nodes: Writable<NodeRecord>[] = [];
@@ -26,10 +29,10 @@ export class StoreTables {
   readonly podDisruptionBudgets: PodDisruptionBudgetRecord[] = [];
 }
 
-/** The record of that id, which somebody was given by the store: that there is none is a mistake of ours. */
+/** Returns the record with this id. Ids come from the store, so a missing record is a bug. */
 export function recordAt<Kind>(table: readonly Kind[], id: number, kind: string): Kind {
   const record = table[id];
-  // The message is made only where it is needed: this is asked for every pod that is bound.
+  // This avoids `assert`, so that the message is not built on the hot path of every binding.
   if (record === undefined) throw new AssertionError(`no ${kind} ${id} in the store`);
   return record;
 }

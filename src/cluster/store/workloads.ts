@@ -1,6 +1,6 @@
 /**
- * Workload objects in the store: their sizes, revisions and statuses, the ReplicaSets that Deployments make, and what each
- * keeps of the pods that it owns.
+ * Workload objects in the store: their sizes, revisions and statuses, the ReplicaSets that Deployments
+ * create, and each workload's set of pods.
  */
 
 import { unreachable } from "../../base/assert.js";
@@ -54,7 +54,7 @@ export class WorkloadStorage {
     return "ok";
   }
 
-  /** Its template changes. */
+  /** Records a change of the workload's pod template. */
   newRevision(kind: ScalableKind, id: number): ApplyOutcome {
     switch (kind) {
       case "Deployment": {
@@ -70,7 +70,7 @@ export class WorkloadStorage {
         this.#daemonSet(id).revision++;
         break;
       case "ReplicaSet":
-        // A ReplicaSet's template change touches no pod that exists.
+        // Changing a ReplicaSet's template does not affect existing pods.
         return "ok";
       default:
         return unreachable(kind);
@@ -79,7 +79,7 @@ export class WorkloadStorage {
     return "ok";
   }
 
-  /** The ReplicaSet of before is the new one again (kubectl, rollback.go). */
+  /** Makes the previous ReplicaSet the new one again (kubectl, rollback.go). */
   undoRollout(id: number, from: number): ApplyOutcome {
     const deployment = this.#deployment(id);
     const { revision, previousRevision } = deployment;
@@ -96,7 +96,7 @@ export class WorkloadStorage {
     return "ok";
   }
 
-  /** The one of the Deployment's present template. */
+  /** Creates the ReplicaSet for the Deployment's current template. */
   createReplicaSet(deploymentId: number, replicas: number): ApplyOutcome {
     const deployment = this.#deployment(deploymentId);
     const { namespace, name, workload, template, revision, minReadySeconds } = deployment;
@@ -108,7 +108,7 @@ export class WorkloadStorage {
       name: `${name}-${revision}`,
       workload,
       deployment: deploymentId,
-      // Field by field: see docs/internals/performance.md, "Compiling".
+      // The template is copied field by field: see "Compiling" in docs/internals/performance.md.
       template: {
         labels: { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: String(revision) },
         annotations: template.annotations,
@@ -126,7 +126,10 @@ export class WorkloadStorage {
     return "ok";
   }
 
-  /** `desired`: the Deployment's size, as an annotation; undefined: that stays. */
+  /**
+   * `desired` is the Deployment's size, which is stored as an annotation. If it is undefined, the annotation
+   * is unchanged.
+   */
   scaleReplicaSet(id: number, replicas: number, desired: number | undefined): ApplyOutcome {
     const replicaSet = this.#replicaSet(id);
     const desiredReplicas = desired ?? replicaSet.desiredReplicas;
@@ -165,7 +168,7 @@ export class WorkloadStorage {
     return "ok";
   }
 
-  /** The pods of an owner that are not removed; undefined: nobody owns them. */
+  /** Returns the owner's existing pods, or undefined for a pod without an owner. */
   podsOf(owner: PodOwner): Set<PodRecord> | undefined {
     switch (owner.kind) {
       case "ReplicaSet":
@@ -183,14 +186,17 @@ export class WorkloadStorage {
     }
   }
 
-  /** A Job counts its pods as they end; one that goes without having ended has failed (job controller, isPodFailed). */
+  /**
+   * Updates a Job's counts when one of its pods ends. A pod that is removed before it terminates counts as
+   * failed (isPodFailed in the Job controller).
+   */
   countEnded(pod: PodRecord): void {
     if (pod.owner.kind !== "Job") return;
     const job = this.#job(pod.owner.id);
     if (pod.phase !== "Succeeded") countFailure(job, pod);
     else if (!job.indexed) job.succeeded++;
     else if (!job.doneIndexes.has(pod.ordinal)) {
-      // A second pod of one number adds nothing.
+      // Only the first successful pod of a completion index counts.
       job.succeeded++;
       job.doneIndexes.add(pod.ordinal);
     }
@@ -217,7 +223,10 @@ export class WorkloadStorage {
   }
 }
 
-/** The highest number that a template of the Deployment ever had; its present one may be older, after an undo. */
+/**
+ * Returns the highest revision that the Deployment has ever had. After an undo, its current revision is
+ * lower.
+ */
 export function latestRevision(
   tables: { readonly replicaSets: readonly ReplicaSetRecord[] },
   { revision, replicaSets }: DeploymentRecord,
@@ -228,7 +237,9 @@ export function latestRevision(
   );
 }
 
-/** By the Job's podFailurePolicy (pkg/controller/job/pod_failure_policy.go). */
+/**
+ * Counts a failed pod according to the Job's `podFailurePolicy` (pkg/controller/job/pod_failure_policy.go).
+ */
 function countFailure(job: Writable<JobRecord>, pod: PodRecord): void {
   const rule = pod.disruptionReason === "" ? undefined : job.onDisruption;
   if (rule !== "Ignore") job.failed++;

@@ -1,4 +1,4 @@
-/** What can be written to the API, and what its watchers hear of it. */
+/** The writes that the API accepts, and the changes that its watchers receive. */
 
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Micros } from "../../base/units/time.js";
@@ -6,7 +6,7 @@ import type { PodPhase, PodTemplate, Taint } from "../../kube/api/objects.js";
 import type { RolloutProgress } from "../controllers/deployment-progress.js";
 import type { NodeReady, PodOwner, PodRecord, ReplicaSetStatus, StatefulSetStatus } from "./records.js";
 
-/** What a new pod is made of. */
+/** The fields from which a pod is created. */
 export interface NewPod {
   readonly namespace: string;
   readonly name: string;
@@ -20,11 +20,11 @@ export interface NewPod {
   readonly durationUs: Micros;
 }
 
-/** One write to the API. Ids, never names. */
+/** One write to the API. Objects are referred to by id, never by name. */
 export type ApiWrite =
   | { readonly type: "createPod"; readonly pod: NewPod }
   | { readonly type: "bindPod"; readonly pod: number; readonly node: number }
-  /** Scheduler's status patch: the condition's message and the nomination (-1 clears). */
+  /** The scheduler's status patch, with the condition's message and the nominated node (-1 clears it). */
   | {
       readonly type: "podUnschedulable";
       readonly pod: number;
@@ -32,24 +32,33 @@ export type ApiWrite =
       readonly reasons: PendingReasons;
       readonly nominatedNode: number;
     }
-  /** The author's script: all scheduling gates of a pod go. */
+  /** A scripted change that removes all scheduling gates of a pod. */
   | { readonly type: "removeGates"; readonly pod: number }
-  /** A kubelet registers its Node, which is Ready and tainted not-ready:NoSchedule until the controller looks. */
+  /**
+   * A kubelet registers its Node, which is Ready but has the not-ready:NoSchedule taint until the controller
+   * removes it.
+   */
   | { readonly type: "createNode"; readonly node: number }
-  /** The Node object goes; its machine is off. */
+  /** Deletes the Node object of a machine that is off. */
   | { readonly type: "deleteNode"; readonly node: number }
-  /** A write to a Node that changes nothing modelled but its version. */
+  /** A write to a Node that changes only its resource version. */
   | { readonly type: "touchNode"; readonly node: number }
-  /** Begins deletion; a pod that is unbound or has ended, or grace 0, goes at once. */
+  /**
+   * Starts a graceful deletion. The pod is removed immediately if it is unbound or terminated, or if the
+   * grace period is 0.
+   */
   | { readonly type: "deletePod"; readonly pod: number; readonly gracePeriodUs: Micros }
-  /** The eviction API: deletes the pod with its grace period, or refuses with a conflict (429) where a budget forbids. */
+  /**
+   * The eviction API. It deletes the pod with its grace period, or fails with "conflict" (HTTP 429) if a
+   * budget forbids that.
+   */
   | { readonly type: "evictPod"; readonly pod: number }
-  /** kubectl cordon and uncordon. */
+  /** `kubectl cordon` or `kubectl uncordon`. */
   | { readonly type: "nodeUnschedulable"; readonly node: number; readonly unschedulable: boolean }
-  /** The kubelet's last word, or force: the object goes. */
+  /** Removes the pod object, either as the kubelet's final delete or by force. */
   | { readonly type: "removePod"; readonly pod: number }
   | { readonly type: "disruptionTarget"; readonly pod: number; readonly reason: string }
-  /** Kubelet or node lifecycle: phase and/or readiness. */
+  /** A status update by the kubelet or a controller. Undefined fields are unchanged. */
   | {
       readonly type: "podStatus";
       readonly pod: number;
@@ -57,7 +66,10 @@ export type ApiWrite =
       readonly ready?: boolean;
       readonly restarts?: number;
     }
-  /** A Node's conditions: Unknown is said of all of them at once; without `memoryPressure` that one stays as it is. */
+  /**
+   * Sets a Node's conditions. Unknown applies to all of them. Otherwise an undefined `memoryPressure` leaves
+   * that condition unchanged.
+   */
   | {
       readonly type: "nodeReady";
       readonly node: number;
@@ -69,18 +81,21 @@ export type ApiWrite =
       readonly node: number;
       readonly add: readonly Taint[];
       readonly remove: readonly Taint[];
-      /** Refused with a conflict unless the Node is still at this version ({@link ClusterStore.nodeVersion}). */
+      /**
+       * If set, the write fails with a conflict unless the Node is still at this version ({@link
+       * ClusterStore.nodeVersion}).
+       */
       readonly ifVersion?: number;
     }
   | { readonly type: "endpoints"; readonly service: number; readonly pods: readonly number[] }
-  /** kubectl rollout undo: back to the revision before; refused with a conflict unless the Deployment is still at `from`. */
+  /** `kubectl rollout undo`. It fails with a conflict unless the Deployment is still at revision `from`. */
   | { readonly type: "undoRollout"; readonly deployment: number; readonly from: number }
   | { readonly type: "createReplicaSet"; readonly deployment: number; readonly replicas: number }
   | {
       readonly type: "scaleReplicaSet";
       readonly replicaSet: number;
       readonly replicas: number;
-      /** The Deployment's size, as an annotation. */
+      /** The Deployment's size, which is stored as an annotation. */
       readonly desired?: number;
     }
   | { readonly type: "replicaSetStatus"; readonly replicaSet: number; readonly status: ReplicaSetStatus }
@@ -89,46 +104,61 @@ export type ApiWrite =
       readonly statefulSet: number;
       readonly status: StatefulSetStatus;
     }
-  /** A suspended Job may begin. */
+  /** Resumes a suspended Job. */
   | { readonly type: "resumeJob"; readonly job: number }
   | { readonly type: "jobStarted"; readonly job: number }
   | { readonly type: "jobFinished"; readonly job: number; readonly outcome: "Complete" | "Failed" }
-  /** The author's script: scale or a new template revision. */
+  /** Scripted changes that scale a workload or give it a new template revision. */
   | { readonly type: "scale"; readonly kind: ScalableKind; readonly id: number; readonly replicas: number }
   | { readonly type: "newRevision"; readonly kind: ScalableKind; readonly id: number }
-  /** A write that takes its turn in the client and in etcd but changes nothing modelled (an Event, a count in status). */
+  /**
+   * A request that uses the client's rate limit and needs etcd, but changes nothing that watchers see, such
+   * as an Event or a status count.
+   */
   | {
       readonly type: "noop";
-      /** A read that the API server's watch cache may answer (resourceVersion 0): quick, and without etcd. */
+      /**
+       * Marks a read that the API server's watch cache may serve (resourceVersion 0), which is fast and does
+       * not need etcd.
+       */
       readonly cached?: true;
-      /** Of a Deployment's status the condition Progressing, which no watcher here is told of. */
+      /** The Progressing condition of a Deployment's status, which is stored without notifying watchers. */
       readonly progress?: { readonly deployment: number; readonly is: RolloutProgress | undefined };
     };
 
 export type ScalableKind = "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet";
 
-/** What watchers are told. The record shows its state when the watcher looks, which may be newer. */
+/**
+ * A watch event. Records are shared rather than copied, so a watcher sees their current state, which may be
+ * newer than the event.
+ */
 export type ApiChange =
   | { readonly type: "podAdded"; readonly pod: PodRecord }
   | { readonly type: "podBound"; readonly pod: PodRecord }
-  /** Phase or readiness. */
+  /** The pod's phase or readiness changed. */
   | { readonly type: "podStatus"; readonly pod: PodRecord }
   | { readonly type: "podNominated"; readonly pod: PodRecord }
-  /** Its scheduling gates went. */
+  /** The pod's scheduling gates were removed. */
   | { readonly type: "podGates"; readonly pod: PodRecord }
   | { readonly type: "nodeAdded"; readonly node: number }
   | { readonly type: "nodeRemoved"; readonly node: number }
   | { readonly type: "podDeleting"; readonly pod: PodRecord }
   | { readonly type: "podRemoved"; readonly pod: PodRecord }
   | { readonly type: "nodeReady"; readonly node: number; readonly ready: NodeReady }
-  /** Its taints, whether it is cordoned, or its condition MemoryPressure. */
+  /** The node's taints, `spec.unschedulable` or MemoryPressure condition changed. */
   | { readonly type: "nodeTaints"; readonly node: number }
   | { readonly type: "endpoints"; readonly service: number; readonly pods: readonly number[] }
   | { readonly type: "replicaSet"; readonly replicaSet: number }
   | { readonly type: "workload"; readonly kind: ScalableKind | "Job"; readonly id: number };
 
-/** forbidden: admission refuses it, now (a namespace's quota). */
+/**
+ * The result of a write. `forbidden` means that admission rejected it, for example because of a
+ * ResourceQuota.
+ */
 export type ApplyOutcome = "ok" | "notFound" | "conflict" | "forbidden";
 
-/** Told of every change at the moment it is applied: results, digest, invariants. Never part of the model. */
+/**
+ * Called for every change at the moment it is applied, without the delay of a watch. Used for results, the
+ * digest, invariants and indexes.
+ */
 export type ChangeListener = (change: ApiChange) => void;

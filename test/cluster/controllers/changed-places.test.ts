@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Micros } from "../../../src/base/units/time.js";
 import { DaemonSetNodes } from "../../../src/cluster/controllers/daemon-set-nodes.js";
 import { JobPods } from "../../../src/cluster/controllers/job-pods.js";
-import { PodPlaces } from "../../../src/cluster/controllers/pod-places.js";
+import { PodSlots } from "../../../src/cluster/controllers/pod-slots.js";
 import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
 import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
 import { type Action, StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
@@ -19,14 +19,14 @@ const STEPS = 120;
 const ids = (pods: Iterable<PodRecord>): number[] => Array.from(pods, ({ id }) => id);
 const rising = (pods: Iterable<PodRecord>): number[] => ids(pods).sort((a, b) => a - b);
 
-function expectCounts(places: PodPlaces, set: DaemonSetRecord | StatefulSetRecord, now: Micros): void {
+function expectCounts(places: PodSlots, set: DaemonSetRecord | StatefulSetRecord, now: Micros): void {
   const ready = [...set.pods].filter((pod) => pod.ready);
   const updated = [...set.pods].filter((pod) => pod.revision === set.revision);
   expect([
     places.ready,
     places.ofRevision(set.revision),
-    places.stayingOfRevision(set.revision),
-    rising(places.ripening(now)),
+    places.nonTerminatingOfRevision(set.revision),
+    rising(places.notYetAvailable(now)),
   ]).toEqual([
     ready.length,
     updated.length,
@@ -48,7 +48,7 @@ describe("a sync that looks at what has changed", () => {
       );
       const { store } = life;
       const set = store.daemonSet(0);
-      const [places] = PodPlaces.follow(store, "DaemonSet") as [PodPlaces];
+      const [places] = PodSlots.track(store, "DaemonSet") as [PodSlots];
       const eligible: DaemonEligibility[] = store.nodes.map(() => ({ run: true, keep: true }));
       const lead = () =>
         new DaemonSetNodes(store, set, places, (node) => eligible[node] as DaemonEligibility);
@@ -97,7 +97,7 @@ describe("a sync that looks at what has changed", () => {
       const { store } = life;
       const set = store.statefulSet(0);
       const lead = () => {
-        const [places] = PodPlaces.follow(store, "StatefulSet") as [PodPlaces];
+        const [places] = PodSlots.track(store, "StatefulSet") as [PodSlots];
         return { places, ordinals: new StatefulSetOrdinals(set, places) };
       };
       let leader = lead();
@@ -134,7 +134,7 @@ describe("a sync that looks at what has changed", () => {
       );
       const record = life.store.job(0);
       const pods = new JobPods(record);
-      life.store.listen((change) => "pod" in change && pods.note(change.pod));
+      life.store.listen((change) => "pod" in change && pods.update(change.pod));
       const told = new Set<PodRecord>();
       for (let step = 0; step < STEPS; step++) {
         life.step(0);
@@ -171,7 +171,7 @@ describe("a sync that looks at what has changed", () => {
   it("finds a Job's index pending again that was done after the backup", () => {
     const life = new RandomPods(0, "Job", () => job("one", { completions: 2, completionMode: "Indexed" }));
     const pods = new JobPods(life.store.job(0));
-    life.store.listen((change) => "pod" in change && pods.note(change.pod));
+    life.store.listen((change) => "pod" in change && pods.update(change.pod));
     life.create(0, 0);
     life.write({ type: "podStatus", pod: 0, phase: "Succeeded" });
     expect(pods.pendingIndexes(2)).toEqual([1]);
@@ -182,7 +182,7 @@ describe("a sync that looks at what has changed", () => {
   it.each([-3, Number.NaN])("hands out a Job's own indexes after a snapshot's pod with index %d", (index) => {
     const life = new RandomPods(0, "Job", () => job("one", { completions: 2, completionMode: "Indexed" }));
     const pods = new JobPods(life.store.job(0));
-    life.store.listen((change) => "pod" in change && pods.note(change.pod));
+    life.store.listen((change) => "pod" in change && pods.update(change.pod));
     life.create(index, 0);
     life.write({ type: "podStatus", pod: 0, phase: "Failed" });
     expect(pods.pendingIndexes(2)).toEqual([0, 1]);
@@ -198,7 +198,7 @@ describe("a sync that looks at what has changed", () => {
         life.step(1);
         const ready = [...set.pods].filter((pod) => isActive(pod) && pod.ready);
         const ripening = ready.filter((pod) => !isAvailable(pod, 3, life.now));
-        expect(rising(counts.ripening(0, life.now))).toEqual(ids(ripening));
+        expect(rising(counts.notYetAvailable(0, life.now))).toEqual(ids(ripening));
         expect(counts.settledStatus(set, life.now, true)?.availableReplicas).toBe(
           ready.length - ripening.length,
         );

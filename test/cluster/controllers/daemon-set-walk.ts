@@ -43,9 +43,9 @@ function replaced(set: DaemonSetRecord, byNode: PodsByNode, unavailable: number,
   const candidates: PodRecord[] = [];
   let down = 0;
   for (const pods of byNode.values()) {
-    const { fresh, old, excess } = pairOn(set, pods);
-    const one = fresh ?? old;
-    if (excess || one === undefined || (fresh !== undefined && old !== undefined)) down++;
+    const { updated, old, excess } = pairOn(set, pods);
+    const one = updated ?? old;
+    if (excess || one === undefined || (updated !== undefined && old !== undefined)) down++;
     else if (isAvailable(one, set.minReadySeconds, now)) {
       if (old !== undefined) candidates.push(old);
     } else {
@@ -72,13 +72,13 @@ function surgeStep(
   let surging = 0;
   let serving = 0;
   for (const [node, pods] of byNode) {
-    const { fresh, old, excess } = pairOn(set, pods);
-    const one = old ?? fresh;
+    const { updated, old, excess } = pairOn(set, pods);
+    const one = old ?? updated;
     if (excess) surging++;
     else if (one !== undefined && available(one)) serving++;
     if (excess || old === undefined) continue;
-    if (fresh !== undefined) {
-      if (available(fresh)) remove.push(old);
+    if (updated !== undefined) {
+      if (available(updated)) remove.push(old);
       else surging++;
     } else if (runsOn(node)) (available(old) ? candidates : create).push(node);
     else (available(old) ? misplaced : remove).push(old);

@@ -55,7 +55,7 @@ export class RandomPods {
 
   /** etcd is restored to how it was so many writes ago. */
   goBack(writes: number): void {
-    this.#history.goBack(
+    this.#history.rollBack(
       this.store,
       Math.max(0, this.#history.length - writes),
       new Set([0, 2, 4]),

@@ -1,0 +1,35 @@
+/**
+ * Tracks pods that are Ready but not yet available (`minReadySeconds`). They are the only pods whose state
+ * changes for a controller without a watch event.
+ */
+import type { Micros } from "../../base/units/time.js";
+import type { PodRecord } from "../store/records.js";
+import { isAvailable, setMembership } from "./pods.js";
+
+/** The not yet available pods of one owner. */
+export class NotYetAvailablePods {
+  readonly #pods = new Set<PodRecord>();
+  readonly #minReadySeconds: number;
+  readonly #onAvailable: ((pod: PodRecord) => void) | undefined;
+
+  /** `onAvailable` is called for each pod that {@link at} finds to have become available. */
+  constructor(minReadySeconds: number, onAvailable?: (pod: PodRecord) => void) {
+    this.#minReadySeconds = minReadySeconds;
+    this.#onAvailable = onAvailable;
+  }
+
+  /** Call this when the pod has changed. */
+  update(pod: PodRecord): void {
+    if (this.#minReadySeconds > 0) setMembership(this.#pods, pod, pod.ready);
+  }
+
+  /** Returns the pods that are not yet available at `now`, which must not decrease between calls. */
+  at(now: Micros): ReadonlySet<PodRecord> {
+    for (const pod of this.#pods) {
+      if (!isAvailable(pod, this.#minReadySeconds, now)) continue;
+      this.#pods.delete(pod);
+      this.#onAvailable?.(pod);
+    }
+    return this.#pods;
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * Indexes the pods of a StatefulSet or DaemonSet by slot, which is the ordinal or the node. It also keeps the
+ * counts for the status and the slots that have changed. All are updated on each pod change, so that a sync
+ * has to examine only the changed slots.
+ */
+import type { Micros } from "../../base/units/time.js";
+import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import { NotYetAvailablePods } from "./not-yet-available-pods.js";
+import { isTerminating, setMembership } from "./pods.js";
+
+/** The slots of one StatefulSet or DaemonSet. */
+export class PodSlots {
+  readonly #bySlot = new Map<number, readonly PodRecord[]>();
+  readonly #ready = new Set<PodRecord>();
+  readonly #terminating = new Set<PodRecord>();
+  /** The number of all pods and of terminating pods, by revision. */
+  readonly #ofRevision: number[] = [];
+  readonly #terminatingOfRevision: number[] = [];
+  readonly #notYetAvailable: NotYetAvailablePods;
+  #changed = new Set<number>();
+
+  /**
+   * Returns the slots of each workload of this kind, by id. They are kept in sync with the store from then
+   * on.
+   */
+  static track(store: ClusterStore, kind: "StatefulSet" | "DaemonSet"): readonly PodSlots[] {
+    const sets = kind === "StatefulSet" ? store.statefulSets : store.daemonSets;
+    const slots = sets.map((set) => new PodSlots(set));
+    if (slots.length === 0) return slots;
+    store.listen((change) => {
+      if (!("pod" in change) || change.pod.owner.kind !== kind) return;
+      const ofSet = slots[change.pod.owner.id] as PodSlots;
+      ofSet.#update(change.pod);
+    });
+    return slots;
+  }
+
+  private constructor({ pods, minReadySeconds }: StatefulSetRecord | DaemonSetRecord) {
+    this.#notYetAvailable = new NotYetAvailablePods(minReadySeconds, ({ ordinal }) => this.touch(ordinal));
+    for (const pod of pods) this.#update(pod);
+  }
+
+  /** Returns the pods in the slot in order of creation, including terminating ones. */
+  on(slot: number): readonly PodRecord[] {
+    return this.#bySlot.get(slot) ?? [];
+  }
+
+  /** The number of Ready pods, including terminating ones. */
+  get ready(): number {
+    return this.#ready.size;
+  }
+
+  /** Returns the number of pods of the revision, including terminating ones. */
+  ofRevision(revision: number): number {
+    return this.#ofRevision[revision] ?? 0;
+  }
+
+  /** Returns the number of pods of the revision that are not terminating. */
+  nonTerminatingOfRevision(revision: number): number {
+    return this.ofRevision(revision) - (this.#terminatingOfRevision[revision] ?? 0);
+  }
+
+  /** Returns the pods that are Ready but not yet available. */
+  notYetAvailable(now: Micros): Iterable<PodRecord> {
+    return this.#notYetAvailable.at(now);
+  }
+
+  /** Marks the slot as changed. */
+  touch(slot: number): void {
+    this.#changed.add(slot);
+  }
+
+  /** Marks every slot that has had a pod as changed. */
+  touchAll(): void {
+    for (const slot of this.#bySlot.keys()) this.touch(slot);
+  }
+
+  /** Returns the slots in which a pod was added, removed, changed or became available since the last call. */
+  takeChanged(now: Micros): Iterable<number> {
+    this.#notYetAvailable.at(now);
+    const changed = this.#changed;
+    this.#changed = new Set();
+    return changed;
+  }
+
+  #update(pod: PodRecord): void {
+    const { ordinal, revision, removed } = pod;
+    this.touch(ordinal);
+    this.#notYetAvailable.update(pod);
+    const existing = this.on(ordinal);
+    if (existing.includes(pod) === removed) {
+      this.#bySlot.set(ordinal, removed ? existing.filter((other) => other !== pod) : [...existing, pod]);
+      this.#ofRevision[revision] = this.ofRevision(revision) + (removed ? -1 : 1);
+    }
+    setMembership(this.#ready, pod, pod.ready);
+    const delta = setMembership(this.#terminating, pod, !removed && isTerminating(pod));
+    this.#terminatingOfRevision[revision] = (this.#terminatingOfRevision[revision] ?? 0) + delta;
+  }
+}
