@@ -1,4 +1,4 @@
-/** docs/how-to/study-etcd.md is true: its example compiles, its table of fields is the schema's, its table of studies is whole. */
+/** docs/reference/etcd-study.md is true: its example compiles, its table of fields is the schema's, its table of studies is whole. */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
@@ -10,11 +10,11 @@ import { shippedStudies } from "../../tools/digests/cases.mjs";
 import { etcdStudyReference } from "../../tools/docs/field-reference.js";
 import { memory } from "./support.js";
 
-const FILE = "docs/how-to/study-etcd.md";
+const FILE = "docs/reference/etcd-study.md";
 const text = readFileSync(FILE, "utf8");
 const GENERATED = "## All fields\n\n";
 
-describe("docs/how-to/study-etcd.md", () => {
+describe("docs/reference/etcd-study.md", () => {
   // The tables are made from the schema: `npx vitest run test/scenario/etcd-docs.test.ts -u` writes them anew.
   it("lists every field with its default, as the schema has them", async () => {
     const start = text.indexOf(GENERATED) + GENERATED.length;

@@ -1,4 +1,4 @@
-/** docs/how-to/sweep-parameters.md is true: its example compiles, its table of fields is the schema's. */
+/** docs/reference/study.md is true: its example compiles, its table of fields is the schema's. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
@@ -6,11 +6,11 @@ import { parseStudy, variantScenario } from "../../src/scenario/study.js";
 import { studyReference } from "../../tools/docs/field-reference.js";
 import { memory } from "./support.js";
 
-const FILE = "docs/how-to/sweep-parameters.md";
+const FILE = "docs/reference/study.md";
 const text = readFileSync(FILE, "utf8");
 const GENERATED = "## All fields\n\n";
 
-describe("docs/how-to/sweep-parameters.md", () => {
+describe("docs/reference/study.md", () => {
   // The tables are made from the schema: `npx vitest run test/scenario/study-docs.test.ts -u` writes them anew.
   it("lists every field with its default, as the schema has them", async () => {
     const start = text.indexOf(GENERATED) + GENERATED.length;
