@@ -50,7 +50,7 @@ export class StoreHistory {
     for (const kv of initial.kvs) this.#addVersion(kv.key, initial.revision, kv);
     let calledUs = Number.NEGATIVE_INFINITY;
     for (const [at, change] of changes.entries()) {
-      assert(change.revision === initial.revision + 1 + at, "changes come one revision after the other");
+      assert(change.revision === initial.revision + 1 + at, "changes have consecutive revisions");
       for (const { type, kv } of change.events)
         this.#addVersion(kv.key, change.revision, type === "put" ? kv : undefined);
       calledUs = Math.max(calledUs, change.calledUs ?? calledUs);

@@ -212,7 +212,7 @@ function describeOutcome(outcome: KvOutcome): string {
     case "deleteRange":
       return `${outcome.deleted} deleted`;
     case "txn":
-      return `${outcome.succeeded ? "succeeded" : "not succeeded"}${outcome.results
+      return `${outcome.succeeded ? "succeeded" : "comparison failed"}${outcome.results
         .map((result) => `; ${describeOutcome(result)}`)
         .join("")}`;
   }

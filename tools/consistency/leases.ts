@@ -34,7 +34,7 @@ export interface LeaseRecord {
   /** When the end of the lease was committed. Undefined if that did not happen during the observation. */
   readonly goneUs?: Micros | undefined;
   /** Linearizable reads that returned a key attached to the lease. */
-  readonly sightings: readonly LeasedKeyRead[];
+  readonly keyReads: readonly LeasedKeyRead[];
 }
 
 export interface LeasedKeyRead {
@@ -57,7 +57,7 @@ export interface LeaseCheckOptions {
 
 /** Returns the violations in the order of the leases. */
 export function checkLeases(leases: readonly LeaseRecord[], options: LeaseCheckOptions): Violation[] {
-  assert(options.boundUs >= 0, "the bound is a span");
+  assert(options.boundUs >= 0, "the bound is not negative");
   return leases.flatMap((lease) => [
     ...checkSafety(lease),
     ...checkLiveness(lease, options),
@@ -76,12 +76,12 @@ function checkSafety(lease: LeaseRecord): Violation[] {
     const acceptedUs = earliestUs(renewal);
     const what =
       acceptedUs > goneUs
-        ? `renewed ${atText(acceptedUs)}, after it was gone`
-        : `gone ${formatDuration(goneUs - acceptedUs)} after it was renewed (${atText(acceptedUs)}); expected to live on for ${formatDuration(ttlUs)}`;
+        ? `renewed ${atText(acceptedUs)}, after it had ended`
+        : `ended ${formatDuration(goneUs - acceptedUs)} after it was renewed (${atText(acceptedUs)}); expected it to last ${formatDuration(ttlUs)}`;
     violations.push({
       rule: "lease-safety",
       atUs: goneUs,
-      text: `${nameOf(lease)}, gone ${atText(goneUs)}: ${what}`,
+      text: `${nameOf(lease)}, ended ${atText(goneUs)}: ${what}`,
     });
   }
   return violations.slice(-1);
@@ -93,24 +93,26 @@ function checkLiveness(lease: LeaseRecord, options: LeaseCheckOptions): Violatio
   const { goneUs } = lease;
   if (goneUs === undefined ? options.observedUntilUs <= deadlineUs : goneUs <= deadlineUs) return [];
   const until =
-    goneUs === undefined ? `still there ${atText(options.observedUntilUs)}` : `gone only ${atText(goneUs)}`;
+    goneUs === undefined
+      ? `but it still existed ${atText(options.observedUntilUs)}`
+      : `but it ended ${atText(goneUs)}`;
   const text =
     `${nameOf(lease)}: last renewed ${atText(lastUs)}, faults stopped ${atText(options.faultsStoppedUs)}; ` +
-    `expected to be gone ${atText(deadlineUs)}, ${until}`;
+    `expected it to end ${atText(deadlineUs)}, ${until}`;
   return [{ rule: "lease-liveness", atUs: goneUs ?? options.observedUntilUs, text }];
 }
 
 function checkKeyReads(lease: LeaseRecord): Violation[] {
   const { goneUs } = lease;
   if (goneUs === undefined) return [];
-  return lease.sightings
+  return lease.keyReads
     .filter((read) => read.callUs > goneUs)
     .map((read) => ({
       rule: "lease-keys",
       atUs: read.returnUs,
       text:
-        `${nameOf(lease)}, gone ${atText(goneUs)}: client ${read.client} saw its key ${read.key} ` +
-        `in a read called ${atText(read.callUs)}; expected to go with it`,
+        `${nameOf(lease)}, ended ${atText(goneUs)}: client ${read.client} saw its key ${read.key} ` +
+        `in a read called ${atText(read.callUs)}; expected the key to be deleted with the lease`,
     }));
 }
 

@@ -91,11 +91,11 @@ function isRelevant({ request, answer }: Operation): boolean {
 function checkShape({ request, answer, callUs, returnUs }: Operation): void {
   assert(
     (answer === undefined) === (returnUs === undefined),
-    "an operation has answer and return, or neither",
+    "an operation has both a response and a return time, or neither",
   );
   assert(returnUs === undefined || callUs <= returnUs, "an operation returns after its call");
   const isPast = request.type === "range" && (request.serializable === true || (request.revision ?? 0) > 0);
-  assert(!isPast, "a linearizable read asks for the present");
+  assert(!isPast, "a linearizable read requests the latest revision");
 }
 
 function byCall(a: Operation, b: Operation): number {
@@ -242,7 +242,7 @@ function explanation(
   unplaced: readonly Operation[],
 ): string {
   const lines = [
-    `Not linearizable as of ${atText(culprit.returnUs ?? culprit.callUs)}, by the answer to ${nameOf(culprit)}:`,
+    `The history stops being linearizable ${atText(culprit.returnUs ?? culprit.callUs)}, with the response to ${nameOf(culprit)}:`,
   ];
   if (failed.contradiction !== undefined) {
     lines.push(`  ${failed.contradiction}`);
@@ -250,15 +250,15 @@ function explanation(
     const shown = failed.order.slice(-SHOWN);
     const left = failed.order.length - shown.length;
     lines.push(
-      `The longest order that explains the answers so far${left > 0 ? ` (after ${left} others)` : ""}:`,
+      `The longest order that explains the responses so far${left > 0 ? ` (after ${left} others)` : ""}:`,
     );
     for (const operation of shown) lines.push(`  ${describeOperation(operation)}`);
-    lines.push(`leads to ${describeState(failed.state)}; after it none of these fits:`);
+    lines.push(`leads to ${describeState(failed.state)}. None of these operations can follow it:`);
     for (const operation of unplaced.slice(0, SHOWN)) lines.push(`  ${describeOperation(operation)}`);
     if (unplaced.length > SHOWN) lines.push(`  and ${unplaced.length - SHOWN} more`);
   }
   if (before.verdict === "undecided")
-    lines.push("(An earlier place may be wrong already; the budget did not allow to look.)");
+    lines.push("(There may be an earlier violation. The step budget ran out before that could be checked.)");
   return lines.join("\n");
 }
 

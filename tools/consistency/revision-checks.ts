@@ -38,12 +38,12 @@ function findImpossible(known: readonly Operation[], initialRevision: number): C
   for (const operation of known) {
     const revision = revisionOf(operation);
     if (revision < initialRevision) {
-      const text = `${describeOperation(operation)}: the store began at revision ${initialRevision}`;
+      const text = `${describeOperation(operation)}: the store started at revision ${initialRevision}`;
       return { operations: [operation], text };
     }
     for (const kv of returnedKvsOf(operation)) {
       if (kv.modRevision <= revision && kv.createRevision <= kv.modRevision) continue;
-      const text = `${describeOperation(operation)}: shows ${describeKv(kv)} at revision ${revision}`;
+      const text = `${describeOperation(operation)}: returns ${describeKv(kv)} at revision ${revision}`;
       return { operations: [operation], text };
     }
   }
@@ -56,7 +56,7 @@ function findSharedRevision(known: readonly Operation[]): Contradiction | undefi
     if (!isEffectiveWrite(operation)) continue;
     const other = writers.get(revisionOf(operation));
     if (other !== undefined) {
-      const text = `Both made revision ${revisionOf(operation)}: ${describeOperation(other)}; ${describeOperation(operation)}`;
+      const text = `Two writes claim revision ${revisionOf(operation)}: ${describeOperation(other)}; ${describeOperation(operation)}`;
       return { operations: [other, operation], text };
     }
     writers.set(revisionOf(operation), operation);
@@ -77,7 +77,7 @@ function findDisagreement(known: readonly Operation[]): Contradiction | undefine
     for (const kv of returnedKvsOf(operation)) {
       const put = puts.get(kv.modRevision);
       if (put?.request.type === "put" && (put.request.key !== kv.key || put.request.value !== kv.value)) {
-        const text = `${describeOperation(operation)}: but revision ${kv.modRevision} is that of ${describeOperation(put)}`;
+        const text = `${describeOperation(operation)}: but revision ${kv.modRevision} was written by ${describeOperation(put)}`;
         return { operations: [put, operation], text };
       }
       const name = `${kv.modRevision}\0${kv.key}`;
@@ -89,7 +89,7 @@ function findDisagreement(known: readonly Operation[]): Contradiction | undefine
         other.kv.version !== kv.version ||
         other.kv.createRevision !== kv.createRevision
       ) {
-        const text = `Two sights of ${kv.key} at revision ${kv.modRevision}: ${describeOperation(other.by)}; ${describeOperation(operation)}`;
+        const text = `Two responses disagree about ${kv.key} at revision ${kv.modRevision}: ${describeOperation(other.by)}; ${describeOperation(operation)}`;
         return { operations: [other.by, operation], text };
       }
     }
@@ -116,7 +116,7 @@ function findRevisionDecrease(known: readonly Operation[]): Contradiction | unde
     const floor = revisionOf(highest) + (isEffectiveWrite(operation) ? 1 : 0);
     if (revisionOf(operation) >= floor) continue;
     const text =
-      `${describeOperation(operation)}: called after revision ${revisionOf(highest)} had been answered, ` +
+      `${describeOperation(operation)}: called after revision ${revisionOf(highest)} had been returned ` +
       `to ${nameOf(highest)}: ${describeOperation(highest)}; expected revision ${floor} or later`;
     return { operations: [highest, operation], text };
   }

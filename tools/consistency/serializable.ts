@@ -58,20 +58,20 @@ function checkOne(read: SerializableRead, store: StoreHistory): Violation | unde
   }
   const knownUs = store.notBeforeUs(header.revision);
   if (knownUs > read.returnUs) {
-    const late = `a write up to revision ${header.revision} was only called ${atText(knownUs)}`;
+    const late = `a write up to revision ${header.revision} was issued later, ${atText(knownUs)}`;
     return violationOf("serializable-future", late);
   }
   const requested = read.request.revision ?? 0;
   const revision = requested > 0 ? requested : header.revision;
   if (revision > header.revision) {
-    return violationOf("serializable-future", `revision ${requested} was still to come at the member`);
+    return violationOf("serializable-future", `the member had not reached revision ${requested}`);
   }
   if (revision < store.firstRevision) return undefined;
   const expected = store.at(read.request, revision);
   const limit = read.request.limit ?? 0;
   const shown = limit > 0 ? expected.slice(0, limit) : expected;
   if (outcome.count === expected.length && sameKvs(shown, outcome.kvs)) return undefined;
-  return violationOf("serializable-state", `at revision ${revision} there was ${describeKvs(shown)}`);
+  return violationOf("serializable-state", `at revision ${revision} the store held ${describeKvs(shown)}`);
 }
 
 /** Checks that each process never serves a lower revision than it returned before the read was called. */

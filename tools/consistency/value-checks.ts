@@ -41,7 +41,7 @@ class KeyFacts {
   readonly writers = new Map<string, Writer[]>();
   /** Every writer of the key, including deletes that are known to have removed it. */
   readonly all: Writer[] = [];
-  readonly sights: ValueRead[] = [];
+  readonly reads: ValueRead[] = [];
 }
 
 /** Returns the first contradiction found, if any. `initial` is the store before the first operation. */
@@ -77,7 +77,7 @@ function gather(operation: Operation, keys: Map<string, KeyFacts>): void {
   }
   if (operation.answer === undefined) return;
   for (const kv of returnedKvs(operation.answer.outcome))
-    factsOf(kv.key).sights.push({ operation, value: kv.value });
+    factsOf(kv.key).reads.push({ operation, value: kv.value });
 }
 
 /**
@@ -103,12 +103,12 @@ function singleKeyWrites({ request, answer }: Operation): readonly TxnPart[] {
 }
 
 function findUnwritten(key: string, facts: KeyFacts, before: string | undefined): Contradiction | undefined {
-  for (const { operation, value } of facts.sights) {
+  for (const { operation, value } of facts.reads) {
     if (value === before) continue;
     const writers = facts.writers.get(value) ?? [];
     const returnUs = operation.returnUs ?? Number.POSITIVE_INFINITY;
     if (writers.some((writer) => writer.operation.callUs <= returnUs)) continue;
-    const text = `${describeOperation(operation)}: shows ${key}=${value}; nobody had asked to put that by then`;
+    const text = `${describeOperation(operation)}: returns ${key}=${value}, which no client had put by then`;
     return { operations: [operation], text };
   }
   return undefined;
@@ -123,14 +123,14 @@ function findStale(key: string, facts: KeyFacts, before: string | undefined): Co
     const writers = facts.writers.get(value) ?? [];
     return writers.length === 1 && value !== before ? writers[0] : undefined;
   };
-  for (const { operation, value } of facts.sights) {
+  for (const { operation, value } of facts.reads) {
     const writer = onlyWriter(value);
     if (writer !== undefined) writer.untilUs = Math.min(writer.untilUs, operation.returnUs ?? writer.untilUs);
   }
   const byEnd = facts.all
     .filter((writer) => writer.untilUs < Number.POSITIVE_INFINITY)
     .sort((a, b) => a.untilUs - b.untilUs);
-  const byCall = facts.sights.slice().sort((a, b) => a.operation.callUs - b.operation.callUs);
+  const byCall = facts.reads.slice().sort((a, b) => a.operation.callUs - b.operation.callUs);
   let latest: Writer | undefined;
   let ended = 0;
   for (const { operation, value } of byCall) {
@@ -142,7 +142,7 @@ function findStale(key: string, facts: KeyFacts, before: string | undefined): Co
     const own = onlyWriter(value);
     if (own === undefined || latest === undefined || latest.operation.callUs <= own.untilUs) continue;
     const text =
-      `${describeOperation(operation)}: ${key}=${value} is that of ${nameOf(own.operation)}, in effect no later than ` +
+      `${describeOperation(operation)}: ${key}=${value} was written by ${nameOf(own.operation)}, at the latest ` +
       `${atText(own.untilUs)}, and was overwritten before the read was called: ${describeOperation(latest.operation)}`;
     return { operations: [own.operation, latest.operation, operation], text };
   }

@@ -7,13 +7,13 @@ import { type KvRequest, type Operation, returnedKvs } from "./history.js";
 import type { StoreState } from "./store.js";
 
 /** The slots that an operation returns or may put. A slot numbers a pair of key and value. */
-interface Stake {
-  readonly shows: readonly number[];
+interface SlotUse {
+  readonly reads: readonly number[];
   readonly puts: readonly number[];
 }
 
 export class ValueSupply {
-  readonly #uses: readonly Stake[];
+  readonly #uses: readonly SlotUse[];
   /** The slot of each key and value. */
   readonly #slots = new Map<string, Map<string, number>>();
   /** Indexed by slot. */
@@ -23,7 +23,7 @@ export class ValueSupply {
   /** `requests` are the requests that the search applies, one for each operation. */
   constructor(operations: readonly Operation[], requests: readonly KvRequest[]) {
     this.#uses = operations.map(({ answer }, number) => ({
-      shows:
+      reads:
         answer === undefined ? [] : returnedKvs(answer.outcome).map((kv) => this.#slot(kv.key, kv.value)),
       puts: this.#putsOf(requests[number] as KvRequest),
     }));
@@ -32,8 +32,8 @@ export class ValueSupply {
 
   /** `by` is -1 when the operation is placed and +1 when it becomes unplaced. */
   placed(operation: number, by: -1 | 1): void {
-    const { shows, puts } = this.#uses[operation] as Stake;
-    for (const slot of shows) this.#readsLeft[slot] = (this.#readsLeft[slot] as number) + by;
+    const { reads, puts } = this.#uses[operation] as SlotUse;
+    for (const slot of reads) this.#readsLeft[slot] = (this.#readsLeft[slot] as number) + by;
     for (const slot of puts) this.#putsLeft[slot] = (this.#putsLeft[slot] as number) + by;
   }
 
@@ -44,9 +44,9 @@ export class ValueSupply {
       if (kv === undefined || next === kv || next?.value === kv.value) continue;
       const slot = this.#slots.get(kv.key)?.get(kv.value);
       if (slot === undefined) continue;
-      const { shows, puts } = this.#uses[operation] as Stake;
+      const { reads, puts } = this.#uses[operation] as SlotUse;
       const own = (slots: readonly number[]) => slots.filter((one) => one === slot).length;
-      if ((this.#readsLeft[slot] as number) > own(shows) && this.#putsLeft[slot] === own(puts)) return true;
+      if ((this.#readsLeft[slot] as number) > own(reads) && this.#putsLeft[slot] === own(puts)) return true;
     }
     return false;
   }

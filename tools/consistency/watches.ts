@@ -82,7 +82,7 @@ class WatchCheck {
       this.#report(
         "watch-bookmarkable",
         response,
-        `a notification of progress at revision ${revision} after ${lowest}`,
+        `a progress notification at revision ${revision} after ${lowest}`,
       );
     }
     this.#expectThrough(revision, response);
@@ -93,11 +93,7 @@ class WatchCheck {
   #checkEvents(response: WatchRecordResponse): void {
     const first = response.events[0]?.kv.modRevision ?? 0;
     if (first === this.#eventRevision) {
-      this.#report(
-        "watch-atomic",
-        response,
-        `more of revision ${first}, of which the response before told already`,
-      );
+      this.#report("watch-atomic", response, `the events of revision ${first} are split across responses`);
     }
     const byRevision = new Map<number, ChangeEvent[]>();
     for (const event of response.events) {
@@ -118,20 +114,20 @@ class WatchCheck {
     const { key, modRevision } = event.kv;
     const { request } = this.#watch;
     if (!covers(request, key))
-      this.#report("watch-filter", response, `${eventText(event)} is not of the range`);
+      this.#report("watch-filter", response, `${eventText(event)} is outside the watched range`);
     if (modRevision < this.#eventRevision) {
       this.#report("watch-ordered", response, `${eventText(event)} after revision ${this.#eventRevision}`);
     }
     const name = `${modRevision}\0${key}`;
     if (this.#delivered.has(name))
-      this.#report("watch-unique", response, `${eventText(event)} for the second time`);
+      this.#report("watch-unique", response, `${eventText(event)} was delivered twice`);
     this.#delivered.add(name);
     if (modRevision <= this.#progressRevision) {
-      const what = `${eventText(event)} after a notification of progress at revision ${this.#progressRevision}`;
+      const what = `${eventText(event)} after a progress notification at revision ${this.#progressRevision}`;
       this.#report("watch-bookmarkable", response, what);
     }
     if (request.startRevision > 0 && modRevision < request.startRevision) {
-      this.#report("watch-resumable", response, `${eventText(event)}, before the revision asked for`);
+      this.#report("watch-resumable", response, `${eventText(event)} is before the start revision`);
     }
     this.#eventRevision = Math.max(this.#eventRevision, modRevision);
   }
@@ -161,7 +157,7 @@ class WatchCheck {
     ) {
       // Delivering only part of a revision violates atomicity. Any other mismatch is wrong content.
       const isPart = got.every((event) => expected.some((other) => sameEvent(event, other)));
-      const what = `told ${got.map(eventText).join(", ")}; committed was ${expected.map(eventText).join(", ")}`;
+      const what = `delivered ${got.map(eventText).join(", ")}, but the committed change was ${expected.map(eventText).join(", ")}`;
       this.#report(isPart ? "watch-atomic" : "watch-content", response, what);
     }
     const knownUs = change.calledUs ?? Number.NEGATIVE_INFINITY;
@@ -169,7 +165,7 @@ class WatchCheck {
       this.#report(
         "watch-future",
         response,
-        `revision ${revision}, whose write was only called ${atText(knownUs)}`,
+        `revision ${revision}, whose write was issued later, ${atText(knownUs)}`,
       );
     }
   }
@@ -186,7 +182,7 @@ class WatchCheck {
       this.#report(
         !this.#hasBegun && this.#watch.request.startRevision > 0 ? "watch-resumable" : "watch-reliable",
         response,
-        `${missed.map(eventText).join(", ")} left out before revision ${revision + 1}`,
+        `${missed.map(eventText).join(", ")} was not delivered before revision ${revision + 1}`,
       );
     }
     this.#nextRevision = Math.max(from, revision + 1);
@@ -200,7 +196,7 @@ class WatchCheck {
     if (this.#nextRevision < compacted.revision) return;
     const text =
       `${this.#name()}: ended ${atText(compacted.atUs)} as compacted through ${compacted.revision}, ` +
-      `though it waited for revision ${this.#nextRevision}`;
+      `although its next revision was ${this.#nextRevision}`;
     this.#violations.push({ rule: "watch-resumable", atUs: compacted.atUs, text });
   }
 

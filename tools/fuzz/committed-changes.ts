@@ -32,13 +32,16 @@ export class CommittedChanges {
     const known = this.#changes[revision - 2];
     if (known === undefined) {
       if (revision !== this.#changes.length + 2)
-        throw new FuzzViolation("state-machines", `revision ${revision} after ${this.#changes.length + 1}`);
+        throw new FuzzViolation(
+          "state-machines",
+          `revision ${revision} follows revision ${this.#changes.length + 1}`,
+        );
       this.#changes.push({ request, events });
       this.effective.add(request);
     } else if (known.request !== request) {
       throw new FuzzViolation(
         "state-machines",
-        `revision ${revision} is made by ${JSON.stringify(request)}, elsewhere by ${JSON.stringify(known.request)}`,
+        `revision ${revision} was written by ${JSON.stringify(request)}, but on another member by ${JSON.stringify(known.request)}`,
       );
     }
   }

@@ -110,6 +110,37 @@ const TCP_TRANSITIONS: Readonly<Record<keyof TcpCounters, string>> = {
   timeouts: "TCP connection given up",
 };
 
+const LABELS: Readonly<Record<string, string>> = {
+  "power off of several at once": "power off of several members",
+  "cut of one direction": "one-way link failure",
+  "flapping line": "flapping link",
+  "lossy line": "lossy link",
+  "line with jitter": "link with jitter",
+  "slow line": "slow link",
+  "lead to be moved": "leadership transfer requested",
+  "vote refused, given to another": "vote refused, already voted",
+  "vote request unheard by lease": "vote request ignored during the leader lease",
+  "candidate gave way": "candidate became follower",
+  "read index asked of the leader": "ReadIndex sent to the leader",
+  "read asked again": "ReadIndex retried",
+  "read given up for a new leader": "read failed by a leader change",
+  "proposal handed on": "proposal forwarded",
+  "transfer of the lead done": "leadership transfer completed",
+  "transfer of the lead given up": "leadership transfer timed out",
+  "transfer of the lead refused": "leadership transfer refused",
+  "removed member ended itself": "removed member exited",
+  "message by a request of its own": "peer message sent as a separate request",
+  "request handed on to the leader": "request forwarded to the leader",
+  "watch brought up": "watch caught up",
+  "quota alarm taken back": "quota alarm disarmed",
+  "serializable read behind": "stale serializable read",
+} satisfies Partial<Record<FaultKind | Transition, string>>;
+
+/** The name of a counter in printed reports, which may differ from its key in the --json output. */
+export function labelOf(key: string): string {
+  return LABELS[key] ?? key;
+}
+
 /** The count of every kind, including zeros, as serialisable data. `turns` holds the transitions. */
 export interface Counts {
   readonly faults: Record<string, number>;

@@ -330,10 +330,10 @@ export class FaultInjector {
     const at = Math.max(0, members.indexOf(first));
     for (let tries = 0; tries < TRIES && !this.#isHealed; tries++) {
       const member = members[(at + tries) % members.length] ?? first;
-      const outcome = yield { type: "ask", member, request };
+      const outcome = yield { type: "request", member, request };
       this.#countRejection(outcome);
       if (outcome !== undefined && isFinal(outcome)) return outcome;
-      yield { type: "rest", forUs: RETRY_PAUSE_US };
+      yield { type: "pause", forUs: RETRY_PAUSE_US };
     }
     return undefined;
   }
@@ -362,7 +362,7 @@ export class FaultInjector {
       (answer) => answer.type === "members" || isError(answer, "already exist"),
     );
     if (outcome === undefined) return;
-    yield { type: "rest", forUs: startAfterUs };
+    yield { type: "pause", forUs: startAfterUs };
     if (!this.#isHealed && membersOf(this.#observer.configuration).includes(raftId(member)))
       this.#start(member, true);
   }
@@ -425,7 +425,7 @@ export class FaultInjector {
   }
 
   *#replace(member: MemberNumber, replacement: MemberNumber): Script {
-    yield { type: "rest", forUs: SECOND };
+    yield { type: "pause", forUs: SECOND };
     yield* this.#removal(member, true);
     if (!this.#removed.has(replacement)) yield* this.#add(replacement, false, SECOND);
   }
@@ -436,8 +436,8 @@ export class FaultInjector {
       while (membersOf(this.#observer.configuration).includes(raftId(member))) {
         const others = this.activeMembers;
         const asked = others[this.#world.now % others.length] ?? 0;
-        yield { type: "ask", member: asked, request: { type: "memberRemove", member } };
-        yield { type: "rest", forUs: RETRY_PAUSE_US };
+        yield { type: "request", member: asked, request: { type: "memberRemove", member } };
+        yield { type: "pause", forUs: RETRY_PAUSE_US };
       }
     }
   }
@@ -445,21 +445,21 @@ export class FaultInjector {
   *#moveLeader(target: MemberNumber): Script {
     const leader = this.#world.group.leader();
     if (leader === undefined) return;
-    const outcome = yield { type: "ask", member: leader, request: { type: "moveLeader", target } };
+    const outcome = yield { type: "request", member: leader, request: { type: "moveLeader", target } };
     this.#countRejection(outcome);
     if (outcome?.type === "moved") this.#counter.transition("transfer of the lead done");
   }
 
   *#compact(keep: number): Script {
     const revision = Math.max(1, (this.#world.group.member(this.#leaderOrFirst).store?.revision ?? 1) - keep);
-    yield { type: "ask", member: this.#leaderOrFirst, request: { type: "compact", revision } };
+    yield { type: "request", member: this.#leaderOrFirst, request: { type: "compact", revision } };
   }
 
   *#fill(): Script {
     for (let i = 0; i < LARGE_PUTS && !this.#isHealed; i++) {
       const value = `large:${i}`;
       const request: Request = { type: "put", key: "large", value, bytes: LARGE_BYTES };
-      const outcome = yield { type: "ask", member: this.#leaderOrFirst, request };
+      const outcome = yield { type: "request", member: this.#leaderOrFirst, request };
       if (outcome !== undefined && isError(outcome, "space exceeded")) return;
     }
   }
@@ -472,22 +472,23 @@ export class FaultInjector {
   *#clearSpaceAlarms(): Script {
     while (!this.#isOver) {
       const contact = this.#leaderOrFirst;
-      const alarms = yield { type: "ask", member: contact, request: alarm("get", 0) };
+      const alarms = yield { type: "request", member: contact, request: alarm("get", 0) };
       const members = alarms?.type === "alarm" ? alarms.members : [];
       if (members.length > 0) yield* this.#freeSpace(contact, members);
       else if (alarms?.type === "alarm" && !this.#isHealed) return;
-      yield { type: "rest", forUs: RETRY_PAUSE_US };
+      yield { type: "pause", forUs: RETRY_PAUSE_US };
     }
   }
 
   *#freeSpace(contact: MemberNumber, raisedBy: readonly MemberNumber[]): Script {
-    yield { type: "ask", member: contact, request: { type: "deleteRange", key: "large" } };
+    yield { type: "request", member: contact, request: { type: "deleteRange", key: "large" } };
     const revision = this.#world.group.member(contact).store?.revision ?? 1;
-    yield { type: "ask", member: contact, request: { type: "compact", revision } };
-    yield { type: "rest", forUs: RETRY_PAUSE_US };
-    for (const member of this.activeMembers) yield { type: "ask", member, request: { type: "defragment" } };
+    yield { type: "request", member: contact, request: { type: "compact", revision } };
+    yield { type: "pause", forUs: RETRY_PAUSE_US };
+    for (const member of this.activeMembers)
+      yield { type: "request", member, request: { type: "defragment" } };
     for (const member of raisedBy)
-      yield { type: "ask", member: contact, request: alarm("deactivate", member) };
+      yield { type: "request", member: contact, request: alarm("deactivate", member) };
   }
 
   #burst({ host, member, puts, intervalUs, atUs }: Extract<Fault, { type: "burst" }>): void {

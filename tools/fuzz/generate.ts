@@ -33,13 +33,13 @@ const MAX_RECOVERY_US: Micros = 60 * SECOND;
 const CENTRES = ["local", "metro", "remote"];
 
 /** The same seed and injected bug always give the same plan, unless the generator changes. */
-export function randomPlan(seed: string, plant?: BugName): FuzzPlan {
+export function randomPlan(seed: string, bug?: BugName): FuzzPlan {
   const random = new Sampler(new RandomStreams(`swarm-etcd/${seed}`).stream("plan"));
   const model = randomModel(random);
   const isLong = random.withProbability(LONG_RUN_FRACTION);
   const faultsEndUs = MIN_FAULT_PHASE_US + (isLong ? LONGER_US : 0) + random.upTo(8) * SECOND;
   const clients = randomClients(random, model);
-  const faults = randomFaults(random, model, faultsEndUs, plant);
+  const faults = randomFaults(random, model, faultsEndUs, bug);
   return {
     seed,
     model,
@@ -49,7 +49,7 @@ export function randomPlan(seed: string, plant?: BugName): FuzzPlan {
     faultsEndUs,
     operationsLeast: MIN_OPERATIONS,
     healingMostUs: isLong ? LONGER_US + MAX_RECOVERY_US : MAX_RECOVERY_US,
-    ...(plant === undefined ? {} : { plant }),
+    ...(bug === undefined ? {} : { plant: bug }),
   };
 }
 

@@ -92,7 +92,7 @@ function operationsOf({ records, committed }: Histories): Operation[] {
         if (request.type !== "range" && committed.effective.has(request))
           throw new FuzzViolation(
             "refused-write",
-            `${record.error} was said of ${JSON.stringify(request)}, which took effect`,
+            `${JSON.stringify(request)} took effect although it failed with ${record.error}`,
           );
         break;
     }
@@ -181,7 +181,7 @@ function leasesOf({ records, committed, leaderTermAt }: Histories): LeaseRecord[
       keepAlives: [],
       revokesSentUs: [],
       goneUs: committed.leaseEndsUs.get(outcome.id),
-      sightings: [],
+      keyReads: [],
     });
   }
   for (const { request, response, startUs, endUs, client, key, op } of records) {
@@ -198,7 +198,7 @@ function leasesOf({ records, committed, leaderTermAt }: Histories): LeaseRecord[
     } else if (op === "lin" && endUs !== undefined && response?.outcome.type === "range") {
       for (const kv of response.outcome.kvs)
         if (kv.lease > 0)
-          leases.get(kv.lease)?.sightings.push({ client, key, callUs: startUs, returnUs: endUs });
+          leases.get(kv.lease)?.keyReads.push({ client, key, callUs: startUs, returnUs: endUs });
     }
   }
   return [...leases.values()];
@@ -207,5 +207,5 @@ function leasesOf({ records, committed, leaderTermAt }: Histories): LeaseRecord[
 interface MutableLeaseRecord extends LeaseRecord {
   readonly keepAlives: LeaseRenewal[];
   readonly revokesSentUs: Micros[];
-  readonly sightings: LeaseRecord["sightings"][number][];
+  readonly keyReads: LeaseRecord["keyReads"][number][];
 }

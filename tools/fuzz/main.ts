@@ -12,11 +12,12 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { runJobs } from "../../src/analysis/runner/pool.js";
+import { addFlagAliases } from "../../src/app/cli/aliases.js";
 import { EXIT } from "../../src/app/cli/exit.js";
 import { interruptible } from "../../src/app/cli/interrupt.js";
 import { processTerminal, type Terminal } from "../../src/app/cli/terminal.js";
 import { SECOND } from "../../src/base/units/time.js";
-import { missingOf } from "./counts.js";
+import { labelOf, missingOf } from "./counts.js";
 import { randomPlan } from "./generate.js";
 import { BUG_NAMES, type BugName, type FuzzPlan } from "./plan.js";
 import { executePlan } from "./run.js";
@@ -29,10 +30,10 @@ const FULL_COVERAGE_RUNS = 5_000;
 const BATCH = 20;
 
 interface Arguments {
-  readonly lives?: number;
+  readonly runs?: number;
   readonly seed?: number;
   readonly workers: number;
-  readonly plant?: BugName;
+  readonly injectBug?: BugName;
   readonly replay?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
@@ -40,22 +41,29 @@ interface Arguments {
   readonly save?: string;
 }
 
-const program = new Command("npm run swarm:etcd --")
-  .description("Plays random lives of etcd groups under faults and checks every one.")
+const program = new Command("npm run fuzz:etcd --")
+  .description("Simulates random etcd clusters under random faults and checks their guarantees.")
   .addHelpText(
     "after",
-    "\nExit codes: 0 all is well, 1 something went wrong, 2 bad arguments, 3 a worker failed.",
+    "\nExit codes: 0 no violation, 1 a violation or a coverage gap, 2 invalid arguments, 3 a worker failed.",
   )
-  .option("--lives <n>", `how many (default ${DEFAULT_RUNS}; with --seed one)`, wholeNumber)
-  .option("--seed <n>", "the first life's seed; the others follow (default 1)", wholeNumber)
-  .option("--workers <n>", "worker threads; 0: none", wholeNumber, availableParallelism())
-  .addOption(new Option("--plant <name>", "builds a defect in, which is to be found").choices(BUG_NAMES))
-  .option("--replay <file>", "plays the life of a plan written before")
-  .option("--no-shrink", "does not look for a shorter plan of what went wrong")
-  .option("--save <file>", "where that plan goes (default results/swarm-etcd-SEED.json)")
-  .option("--json", "prints the result as JSON")
-  .option("--quiet", "prints only what went wrong")
+  .option("--runs <n>", `number of runs (default: ${DEFAULT_RUNS}, or 1 with --seed)`, wholeNumber)
+  .option("--seed <n>", "seed of the first run; each further run adds 1 (default: 1)", wholeNumber)
+  .option("--workers <n>", "worker threads, or 0 to use the main thread", wholeNumber, availableParallelism())
+  .addOption(new Option("--inject-bug <name>", "inject a bug that the fuzzer should find").choices(BUG_NAMES))
+  .option("--replay <file>", "run a saved plan")
+  .option("--no-shrink", "do not shrink the plan of the first failing run")
+  .option("--save <file>", "file for the shrunk plan (default: results/swarm-etcd-SEED.json)")
+  .option("--json", "print the result as JSON")
+  .option("--quiet", "print only failures")
   .exitOverride();
+addFlagAliases(
+  program,
+  new Map([
+    ["--runs", ["--lives"]],
+    ["--inject-bug", ["--plant"]],
+  ]),
+);
 
 async function main(args: readonly string[]): Promise<number> {
   let options: Arguments;
@@ -88,11 +96,11 @@ interface Campaign {
 /** Executes all runs in batches on the workers. */
 function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> {
   const first = options.seed ?? 1;
-  const lives = options.lives ?? (options.seed === undefined ? DEFAULT_RUNS : 1);
+  const runs = options.runs ?? (options.seed === undefined ? DEFAULT_RUNS : 1);
   const jobs: FuzzBatch[] = [];
-  for (let from = first; from < first + lives; from += BATCH)
-    jobs.push({ from, to: Math.min(from + BATCH, first + lives) });
-  const common: FuzzOptions = options.plant === undefined ? {} : { plant: options.plant };
+  for (let from = first; from < first + runs; from += BATCH)
+    jobs.push({ from, to: Math.min(from + BATCH, first + runs) });
+  const common: FuzzOptions = options.injectBug === undefined ? {} : { bug: options.injectBug };
   let result = EMPTY_RESULT;
   let error: string | undefined;
   return interruptible(async ({ signal, exitCode }) => {
@@ -106,8 +114,7 @@ function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> 
           if (outcome.status === "done") result = addResults(result, outcome.result);
           else if (outcome.status === "failed") error ??= outcome.error;
           const failed = result.findings.length;
-          if (options.quiet !== true)
-            terminal.status(`${result.lives} of ${lives} lives, ${failed} went wrong`);
+          if (options.quiet !== true) terminal.status(`${result.lives} of ${runs} runs, ${failed} failed`);
         },
       },
       { workers: options.workers, signal },
@@ -120,34 +127,34 @@ function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> 
 /** Prints the violations and coverage gaps, and returns true if there are none. */
 function reportProblems(result: FuzzResult, options: Arguments, terminal: Terminal): boolean {
   const missing = result.lives >= FULL_COVERAGE_RUNS ? missingOf(result.counts) : [];
-  if (missing.length > 0) terminal.err(`Never occurred: ${missing.join(", ")}`);
+  if (missing.length > 0) terminal.err(`Never occurred: ${missing.map(labelOf).join(", ")}`);
   const first = result.findings[0];
   if (first === undefined) return missing.length === 0;
   for (const { seed, rule, text } of result.findings.slice(0, 10))
-    terminal.err(`life ${seed}: ${rule}\n${indented(text)}`);
+    terminal.err(`Seed ${seed}: ${rule}\n${indented(text)}`);
   if (result.findings.length > 10) terminal.err(`... and ${result.findings.length - 10} more`);
-  const plan = randomPlan(String(first.seed), options.plant);
-  const plant = options.plant === undefined ? "" : ` --plant ${options.plant}`;
-  terminal.err(`To play it again: npm run swarm:etcd -- --seed ${first.seed}${plant} --no-shrink`);
+  const plan = randomPlan(String(first.seed), options.injectBug);
+  const bugFlag = options.injectBug === undefined ? "" : ` --inject-bug ${options.injectBug}`;
+  terminal.err(`To reproduce: npm run fuzz:etcd -- --seed ${first.seed}${bugFlag} --no-shrink`);
   if (options.shrink) showShrunk(plan, first.rule, options.save, terminal);
   return false;
 }
 
 function showShrunk(plan: FuzzPlan, rule: string, save: string | undefined, terminal: Terminal): void {
-  terminal.status("looking for a shorter plan …");
+  terminal.status("shrinking the plan …");
   const { plan: short, tries } = shrink(plan, (candidate) => executePlan(candidate).finding?.rule === rule);
   const file = save ?? `results/swarm-etcd-${plan.seed}.json`;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(short, null, 2)}\n`);
   const { faults, clients, model } = short;
   terminal.err(
-    `Shrunk in ${tries} lives from ${plan.faults.length} faults, ${plan.clients.length} clients and ` +
+    `Shrunk in ${tries} runs from ${plan.faults.length} faults, ${plan.clients.length} clients and ` +
       `${plan.model.members.length} members to ${faults.length}, ${clients.length} and ${model.members.length}:`,
   );
   for (const fault of faults) terminal.err(`  ${JSON.stringify(fault)}`);
   const finding = executePlan(short).finding;
   if (finding !== undefined) terminal.err(indented(finding.text));
-  terminal.err(`To play it: npm run swarm:etcd -- --replay ${file}`);
+  terminal.err(`To replay the shrunk plan: npm run fuzz:etcd -- --replay ${file}`);
 }
 
 function replay(file: string, terminal: Terminal): number {
@@ -161,7 +168,7 @@ function replay(file: string, terminal: Terminal): number {
   const { finding, operations, events, lastedUs } = executePlan(plan);
   terminal.out(`${operations} operations, ${events} events in ${(lastedUs / SECOND).toFixed(3)} s`);
   if (finding === undefined) {
-    terminal.out("nothing went wrong");
+    terminal.out("No violation found.");
     return EXIT.fine;
   }
   terminal.out(`${finding.rule}, at ${(finding.atUs / SECOND).toFixed(6)} s\n${indented(finding.text)}`);
@@ -173,15 +180,17 @@ function showResult(result: FuzzResult, seconds: number, terminal: Terminal): vo
     result;
   const part = (title: string, rows: Readonly<Record<string, number>>): void => {
     terminal.out(title);
-    for (const [name, count] of Object.entries(rows)) terminal.out(`${String(count).padStart(12)}  ${name}`);
+    for (const [name, count] of Object.entries(rows))
+      terminal.out(`${String(count).padStart(12)}  ${labelOf(name)}`);
   };
   part("Faults", counts.faults);
-  part("Turns", counts.turns);
+  part("Transitions", counts.turns);
   terminal.out(
-    `${lives} lives, ${Math.round(simulatedUs / SECOND)} s simulated in ${seconds.toFixed(1)} s, ${events} events, ` +
-      `${operations} operations (at least ${operationsFewest} in a life), all well at most ` +
-      `${(healedAfterMostUs / SECOND).toFixed(1)} s after the last fault, ${undecided} histories too hard to decide, ` +
-      `${result.findings.length} went wrong`,
+    `${lives} runs, ${result.findings.length} failed. ` +
+      `Simulated ${Math.round(simulatedUs / SECOND)} s in ${seconds.toFixed(1)} s with ${events} events and ` +
+      `${operations} operations (at least ${operationsFewest} per run). ` +
+      `The slowest recovery took ${(healedAfterMostUs / SECOND).toFixed(1)} s. ` +
+      `The linearizability check was inconclusive for ${undecided} histories.`,
   );
 }
 
@@ -192,7 +201,7 @@ function indented(text: string): string {
 function wholeNumber(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(value))
-    throw new InvalidArgumentError("a whole number is expected");
+    throw new InvalidArgumentError("Expected a whole number.");
   return value;
 }
 

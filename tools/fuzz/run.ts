@@ -235,13 +235,13 @@ class FuzzRun {
     while (!this.#areClientsStopped) {
       const next = this.#voters.find((member) => !this.#writableVoters.has(member));
       if (next === undefined) {
-        yield { type: "rest", forUs: POLL_US };
+        yield { type: "pause", forUs: POLL_US };
         continue;
       }
       const request = { type: "put", key: `proof/${next}`, value: `proof:${this.world.now}` } as const;
-      const outcome = yield { type: "ask", member: next, request };
+      const outcome = yield { type: "request", member: next, request };
       if (outcome?.type === "put") this.#writableVoters.add(next);
-      else yield { type: "rest", forUs: POLL_US };
+      else yield { type: "pause", forUs: POLL_US };
     }
   }
 
@@ -271,8 +271,8 @@ class FuzzRun {
       return `member ${number}: ${JSON.stringify({ isUp, isReady, role, term, leader, commitIndex, appliedIndex, lastLogIndex })}`;
     });
     const { voters, learners } = this.#observer.configuration;
-    const membership = `voters ${voters.join(" ")}, learners ${learners.join(" ")}, proven ${[...this.#writableVoters].join(" ")}`;
-    return `not within ${this.#plan.healingMostUs} µs after all was healed; ${membership}\n${members.join("\n")}`;
+    const membership = `voters ${voters.join(" ")}, learners ${learners.join(" ")}, accepted a write ${[...this.#writableVoters].join(" ")}`;
+    return `not reached within ${this.#plan.healingMostUs} µs after the faults were healed; ${membership}\n${members.join("\n")}`;
   }
 
   /**

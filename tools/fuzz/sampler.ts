@@ -32,7 +32,7 @@ export class Sampler {
   }
 
   pick<T>(values: readonly T[]): T {
-    assert(values.length > 0, "something to choose from");
+    assert(values.length > 0, "there is a value to pick");
     return values[this.below(values.length)] as T;
   }
 

@@ -13,10 +13,10 @@ import type { Outcome, Request } from "../../src/etcd/requests.js";
 
 /** A request to a member, or a pause. */
 export type Step =
-  | { readonly type: "ask"; readonly member: MemberNumber; readonly request: Request }
-  | { readonly type: "rest"; readonly forUs: Micros };
+  | { readonly type: "request"; readonly member: MemberNumber; readonly request: Request }
+  | { readonly type: "pause"; readonly forUs: Micros };
 
-/** After an "ask" step the generator receives the outcome, or undefined if there was no response. */
+/** After an "request" step the generator receives the outcome, or undefined if there was no response. */
 export type Script = Generator<Step, void, Outcome | undefined>;
 
 const TIMEOUT_US: Micros = 4_000_000;
@@ -44,7 +44,7 @@ export class Administrator {
     const next = script.next(answer);
     if (next.done === true) return;
     const step = next.value;
-    if (step.type === "rest") {
+    if (step.type === "pause") {
       this.#host.wakeAt(this.#host.now + step.forUs, { wake: () => this.#step(script, undefined) });
       return;
     }

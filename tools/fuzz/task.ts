@@ -6,7 +6,7 @@ import { executePlan, type Finding } from "./run.js";
 
 /** The options shared by all batches. */
 export interface FuzzOptions {
-  readonly plant?: BugName;
+  readonly bug?: BugName;
 }
 
 /** The runs with seeds `from` to `to` - 1. */
@@ -48,10 +48,10 @@ export const EMPTY_RESULT: FuzzResult = {
   undecided: 0,
 };
 
-export function runBatch({ plant }: FuzzOptions, { from, to }: FuzzBatch): FuzzResult {
+export function runBatch({ bug }: FuzzOptions, { from, to }: FuzzBatch): FuzzResult {
   let sum = EMPTY_RESULT;
   for (let seed = from; seed < to; seed++) {
-    const run = executePlan(randomPlan(String(seed), plant));
+    const run = executePlan(randomPlan(String(seed), bug));
     sum = addResults(sum, {
       lives: 1,
       counts: run.counts,

@@ -15,7 +15,7 @@ import { createInterface } from "node:readline";
 const TOKEN = "recorder";
 
 /** How long a process may take to become ready. */
-const READY_MS = 90_000;
+const READY_TIMEOUT_MS = 90_000;
 
 /** Admission plugins that would modify a case's objects or require objects that the cases do not create. */
 const NO_ADMISSION =
@@ -222,17 +222,17 @@ export function sleep(ms) {
  * Polls until the result is neither undefined nor false, and resolves with it. Errors are retried until the
  * timeout.
  */
-export async function until(what, ask, patienceMs = READY_MS, pauseMs = 100) {
+export async function until(what, poll, timeoutMs = READY_TIMEOUT_MS, pauseMs = 100) {
   let last;
-  for (const end = Date.now() + patienceMs; Date.now() < end; await sleep(pauseMs)) {
+  for (const end = Date.now() + timeoutMs; Date.now() < end; await sleep(pauseMs)) {
     try {
-      const answer = await ask();
+      const answer = await poll();
       if (answer !== undefined && answer !== false) return answer;
     } catch (error) {
       last = error;
     }
   }
   throw new Error(
-    `not within ${patienceMs / 1000} s: ${what}${last === undefined ? "" : ` (${last.message})`}`,
+    `timed out after ${timeoutMs / 1000} s waiting until ${what}${last === undefined ? "" : ` (${last.message})`}`,
   );
 }

@@ -22,14 +22,14 @@ const CONFIGURATION = { apiVersion: "kubescheduler.config.k8s.io/v1", kind: "Kub
 function anyPod(random, name, more = {}) {
   const namespace = random.pick(["default", "default", "blue", "red"]);
   const labels = {
-    ...(random.chance(0.5) ? { version: random.pick(["1", "2"]) } : {}),
-    ...(random.chance(0.3) ? { tenant: random.pick(["a", "b"]) } : {}),
+    ...(random.withProbability(0.5) ? { version: random.pick(["1", "2"]) } : {}),
+    ...(random.withProbability(0.3) ? { tenant: random.pick(["a", "b"]) } : {}),
   };
   const spec = {
-    ...(random.chance(0.4) ? { tolerations: tolerations(random) } : {}),
-    ...(random.chance(0.5) ? { affinity: affinity(random) } : {}),
-    ...(random.chance(0.4) ? { topologySpreadConstraints: spreadConstraints(random) } : {}),
-    ...(random.chance(0.15) ? { nodeSelector: { disk: random.pick(["ssd", "hdd"]) } } : {}),
+    ...(random.withProbability(0.4) ? { tolerations: tolerations(random) } : {}),
+    ...(random.withProbability(0.5) ? { affinity: affinity(random) } : {}),
+    ...(random.withProbability(0.4) ? { topologySpreadConstraints: spreadConstraints(random) } : {}),
+    ...(random.withProbability(0.15) ? { nodeSelector: { disk: random.pick(["ssd", "hdd"]) } } : {}),
     ...more,
   };
   return withResources(random, pod(random, name, { namespace, labels, spec }));
@@ -37,7 +37,7 @@ function anyPod(random, name, more = {}) {
 
 /** Covers all scheduling constraints of a pod except volumes. */
 function podsCase(random) {
-  if (random.chance(0.04)) return { objects: [], steps: [{ pod: anyPod(random, "p0") }] };
+  if (random.withProbability(0.04)) return { objects: [], steps: [{ pod: anyPod(random, "p0") }] };
   const nodes = random.times(2, 6, (i) => node(random, i));
   const running = random.times(0, 8, (i) =>
     anyPhase(
@@ -54,16 +54,16 @@ function preemptionCase(random) {
   const nodes = random.times(2, 5, (i) => node(random, i, { taints: 0.05 }));
   const some = (name, priorities) => {
     const priority = random.pick(priorities);
-    const policy = random.chance(0.1) ? { preemptionPolicy: "Never" } : {};
+    const policy = random.withProbability(0.1) ? { preemptionPolicy: "Never" } : {};
     const spec = { terminationGracePeriodSeconds: 600, priority, ...policy };
     const plain = pod(random, name, { namespace: random.pick(["default", "blue"]), spec });
-    if (random.chance(0.6)) return plain;
+    if (random.withProbability(0.6)) return plain;
     return withResources(random, {
       ...plain,
       spec: {
         ...plain.spec,
-        ...(random.chance(0.5) ? { affinity: affinity(random) } : {}),
-        ...(random.chance(0.5) ? { topologySpreadConstraints: spreadConstraints(random) } : {}),
+        ...(random.withProbability(0.5) ? { affinity: affinity(random) } : {}),
+        ...(random.withProbability(0.5) ? { topologySpreadConstraints: spreadConstraints(random) } : {}),
       },
     });
   };
@@ -76,7 +76,7 @@ function preemptionCase(random) {
     metadata: { name: `b${i}`, namespace: random.pick(["default", "blue"]) },
     spec: {
       minAvailable: 1,
-      selector: random.chance(0.1) ? {} : { matchLabels: { app: random.pick(APPS) } },
+      selector: random.withProbability(0.1) ? {} : { matchLabels: { app: random.pick(APPS) } },
     },
     status: {
       disruptionsAllowed: random.between(0, 2),
@@ -179,7 +179,7 @@ const PROFILES = {
 };
 
 function profilesCase(random) {
-  const { objects, steps } = random.chance(0.5) ? podsCase(random) : ownersCase(random);
+  const { objects, steps } = random.withProbability(0.5) ? podsCase(random) : ownersCase(random);
   for (const { pod } of steps) pod.spec.schedulerName = random.pick(["packing", "shaped", "plain"]);
   return { objects, steps };
 }

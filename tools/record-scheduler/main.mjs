@@ -28,7 +28,9 @@ const { values: options, positionals: names } = parseArgs({
 });
 const unknown = names.filter((name) => !Object.hasOwn(FAMILIES, name));
 if (names.length === 0 || unknown.length > 0) {
-  console.error(`expected families out of ${Object.keys(FAMILIES).join(", ")}, got ${names.join(" ")}`);
+  console.error(
+    `expected one or more of the families ${Object.keys(FAMILIES).join(", ")}, got ${names.join(" ")}`,
+  );
   process.exit(2);
 }
 
@@ -36,7 +38,7 @@ const programs = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-sch
 const versions = programs.map((program) => spawnSync(program, ["--version"], { encoding: "utf8" }));
 const missing = programs.filter((_, i) => versions[i].error !== undefined);
 if (missing.length > 0) {
-  console.error(`expected on the PATH: ${missing.join(", ")}`);
+  console.error(`not found on the PATH: ${missing.join(", ")}`);
   process.exit(2);
 }
 const version = versions.at(-1).stdout.trim().split(" ").at(-1);
@@ -72,7 +74,7 @@ async function record(name, { configuration, make }) {
   const cases = [];
   for (let i = 0; i < Number(options.cases); i++) {
     const seed = Number(options.seed) + i;
-    cases.push({ seed, ...(await recorder.play(make(new Random(seed)))) });
+    cases.push({ seed, ...(await recorder.run(make(new Random(seed)))) });
     const recording = {
       kind: "SchedulerRecording",
       formatVersion: 1,

@@ -12,7 +12,7 @@ const OWNERS = [
 
 function owner(random, index) {
   const [kind, apiVersion] = random.pick(OWNERS);
-  const labels = { app: random.pick(APPS), ...(random.chance(0.3) ? { version: "1" } : {}) };
+  const labels = { app: random.pick(APPS), ...(random.withProbability(0.3) ? { version: "1" } : {}) };
   const template = {
     metadata: { labels },
     spec: { containers: [{ name: "c", image: "registry.local/small:v1" }] },
@@ -24,7 +24,7 @@ function owner(random, index) {
 }
 
 function service(random, index) {
-  const selector = random.chance(0.1) ? {} : { app: random.pick(APPS) };
+  const selector = random.withProbability(0.1) ? {} : { app: random.pick(APPS) };
   const metadata = { name: `s${index}`, namespace: random.pick(["default", "default", "blue"]) };
   return {
     apiVersion: "v1",
@@ -39,9 +39,12 @@ export function ownersCase(random) {
   const owners = random.times(1, 3, (i) => owner(random, i));
   const services = random.times(0, 3, (i) => service(random, i));
   const some = (name) => {
-    const plain = pod(random, name, { labels: random.chance(0.4) ? { version: "1" } : {}, most: 800 });
-    if (random.chance(0.1)) plain.spec.topologySpreadConstraints = spreadConstraints(random);
-    if (random.chance(0.25)) return plain;
+    const plain = pod(random, name, {
+      labels: random.withProbability(0.4) ? { version: "1" } : {},
+      maxMilliCpu: 800,
+    });
+    if (random.withProbability(0.1)) plain.spec.topologySpreadConstraints = spreadConstraints(random);
+    if (random.withProbability(0.25)) return plain;
     const { apiVersion, kind, metadata, spec } = random.pick(owners);
     const { name: owned } = metadata;
     const uid = "00000000-0000-4000-8000-000000000001";

@@ -21,34 +21,38 @@ const TAINTS = [
 export function node(random, index, { zones = true, taints = 0.1 } = {}) {
   const name = `n${index + 1}`;
   const labels = { "kubernetes.io/hostname": name };
-  if (zones && random.chance(0.9)) labels["topology.kubernetes.io/zone"] = random.pick(ZONES);
-  if (random.chance(0.5)) labels.disk = random.pick(["ssd", "hdd"]);
-  if (random.chance(0.3)) labels.rank = String(random.between(1, 9));
+  if (zones && random.withProbability(0.9)) labels["topology.kubernetes.io/zone"] = random.pick(ZONES);
+  if (random.withProbability(0.5)) labels.disk = random.pick(["ssd", "hdd"]);
+  if (random.withProbability(0.3)) labels.rank = String(random.between(1, 9));
   const capacity = {
     cpu: String(random.between(1, 6)),
     memory: `${random.between(2, 12)}Gi`,
     pods: String(random.pick([3, 5, 110])),
     "ephemeral-storage": "20Gi",
-    ...(random.chance(0.3) ? { "example.com/gpu": String(random.between(1, 4)) } : {}),
+    ...(random.withProbability(0.3) ? { "example.com/gpu": String(random.between(1, 4)) } : {}),
   };
-  const images = IMAGES.filter(() => random.chance(0.4)).map((image, i) => ({
+  const images = IMAGES.filter(() => random.withProbability(0.4)).map((image, i) => ({
     names: [image],
     sizeBytes: [40, 400, 2000][i] * 1024 * 1024,
   }));
-  const chosen = TAINTS.filter(() => random.chance(taints));
+  const chosen = TAINTS.filter(() => random.withProbability(taints));
   return {
     apiVersion: "v1",
     kind: "Node",
     metadata: { name, labels },
-    spec: { taints: chosen, ...(random.chance(0.05) ? { unschedulable: true } : {}) },
+    spec: { taints: chosen, ...(random.withProbability(0.05) ? { unschedulable: true } : {}) },
     status: { capacity, allocatable: capacity, images },
   };
 }
 
 /** A pod with resource requests and no constraints. Callers add the other fields. */
-export function pod(random, name, { namespace = "default", labels = {}, spec = {}, most = 2000 } = {}) {
-  const cpu = random.chance(0.9) ? { cpu: `${random.between(1, most / 100) * 100}m` } : {};
-  const memory = random.chance(0.8) ? { memory: `${random.between(1, 24) * 128}Mi` } : {};
+export function pod(
+  random,
+  name,
+  { namespace = "default", labels = {}, spec = {}, maxMilliCpu = 2000 } = {},
+) {
+  const cpu = random.withProbability(0.9) ? { cpu: `${random.between(1, maxMilliCpu / 100) * 100}m` } : {};
+  const memory = random.withProbability(0.8) ? { memory: `${random.between(1, 24) * 128}Mi` } : {};
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -64,16 +68,17 @@ export function pod(random, name, { namespace = "default", labels = {}, spec = {
 /** Randomly makes a bound pod completed, terminating or resized in place. */
 export function anyPhase(random, placed) {
   const { spec, status } = placed;
-  if (random.chance(0.1)) return { ...placed, status: { phase: random.pick(["Succeeded", "Failed"]) } };
-  if (random.chance(0.1))
-    return { ...placed, spec: { ...spec, terminationGracePeriodSeconds: 600 }, isGoing: true };
-  if (!random.chance(0.15)) return placed;
+  if (random.withProbability(0.1))
+    return { ...placed, status: { phase: random.pick(["Succeeded", "Failed"]) } };
+  if (random.withProbability(0.1))
+    return { ...placed, spec: { ...spec, terminationGracePeriodSeconds: 600 }, isTerminating: true };
+  if (!random.withProbability(0.15)) return placed;
   const resources = { requests: { cpu: `${random.between(1, 30) * 100}m`, memory: "300Mi" } };
   const [{ name, image }] = spec.containers;
   const running = { running: { startedAt: status.startTime } };
   const container = { name, image, imageID: image, ready: true, restartCount: 0, state: running, resources };
-  if (random.chance(0.5)) container.allocatedResources = { cpu: `${random.between(1, 40) * 100}m` };
-  const conditions = random.chance(0.3)
+  if (random.withProbability(0.5)) container.allocatedResources = { cpu: `${random.between(1, 40) * 100}m` };
+  const conditions = random.withProbability(0.3)
     ? [{ type: "PodResizePending", status: "True", reason: random.pick(["Infeasible", "Deferred"]) }]
     : [];
   return { ...placed, status: { ...status, containerStatuses: [container], conditions } };
@@ -96,8 +101,8 @@ export function tolerations(random) {
 }
 
 function labelSelector(random) {
-  if (random.chance(0.1)) return {};
-  if (random.chance(0.6)) return { matchLabels: { app: random.pick(APPS) } };
+  if (random.withProbability(0.1)) return {};
+  if (random.withProbability(0.6)) return { matchLabels: { app: random.pick(APPS) } };
   const values = random.some(APPS);
   const operator = random.pick(["In", "NotIn"]);
   if (values.length === 0) return { matchExpressions: [{ key: "app", operator: "Exists" }] };
@@ -109,16 +114,16 @@ const TOPOLOGIES = ["topology.kubernetes.io/zone", "kubernetes.io/hostname", "di
 export function spreadConstraints(random) {
   const keys = random.some(TOPOLOGIES, 0.5);
   return keys.map((topologyKey) => {
-    const hard = random.chance(0.5);
+    const hard = random.withProbability(0.5);
     return {
       maxSkew: random.between(1, 2),
       topologyKey,
       whenUnsatisfiable: hard ? "DoNotSchedule" : "ScheduleAnyway",
       labelSelector: labelSelector(random),
-      ...(hard && random.chance(0.3) ? { minDomains: random.between(1, 4) } : {}),
-      ...(random.chance(0.3) ? { nodeTaintsPolicy: random.pick(["Honor", "Ignore"]) } : {}),
-      ...(random.chance(0.3) ? { nodeAffinityPolicy: random.pick(["Honor", "Ignore"]) } : {}),
-      ...(random.chance(0.3) ? { matchLabelKeys: ["version"] } : {}),
+      ...(hard && random.withProbability(0.3) ? { minDomains: random.between(1, 4) } : {}),
+      ...(random.withProbability(0.3) ? { nodeTaintsPolicy: random.pick(["Honor", "Ignore"]) } : {}),
+      ...(random.withProbability(0.3) ? { nodeAffinityPolicy: random.pick(["Honor", "Ignore"]) } : {}),
+      ...(random.withProbability(0.3) ? { matchLabelKeys: ["version"] } : {}),
     };
   });
 }
@@ -136,8 +141,8 @@ function affinityTerm(random) {
     labelSelector: labelSelector(random),
     topologyKey: random.pick(TOPOLOGIES),
     ...where,
-    ...(random.chance(0.2) ? { matchLabelKeys: ["version"] } : {}),
-    ...(random.chance(0.1) ? { mismatchLabelKeys: ["tenant"] } : {}),
+    ...(random.withProbability(0.2) ? { matchLabelKeys: ["version"] } : {}),
+    ...(random.withProbability(0.1) ? { mismatchLabelKeys: ["tenant"] } : {}),
   };
 }
 
@@ -161,23 +166,23 @@ function nodeSelectorTerm(random) {
     operator: random.pick(["In", "NotIn"]),
     values: [`n${random.between(1, 5)}`],
   };
-  if (matchExpressions.length === 0 || random.chance(0.15)) {
+  if (matchExpressions.length === 0 || random.withProbability(0.15)) {
     const other = { ...field, values: [`n${random.between(1, 5)}`] };
-    return { matchExpressions, matchFields: random.chance(0.2) ? [field, other] : [field] };
+    return { matchExpressions, matchFields: random.withProbability(0.2) ? [field, other] : [field] };
   }
   return { matchExpressions };
 }
 
 export function affinity(random) {
   const parts = {};
-  if (random.chance(0.35)) {
+  if (random.withProbability(0.35)) {
     const some = {};
-    if (random.chance(0.6)) {
+    if (random.withProbability(0.6)) {
       some.requiredDuringSchedulingIgnoredDuringExecution = {
         nodeSelectorTerms: random.times(1, 2, () => nodeSelectorTerm(random)),
       };
     }
-    if (random.chance(0.6)) {
+    if (random.withProbability(0.6)) {
       some.preferredDuringSchedulingIgnoredDuringExecution = random.times(1, 2, () => ({
         weight: random.between(1, 100),
         preference: nodeSelectorTerm(random),
@@ -186,12 +191,12 @@ export function affinity(random) {
     parts.nodeAffinity = some;
   }
   for (const kind of ["podAffinity", "podAntiAffinity"]) {
-    if (!random.chance(0.3)) continue;
+    if (!random.withProbability(0.3)) continue;
     parts[kind] = {
-      ...(random.chance(0.5)
+      ...(random.withProbability(0.5)
         ? { requiredDuringSchedulingIgnoredDuringExecution: random.times(1, 2, () => affinityTerm(random)) }
         : {}),
-      ...(random.chance(0.6)
+      ...(random.withProbability(0.6)
         ? { preferredDuringSchedulingIgnoredDuringExecution: preferredTerms(random) }
         : {}),
     };
@@ -207,41 +212,42 @@ export function withResources(random, given) {
   const [container] = spec.containers;
   const changed = structuredClone(container);
   const whole = {};
-  if (random.chance(0.3)) {
+  if (random.withProbability(0.3)) {
     changed.ports = random.times(1, 2, (i) => {
       const port = 8080 + i + random.between(0, 1) * 2;
       return {
         containerPort: port,
         hostPort: port,
         protocol: random.pick(["TCP", "TCP", "UDP"]),
-        ...(random.chance(0.5) ? { hostIP: random.pick(["127.0.0.1", "10.0.0.1", "0.0.0.0"]) } : {}),
+        ...(random.withProbability(0.5) ? { hostIP: random.pick(["127.0.0.1", "10.0.0.1", "0.0.0.0"]) } : {}),
       };
     });
   }
-  if (random.chance(0.2)) {
+  if (random.withProbability(0.2)) {
     const count = String(random.between(1, 3));
     changed.resources.requests["example.com/gpu"] = count;
     changed.resources.limits = { "example.com/gpu": count };
   }
-  if (random.chance(0.1)) changed.resources.requests["ephemeral-storage"] = `${random.between(1, 15)}Gi`;
-  if (random.chance(0.2)) {
+  if (random.withProbability(0.1))
+    changed.resources.requests["ephemeral-storage"] = `${random.between(1, 15)}Gi`;
+  if (random.withProbability(0.2)) {
     const requests = { cpu: `${random.between(1, 30) * 100}m`, memory: "256Mi" };
     whole.initContainers = random.times(1, 2, (i) => ({
       name: `i${i}`,
       image: "registry.local/small:v1",
       resources: { requests },
-      ...(random.chance(0.5) ? { restartPolicy: "Always" } : {}),
-      ...(random.chance(0.3)
+      ...(random.withProbability(0.5) ? { restartPolicy: "Always" } : {}),
+      ...(random.withProbability(0.3)
         ? { ports: [{ containerPort: 8080, hostPort: random.between(8080, 8082) }] }
         : {}),
     }));
   }
-  if (random.chance(0.05)) {
+  if (random.withProbability(0.05)) {
     whole.hostNetwork = true;
     changed.ports = [{ containerPort: random.between(8080, 8082) }];
   }
-  if (random.chance(0.1)) whole.overhead = { cpu: "250m", memory: "120Mi" };
-  if (random.chance(0.15)) {
+  if (random.withProbability(0.1)) whole.overhead = { cpu: "250m", memory: "120Mi" };
+  if (random.withProbability(0.15)) {
     whole.resources = { requests: { cpu: `${random.between(20, 60) * 100}m`, memory: "4Gi" } };
   }
   return { ...given, spec: { ...spec, ...whole, containers: [changed] } };

@@ -4,21 +4,21 @@ import { volumeCase } from "./volumes.mjs";
 
 /** A pod that is likely to be unschedulable for one or more reasons. */
 function waiting(random, name) {
-  const whys = [
+  const constraints = [
     { affinity: affinity(random) },
     { topologySpreadConstraints: spreadConstraints(random) },
     { nodeSelector: { disk: random.pick(["ssd", "nvme"]) } },
     { tolerations: [{ key: "dedicated", operator: "Exists" }] },
     {},
   ];
-  const spec = Object.assign({}, ...random.some(whys, 0.4));
-  const labels = random.chance(0.3) ? { version: "1" } : {};
+  const spec = Object.assign({}, ...random.some(constraints, 0.4));
+  const labels = random.withProbability(0.3) ? { version: "1" } : {};
   const namespace = random.pick(["default", "default", "blue"]);
-  return withResources(random, pod(random, name, { namespace, labels, spec, most: 8000 }));
+  return withResources(random, pod(random, name, { namespace, labels, spec, maxMilliCpu: 8000 }));
 }
 
 /** A small pod that is constrained by pod affinity, anti-affinity or topology spread. */
-function choosy(random, name) {
+function constrainedPod(random, name) {
   const ofZone = "topology.kubernetes.io/zone";
   const term = () => ({
     topologyKey: random.pick([ofZone, "kubernetes.io/hostname", "disk"]),
@@ -38,7 +38,11 @@ function choosy(random, name) {
     { topologySpreadConstraints: [spread()] },
     { topologySpreadConstraints: [spread()], affinity: { podAntiAffinity: required() } },
   ]);
-  return pod(random, name, { namespace: random.pick(["default", "default", "blue"]), spec, most: 200 });
+  return pod(random, name, {
+    namespace: random.pick(["default", "default", "blue"]),
+    spec,
+    maxMilliCpu: 200,
+  });
 }
 
 const TAINTS = [
@@ -56,10 +60,10 @@ function nodeChange(random, { metadata: { name }, status }) {
     { metadata: { labels: { rank: String(random.between(1, 9)) } } },
     { metadata: { annotations: { note: String(random.between(1, 9)) } } },
     { spec: { taints: random.pick(TAINTS) } },
-    { spec: { unschedulable: random.chance(0.5) } },
+    { spec: { unschedulable: random.withProbability(0.5) } },
     { metadata: { labels: { disk: "ssd" } }, spec: { taints: random.pick(TAINTS) } },
   ];
-  if (random.chance(0.7)) return { patch: ref, body: random.pick(main) };
+  if (random.withProbability(0.7)) return { patch: ref, body: random.pick(main) };
   const { allocatable } = status;
   const resource = random.pick(["cpu", "memory", "pods", "example.com/gpu"]);
   const amount = {
@@ -72,24 +76,25 @@ function nodeChange(random, { metadata: { name }, status }) {
 }
 
 export function queueCase(random) {
-  const isChoosy = random.chance(0.5);
-  const nodes = random.times(2, 3, (i) => node(random, i, { taints: isChoosy ? 0 : 0.3 }));
+  const isConstrained = random.withProbability(0.5);
+  const nodes = random.times(2, 3, (i) => node(random, i, { taints: isConstrained ? 0 : 0.3 }));
   const some = (name) => {
     const spec = { terminationGracePeriodSeconds: 600 };
-    const plain = pod(random, name, { namespace: random.pick(["default", "blue"]), spec, most: 1500 });
+    const plain = pod(random, name, { namespace: random.pick(["default", "blue"]), spec, maxMilliCpu: 1500 });
     return placed(
-      random.chance(0.5) ? withResources(random, plain) : plain,
+      random.withProbability(0.5) ? withResources(random, plain) : plain,
       random.pick(nodes).metadata.name,
     );
   };
   const running = random.times(3, 8, (i) => some(`r${i}`));
   const pods = random.times(4, 7, (i) => {
-    return { pod: (isChoosy ? choosy : waiting)(random, `p${i}`), stays: true };
+    return { pod: (isConstrained ? constrainedPod : waiting)(random, `p${i}`), keepPending: true };
   });
   const events = random.times(6, 10, (i) => {
     const kind = random.between(1, 10);
     if (kind <= 2) return { event: { create: node(random, 10 + i, { taints: 0.3 }) } };
-    if (kind === 3) return { event: { remove: random.pick(running), inTime: random.chance(0.4) } };
+    if (kind === 3)
+      return { event: { remove: random.pick(running), gracefully: random.withProbability(0.4) } };
     if (kind === 4) return { event: { create: some(`s${i}`) } };
     if (kind === 5 && nodes.length > 2) return { event: { remove: random.pick(nodes) } };
     return { event: nodeChange(random, random.pick(nodes)) };
@@ -108,5 +113,5 @@ export function volumeQueueCase(random) {
     if (kind <= 5) return { event: { remove: random.pick(pods) } };
     return { event: nodeChange(random, random.pick(nodes)) };
   });
-  return { objects, steps: [...steps.map(({ pod }) => ({ pod, stays: true })), ...events] };
+  return { objects, steps: [...steps.map(({ pod }) => ({ pod, keepPending: true })), ...events] };
 }

@@ -20,7 +20,7 @@ export class Random {
     return from + Math.floor(this.uniform() * (to - from + 1));
   }
 
-  chance(probability) {
+  withProbability(probability) {
     return this.uniform() < probability;
   }
 
@@ -30,7 +30,7 @@ export class Random {
 
   /** Returns a random subset in the original order. */
   some(list, probability = 0.5) {
-    return list.filter(() => this.chance(probability));
+    return list.filter(() => this.withProbability(probability));
   }
 
   times(from, to, make) {

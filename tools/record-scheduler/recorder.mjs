@@ -4,15 +4,15 @@ import { KINDS, keyOf, pathOf, shortened } from "./api.mjs";
 import { sleep, until } from "./control-plane.mjs";
 
 /** How long to wait for the scheduler's watches to deliver a change. */
-const HEARD_MS = 100;
+const WATCH_DELAY_MS = 100;
 /** How long to wait for the volume controller to process a claim. */
-const BOUND_MS = 250;
+const BINDING_DELAY_MS = 250;
 /** How long to wait for all victims of a preemption to be deleted. */
-const EVICTED_MS = 300;
+const EVICTION_DELAY_MS = 300;
 /** How long to wait for the pods that an event requeued to be retried. */
-const WOKEN_MS = 300;
+const REQUEUE_DELAY_MS = 300;
 /** The timeout for a scheduling decision. */
-const DECIDED_MS = 15_000;
+const DECISION_TIMEOUT_MS = 15_000;
 
 const SELECTED_NODE = "volume.kubernetes.io/selected-node";
 const PROVISIONER = "volume.kubernetes.io/storage-provisioner";
@@ -24,7 +24,7 @@ export class Recorder {
   #read = 0;
   /** The index of the current case's first log line. */
   #start = 0;
-  #going = new Set();
+  #terminating = new Set();
 
   /** `log` is the growing array of the scheduler's log lines. */
   constructor(plane, log) {
@@ -36,16 +36,16 @@ export class Recorder {
    * Runs a case and returns `{ steps }`. Each step has the objects that changed before it and the outcome for
    * its pod. The case ends early at the first pod that is not decided in a single attempt.
    */
-  async play({ objects, steps }) {
+  async run({ objects, steps }) {
     await this.#clear();
     for (const object of objects) await this.#create(object);
     const uids = new Map();
     const known = new Map();
-    const played = [];
-    for (const { pod, event, stays = false } of steps) {
+    const recorded = [];
+    for (const { pod, event, keepPending = false } of steps) {
       if (event !== undefined) {
         const changes = await this.#changes(known, uids);
-        played.push({ ...changes, ...(await this.#happen(event, uids)) });
+        recorded.push({ ...changes, ...(await this.#applyEvent(event, uids)) });
         continue;
       }
       if (!(await this.#create(pod, "?dryRun=All"))) continue;
@@ -60,11 +60,12 @@ export class Recorder {
       if (outcome === undefined) break;
       const { decided, object } = outcome;
       const submitted = { kind: "Pod", ...object, status: {} };
-      played.push({ ...changes, pod: shortened(submitted, uids), ...decided });
+      recorded.push({ ...changes, pod: shortened(submitted, uids), ...decided });
       // A preemptor keeps its nomination while its victims terminate, so it is not removed.
-      if (decided.node === undefined && decided.nominated === undefined && !stays) await this.#remove([pod]);
+      if (decided.node === undefined && decided.nominated === undefined && !keepPending)
+        await this.#remove([pod]);
     }
-    return { steps: played };
+    return { steps: recorded };
   }
 
   /**
@@ -72,7 +73,7 @@ export class Recorder {
    * deleted ones.
    */
   async #changes(known, uids) {
-    await pause(HEARD_MS);
+    await pause(WATCH_DELAY_MS);
     let seen = await this.#all();
     // The volume controller binds claims asynchronously, so wait until nothing changes.
     for (
@@ -81,13 +82,13 @@ export class Recorder {
       seen = await this.#all()
     ) {
       before = versionsOf(seen);
-      await pause(BOUND_MS);
+      await pause(BINDING_DELAY_MS);
     }
     // Sort in the order in which the scheduler observed the objects, which breaks ties between victims.
     seen.sort((a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion));
     for (const { kind, metadata } of seen) {
-      const isGoing = kind === "Pod" && metadata.deletionTimestamp !== undefined;
-      if (isGoing) this.#going.add(`${metadata.namespace}/${metadata.name}`);
+      const isTerminating = kind === "Pod" && metadata.deletionTimestamp !== undefined;
+      if (isTerminating) this.#terminating.add(`${metadata.namespace}/${metadata.name}`);
     }
     const set = [];
     for (const object of seen.filter(({ spec }) => spec?.schedulingGates === undefined)) {
@@ -125,7 +126,7 @@ export class Recorder {
         const isRefused = condition?.status === "False" && condition.reason !== "SchedulingGated";
         return (object.spec.nodeName !== undefined || isRefused) && { object, condition };
       },
-      DECIDED_MS,
+      DECISION_TIMEOUT_MS,
       10,
     ).catch((error) => {
       console.error(error.message);
@@ -142,7 +143,12 @@ export class Recorder {
     if (tries.length > 1 || condition?.reason === "SchedulerError") return undefined;
     if (nodeName !== undefined) {
       const isBound = (line) => line.includes(`"Successfully bound pod to node" pod="${key}"`);
-      await until(`the log has ${key}`, () => this.#log.slice(this.#read).some(isBound), DECIDED_MS, 5);
+      await until(
+        `the log has ${key}`,
+        () => this.#log.slice(this.#read).some(isBound),
+        DECISION_TIMEOUT_MS,
+        5,
+      );
       const scores = this.#scoresOf(key);
       // Record the pod as it was submitted, without its node.
       delete object.spec.nodeName;
@@ -151,7 +157,7 @@ export class Recorder {
     const { nominatedNodeName } = object.status;
     const { message } = condition;
     if (nominatedNodeName === undefined) return { object, decided: { message } };
-    await pause(EVICTED_MS);
+    await pause(EVICTION_DELAY_MS);
     return {
       object,
       decided: { message, nominated: nominatedNodeName, victims: await this.#victims(nominatedNodeName) },
@@ -163,7 +169,7 @@ export class Recorder {
    * states. `waiting` gives, for each unschedulable pod, the plugins that last rejected it and the events
    * that requeued it. It is empty if the API server rejects the write.
    */
-  async #happen(event, uids) {
+  async #applyEvent(event, uids) {
     const object = event.create ?? event.remove ?? event.patch;
     const path = pathOf(object, object.metadata.name);
     const read = async () => {
@@ -171,10 +177,10 @@ export class Recorder {
       return found && shortened({ kind: object.kind, ...found }, uids);
     };
     const before = await read();
-    const refusedBy = this.#refusals();
+    const refusedBy = this.#rejections();
     const from = this.#log.length;
     if (event.create !== undefined && !(await this.#create(event.create))) return { waiting: {} };
-    if (event.inTime === true) await this.#plane.call("DELETE", path).catch(() => {});
+    if (event.gracefully === true) await this.#plane.call("DELETE", path).catch(() => {});
     else if (event.remove !== undefined) await this.#remove([event.remove]);
     if (event.patch !== undefined) {
       if (before === undefined) return { waiting: {} };
@@ -182,7 +188,7 @@ export class Recorder {
       await this.#plane.call("PATCH", whole, event.body, "application/merge-patch+json");
     }
     const after = await read();
-    await pause(WOKEN_MS);
+    await pause(REQUEUE_DELAY_MS);
     const waiting = {};
     for (const [pod, plugins] of refusedBy) waiting[pod] = { refusedBy: plugins, events: {} };
     for (const line of this.#log.slice(from)) {
@@ -196,7 +202,7 @@ export class Recorder {
   }
 
   /** Returns the plugins that rejected each pod that is currently unschedulable. */
-  #refusals() {
+  #rejections() {
     const refusedBy = new Map();
     for (const line of this.#log.slice(this.#start)) {
       const refused = /pod="(.*?)" event="ScheduleAttemptFailure".* unschedulable plugins=(\{.*\})/.exec(
@@ -216,12 +222,12 @@ export class Recorder {
    */
   async #victims(nodeName) {
     const { items } = await this.#plane.call("GET", "/api/v1/pods");
-    const going = items.filter(
+    const terminating = items.filter(
       ({ metadata, spec }) => metadata.deletionTimestamp !== undefined && spec.nodeName === nodeName,
     );
-    const names = going.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-    const victims = names.filter((name) => !this.#going.has(name));
-    for (const name of victims) this.#going.add(name);
+    const names = terminating.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+    const victims = names.filter((name) => !this.#terminating.has(name));
+    for (const name of victims) this.#terminating.add(name);
     return victims.sort();
   }
 
@@ -289,15 +295,15 @@ export class Recorder {
 
   /** Returns false if the API server rejects the object. Such an object says nothing about the scheduler. */
   async #create(object, query = "") {
-    const { status, isGoing = false, ...rest } = object;
+    const { status, isTerminating = false, ...rest } = object;
     const { name } = object.metadata;
     try {
       const made = await this.#plane.call("POST", `${pathOf(object)}${query}`, { ...rest, status });
-      const isApart = object.kind === "Pod" || object.kind === "PodDisruptionBudget";
-      if (status !== undefined && isApart && query === "") {
+      const hasStatusSubresource = object.kind === "Pod" || object.kind === "PodDisruptionBudget";
+      if (status !== undefined && hasStatusSubresource && query === "") {
         await this.#plane.call("PUT", `${pathOf(object, name)}/status`, { ...made, status });
       }
-      if (isGoing) await this.#plane.call("DELETE", pathOf(object, name));
+      if (isTerminating) await this.#plane.call("DELETE", pathOf(object, name));
       return true;
     } catch (error) {
       if (error.code === 409) return false;
@@ -321,10 +327,10 @@ export class Recorder {
       for (const object of (await this.#all()).reverse()) await this.#remove([object]);
       return (await this.#all()).length === 0;
     });
-    await pause(HEARD_MS);
+    await pause(WATCH_DELAY_MS);
     this.#read = this.#log.length;
     this.#start = this.#read;
-    this.#going.clear();
+    this.#terminating.clear();
   }
 }
 

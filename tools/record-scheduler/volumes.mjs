@@ -50,11 +50,11 @@ function volume(random, name, nodes) {
     { nodeAffinity: within(ZONE, [zone]) },
     { nodeAffinity: within("kubernetes.io/hostname", [random.pick(nodes).metadata.name]) },
   ]);
-  const labels = random.chance(0.25) ? { [ZONE]: random.pick([zone, `${zone}__zb`]) } : {};
+  const labels = random.withProbability(0.25) ? { [ZONE]: random.pick([zone, `${zone}__zb`]) } : {};
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
-    metadata: { name, labels: { ...labels, ...(random.chance(0.3) ? { tier: "gold" } : {}) } },
+    metadata: { name, labels: { ...labels, ...(random.withProbability(0.3) ? { tier: "gold" } : {}) } },
     spec: {
       capacity: { storage: random.pick(SIZES) },
       accessModes: random.pick([["ReadWriteOnce"], ["ReadWriteOnce", "ReadWriteMany"], ["ReadWriteOncePod"]]),
@@ -70,10 +70,10 @@ function claimSpec(random) {
   return {
     accessModes: [random.pick(["ReadWriteOnce", "ReadWriteOnce", "ReadWriteMany", "ReadWriteOncePod"])],
     resources: { requests: { storage: random.pick(SIZES) } },
-    storageClassName: random.chance(0.04)
+    storageClassName: random.withProbability(0.04)
       ? "missing"
       : random.pick([...CLASSES.map(({ name }) => name), "wait", "wait", "local", "local", "local"]),
-    ...(random.chance(0.1) ? { selector: { matchLabels: { tier: "gold" } } } : {}),
+    ...(random.withProbability(0.1) ? { selector: { matchLabels: { tier: "gold" } } } : {}),
   };
 }
 
@@ -104,14 +104,16 @@ function storageCapacity(random, name, nodes) {
     kind: "CSIStorageCapacity",
     metadata: { name, namespace: "default" },
     storageClassName: random.pick(["lvm", "lvm", "lvm", "wait"]),
-    ...(random.chance(0.9) ? { nodeTopology: random.chance(0.1) ? {} : { matchLabels: place } } : {}),
-    ...(random.chance(0.9) ? { capacity: random.pick(["0", "1500Mi", "10Gi"]) } : {}),
-    ...(random.chance(0.3) ? { maximumVolumeSize: random.pick(["1Gi", "4Gi"]) } : {}),
+    ...(random.withProbability(0.9)
+      ? { nodeTopology: random.withProbability(0.1) ? {} : { matchLabels: place } }
+      : {}),
+    ...(random.withProbability(0.9) ? { capacity: random.pick(["0", "1500Mi", "10Gi"]) } : {}),
+    ...(random.withProbability(0.3) ? { maximumVolumeSize: random.pick(["1Gi", "4Gi"]) } : {}),
   };
 }
 
 function disk(random) {
-  const readOnly = random.chance(0.4);
+  const readOnly = random.withProbability(0.4);
   return random.pick([
     { gcePersistentDisk: { pdName: random.pick(["d1", "d2"]), readOnly } },
     { awsElasticBlockStore: { volumeID: random.pick(["vol-1", "vol-2"]), readOnly } },
@@ -134,35 +136,38 @@ function disk(random) {
 }
 
 function podVolume(random, name, claims) {
-  if (random.chance(0.1)) return { name, ...disk(random) };
-  if (random.chance(0.15)) return { name, ephemeral: { volumeClaimTemplate: { spec: claimSpec(random) } } };
-  const claimName = random.chance(0.03) ? "nowhere" : random.pick(claims).metadata.name;
+  if (random.withProbability(0.1)) return { name, ...disk(random) };
+  if (random.withProbability(0.15))
+    return { name, ephemeral: { volumeClaimTemplate: { spec: claimSpec(random) } } };
+  const claimName = random.withProbability(0.03) ? "nowhere" : random.pick(claims).metadata.name;
   return { name, persistentVolumeClaim: { claimName } };
 }
 
 function podWithVolumes(random, name, claims) {
   const volumes = random.times(1, 2, (i) => podVolume(random, `v${i}`, claims));
-  return pod(random, name, { spec: { volumes }, most: 1000 });
+  return pod(random, name, { spec: { volumes }, maxMilliCpu: 1000 });
 }
 
 export function volumeCase(random) {
   const nodes = random.times(2, 5, (i) => node(random, i, { taints: 0.03 }));
   const csiNodes = nodes.flatMap((each) =>
-    random.chance(0.9) ? [csiNode(each, random.chance(0.6) ? random.between(1, 4) : undefined)] : [],
+    random.withProbability(0.9)
+      ? [csiNode(each, random.withProbability(0.6) ? random.between(1, 4) : undefined)]
+      : [],
   );
   const classes = CLASSES.map(storageClass);
   const driver = {
     apiVersion: "storage.k8s.io/v1",
     kind: "CSIDriver",
     metadata: { name: LVM },
-    spec: { storageCapacity: random.chance(0.9), attachRequired: false },
+    spec: { storageCapacity: random.withProbability(0.9), attachRequired: false },
   };
   const capacities = random.times(0, 4, (i) => storageCapacity(random, `s${i}`, nodes));
   const volumes = random.times(3, 9, (i) => volume(random, `v${i}`, nodes));
   const claims = random.times(3, 8, (i) => claim(random, `c${i}`));
   const running = random.times(0, 2, (i) => {
     const spec = { volumes: [{ name: "v", ...disk(random) }], terminationGracePeriodSeconds: 600 };
-    return placed(pod(random, `r${i}`, { spec, most: 500 }), random.pick(nodes).metadata.name);
+    return placed(pod(random, `r${i}`, { spec, maxMilliCpu: 500 }), random.pick(nodes).metadata.name);
   });
   const attachments = random.times(0, 3, (i) => ({
     apiVersion: "storage.k8s.io/v1",
@@ -175,11 +180,11 @@ export function volumeCase(random) {
     },
   }));
   // In half of the cases pods have priorities and a long grace period, so that preemption occurs.
-  const isRanked = random.chance(0.5);
+  const hasPriorities = random.withProbability(0.5);
   const steps = random.times(6, 10, (i) => {
     const plain = podWithVolumes(random, `p${i}`, claims);
     const rank = { priority: random.pick([0, 0, 10, 1000]), terminationGracePeriodSeconds: 600 };
-    return { pod: isRanked ? { ...plain, spec: { ...plain.spec, ...rank } } : plain };
+    return { pod: hasPriorities ? { ...plain, spec: { ...plain.spec, ...rank } } : plain };
   });
   return {
     objects: [
@@ -226,7 +231,7 @@ export function migratedCase(random) {
         allocatable: { count: random.between(1, 3) },
       };
     });
-    const withPlugins = random.chance(0.8) ? { ...metadata, annotations } : metadata;
+    const withPlugins = random.withProbability(0.8) ? { ...metadata, annotations } : metadata;
     return { apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: withPlugins, spec: { drivers } };
   });
   const gp2 = storageClass({

@@ -9,6 +9,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { FLAG_ALIASES } from "../../src/app/cli/aliases.js";
 import { EXIT } from "../../src/app/cli/exit.js";
 import { counted, tableLines } from "../../src/base/text-table.js";
 import { AUTOSCALERS, autoscalingReplayOf } from "./autoscaling/replay.js";
@@ -18,18 +19,19 @@ import { replayOwn, replayStepwise } from "./decisions/replay.js";
 import { RUNNING_SCHEDULER, runningRecordingOf } from "./running-scheduler/recording.js";
 import { replayRunning } from "./running-scheduler/replay.js";
 
-const LITERAL_SCAN = "--literal-scan";
+const REFERENCE_SCAN = "--reference-scan";
+const REFERENCE_SCAN_FLAGS = [REFERENCE_SCAN, ...(FLAG_ALIASES.get(REFERENCE_SCAN) ?? [])];
 
-const USAGE = `Usage: npm run conformance -- [${LITERAL_SCAN}] PATH…
+const USAGE = `Usage: npm run conformance -- [${REFERENCE_SCAN}] PATH…
 
-Replays recorded decisions: the files *.json.gz and *.json of each folder, or single files. What a file holds is seen
-from its content:
-  kube-scheduler            each step from the recorded state, comparing all of it, and again with our own choices
-  a running kube-scheduler  each pod explained in the cluster that the API server showed, and who was woken by what
-  HorizontalPodAutoscaler   each pass from the recorded inputs, its memory our own
+Compares the simulator with recorded decisions of the real components. Each PATH is a recording or a folder of
+*.json.gz and *.json files. The content of a file determines how it is replayed:
+  kube-scheduler            step by step from the recorded state, and again with the simulator's own choices
+  a running kube-scheduler  each pod in the cluster that the API server showed, and the pods that each event requeued
+  HorizontalPodAutoscaler   each reconcile pass from the recorded inputs
   Cluster Autoscaler        each decision for the recorded cluster
 
-${LITERAL_SCAN} asks every plugin about every node, in place of the scan by groups and the search for the best node.`;
+${REFERENCE_SCAN} runs every plugin on every node instead of using the scheduler's fast paths.`;
 
 /** How many differences are printed for each family and mode. */
 const SHOWN = 5;
@@ -159,12 +161,12 @@ function* report(mode: string, tallies: ReadonlyMap<string, Tally>): Iterable<st
   ];
   const families = [...tallies].sort(([a], [b]) => (a < b ? -1 : 1));
   yield* tableLines({
-    header: [mode.toUpperCase(), "FILES", "STEPS", "AGREEING", "DIFFERING TRIPLES", "FACTS", "CPU S"],
+    header: [mode.toUpperCase(), "FILES", "STEPS", "MATCHING", "DIFFERENCES", "COMPARISONS", "CPU S"],
     rows: [...families.map(([family, tally]) => row(family, tally)), row("all", sum)],
   });
   for (const [, { first, triples }] of families) {
     for (const { file, difference } of first) yield `${file}: ${formatDifference(difference)}`;
-    if (triples > first.length) yield `… ${counted(triples, "differing triple")} in all`;
+    if (triples > first.length) yield `… ${counted(triples, "difference")} in total`;
   }
   yield "";
 }
@@ -180,11 +182,11 @@ function main(args: readonly string[]): number {
     print(USAGE);
     return EXIT.fine;
   }
-  if (args.every((argument) => argument === LITERAL_SCAN)) {
+  const paths = args.filter((argument) => !REFERENCE_SCAN_FLAGS.includes(argument));
+  if (paths.length === 0) {
     reportError(USAGE);
     return EXIT.badInput;
   }
-  const paths = args.filter((argument) => argument !== LITERAL_SCAN);
   return conformance(paths, print, reportError, paths.length < args.length);
 }
 

@@ -20,12 +20,11 @@ export function withDocumentedCommand(words: readonly string[]): readonly string
 }
 
 /** Adds the aliases of the flags of a command and its subcommands. */
-export function addFlagAliases(command: Command): void {
+export function addFlagAliases(command: Command, aliases = FLAG_ALIASES): void {
   for (const option of [...command.options]) {
-    for (const alias of FLAG_ALIASES.get(option.long ?? "") ?? [])
-      command.addOption(new FlagAlias(alias, option));
+    for (const alias of aliases.get(option.long ?? "") ?? []) command.addOption(new FlagAlias(alias, option));
   }
-  for (const subcommand of command.commands) addFlagAliases(subcommand);
+  for (const subcommand of command.commands) addFlagAliases(subcommand, aliases);
 }
 
 /** A hidden flag that parses its value like the documented one and stores it under that one's name. */

@@ -363,7 +363,7 @@ describe("the lease holder", () => {
     expect(holder.held).toMatchObject({
       lease: 77,
       renewals: 4,
-      believedUntilUs: 14 * SECOND,
+      validUntilUs: 14 * SECOND,
       keyPutUs: 6000,
     });
   });

@@ -39,9 +39,10 @@ export function isLinearizableByBruteForce(history: readonly Operation[], usesRe
 function variantsOf({ request }: Operation, usesRevisions: boolean): readonly KvRequest[] {
   if (usesRevisions || request.type !== "txn") return [request];
   const [compare] = request.compare;
-  if (compare === undefined || request.compare.length > 1) throw new Error("the twin knows one comparison");
+  if (compare === undefined || request.compare.length > 1)
+    throw new Error("the brute-force checker supports exactly one comparison");
   if (compare.target !== "modRevision" || compare.result !== "equal")
-    throw new Error("the twin knows one kind");
+    throw new Error("the brute-force checker supports only modRevision equality");
   if (compare.operand === 0) return [request];
   const exists = { ...compare, result: "greater", operand: 0 } as const;
   const never = { key: compare.key, target: "version", result: "less", operand: 0 } as const;

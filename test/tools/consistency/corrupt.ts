@@ -45,10 +45,10 @@ function corruptRange(
 ): RangeOutcome {
   const [kv] = outcome.kvs;
   if (kv === undefined || random.below(2) === 0) {
-    const sights = history
+    const reads = history
       .map((operation) => operation.answer?.outcome)
       .filter((other) => other?.type === "range");
-    const other = sights[random.below(Math.max(1, sights.length))];
+    const other = reads[random.below(Math.max(1, reads.length))];
     return other ?? { type: "range", kvs: [], count: 0 };
   }
   const corruptions: readonly Partial<KeyValue>[] = [

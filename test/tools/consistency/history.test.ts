@@ -55,7 +55,7 @@ describe("operation histories", () => {
     } as const;
     const operation = operationOf(txn, { header, outcome });
     expect(operation && describeOperation(operation)).toBe(
-      "client P->m1 #12 if modRevision(a) = 4 then put a=2 else get a -> not succeeded; " +
+      "client P->m1 #12 if modRevision(a) = 4 then put a=2 else get a -> comparison failed; " +
         "a=1 (created at 2, modified at 5, version 2) (called at 1234.567 ms, answered at 1240.000 ms, revision 9)",
     );
     const unknown: Operation = {

@@ -12,7 +12,7 @@ const lease: LeaseRecord = {
     { sentUs: 6 * SECOND },
   ],
   revokesSentUs: [],
-  sightings: [],
+  keyReads: [],
 };
 const options = { faultsStoppedUs: 0, observedUntilUs: 60 * SECOND, boundUs: 2 * SECOND };
 const check = (change: Partial<LeaseRecord>, other: Partial<typeof options> = {}) =>
@@ -29,7 +29,7 @@ describe("the lease checker", () => {
     expect(violation).toEqual({
       rule: "lease-safety",
       atUs: 12 * SECOND,
-      text: "lease 7 of h, gone at 12000.000 ms: gone 8.999s after it was renewed (at 3001.000 ms); expected to live on for 10s",
+      text: "lease 7 of h, ended at 12000.000 ms: ended 8.999s after it was renewed (at 3001.000 ms); expected it to last 10s",
     });
     expect(check({ goneUs: 12 * SECOND, revokesSentUs: [11 * SECOND] })).toEqual([]);
     expect(check({ goneUs: 12 * SECOND, revokesSentUs: [13 * SECOND] })).toHaveLength(1);
@@ -43,7 +43,7 @@ describe("the lease checker", () => {
     const late = { sentUs: 16 * SECOND, receivedUs: 16 * SECOND + 1, answeredUs: 17 * SECOND };
     const found = check({ goneUs: 15 * SECOND, keepAlives: [late] });
     expect(found.map((one) => one.rule)).toEqual(["lease-safety"]);
-    expect(found[0]?.text).toContain("renewed at 16000.001 ms, after it was gone");
+    expect(found[0]?.text).toContain("renewed at 16000.001 ms, after it had ended");
   });
 
   it("requires a lease to end within its TTL plus the bound, counted from the end of the faults", () => {
@@ -51,13 +51,15 @@ describe("the lease checker", () => {
     expect(check({ goneUs: 18 * SECOND + 1 }, { faultsStoppedUs: 7 * SECOND })).toEqual([]);
     expect(check({}).map((one) => one.rule)).toEqual(["lease-liveness"]);
     expect(check({}, { observedUntilUs: 18 * SECOND })).toEqual([]);
-    expect(check({})[0]?.text).toContain("expected to be gone at 18000.000 ms, still there at 60000.000 ms");
+    expect(check({})[0]?.text).toContain(
+      "expected it to end at 18000.000 ms, but it still existed at 60000.000 ms",
+    );
   });
 
   it("rejects a read that returns a key after its lease has ended", () => {
-    const sighting = { client: "r", key: "k", callUs: 15 * SECOND, returnUs: 15 * SECOND + 5 };
-    expect(check({ goneUs: 15 * SECOND, sightings: [sighting] })).toEqual([]);
-    const late = { ...sighting, callUs: 15 * SECOND + 1 };
-    expect(check({ goneUs: 15 * SECOND, sightings: [late] }).map((one) => one.rule)).toEqual(["lease-keys"]);
+    const read = { client: "r", key: "k", callUs: 15 * SECOND, returnUs: 15 * SECOND + 5 };
+    expect(check({ goneUs: 15 * SECOND, keyReads: [read] })).toEqual([]);
+    const late = { ...read, callUs: 15 * SECOND + 1 };
+    expect(check({ goneUs: 15 * SECOND, keyReads: [late] }).map((one) => one.rule)).toEqual(["lease-keys"]);
   });
 });

@@ -129,7 +129,7 @@ describe("linearizability", () => {
     expect(prefix).toEqual(history.slice(0, 2));
     expect(unplaced).toEqual([history[2]]);
     expect(text.split("\n")[0]).toMatch(
-      /^Not linearizable as of at 30.000 ms, by the answer to client b #\d+:$/,
+      /^The history stops being linearizable at 30.000 ms, with the response to client b #\d+:$/,
     );
     expect(text).toContain("get x -> x=1 (created at 2, modified at 2, version 1, lease 4)");
     expect(text).toContain("leads to revision 2 with x=1 (created at 2, modified at 2, version 1)");
@@ -140,7 +140,7 @@ describe("linearizability", () => {
     const result = checkLinearizability(history);
     if (result.verdict !== "violation") throw new Error("expected a violation");
     expect(result.counterexample.text).toMatch(
-      /get x -> nothing .* called after revision 2 had been answered, to client a/,
+      /get x -> nothing .* called after revision 2 had been returned to client a/,
     );
   });
 
@@ -155,12 +155,12 @@ describe("linearizability", () => {
     const over = op("w", 20, 30, put("x", "2"), done(3));
     const stale = op("b", 31, 40, get("x"), saw(2, kv("x", "1", 2)));
     expect(text([lost, seen, over, stale])).toMatch(
-      /x=1 is that of client v #\d+, in effect no later than at 0.010 ms, and was overwritten .*: client w #\d+ put x=2/,
+      /x=1 was written by client v #\d+, at the latest at 0.010 ms, and was overwritten .*: client w #\d+ put x=2/,
     );
     expect(text([lost, over, stale])).toBe("linearizable");
-    expect(text([seen])).toMatch(/shows x=1; nobody had asked to put that by then/);
+    expect(text([seen])).toMatch(/returns x=1, which no client had put by then/);
     expect(text([seen, op("w", 11, 30, put("x", "1"), done(2))])).toMatch(
-      /shows x=1; nobody had asked to put/,
+      /returns x=1, which no client had put/,
     );
   });
 

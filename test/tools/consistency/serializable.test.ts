@@ -47,7 +47,7 @@ describe("serializable reads", () => {
     const [violation] = checkSerializableReads([read(1000, 3, [one])], store);
     expect(violation?.rule).toBe("serializable-state");
     expect(violation?.text).toMatch(
-      /^client c #\d+ serializable get x at m1\/1 -> x=1 .* revision 3 .*: at revision 3 there was x=2 /,
+      /^client c #\d+ serializable get x at m1\/1 -> x=1 .* revision 3 .*: at revision 3 the store held x=2 /,
     );
     expect(rules([read(1000, 4, [two])])).toEqual(["serializable-state"]);
     expect(rules([read(1000, 2, [{ ...one, version: 2 }])])).toEqual(["serializable-state"]);

@@ -81,7 +81,7 @@ describe("watches", () => {
     const [violation] = checkWatches([watch(2, [a2], [a4, b4])], store);
     expect(violation?.text).toBe(
       "watch 1 of client w on [a, c) from revision 2, at 1.001 ms: " +
-        "put of b=1 (created at 3, modified at 3, version 1) left out before revision 4",
+        "put of b=1 (created at 3, modified at 3, version 1) was not delivered before revision 4",
     );
   });
 

@@ -31,7 +31,7 @@ function caughtBy(name: BugName): FuzzPlan {
     const plan = randomPlan(String(seed), name);
     if (executePlan(plan).finding?.rule === rule) return plan;
   }
-  throw new Error(`${name} was not found in lives ${from} to ${to - 1}`);
+  throw new Error(`${name} was not found with seeds ${from} to ${to - 1}`);
 }
 
 describe("the etcd fuzzer", () => {

@@ -10,7 +10,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { FuzzPlan } from "../../../tools/fuzz/plan.js";
 
 const COMMAND = fileURLToPath(new URL("../../../build/tools/fuzz/main.js", import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), "seatrial-swarm-"));
+const folder = mkdtempSync(join(tmpdir(), "seatrial-fuzz-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 interface ProcessResult {
@@ -31,7 +31,7 @@ function fuzz(...args: readonly string[]): Promise<ProcessResult> {
 describe("npm run fuzz:etcd", () => {
   it("executes the runs, reports their coverage, and prints the same result with any number of workers", async () => {
     const [none, two] = await Promise.all(
-      ["0", "2"].map((workers) => fuzz("--lives", "14", "--json", "--workers", workers)),
+      ["0", "2"].map((workers) => fuzz("--runs", "14", "--json", "--workers", workers)),
     );
     expect(none?.code).toBe(0);
     const { lives, operationsFewest, counts } = JSON.parse(none?.stdout ?? "");
@@ -42,7 +42,7 @@ describe("npm run fuzz:etcd", () => {
   }, 60_000);
 
   it("finds an injected bug, shrinks the plan, and prints a command that replays it", async () => {
-    const found = await fuzz("--lives", "4", "--quiet", "--plant", "double-vote");
+    const found = await fuzz("--runs", "4", "--quiet", "--inject-bug", "double-vote");
     expect(found.code).toBe(1);
     expect(found.stdout).toBe("");
     expect(found.stderr).toContain("One Vote per Term");
@@ -54,13 +54,23 @@ describe("npm run fuzz:etcd", () => {
     expect(replayed.stdout).toContain("One Vote per Term");
     const { plant, ...withoutBug } = plan;
     expect(plant).toBe("double-vote");
-    writeFileSync(join(folder, "sound.json"), JSON.stringify(withoutBug));
-    expect((await fuzz("--replay", "sound.json")).code).toBe(0);
+    writeFileSync(join(folder, "without-bug.json"), JSON.stringify(withoutBug));
+    expect((await fuzz("--replay", "without-bug.json")).code).toBe(0);
+  }, 60_000);
+
+  it("accepts --lives and --plant as aliases that the help does not list", async () => {
+    const rest = ["--json", "--no-shrink", "--workers", "0"];
+    const documented = await fuzz("--runs", "3", "--inject-bug", "double-vote", ...rest);
+    expect(documented.code).toBe(1);
+    expect(JSON.parse(documented.stdout).lives).toBe(3);
+    expect(await fuzz("--lives", "3", "--plant", "double-vote", ...rest)).toEqual(documented);
+    expect((await fuzz("--plant", "nothing")).code).toBe(2);
+    expect((await fuzz("--help")).stdout).not.toMatch(/--lives|--plant/);
   }, 60_000);
 
   it("rejects invalid arguments", async () => {
-    expect((await fuzz("--lives", "many")).code).toBe(2);
-    expect((await fuzz("--plant", "nothing")).code).toBe(2);
+    expect((await fuzz("--runs", "many")).code).toBe(2);
+    expect((await fuzz("--inject-bug", "nothing")).code).toBe(2);
     expect((await fuzz("--replay", "nowhere.json")).code).toBe(2);
     expect((await fuzz("--help")).code).toBe(0);
   }, 30_000);

@@ -15,7 +15,7 @@ const CLUSTER = filesOf("cluster-autoscaler-1.36");
 const read = (folder: string, name: string) => readObject(readFileSync(join(RECORDINGS, folder, name)));
 const replay = (data: Json) => {
   const found = autoscalingReplayOf(data);
-  if (found === undefined) throw new Error("no recording of an autoscaler");
+  if (found === undefined) throw new Error("not an autoscaler recording");
   return found.run();
 };
 

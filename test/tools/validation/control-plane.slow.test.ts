@@ -64,14 +64,14 @@ describe("control plane recordings", () => {
 
   it("an unknown injected action is reported by name", () => {
     const recording = JSON.parse(recorded("notready"));
-    recording.timeline.push([300000, "inj", "za-00", "struck-by-lightning"]);
-    expect(() => validate(JSON.stringify(recording), 1)).toThrow("not yet compared: struck-by-lightning");
+    recording.timeline.push([300000, "inj", "za-00", "flood"]);
+    expect(() => validate(JSON.stringify(recording), 1)).toThrow("unsupported action: flood");
   });
 });
 
 describe("invalid recordings are rejected", () => {
   it.each([
-    ["no JSON", "{", "expected JSON"],
+    ["invalid JSON", "{", "expected JSON"],
     ["a list", "[]", "expected the file to have fields"],
     ["no timeline", '{"parameters": {}, "fake_kubelet": {}}', "expected timeline to be a list"],
   ])("%s", (_, text, message) => {

@@ -1,6 +1,7 @@
 /**
  * Compares scheduling decisions with recordings of kube-scheduler v1.34.1, and tests the conformance command.
  */
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -66,7 +67,7 @@ describe("conformance with kube-scheduler v1.34.1", () => {
       postFilter: { candidates: Record<string, { pods: string[] }> };
     };
     const [candidate = ""] = Object.keys(nominated.postFilter.candidates);
-    nominated.postFilter.candidates[candidate]?.pods.push("default/nobody");
+    nominated.postFilter.candidates[candidate]?.pods.push("default/other");
     const { all, triples, differingSteps } = replayStepwise(readRecording(bytesOf(data)));
     expect(all.map(({ step, node: at, plugin, what }) => [step, at, plugin, what])).toEqual([
       [first.index, node, "NodeResourcesFit", "score"],
@@ -216,6 +217,15 @@ describe("a scheduler recording", () => {
       expect(text).toMatch(/^STEPWISE .*\ntiny +1 +1 +1 +0 /);
       expect(text).toMatch(/OWN CHOICES .*\ntiny +1 +1 +1 +0 /);
     });
+
+    it.each(["--reference-scan", "--literal-scan"])("accepts the flag %s", (flag) => {
+      const script = fileURLToPath(
+        new URL("../../../build/tools/validation/conformance.js", import.meta.url),
+      );
+      const { status, stdout } = spawnSync(process.execPath, [script, flag, folder], { encoding: "utf8" });
+      expect(status).toBe(0);
+      expect(stdout).toMatch(/^STEPWISE .*\ntiny +1 +1 +1 +0 /);
+    }, 30_000);
 
     it("exits with 1 and prints each difference", () => {
       const file = join(folder, "other.txt");

@@ -59,7 +59,7 @@ describe("entry point validation", () => {
       if (error instanceof UnusableFile) lines = error.lines;
     }
     expect(lines).toEqual([
-      "software: expected a text, got 1",
+      "software: expected a string, got 1",
       'trials[0].new.requests: expected a number, got "many"',
     ]);
   });

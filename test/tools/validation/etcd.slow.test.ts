@@ -148,7 +148,7 @@ describe("reading an etcd recording", () => {
       message = String(error);
     }
     for (const place of [
-      "members[0].dc: expected a text, got nothing",
+      "members[0].dc: expected a string, got nothing",
       'heartbeat_ms: expected a number, got "100"',
       "hold_ms: expected a number above 0, got -1",
       'direction: expected "both"',
@@ -205,7 +205,7 @@ describe("comparison with a real etcd", () => {
     );
     expect(missedNames(report)).toContain("linearizable reads at the old leader");
     expect(missed(report)).toBeGreaterThan(0);
-    expect(tableOf(report)).toContain("no linearizable read at an isolated leader: broken 1 times");
+    expect(tableOf(report)).toContain("no linearizable read at an isolated leader: violated by 1 value");
     expect(markdownOf(report)).toContain("| MISSED | linearizable reads at the old leader |");
   }, 60_000);
 

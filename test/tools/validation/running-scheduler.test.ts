@@ -74,10 +74,10 @@ describe("conformance with a running kube-scheduler v1.34.3", () => {
     expect(
       attempt(
         ({ victims = [] }) => victims.length > 0,
-        () => ({ victims: ["default/nobody"] }),
+        () => ({ victims: ["default/other"] }),
       ),
     ).toEqual(["victims"]);
-    const woken = differencesWith<RecordedEvent>(
+    const requeued = differencesWith<RecordedEvent>(
       "queue.json.gz",
       ({ waiting }) => Object.values(waiting ?? {}).some(({ events }) => events.NodeAdd === true),
       ({ waiting }) => ({
@@ -86,7 +86,7 @@ describe("conformance with a running kube-scheduler v1.34.3", () => {
         ),
       }),
     );
-    expect(woken.some((what) => what.startsWith("NodeAdd wakes "))).toBe(true);
+    expect(requeued.some((what) => what.startsWith("NodeAdd requeues "))).toBe(true);
   });
 });
 
@@ -99,7 +99,7 @@ describe("a recording of a running scheduler", () => {
     ["cases: expected a list", { ...whole, cases: {} }],
     ["cases[0]: expected a seed and steps", { ...whole, cases: [{}] }],
     [
-      "cases[0].steps[0]: expected a pod with its node or a message, or an event with who waited",
+      "cases[0].steps[0]: expected a pod with its node or a message, or an event with the waiting pods",
       { ...whole, cases: [{ seed: 1, steps: [{ pod: {} }] }] },
     ],
   ])("is rejected: %s", (message, data) => {

@@ -34,7 +34,7 @@ describe("scheduler timing recordings", () => {
 
   it("a changed API client rate limit of the controller manager is detected", () => {
     const file = { ...recorded("sched"), kcm_flags: ["--kube-api-qps=40"], bursts: [] };
-    expect(missedOf(file)).toContain("Deployment from nothing: created a second");
+    expect(missedOf(file)).toContain("Deployment scaled from zero: created per second");
   });
 
   it("a scheduler that waits out the backoff while its active queue is empty is detected", () => {
@@ -42,7 +42,7 @@ describe("scheduler timing recordings", () => {
     const attempts = file.attempts_ms as Record<string, number[]>;
     // Keep about as many attempts as a backoff that doubles from 1 s to 10 s would allow.
     const few = { ...attempts, "retry-0": (attempts["retry-0"] ?? []).filter((_, index) => index % 5 === 0) };
-    expect(missedOf({ ...file, attempts_ms: few, bursts: [] })).toContain("useless nodes: attempts");
+    expect(missedOf({ ...file, attempts_ms: few, bursts: [] })).toContain("unusable nodes: attempts");
   });
 
   it("the numbers of pods, nodes and rounds are read from the file", () => {

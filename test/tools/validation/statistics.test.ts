@@ -43,8 +43,8 @@ describe("the statistics of a study", () => {
   it("also pass in a small sample of simulated studies", () => {
     const evaluated = evaluateTrials([runTrials({ from: 0, to: 1 })]);
     expect(evaluated.map(({ passed, text }) => [passed, text])).toEqual([
-      [true, expect.stringContaining("equal policies")],
-      [true, expect.stringContaining("planted difference")],
+      [true, expect.stringContaining("identical policies")],
+      [true, expect.stringContaining("injected difference")],
       [true, expect.stringContaining("M/M/2")],
     ]);
   });

@@ -75,7 +75,10 @@ export class LeaseHolder implements Sleeper {
   #isStopped = false;
 
   constructor(host: ClientHost, options: LeaseHolderOptions) {
-    assert(options.targets.length > 0 && options.retryPauseUs > 0, "a holder has members to ask, and rests");
+    assert(
+      options.targets.length > 0 && options.retryPauseUs > 0,
+      "a lease holder has targets and a positive retry pause",
+    );
     this.#host = host;
     this.#options = options;
     this.#key = options.key ?? options.client;
@@ -151,7 +154,7 @@ export class LeaseHolder implements Sleeper {
       return retryUs;
     }
     if (tenure === undefined) {
-      assert(outcome.type === "lease", "a lease is what was asked for");
+      assert(outcome.type === "lease", "a successful grant returns a lease");
       this.#begin(outcome.id, outcome.ttl, record.startUs);
       return now;
     }
@@ -198,7 +201,7 @@ export class LeaseHolder implements Sleeper {
 
   #lose(loss: "expired" | "notFound"): void {
     const tenure = this.#tenure;
-    assert(tenure !== undefined, "only what is held is lost");
+    assert(tenure !== undefined, "only a held lease can be lost");
     tenure.lostUs = this.#host.now;
     tenure.loss = loss;
     this.#tenure = undefined;

@@ -100,7 +100,7 @@ class MixedOperationSource implements OperationSource {
   #lease = 0;
 
   constructor(options: MixedOptions) {
-    assert(options.targets.length > 0 && options.keys.length > 0, "a client has members to ask, and keys");
+    assert(options.targets.length > 0 && options.keys.length > 0, "a client has targets and keys");
     this.#options = options;
     this.#random = options.streams.counted(`etcd-client/${options.client}`);
     const weights = options.weights ?? MIXED_WEIGHTS;
@@ -110,7 +110,7 @@ class MixedOperationSource implements OperationSource {
       sum += weights[kind] ?? 0;
       return sum;
     });
-    assert(sum > 0, "a client has something to do");
+    assert(sum > 0, "a client has an operation with a positive weight");
   }
 
   target(number: number): Target {

@@ -74,7 +74,10 @@ export class Watcher implements Sleeper, WatchListener {
   #isStopped = false;
 
   constructor(host: ClientHost, options: WatcherOptions) {
-    assert(options.targets.length > 0 && options.retryPauseUs > 0, "a watcher has members to ask, and rests");
+    assert(
+      options.targets.length > 0 && options.retryPauseUs > 0,
+      "a watcher has targets and a positive retry pause",
+    );
     this.#host = host;
     this.#options = options;
     this.#nextRevision = options.startRevision;

@@ -47,7 +47,7 @@ export function autoscalingReplayOf(data: Json): AutoscalingReplay | undefined {
     const recording = whole as unknown as ClusterRecording;
     const { name, family } = recording;
     const steps = recording.kind === "scale-up" ? 1 : recording.scaleDown.length;
-    if (steps === 0) throw new UnreadableRecording("scaleDown: expected at least one look");
+    if (steps === 0) throw new UnreadableRecording("scaleDown: expected at least one iteration");
     const run = () => replay(name, (compare) => replayCluster(recording, compare));
     return { table: "Cluster Autoscaler", family, steps, run };
   }

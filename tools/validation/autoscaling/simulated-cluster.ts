@@ -108,8 +108,8 @@ export class SimulatedCluster {
 
   /** Only ReplicaSet and DaemonSet owners are looked up. Other kinds are assumed to exist. */
   #ownerOf({ kind, name, uid }: { kind: string; name: string; uid: string }, namespace: string): PodOwner {
-    const isKnown = kind !== "ReplicaSet" && kind !== "DaemonSet";
-    return { kind, uid, exists: isKnown || this.#owners.has(`${namespace}/${name}`) };
+    const isAssumed = kind !== "ReplicaSet" && kind !== "DaemonSet";
+    return { kind, uid, exists: isAssumed || this.#owners.has(`${namespace}/${name}`) };
   }
 }
 

@@ -55,7 +55,7 @@ export function centreLossQuantities(
   const tokenMs = 1000 / evictionRate;
   return [
     {
-      quantity: "cut → new etcd leader",
+      quantity: "partition → new etcd leader",
       values: elected.slice(0, 1),
       tolerance: { between: ELECTION_MS, count: 0 },
     },
@@ -69,12 +69,12 @@ export function centreLossQuantities(
     },
     ...LEADERS.flatMap((name): NumericQuantity[] => [
       {
-        quantity: `cut → new ${name}`,
+        quantity: `partition → new ${name}`,
         values: leaders.filter((row) => row.name === name).map(({ ms }) => ms),
         tolerance: { between: elections[name].takeOver, count: 0 },
       },
       {
-        quantity: `cut → ${name} there exits`,
+        quantity: `partition → isolated ${name} exits`,
         values: exitsOf(during, name),
         tolerance: { between: exitTimes(name, elections[name]), count: 0 },
       },
@@ -91,12 +91,12 @@ export function centreLossQuantities(
       },
     },
     {
-      quantity: "... of the lost centre alone",
-      course: unknown.every(({ name }) => isLost(name)) ? "yes" : "no",
+      quantity: "... only in the lost centre",
+      outcome: unknown.every(({ name }) => isLost(name)) ? "yes" : "no",
       seeds: 1,
     },
     {
-      quantity: "Unknown → endpoint out",
+      quantity: "Unknown → endpoint removed",
       values: endpointsOut(during, unknown),
       tolerance: { between: [0, BURST_MS] },
     },
@@ -106,7 +106,7 @@ export function centreLossQuantities(
       tolerance: { between: [0, 2500], count: 0 },
     },
     { quantity: "first NoExecute → second", values: gaps.slice(0, 1), tolerance: { median: 2500 } },
-    { quantity: "... then each", values: gaps.slice(1), tolerance: { median: 0.02 * tokenMs, count: 1 } },
+    { quantity: "... later gaps", values: gaps.slice(1), tolerance: { median: 0.02 * tokenMs, count: 1 } },
     {
       quantity: "NoExecute + toleration → pod deleted",
       values: deletions(rows, tainted).map((ms) => ms - tolerationMs),

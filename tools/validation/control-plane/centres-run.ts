@@ -128,7 +128,7 @@ export function readCentres(data: unknown): CentresRecording {
 function rejectOtherActions(timeline: readonly TimelineRow[]): void {
   for (const { kind, what } of timeline) {
     if (kind === "inj" && !/cut off|healed/.test(what))
-      throw new UnusableRecording(`not yet compared: ${what}`);
+      throw new UnusableRecording(`unsupported action: ${what}`);
   }
 }
 

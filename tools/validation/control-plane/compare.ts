@@ -123,11 +123,11 @@ function unknownByCrash(measured: Stages, simulated: readonly Stages[]): Check {
   const all = (stages: Stages): number[] =>
     stages.crashes.flatMap((crash) => since(crash.crash.ms, [crash.unknown]));
   return {
-    quantity: "crash → Unknown, one by one",
+    quantity: "crash → Unknown, per node",
     tolerance: "±0.5 s",
     measured: spread(all(measured)),
     simulated: spread(simulated.flatMap(all)),
-    off: `${seconds(worst)} at most; ${misses} missed, ${edges} of ${measured.crashes.length} at the edge of a pass`,
+    off: `${seconds(worst)} at most; ${misses} missed, ${edges} of ${measured.crashes.length} near a pass boundary`,
     pass: misses === 0,
   };
 }
@@ -236,7 +236,7 @@ function endpoints({ zones, measured, simulated }: Runs): Check[] {
   const soon = (delays: readonly number[]): number[] => delays.filter((delay) => delay < LATE_FROM_MS);
   const late = (delays: readonly number[]): number[] => delays.filter((delay) => delay >= LATE_FROM_MS);
   const checks: Check[] = [];
-  const prompt = ranked("pod NotReady → endpoint out", soon(recorded), found.map(soon), zones, STEP_MS);
+  const prompt = ranked("pod NotReady → endpoint removed", soon(recorded), found.map(soon), zones, STEP_MS);
   if (prompt !== undefined) checks.push(prompt);
   if (recorded.length === 0) return checks;
   const lateOwn = late(recorded);
@@ -246,7 +246,7 @@ function endpoints({ zones, measured, simulated }: Runs): Check[] {
   const min = zones || lateOwn.length < 2 ? 0 : Math.min(0.02, lateOwn.length / recorded.length / 2);
   const off = lateFound.length === 0 ? 0 : Math.abs(median(lateFound) - LATE_MS);
   checks.push({
-    quantity: "... of which late by a retry",
+    quantity: "... of which delayed by a retry",
     tolerance: `${percent(min)} to 20 %, at 1.0 ± 0.3 s`,
     measured: `${percent(lateOwn.length / recorded.length)}, ${spread(lateOwn)}`,
     simulated: `${percent(fraction)}, ${spread(lateFound)}`,
@@ -294,7 +294,7 @@ function replacements({ recording, measured, simulated }: Runs): Check[] {
     ...check("pod deleted → replacement created", (one) => since(one.deleted, [one.created])),
     ...check("created → bound", (one) => since(one.created, [one.bound])),
     ...check("bound → Ready", (one) => since(one.bound, [one.ready]), recording.startDelayMs),
-    ...check("Ready → endpoint in", (one) => since(one.ready, [one.endpointIn])),
+    ...check("Ready → endpoint added", (one) => since(one.ready, [one.endpointIn])),
   ];
 }
 
@@ -333,10 +333,10 @@ function zoneChecks({ recording, measured, simulated, rules }: Runs): Check[] {
     return [
       {
         quantity: `zone ${zone}: NoExecute taints`,
-        tolerance: `number ±1; each ±1 pass (${seconds(passMs)})`,
+        tolerance: `count ±1; each ±1 pass (${seconds(passMs)})`,
         measured: `${recorded.length}: ${spread(recorded)}`,
         simulated: `${spreadOfCounts(found)}: ${spread(found.flat())}`,
-        off: `${seconds(off)} at most; number as recorded in ${counted.length} of ${found.length} seeds`,
+        off: `${seconds(off)} at most; count as recorded in ${counted.length} of ${found.length} seeds`,
         pass: off <= passMs && counted.length >= SAME_ORDER_SEEDS * found.length,
       },
       {
@@ -415,13 +415,13 @@ function returnTogether({ crashes }: Stages): boolean {
 function recoveries(runs: Runs): Check[] {
   return [
     steps(
-      "Ready again → NoSchedule off",
+      "Ready again → NoSchedule removed",
       runs,
       (crash) => since(crash.ready, [crash.noScheduleOff]),
       returnTogether(runs.measured) ? TOGETHER_MS : STEP_MS,
     ),
     steps(
-      "Ready again → NoExecute off",
+      "Ready again → NoExecute removed",
       runs,
       (crash) => since(crash.ready, [crash.noExecuteOff]),
       runs.rules.periodMs + UNKNOWN_MS,

@@ -151,9 +151,9 @@ function renewedTolerations(
   }
   const single = new Set(recording.crashes.map(({ ms }) => ms)).size === recording.crashes.length;
   return [
-    { quantity: "new controller manager → NoExecute off", values: off, tolerance: { ranks: 500 } },
+    { quantity: "new controller manager → NoExecute removed", values: off, tolerance: { ranks: 500 } },
     // With several nodes, the taints are rate limited in a new order, so they are not compared.
-    { quantity: "... and on again", values: single ? again : [], tolerance: { ranks: 300 } },
+    { quantity: "... and added again", values: single ? again : [], tolerance: { ranks: 300 } },
     { quantity: "NoExecute again + toleration → pod deleted", values: deleted, tolerance: { ranks: 300 } },
   ];
 }

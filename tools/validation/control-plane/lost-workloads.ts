@@ -53,15 +53,15 @@ export function lostWorkloadQuantities(
       values: goneAfter("node object deleted"),
       tolerance: { between: [QUARANTINE_MS, QUARANTINE_MS + LOOP_MS + 1000] },
     },
-    { quantity: "deleted by force → gone", values: forced(actions, rows), tolerance: { ranks: STEP_MS } },
-    { quantity: "node back → deleted pods gone", values: backGone, tolerance: { ranks: 500 } },
+    { quantity: "force delete → pod gone", values: forced(actions, rows), tolerance: { ranks: STEP_MS } },
+    { quantity: "node recovered → deleted pods gone", values: backGone, tolerance: { ranks: 500 } },
     {
       quantity: "StatefulSet: object gone → replacement",
       values: ordinalReplaced(pods),
       tolerance: { ranks: STEP_MS },
     },
     ...["job-terminatingorfailed", "job-failed"].map((job) => ({
-      quantity: `${job}: ${job === "job-failed" ? "pod failed" : "deletion begun"} → replacement`,
+      quantity: `${job}: ${job === "job-failed" ? "pod failed" : "deletion started"} → replacement`,
       values: jobReplaced(pods, job, job === "job-failed" ? "phase=Failed" : "deleting"),
       tolerance: { near: STEP_MS },
     })),
@@ -123,7 +123,7 @@ function podOutcomes(rows: readonly TimelineRow[], node: string, crashMs: number
       .filter((what, nth, all) => what !== "notready" || !all.slice(0, nth).includes("deleting"));
     seen.set(kind, words.join(", ") || "nothing");
   }
-  return [...seen].map(([kind, course]) => ({ quantity: `${node}: ${kind}`, course, seeds: 0.9 }));
+  return [...seen].map(([kind, outcome]) => ({ quantity: `${node}: ${kind}`, outcome, seeds: 0.9 }));
 }
 
 const POD_STATES = ["notready", "ready", "deleting", "gone"];

@@ -44,8 +44,9 @@ const EXIT_UNUSABLE = 2;
 
 const USAGE = `Usage: npm run validate:control-plane -- [--seeds N] FILE-OR-FOLDER…
 
-Rebuilds the cluster of each recorded control-plane timeline, simulates it with N seeds (at least 1; without it ${SEEDS},
-and ${MORE_SEEDS} where these miss a figure) and prints measured against simulated. Compares the families ${[...new Set([...FAMILIES, ...SCHED_FAMILIES, ...SCRIPTED_FAMILIES, CENTRES_FAMILY])].join(", ")}.`;
+Rebuilds the cluster of each recorded control plane timeline, simulates it with N seeds, and prints the measured and
+simulated values. N must be at least 1. The default is ${SEEDS}, and a file that fails is retried with ${MORE_SEEDS}.
+Supported families: ${[...new Set([...FAMILIES, ...SCHED_FAMILIES, ...SCRIPTED_FAMILIES, CENTRES_FAMILY])].join(", ")}.`;
 
 /** The result for one recording: its name, a one-line summary and all checks. */
 export interface Validation {
@@ -77,7 +78,7 @@ function validateCentres(data: unknown, seeds: number): Validation {
   const measured = { rows: timeline, newEtcdLeadersMs, firstWriteMs, backMs };
   return {
     name,
-    summary: `centre ${lost} cut off for ${Math.round(healMs / 1000)} s`,
+    summary: `centre ${lost} partitioned for ${Math.round(healMs / 1000)} s`,
     checks: compareQuantities(centreLossQuantities(recording, measured, rules), simulated),
   };
 }
@@ -101,7 +102,7 @@ function validateCrashes(text: string, seeds: number): Validation {
   const rules = settingsOf(recording);
   if (SCRIPTED_FAMILIES.includes(recording.family) && recording.actions.length > 0) {
     const { name, crashes, actions } = recording;
-    const summary = `${crashes.length} crashes, ${actions.length} other acts`;
+    const summary = `${crashes.length} crashes, ${actions.length} other actions`;
     return { name, summary, checks: compareScripted(recording, rules, seeds) };
   }
   rejectUnsupported(recording);
@@ -113,18 +114,18 @@ function validateCrashes(text: string, seeds: number): Validation {
   );
   return {
     name: recording.name,
-    summary: `${recording.crashes.length} crashes, ${schedule.seen} marking passes`,
+    summary: `${recording.crashes.length} crashes, ${schedule.seen} passes that marked nodes`,
     checks: compare(recording, measured, simulated, rules),
   };
 }
 
 function rejectUnsupported(recording: Recording): void {
   if (!FAMILIES.includes(recording.family)) {
-    throw new UnusableRecording(`family "${recording.family}" is not yet compared`);
+    throw new UnusableRecording(`family "${recording.family}" is not supported`);
   }
   if (recording.actions.length > 0) {
     const what = [...new Set(recording.actions.map((act) => act.what))];
-    throw new UnusableRecording(`not yet compared: ${what.join(", ")}`);
+    throw new UnusableRecording(`unsupported action: ${what.join(", ")}`);
   }
   if (recording.crashes.length === 0) throw new UnusableRecording("expected at least one crash");
 }
@@ -192,7 +193,7 @@ function validateFile(file: string, wanted: number | undefined): number {
     const { name, summary, checks } = validation;
     const missed = missedOf(validation);
     print(`${name}: ${summary}, ${seeds} seeds`);
-    print("Figures: min / median / max (n).");
+    print("Values: min / median / max (n).");
     print(table(checks));
     print(
       missed === 0
@@ -221,7 +222,7 @@ function table(checks: readonly Check[]): string {
     tolerance: "tolerance",
     measured: "measured",
     simulated: "simulated",
-    off: "off",
+    off: "deviation",
   };
   const rows = [
     { ...head, verdict: "" },

@@ -45,17 +45,17 @@ export function notReadyQuantities(
       tolerance: { ranks: STEP_MS, count: 2 },
     },
     {
-      quantity: "Ready=True → NoSchedule off",
+      quantity: "Ready=True → NoSchedule removed",
       values: from("ready", "noScheduleOff"),
       tolerance: { ranks: STEP_MS, count: 0 },
     },
     {
-      quantity: "Ready=True → NoExecute off",
+      quantity: "Ready=True → NoExecute removed",
       values: from("ready", "noExecuteOff"),
       tolerance: { between: [0, passMs], count: 0 },
     },
     {
-      quantity: "pods out of service before they were deleted",
+      quantity: "pods NotReady before they were deleted",
       values: [periods.reduce((sum, { outEarly }) => sum + outEarly, 0)],
       tolerance: { ranks: 0 },
       plain: true,

@@ -44,12 +44,12 @@ export function outageQuantities(
     const quantities: (NumericQuantity | TextQuantity)[] = [
       {
         quantity: `${name}: nodes, taints, pods and endpoints that changed`,
-        course: objectChanges(recording, during),
+        outcome: objectChanges(recording, during),
         seeds: 1,
       },
       {
-        quantity: `${name}: who exits`,
-        course: inOrder(exits).join(", ") || "nobody",
+        quantity: `${name}: processes that exit`,
+        outcome: inOrder(exits).join(", ") || "none",
         seeds: SOME_SEEDS,
       },
       ...LEADERS.map((component) => ({
@@ -58,20 +58,27 @@ export function outageQuantities(
         tolerance: { near: TIMES_MS },
       })),
       ...leaders.map((row) => ({
-        quantity: `${name}: ${row.name} leads, since ${isLeader ? "the stop" : "the return"}`,
+        quantity: `${name}: ${row.name} leads, after ${isLeader ? "the stop" : "the recovery"}`,
         values: [row.ms - sinceMs],
         tolerance: { near: TIMES_MS },
       })),
       {
         quantity: `${name}: order of recovery`,
-        course: orderOf([...leaders.filter(({ name: component }) => component === "kube-scheduler"), ...pod]),
+        outcome: orderOf([
+          ...leaders.filter(({ name: component }) => component === "kube-scheduler"),
+          ...pod,
+        ]),
         seeds: SOME_SEEDS,
       },
       ...podQuantities(name, pod, leaders, sinceMs),
     ];
     if (isLeader) {
-      const woken = own.map(({ ms }) => ms - stop.backMs);
-      quantities.push({ quantity: `${name}: woken → exit`, values: woken, tolerance: { near: STEP_MS } });
+      const exitDelays = own.map(({ ms }) => ms - stop.backMs);
+      quantities.push({
+        quantity: `${name}: resumed → exit`,
+        values: exitDelays,
+        tolerance: { near: STEP_MS },
+      });
     }
     return quantities;
   });
@@ -93,7 +100,7 @@ function podQuantities(
   if (bound === undefined) return quantities;
   const readyMs =
     scheduler === undefined || scheduler.ms > bound.ms ? created.ms : Math.max(created.ms, scheduler.ms);
-  const quantity = `${name}: a scheduler leads, the pod is there → bound`;
+  const quantity = `${name}: pod created and scheduler leading → bound`;
   return [...quantities, { quantity, values: [bound.ms - readyMs], tolerance: { near: TIMES_MS } }];
 }
 

@@ -38,19 +38,19 @@ export function pauseQuantities(
       ({ quantity }) => !quantity.includes("that changed") && !quantity.includes("order"),
     ),
     {
-      quantity: "deletions with two leaders at work: replaced twice or more",
+      quantity: "deletions with two active leaders: replaced twice or more",
       values: [doubled / during.length],
       tolerance: { ranks: 0.25 },
       plain: true,
     },
     {
-      quantity: "... pods there are too many in the end",
+      quantity: "... surplus pods that remain",
       values: during.map(({ ms }) => after(ms, "created") - after(ms, "deleting") - 1),
       tolerance: { median: 1 },
       plain: true,
     },
     {
-      quantity: "deletions with one leader at work: replacements",
+      quantity: "deletions with one active leader: replacements",
       values: alone.map(({ ms }) => after(ms, "created")),
       tolerance: { ranks: 0 },
       plain: true,

@@ -33,7 +33,7 @@ export interface NumericQuantity {
 /** A textual outcome, which must equal the recorded one in at least the fraction `seeds` of the seeds. */
 export interface TextQuantity {
   readonly quantity: string;
-  readonly course: string;
+  readonly outcome: string;
   readonly seeds: number;
 }
 
@@ -48,7 +48,7 @@ export function compareQuantities(
     const found = simulated.flatMap((quantities) =>
       quantities.filter(({ quantity }) => quantity === recorded.quantity),
     );
-    if ("course" in recorded) return [textCheck(recorded, found, simulated.length)];
+    if ("outcome" in recorded) return [textCheck(recorded, found, simulated.length)];
     const values = simulated.map((quantities) =>
       found.filter((one) => quantities.includes(one)).flatMap((one) => ("values" in one ? one.values : [])),
     );
@@ -63,12 +63,12 @@ function textCheck(
   found: readonly (NumericQuantity | TextQuantity)[],
   seeds: number,
 ): Check {
-  const outcomes = found.map((one) => ("course" in one ? one.course : ""));
-  const same = outcomes.filter((outcome) => outcome === recorded.course).length;
+  const outcomes = found.map((one) => ("outcome" in one ? one.outcome : ""));
+  const same = outcomes.filter((outcome) => outcome === recorded.outcome).length;
   return {
     quantity: recorded.quantity,
     tolerance: `as recorded in ${Math.round(100 * recorded.seeds)} % of the seeds`,
-    measured: recorded.course,
+    measured: recorded.outcome,
     simulated: mostCommon(outcomes),
     off: `the same in ${same} of ${seeds} seeds`,
     pass: same > 0 && same >= recorded.seeds * seeds,
@@ -94,7 +94,7 @@ function numericCheck(
   const { near, ranks, between, count, relative } = tolerance;
   if (near !== undefined) {
     const distances = values.map((value) => Math.min(...all.map((other) => Math.abs(other - value))));
-    requireWithin(`each ±${unit(near)} from a simulated one`, Math.max(0, ...distances), near);
+    requireWithin(`each within ${unit(near)} of a simulated value`, Math.max(0, ...distances), near);
   }
   if (tolerance.median !== undefined) {
     requireWithin(
@@ -118,7 +118,7 @@ function numericCheck(
   }
   if (count !== undefined) {
     const same = found.filter((list) => Math.abs(list.length - values.length) <= count).length;
-    conditions.push(count === 0 ? "as many" : `as many ±${count}`);
+    conditions.push(count === 0 ? "same count" : `count ±${count}`);
     off.push(`in ${same} of ${found.length} seeds`);
     pass &&= same >= SAME_COUNT_SEEDS * found.length;
   }

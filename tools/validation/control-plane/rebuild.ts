@@ -59,7 +59,7 @@ export function compileRecorded(scenario: object): Rebuilt {
   const policy = study?.policies[0];
   if (study === undefined || policy === undefined) {
     const found = problems.list().map((problem) => `${problem.path}: ${problem.message}`);
-    throw new UnusableRecording(`the recorded cluster is no valid scenario: ${found.join("; ")}`);
+    throw new UnusableRecording(`the recorded cluster is not a valid scenario: ${found.join("; ")}`);
   }
   const { controlPlane } = study.model;
   const apiServers = { ...controlPlane.apiServers, parallelRequests: MACHINE_PARALLEL_REQUESTS };

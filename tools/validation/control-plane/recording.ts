@@ -146,7 +146,7 @@ function zonesSeen(timeline: readonly TimelineRow[]): Map<string, number> {
 /** Returns the number of pods when the recording logged the Deployment as ready. */
 function replicasSeen(timeline: readonly TimelineRow[]): number {
   const ready = timeline.find(({ kind, what }) => kind === "inj" && what === "ready");
-  return numberOf(fieldsOf(ready?.detail, "the moment at which the Deployment was ready").n, "its pods");
+  return numberOf(fieldsOf(ready?.detail, "the moment at which the Deployment was ready").n, "its pod count");
 }
 
 export function jsonOf(text: string): unknown {
@@ -217,6 +217,6 @@ export function numberOf(data: unknown, what: string): number {
 }
 
 export function textOf(data: unknown, what: string): string {
-  if (typeof data !== "string") throw new UnusableRecording(`expected ${what} to be a text`);
+  if (typeof data !== "string") throw new UnusableRecording(`expected ${what} to be a string`);
   return data;
 }

@@ -28,7 +28,7 @@ export function rolloutQuantities(
       number[],
       number[],
     ];
-    const name = action.what === "roll" ? `roll-out ${nth}` : `${action.name} → ${sizeOf(action.detail)}`;
+    const name = action.what === "roll" ? `rollout ${nth}` : `${action.name} → ${sizeOf(action.detail)}`;
     const early = (moments: readonly number[]): number => moments.filter((ms) => ms < FIRST_WAVE_MS).length;
     const counted = (quantity: string, value: number): NumericQuantity => ({
       quantity: `${name}: ${quantity}`,
@@ -45,7 +45,7 @@ export function rolloutQuantities(
       counted("pods created", created.length),
       counted("pods deleted", deleting.length),
       ...(isRollOut
-        ? [counted("created at once", early(created)), counted("deleted at once", early(deleting))]
+        ? [counted("created immediately", early(created)), counted("deleted immediately", early(deleting))]
         : []),
       ...(isRollOut ? [] : rates(name, [...created, ...deleting])),
       ...lasts("last pod created", created, isRollOut ? DURATION : RATE),
@@ -63,7 +63,7 @@ function rates(name: string, moments: readonly number[]): NumericQuantity[] {
   const rate = (1000 * (moments.length - 1 - BURST)) / (to - from);
   return [
     {
-      quantity: `${name}: pods a second after the burst`,
+      quantity: `${name}: pods per second after the burst`,
       values: [rate],
       tolerance: { relative: RATE },
       plain: true,
@@ -102,8 +102,8 @@ function bounds(
   // The creation of new pods may run a few requests ahead of the deletion of old ones.
   const near = { tolerance: { near: PODS } };
   return [
-    { ...counted("most pods, terminating ones aside", most), ...near },
-    { ...counted("fewest Ready", fewest), ...near },
+    { ...counted("maximum pods, excluding terminating", most), ...near },
+    { ...counted("minimum Ready pods", fewest), ...near },
   ];
 }
 

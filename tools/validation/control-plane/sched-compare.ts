@@ -42,7 +42,7 @@ function burstChecks(
   return [
     everyPod(name, measured, simulated),
     rate(
-      `${name}: binds a second, later half`,
+      `${name}: binds per second, second half`,
       measured.bound,
       simulated.map(({ bound }) => bound),
       0.5,
@@ -54,7 +54,7 @@ function burstChecks(
 
 function deploymentChecks({ deployment: measured }: SchedStages, simulated: readonly SchedStages[]): Check[] {
   if (measured === undefined) return [];
-  const name = "Deployment from nothing";
+  const name = "Deployment scaled from zero";
   const found = simulated.flatMap(({ deployment }) => deployment ?? []);
   const whole = ({ created }: CreatedAndBound): number => last(created) - (created[0] ?? Number.NaN);
   const first = ({ created }: CreatedAndBound): number =>
@@ -66,7 +66,7 @@ function deploymentChecks({ deployment: measured }: SchedStages, simulated: read
     everyPod(name, measured, found),
     near(`${name}: first ${CONTROLLER_BURST} created`, [first(measured)], found.map(first), RANGE_MS),
     rate(
-      `${name}: created a second`,
+      `${name}: created per second`,
       measured.created,
       found.map(({ created }) => created),
       afterBurst,
@@ -88,7 +88,7 @@ function nodeChecks({ nodes: measured }: SchedStages, simulated: readonly SchedS
   const waiting = measured.reduce((sum, { podsWaiting }) => sum + podsWaiting, 0);
   return [
     within(
-      "node that fits: created → not-ready taint off",
+      "node that fits: created → not-ready taint removed",
       measured.flatMap((node) => list(node.untaintedAfter)),
       simulated.flatMap(untainted),
       RANGE_MS,
@@ -96,7 +96,7 @@ function nodeChecks({ nodes: measured }: SchedStages, simulated: readonly SchedS
     counted("... pods that waited for it, bound", waiting, simulated.map(pods)),
     ...measured.map(({ boundAfter }, index) =>
       near(
-        `node ${index}: taint off → pods bound`,
+        `node ${index}: taint removed → pods bound`,
         boundAfter,
         simulated.flatMap(({ nodes }) => nodes[index]?.boundAfter ?? []),
         STEP_MS,
@@ -118,19 +118,19 @@ function retryChecks({ retries: measured }: SchedStages, simulated: readonly Sch
   const lateFraction = median(lateFound);
   return [
     withinRelative(
-      "useless nodes: attempts",
+      "unusable nodes: attempts",
       measured.attempts,
       found.map(({ attempts }) => attempts),
       "number",
     ),
     near(
-      "useless nodes: event → attempt",
+      "unusable nodes: event → attempt",
       measured.attemptAfter,
       found.flatMap(({ attemptAfter }) => attemptAfter),
       STEP_MS,
     ),
     {
-      quantity: "... attempts held back",
+      quantity: "... delayed attempts",
       tolerance: `later than ${STEP_MS} ms: at most 5 %`,
       measured: `${late(measured.attemptAfter)} of ${measured.attemptAfter.length}`,
       simulated: `${(100 * lateFraction).toFixed(1)} %`,
@@ -196,7 +196,7 @@ function stallChecks({ stalls: measured }: SchedStages, simulated: readonly Sche
     const apart = Math.abs(median(found.map(({ length }) => length)) - stall.length);
     const middle = found[Math.floor(found.length / 2)];
     return {
-      quantity: `stall ${index} behind a pod that fits nowhere`,
+      quantity: `stall ${index} behind an unschedulable pod`,
       tolerance: "queued binds / 50 s ±1 s; as recorded ±1 s or 10 %",
       measured: text(stall),
       simulated: middle === undefined ? "none" : text(middle),
@@ -285,10 +285,10 @@ function counted(quantity: string, measured: number, simulated: readonly number[
   const other = simulated.filter((one) => one !== measured).length;
   return {
     quantity,
-    tolerance: "the same",
+    tolerance: "equal",
     measured: String(measured),
     simulated: [...new Set(simulated)].sort((a, b) => a - b).join(", "),
-    off: `other in ${other} of ${simulated.length} seeds`,
+    off: `different in ${other} of ${simulated.length} seeds`,
     pass: simulated.length > 0 && other === 0,
   };
 }

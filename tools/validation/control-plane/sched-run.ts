@@ -314,7 +314,7 @@ class User {
 
   #deployment(name: string) {
     const found = this.#cluster.store.deployments.find((one) => one.name === name);
-    if (found === undefined) throw new UnusableRecording(`no pods are made like "${name}"`);
+    if (found === undefined) throw new UnusableRecording(`no pod template is named "${name}"`);
     return found;
   }
 }

@@ -138,13 +138,13 @@ class Script {
       case "roll":
         return [{ ms, run: () => this.#client.submit({ type: "newRevision", ...this.#deployment(name) }) }];
       case "to": {
-        const replicas = numberOf(fieldsOf(action.detail, `the scaling of ${name}`).n, "its pods");
+        const replicas = numberOf(fieldsOf(action.detail, `the scaling of ${name}`).n, "its replica count");
         return [
           { ms, run: () => this.#client.submit({ type: "scale", ...this.#deployment(name), replicas }) },
         ];
       }
       default:
-        throw new UnusableRecording(`not yet compared: ${what}`);
+        throw new UnusableRecording(`unsupported action: ${what}`);
     }
   }
 
@@ -301,7 +301,7 @@ class Script {
 
   #centreOf(name: string): number {
     const centre = this.#stoppedCentres.get(name);
-    if (centre === undefined) throw new UnusableRecording(`${name} comes back before it was struck`);
+    if (centre === undefined) throw new UnusableRecording(`${name} is restored before it was stopped`);
     return centre;
   }
 

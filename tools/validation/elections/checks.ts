@@ -55,14 +55,14 @@ function sampleMs(row: PublishedRow, trials: number): Float64Array {
   const samples = new Float64Array(trials);
   for (let trial = 0; trial < trials; trial++) {
     const { electedUs, announcedUs } = simulateElection(row.setting, streams, trial);
-    samples[trial] = (row.until === "heard" ? announcedUs : electedUs) / MILLISECOND;
+    samples[trial] = (row.until === "announced" ? announcedUs : electedUs) / MILLISECOND;
   }
   return samples.sort();
 }
 
 /** Uses the nearest rank instead of interpolating, because samples may be infinite. */
-function quantile(samples: Float64Array, share: number): number {
-  return samples[Math.max(0, Math.ceil(share * samples.length) - 1)] as number;
+function quantile(samples: Float64Array, fraction: number): number {
+  return samples[Math.max(0, Math.ceil(fraction * samples.length) - 1)] as number;
 }
 
 function within(statistic: string, published: number, simulated: number, tolerance: number): StatisticCheck {

@@ -29,8 +29,8 @@ const WAN_TOLERANCE = { mean: 0.02, tail: 0.1 };
 
 const USAGE = `Usage: npm run validate:raft-paper [-- --trials N]
 
-Plays Raft's published election experiments, N elections a row (default ${TRIALS}, at least 1000), and prints published
-against simulated.`;
+Simulates Raft's published election experiments with N elections per row (default ${TRIALS}, at least 1000), and prints
+the published and simulated values.`;
 
 /**
  * Checks all rows. `trials` applies to figure 16 and the split votes. The WAN rows use more, and the 150-150
@@ -62,11 +62,11 @@ function main(args: readonly string[]): number {
   }
   const { figure16, wan, splits } = validateRaftPaper(Math.floor(trials));
   print(
-    `Figure 16 (crash until the others hear the new leader; fitted: broadcast time ${BROADCAST_US / MILLISECOND} ms)`,
+    `Figure 16 (from the crash until all members know the new leader; fitted broadcast time: ${BROADCAST_US / MILLISECOND} ms)`,
   );
   print(rowTable(figure16));
   print(
-    "\nSimulated WAN (until a leader is elected; the text rounds the last mean to 650 ms, its 99.9 % to 3 s)",
+    "\nSimulated WAN (until a leader is elected; the dissertation rounds the last mean to 650 ms and its p99.9 to 3 s)",
   );
   print(rowTable(wan));
   print("\nSplit votes in one term under fixed latency (formula within the 99 % interval)");
@@ -91,7 +91,7 @@ function rowTable(rows: readonly RowResult[]): string {
       check.rule,
     ]),
   );
-  const head = ["", "row", "trials", "statistic", "published ms", "simulated ms", "off", "tolerance"];
+  const head = ["", "row", "trials", "statistic", "published ms", "simulated ms", "deviation", "tolerance"];
   return listLines([head, ...lines]).join("\n");
 }
 

@@ -12,7 +12,7 @@ export interface PublishedRow {
   readonly name: string;
   readonly setting: ElectionSetting;
   /** Whether the measured time ends when the leader is elected or when the other members know of it. */
-  readonly until: "elected" | "heard";
+  readonly until: "elected" | "announced";
   readonly meanMs: number | undefined;
   /** An upper quantile and its value. */
   readonly tail: { readonly fraction: number; readonly ms: number } | undefined;
@@ -57,7 +57,7 @@ function lanRow(fromMs: number, toMs: number, meanMs: number, p95Ms: number): Pu
   return {
     name: `${fromMs}-${toMs}`,
     setting: lanSetting(fromMs, toMs, 60 * SECOND),
-    until: "heard",
+    until: "announced",
     meanMs,
     tail: { fraction: 0.95, ms: p95Ms },
     medianAboveMs: undefined,
@@ -69,7 +69,7 @@ export const FIGURE_16: readonly PublishedRow[] = [
   {
     name: "150-150",
     setting: lanSetting(150, 150, 20 * SECOND),
-    until: "heard",
+    until: "announced",
     meanMs: undefined,
     tail: undefined,
     medianAboveMs: 10_000,

@@ -44,20 +44,20 @@ interface Connection {
 export function addressModel(
   recorded: EntryPointCase,
   marks: EntryPointModel["marks"],
-  routingOf: (chance: RandomSource) => AddressRouting,
+  routingOf: (random: RandomSource) => AddressRouting,
 ): EntryPointModel {
   const { intervalMs, observeMs, serviceMs: normalMs } = recorded;
   return {
     marks,
-    random: true,
+    isRandomized: true,
     intervalMs,
     observeMs,
-    simulate: (chance) => {
-      const routing = routingOf(chance);
-      const stalls = stallsOf(observeMs, chance);
-      const entryPoint = addressEntryPoint(recorded, routing, stalls, chance);
+    simulate: (random) => {
+      const routing = routingOf(random);
+      const stalls = stallsOf(observeMs, random);
+      const entryPoint = addressEntryPoint(recorded, routing, stalls, random);
       return {
-        ...simulateClients(entryPoint, { intervalMs, observeMs, normalMs, kept: true, stalls }, chance),
+        ...simulateClients(entryPoint, { intervalMs, observeMs, normalMs, kept: true, stalls }, random),
         marks: routing.marks,
       };
     },
@@ -68,9 +68,9 @@ function addressEntryPoint(
   { serviceMs, answerTimeoutMs }: EntryPointCase,
   routing: AddressRouting,
   stalls: Stalls,
-  chance: RandomSource,
+  random: RandomSource,
 ): EntryPoint<Connection> {
-  const clientFlow = chance();
+  const clientFlow = random();
   const failed = (letter: string, endMs: number): Reply<Connection> => ({
     letter,
     endMs,
@@ -89,7 +89,7 @@ function addressEntryPoint(
     for (const waitMs of RESENT_MS) {
       if (waitMs >= answerTimeoutMs) break;
       const sentMs = atMs + waitMs;
-      const flow = waitMs > 0 && routing.rehashes === true ? chance() : link.flow;
+      const flow = waitMs > 0 && routing.rehashes === true ? random() : link.flow;
       const holder = routing.holder(flow, sentMs);
       if (holder === "") continue;
       if (holder !== link.host) return failed("R", sentMs);
@@ -106,12 +106,12 @@ function addressEntryPoint(
   };
   return {
     open: (atMs) => {
-      const flow = routing.oneFlow === true ? clientFlow : chance();
+      const flow = routing.oneFlow === true ? clientFlow : random();
       const reply = connect(flow, atMs);
       if (reply !== undefined) return reply;
       const givenUpMs = atMs + CONNECT_TIMEOUT_MS;
-      const isLate = stalls.heldMs(givenUpMs) > givenUpMs || chance() < RACE_WON;
-      const second = isLate ? connect(routing.rehashes === true ? chance() : flow, givenUpMs) : undefined;
+      const isLate = stalls.heldMs(givenUpMs) > givenUpMs || random() < RACE_WON;
+      const second = isLate ? connect(routing.rehashes === true ? random() : flow, givenUpMs) : undefined;
       return second ?? failed("c", givenUpMs);
     },
     reuse,

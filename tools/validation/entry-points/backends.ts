@@ -21,15 +21,15 @@ const LATE_MS = 800;
 /**
  * Samples the delay with which killed processes sometimes closed their sockets on the busy recording machine.
  */
-export function lateDeathMs(chance: RandomSource): number {
-  return chance() < LATE_PROBABILITY ? LATE_MS * chance() : 0;
+export function lateDeathMs(random: RandomSource): number {
+  return random() < LATE_PROBABILITY ? LATE_MS * random() : 0;
 }
 
 /** Returns the state timeline of each of `count` backends for one trial. The event always affects b1. */
 export function backendTimelines(
   { event, graceMs, downForMs }: EntryPointCase,
   count: number,
-  chance: RandomSource,
+  random: RandomSource,
 ): readonly (readonly ConditionChange[])[] {
   const timelines = (
     first: () => readonly ConditionChange[],
@@ -48,7 +48,7 @@ export function backendTimelines(
   if (condition === undefined || (back !== undefined && back !== "back")) {
     throw new NotModelled(`event "${event}"`);
   }
-  const lateMs = lateDeathMs(chance);
+  const lateMs = lateDeathMs(random);
   const timeline = (): ConditionChange[] => {
     const periods: ConditionChange[] = [{ fromMs: 0, condition }];
     if (condition === "killed" && lateMs > 0) {

@@ -30,7 +30,7 @@ const DEFAULT_RESTART_S = 120;
 
 export function birdModel(recorded: EntryPointCase): EntryPointModel {
   const marks = { "route gone": /^d1: State changed to flush/, "session up": /^d1: State changed to up/ };
-  return addressModel(recorded, marks, (chance) => routingOf(recorded, chance));
+  return addressModel(recorded, marks, (random) => routingOf(recorded, random));
 }
 
 /**
@@ -53,14 +53,14 @@ function scansOf(config: string): number[] {
 
 function routingOf(
   { event, settings, config, downForMs }: EntryPointCase,
-  chance: RandomSource,
+  random: RandomSource,
 ): AddressRouting {
   const hosts = Array.from({ length: settings.numberOr("doors", 2) }, (_, index) => `d${index + 1}`);
   const others = hosts.slice(1);
   const oneFlow = settings.numberOr("hash_policy", 1) === 0;
   const holdMs = settings.isAbsent("hold_s") ? DEFAULT_HOLD_MS : 1000 * settings.number("hold_s");
   const router: RouterActivity = { holdMs, otherSessions: others.length, scansMs: scansOf(config) };
-  const expiresMs = () => holdExpiresMs(holdMs, chance(), chance(), chance());
+  const expiresMs = () => holdExpiresMs(holdMs, random(), random(), random());
   const route =
     (before: readonly string[], changeMs: number, after: readonly string[]) => (flow: number, atMs: number) =>
       nextHop(atMs < changeMs ? before : after, flow) ?? "";
@@ -69,8 +69,8 @@ function routingOf(
       const bfd = settings.isAbsent("bfd_ms")
         ? undefined
         : { intervalMs: settings.number("bfd_ms"), multiplier: settings.numberOr("bfd_multiplier", 5) };
-      const expiredMs = routeWithdrawalMs({ ...router, ...(bfd && { bfd }) }, "cut", chance);
-      const goneMs = expiredMs + (bfd !== undefined && chance() < LATE_PROBABILITY ? LATE_MS * chance() : 0);
+      const expiredMs = routeWithdrawalMs({ ...router, ...(bfd && { bfd }) }, "cut", random);
+      const goneMs = expiredMs + (bfd !== undefined && random() < LATE_PROBABILITY ? LATE_MS * random() : 0);
       const routed = route(hosts, goneMs, others);
       const holder = (flow: number, atMs: number) => {
         const host = routed(flow, atMs);
@@ -82,8 +82,8 @@ function routingOf(
     case "stop routing process": {
       // An orderly shutdown notifies the peer, so graceful restart does not apply.
       const keptMs = event.startsWith("kill") ? gracefulMs(config) : undefined;
-      const closedMs = CLOSED_MS * chance() + (event.startsWith("kill") ? lateDeathMs(chance) : 0);
-      const goneMs = keptMs === undefined ? closedMs : keptMs + closingMs(router, chance);
+      const closedMs = CLOSED_MS * random() + (event.startsWith("kill") ? lateDeathMs(random) : 0);
+      const goneMs = keptMs === undefined ? closedMs : keptMs + closingMs(router, random);
       return { holder: route(hosts, goneMs, others), oneFlow, marks: { "route gone": goneMs } };
     }
     case "kill door process":
@@ -93,8 +93,8 @@ function routingOf(
       // it at about the same time.
       const routerMs = -downForMs;
       const hostMs = routerMs + expiresMs() - expiresMs();
-      const side = (lostMs: number) => ({ lostMs, wait: chance() });
-      const upMs = reconnectMs(side(routerMs), side(hostMs), chance);
+      const side = (lostMs: number) => ({ lostMs, wait: random() });
+      const upMs = reconnectMs(side(routerMs), side(hostMs), random);
       return { holder: route(others, upMs, hosts), oneFlow, marks: { "session up": upMs } };
     }
     default:

@@ -29,21 +29,21 @@ const STRATIFIED_SAMPLES = 16;
  * Returns a random source for each trial. The first numbers are stratified across the trials (a Latin
  * hypercube), so that fewer trials estimate a median accurately.
  */
-function stratifiedRandom(trials: number, chance: RandomSource): (trial: number) => RandomSource {
-  const strata = Array.from({ length: STRATIFIED_SAMPLES }, () => shuffled(trials, chance));
+function stratifiedRandom(trials: number, random: RandomSource): (trial: number) => RandomSource {
+  const strata = Array.from({ length: STRATIFIED_SAMPLES }, () => shuffled(trials, random));
   return (trial) => {
     let used = 0;
     return () => {
       const stratum = strata[used++]?.[trial];
-      return stratum === undefined ? chance() : (stratum + chance()) / trials;
+      return stratum === undefined ? random() : (stratum + random()) / trials;
     };
   };
 }
 
-function shuffled(count: number, chance: RandomSource): Uint32Array {
+function shuffled(count: number, random: RandomSource): Uint32Array {
   const order = Uint32Array.from({ length: count }, (_, index) => index);
   for (let left = count; left > 1; left--) {
-    const other = Math.floor(chance() * left);
+    const other = Math.floor(random() * left);
     const last = order[left - 1] ?? 0;
     order[left - 1] = order[other] ?? 0;
     order[other] = last;
@@ -56,17 +56,17 @@ function shuffled(count: number, chance: RandomSource): Uint32Array {
  * it.
  */
 export function checkEntryPoint(recorded: EntryPointCase, trials: number): EntryPointCheck[] {
-  const chance = (use: string) => {
+  const streamFor = (use: string) => {
     const stream = new RandomStreams("validate/doors").stream(`${recorded.name}/${use}`);
     return () => stream.uniform();
   };
   try {
-    if (/ECMP/.test(recorded.software)) return checkFlows(recorded, trials, chance("flows"));
+    if (/ECMP/.test(recorded.software)) return checkFlows(recorded, trials, streamFor("flows"));
     const model = MODELS.find(([software]) => software.test(recorded.software))?.[1](recorded);
     if (model === undefined) throw new NotModelled(`software "${recorded.software}"`);
-    const randomOf = stratifiedRandom(trials, chance("play"));
+    const randomOf = stratifiedRandom(trials, streamFor("play"));
     const simulated = Array.from({ length: trials }, (_, trial) => model.simulate(randomOf(trial)));
-    return evaluateTrials(model, recorded.trials, simulated, chance("judge"));
+    return evaluateTrials(model, recorded.trials, simulated, streamFor("judge"));
   } catch (error) {
     if (!(error instanceof NotModelled)) throw error;
     return [{ what: "not modelled", recorded: error.message, simulated: "", pass: false }];

@@ -67,18 +67,18 @@ const SLOW_MS = 100;
 const APART_MS = 1;
 
 /** Samples the machine's stalls for one trial, starting before the clients do. */
-export function stallsOf(observeMs: number, chance: RandomSource): Stalls {
-  return new Stalls(-2 * WARM_UP_MS, observeMs, chance);
+export function stallsOf(observeMs: number, random: RandomSource): Stalls {
+  return new Stalls(-2 * WARM_UP_MS, observeMs, random);
 }
 
 /** Simulates both clients for one trial. */
 export function simulateClients<Connection>(
   entryPoint: EntryPoint<Connection>,
   settings: ClientSettings,
-  chance: RandomSource,
+  random: RandomSource,
 ): { readonly new: ClientResult; readonly kept: ClientResult | undefined } {
   const { intervalMs, observeMs, normalMs, kept } = settings;
-  const stalls = settings.stalls ?? stallsOf(observeMs, chance);
+  const stalls = settings.stalls ?? stallsOf(observeMs, random);
   const counters = [new ResultCounter(normalMs), new ResultCounter(normalMs)] as const;
   const pool = new Pool(entryPoint);
   const late = (reply: Reply<Connection>): Reply<Connection> => {
@@ -90,14 +90,14 @@ export function simulateClients<Connection>(
     for (let n = 0; n < POOL; n++) pool.release(entryPoint.open(startMs - POOL + n).link, startMs - POOL + n);
   let [lastNewMs, lastKeptMs] = [-Infinity, -Infinity];
   for (let slotMs = startMs; slotMs < observeMs; slotMs += intervalMs) {
-    const newMs = Math.max(stalls.heldMs(slotMs + chance() * intervalMs), lastNewMs + APART_MS);
+    const newMs = Math.max(stalls.heldMs(slotMs + random() * intervalMs), lastNewMs + APART_MS);
     lastNewMs = newMs;
     const sendNew = () => counters[0].record(newMs, late(entryPoint.open(newMs)));
     if (!kept) {
       sendNew();
       continue;
     }
-    const keptMs = Math.max(stalls.heldMs(slotMs + chance() * intervalMs), lastKeptMs + APART_MS);
+    const keptMs = Math.max(stalls.heldMs(slotMs + random() * intervalMs), lastKeptMs + APART_MS);
     lastKeptMs = keptMs;
     if (newMs < keptMs) sendNew();
     const link = pool.take(keptMs);

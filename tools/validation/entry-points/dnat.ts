@@ -21,14 +21,14 @@ export function dnatModel(recorded: EntryPointCase): EntryPointModel {
   const { intervalMs, observeMs, serviceMs: normalMs } = recorded;
   return {
     marks: {},
-    random: true,
+    isRandomized: true,
     intervalMs,
     observeMs,
-    simulate: (chance) => ({
+    simulate: (random) => ({
       ...simulateClients(
-        serviceEntryPoint(recorded, backendTimelines(recorded, targets.size, chance), chance),
+        serviceEntryPoint(recorded, backendTimelines(recorded, targets.size, random), random),
         { intervalMs, observeMs, normalMs, kept: true },
-        chance,
+        random,
       ),
       marks: {},
     }),
@@ -39,7 +39,7 @@ export function dnatModel(recorded: EntryPointCase): EntryPointModel {
 function serviceEntryPoint(
   recorded: EntryPointCase,
   timelines: readonly (readonly ConditionChange[])[],
-  chance: RandomSource,
+  random: RandomSource,
 ): EntryPoint<number> {
   const { event, settings, serviceMs, answerTimeoutMs } = recorded;
   const changeMs = settings.numberOr("rules_after_ms", 0);
@@ -64,8 +64,8 @@ function serviceEntryPoint(
   };
   return {
     open: (atMs) => {
-      const stale = timedOut > 0 && chance() < staleConntrackProbability(timedOut);
-      const endpoint = stale ? 0 : pickEndpoint(atMs < changeMs ? before : after, chance());
+      const stale = timedOut > 0 && random() < staleConntrackProbability(timedOut);
+      const endpoint = stale ? 0 : pickEndpoint(atMs < changeMs ? before : after, random());
       if (endpoint === undefined) {
         return maySendIcmp(allowance, atMs) ? failed("r", atMs) : failed("c", atMs + CONNECT_TIMEOUT_MS);
       }

@@ -20,16 +20,16 @@ export function dnsModel(recorded: EntryPointCase): EntryPointModel {
   const entryPointOf = /^resolver/.test(recorded.event) ? deadResolver : changedRecord;
   return {
     marks: {},
-    random: false,
+    isRandomized: false,
     intervalMs: recorded.intervalMs,
     observeMs: recorded.observeMs,
-    simulate: (chance) => ({ ...simulateClients(entryPointOf(recorded, chance), client, chance), marks: {} }),
+    simulate: (random) => ({ ...simulateClients(entryPointOf(recorded, random), client, random), marks: {} }),
   };
 }
 
 function changedRecord(
   { software, event, settings, serviceMs }: EntryPointCase,
-  chance: RandomSource,
+  random: RandomSource,
 ): EntryPoint<string> {
   const created = event === "record created";
   if (!created && !/^record changed, old address (?:dead|alive)$/.test(event))
@@ -38,10 +38,10 @@ function changedRecord(
   const ttlMs = 1000 * settings.number(created ? "negative_ttl_s" : "ttl_s");
   // The clients were already querying before the event, so the cached answer has a uniformly random remaining
   // lifetime.
-  const staleMs = recordCachedMs(ttlMs, 0, /dnsmasq/.test(software) ? "dnsmasq" : "unbound") * chance();
+  const staleMs = recordCachedMs(ttlMs, 0, /dnsmasq/.test(software) ? "dnsmasq" : "unbound") * random();
   // A server that dies with unread requests resets their connections. Several are in flight only after a
   // stall, and then all fail in the same way.
-  const failureCode = chance() < 0.5 ? "R" : "x";
+  const failureCode = random() < 0.5 ? "R" : "x";
   const answer = (server: string, atMs: number): Reply<string> => ({
     letter: "o",
     endMs: atMs + serviceMs,
@@ -65,13 +65,13 @@ function changedRecord(
 
 function deadResolver(
   { event, config, serviceMs }: EntryPointCase,
-  chance: RandomSource,
+  random: RandomSource,
 ): EntryPoint<string> {
   const killed = event === "resolver killed";
   if (!killed && event !== "resolver cut") throw new NotModelled(`event "${event}"`);
   const options = readResolvConf(config);
   const allowance = fullAllowance(0);
-  let turn = Math.floor(chance() * options.servers);
+  let turn = Math.floor(random() * options.servers);
   const open = (atMs: number): Reply<string> => {
     const stateOf = (server: number): ResolverState => {
       if (server !== 0 || atMs < 0) return "well";

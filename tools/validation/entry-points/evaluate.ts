@@ -15,7 +15,7 @@ const SLOW_NOISE = 5;
 const RANGE_SLACK_MS = 150;
 const MEDIAN_SLACK_MS = 100;
 const MEDIAN_SLACK_FRACTION = 0.1;
-const FRACTION_SLACK = { turns: 0.05, random: 0.1 } as const;
+const FRACTION_SLACK = { roundRobin: 0.05, random: 0.1 } as const;
 const COUNT_SLACK = 2;
 /** With at least this many failures, their rate is compared instead of their count. */
 const MANY = 12;
@@ -31,7 +31,7 @@ export interface EntryPointCheck {
   /**
    * The fraction of simulated samples of the recorded size that deviate at least as much as the recording.
    */
-  readonly chance?: number;
+  readonly pValue?: number;
 }
 
 /** Returns all checks for a case with clients. */
@@ -39,19 +39,19 @@ export function evaluateTrials(
   model: EntryPointModel,
   recorded: readonly RecordedTrial[],
   simulated: readonly SimulatedTrial[],
-  chance: RandomSource,
+  random: RandomSource,
 ): EntryPointCheck[] {
   const checks: EntryPointCheck[] = [];
   for (const client of ["new", "kept"] as const) {
     const ours = simulated.flatMap((trial) => trial[client] ?? []);
     const theirs = recorded.flatMap((trial) => trial[client] ?? []);
     if (theirs.length === 0) continue;
-    checks.push(...checkClient(client, theirs, ours, model, chance));
+    checks.push(...checkClient(client, theirs, ours, model, random));
   }
   for (const [name, pattern] of Object.entries(model.marks)) {
     const theirs = recorded.flatMap(({ log }) => log.find(([, text]) => pattern.test(text))?.[0] ?? []);
     const ours = simulated.flatMap(({ marks }) => marks[name] ?? []);
-    if (theirs.length > 0) checks.push(...checkTimes(`log: ${name}`, theirs, ours, chance));
+    if (theirs.length > 0) checks.push(...checkTimes(`log: ${name}`, theirs, ours, random));
   }
   return checks;
 }
@@ -60,12 +60,12 @@ function checkClient(
   client: string,
   recorded: readonly RecordedClientResult[],
   simulated: readonly ClientResult[],
-  { random, intervalMs, observeMs }: EntryPointModel,
-  chance: RandomSource,
+  { isRandomized, intervalMs, observeMs }: EntryPointModel,
+  random: RandomSource,
 ): EntryPointCheck[] {
   const checks = [
     checkNames(`${client}: kinds of failure`, recorded.map(kindsOf), simulated.map(kindsOf)),
-    checkNames(`${client}: who serves`, recorded.map(serversOf), simulated.map(serversOf)),
+    checkNames(`${client}: responding servers`, recorded.map(serversOf), simulated.map(serversOf)),
   ];
   const failing = recorded.filter(hasFailures);
   if (failing.length >= FEW) {
@@ -74,27 +74,27 @@ function checkClient(
     // slightly longer.
     const lastFailOf = ({ lastFailMs = 0 }: ClientResult) => Math.min(lastFailMs, observeMs - intervalMs);
     checks.push(
-      ...checkTimes(`${client}: last failure`, failing.map(lastFailOf), ours.map(lastFailOf), chance),
+      ...checkTimes(`${client}: last failure`, failing.map(lastFailOf), ours.map(lastFailOf), random),
     );
   }
   const counts = recorded.map(({ failed }) => failed);
   const ourCounts = simulated.map(({ failed }) => failed);
   if (median(counts) < MANY) {
-    checks.push(checkMedian(`${client}: failures`, counts, ourCounts, COUNT_SLACK, chance, 0));
+    checks.push(checkMedian(`${client}: failures`, counts, ourCounts, COUNT_SLACK, random, 0));
   } else {
-    const slack = FRACTION_SLACK[random ? "random" : "turns"];
+    const slack = FRACTION_SLACK[isRandomized ? "random" : "roundRobin"];
     const rates = recorded.filter(hasMany).map((seen) => failureRate(seen, intervalMs));
     const ourRates = simulated.filter(hasMany).map((seen) => failureRate(seen, intervalMs));
-    checks.push(checkMedian(`${client}: share lost`, rates, ourRates, slack, chance, 2));
+    checks.push(checkMedian(`${client}: failure rate`, rates, ourRates, slack, random, 2));
   }
   const slow = recorded.map((seen) => seen.slow);
   const ourSlow = simulated.map((seen) => seen.slow);
   if (median(slow) > SLOW_NOISE || median(ourSlow) > SLOW_NOISE) {
     const slack = Math.max(
       SLOW_NOISE,
-      median(recorded.map(({ requests }) => requests)) * FRACTION_SLACK.turns,
+      median(recorded.map(({ requests }) => requests)) * FRACTION_SLACK.roundRobin,
     );
-    checks.push(checkMedian(`${client}: slow answers`, slow, ourSlow, slack, chance, 0));
+    checks.push(checkMedian(`${client}: slow responses`, slow, ourSlow, slack, random, 0));
   }
   return checks;
 }
@@ -142,7 +142,7 @@ function checkTimes(
   what: string,
   recorded: readonly number[],
   simulated: readonly number[],
-  chance: RandomSource,
+  random: RandomSource,
 ): EntryPointCheck[] {
   if (simulated.length === 0) {
     return [{ what, recorded: shownRange(recorded), simulated: "never", pass: false }];
@@ -157,7 +157,7 @@ function checkTimes(
     pass: inside,
   };
   const slack = Math.max(MEDIAN_SLACK_MS, MEDIAN_SLACK_FRACTION * usualSpan(simulated));
-  return [range, checkMedian(`${what}, median ms`, recorded, simulated, slack, chance, 0)];
+  return [range, checkMedian(`${what}, median ms`, recorded, simulated, slack, random, 0)];
 }
 
 /** Returns the range of the values, excluding rare outliers. */
@@ -172,7 +172,7 @@ function checkMedian(
   recorded: readonly number[],
   simulated: readonly number[],
   slack: number,
-  chance: RandomSource,
+  random: RandomSource,
   digits: number,
 ): EntryPointCheck {
   const theirs = median(recorded);
@@ -183,10 +183,10 @@ function checkMedian(
   const off = Math.abs(theirs - ours);
   let misses = 0;
   for (let n = 0; n < RESAMPLES; n++) {
-    const sample = recorded.map(() => simulated[Math.floor(chance() * simulated.length)] ?? 0);
+    const sample = recorded.map(() => simulated[Math.floor(random() * simulated.length)] ?? 0);
     if (Math.abs(median(sample) - ours) >= off) misses++;
   }
-  return { ...shown, chance: misses / RESAMPLES };
+  return { ...shown, pValue: misses / RESAMPLES };
 }
 
 function shownRange(values: readonly number[]): string {

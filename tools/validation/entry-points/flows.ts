@@ -14,18 +14,18 @@ const SLACK = 0.1;
 export function checkFlows(
   recorded: EntryPointCase,
   trials: number,
-  chance: RandomSource,
+  random: RandomSource,
 ): EntryPointCheck[] {
   const changed = [...new Set(recorded.trials.flatMap(({ flows }) => flows?.nextHop ?? []))].sort(
     (a, b) => a - b,
   );
-  return changed.map((door) => {
-    const theirs = recorded.trials.flatMap(({ flows }) => (flows?.nextHop === door ? flows.broken : []));
+  return changed.map((hop) => {
+    const theirs = recorded.trials.flatMap(({ flows }) => (flows?.nextHop === hop ? flows.broken : []));
     let sum = 0;
-    for (let trial = 0; trial < trials; trial++) sum += brokenFraction(recorded, door, chance);
+    for (let trial = 0; trial < trials; trial++) sum += brokenFraction(recorded, hop, random);
     const ours = sum / trials;
     return {
-      what: `share broken when d${door} changes`,
+      what: `fraction of flows broken when d${hop} changes`,
       recorded: `${Math.min(...theirs).toFixed(2)} to ${Math.max(...theirs).toFixed(2)}`,
       simulated: ours.toFixed(2),
       pass: theirs.every((fraction) => Math.abs(fraction - ours) <= SLACK),
@@ -36,20 +36,20 @@ export function checkFlows(
 function brokenFraction(
   { event, settings, quietMs }: EntryPointCase,
   changed: number,
-  chance: RandomSource,
+  random: RandomSource,
 ): number {
   const all = Array.from({ length: settings.number("doors") }, (_, index) => index + 1);
-  const fewer = all.filter((door) => door !== changed);
+  const fewer = all.filter((hop) => hop !== changed);
   const [before, after] = event === "next hop added" ? [fewer, all] : [all, fewer];
   const route = routesOf(settings.textOr("hashing", "threshold") === "resilient");
   let open = 0;
   let broken = 0;
   for (let flow = 0; flow < 300; flow++) {
-    const point = chance();
-    const door = route.before(point);
-    if (door === changed) continue;
+    const point = random();
+    const hop = route.before(point);
+    if (hop === changed) continue;
     open++;
-    if (route.after(point) !== door) broken++;
+    if (route.after(point) !== hop) broken++;
   }
   return open === 0 ? 0 : broken / open;
 

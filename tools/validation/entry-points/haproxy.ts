@@ -64,12 +64,12 @@ export function haproxyModel(recorded: EntryPointCase): EntryPointModel {
   const { intervalMs, observeMs, serviceMs: normalMs } = recorded;
   return {
     marks: { down: /^Server be\/b1 is DOWN/, up: /^Server be\/b1 is UP, / },
-    random: false,
+    isRandomized: false,
     intervalMs,
     observeMs,
-    simulate: (chance) => {
-      const trial = new HaproxyTrial(recorded, settings, backendTimelines(recorded, count, chance), chance);
-      const results = simulateClients(trial, { intervalMs, observeMs, normalMs, kept: true }, chance);
+    simulate: (random) => {
+      const trial = new HaproxyTrial(recorded, settings, backendTimelines(recorded, count, random), random);
+      const results = simulateClients(trial, { intervalMs, observeMs, normalMs, kept: true }, random);
       return { ...results, marks: trial.marks };
     },
   };
@@ -92,18 +92,18 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyEnvironment {
   constructor(
     recorded: EntryPointCase,
     settings: HaproxySettings,
-    lives: readonly (readonly ConditionChange[])[],
-    chance: RandomSource,
+    timelines: readonly (readonly ConditionChange[])[],
+    random: RandomSource,
   ) {
     this.#case = recorded;
     this.#settings = settings;
-    this.#timelines = lives;
-    const phase = chance();
-    this.#checksMs = lives.map((_, index) => ((phase + index / lives.length) % 1) * settings.interMs);
-    this.#downPeriods = lives.map((life, index) => this.#downPeriodsOf(life, index));
-    this.#credits = lives.map(() => 0);
-    this.#errors = lives.map(() => 0);
-    for (let turn = Math.floor(chance() * lives.length); turn > 0; turn--) this.pick(-Infinity);
+    this.#timelines = timelines;
+    const phase = random();
+    this.#checksMs = timelines.map((_, index) => ((phase + index / timelines.length) % 1) * settings.interMs);
+    this.#downPeriods = timelines.map((timeline, index) => this.#downPeriodsOf(timeline, index));
+    this.#credits = timelines.map(() => 0);
+    this.#errors = timelines.map(() => 0);
+    for (let turn = Math.floor(random() * timelines.length); turn > 0; turn--) this.pick(-Infinity);
   }
 
   get marks(): Record<string, number | undefined> {
@@ -120,11 +120,11 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyEnvironment {
     return first + Math.ceil((fromMs - first) / interMs) * interMs;
   }
 
-  #downPeriodsOf(life: readonly ConditionChange[], index: number): DownPeriod[] {
+  #downPeriodsOf(timeline: readonly ConditionChange[], index: number): DownPeriod[] {
     const { event } = this.#case;
     if (index === 0 && event.startsWith("drain")) return [{ fromMs: 0, toMs: Infinity }];
     const spells: readonly { fromMs: number; condition: Health }[] =
-      index === 0 && event.startsWith("unready") ? [{ fromMs: 0, condition: "unready" }] : life;
+      index === 0 && event.startsWith("unready") ? [{ fromMs: 0, condition: "unready" }] : timeline;
     const downPeriods: DownPeriod[] = [];
     for (const [place, { fromMs, condition }] of spells.entries()) {
       const notice = markDownAfterMs(this.#settings, condition);
@@ -192,7 +192,7 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyEnvironment {
   #reply(letter: string, atMs: number, endMs: number, server: number): Reply<Connection> {
     const limitMs = atMs + this.#case.answerTimeoutMs;
     if (endMs >= limitMs) return { letter: "t", endMs: limitMs, server: "", link: undefined };
-    const lives = letter === "o" || /[A-D]/.test(letter);
-    return { letter, endMs, server: `b${server + 1}`, link: lives ? { server } : undefined };
+    const staysOpen = letter === "o" || /[A-D]/.test(letter);
+    return { letter, endMs, server: `b${server + 1}`, link: staysOpen ? { server } : undefined };
   }
 }

@@ -26,11 +26,11 @@ export function keepalivedModel(recorded: EntryPointCase): EntryPointModel {
   const marks: EntryPointModel["marks"] = recorded.ignoresGratuitousArp
     ? {}
     : { "d1 master": /^d1 Entering MASTER STATE/, "d2 master": /^d2 Entering MASTER STATE/ };
-  return addressModel(recorded, marks, (chance) => routingOf(recorded, chance));
+  return addressModel(recorded, marks, (random) => routingOf(recorded, random));
 }
 
-function routingOf(recorded: EntryPointCase, chance: RandomSource): AddressRouting {
-  const owners = ownersOf(recorded, chance);
+function routingOf(recorded: EntryPointCase, random: RandomSource): AddressRouting {
+  const owners = ownersOf(recorded, random);
   const holder = (_: number, atMs: number) => owners.findLast(([fromMs]) => fromMs <= atMs)?.[1] ?? "";
   const since = (host: string) => owners.find(([fromMs, name]) => name === host && fromMs > 0)?.[0];
   // A client that ignores gratuitous ARP switches long after the log entry, so the log is not compared.
@@ -40,7 +40,7 @@ function routingOf(recorded: EntryPointCase, chance: RandomSource): AddressRouti
 
 function ownersOf(
   { event, settings: fields, ignoresGratuitousArp }: EntryPointCase,
-  chance: RandomSource,
+  random: RandomSource,
 ): Ownership[] {
   const settings: VrrpSettings = {
     advertMs: 1000 * fields.numberOr("advert_s", 1),
@@ -48,10 +48,10 @@ function ownersOf(
   };
   const master = fields.numberOr("priority_master", 100);
   const backup = fields.numberOr("priority_backup", 100);
-  const sinceAdvertMs = settings.advertMs * chance();
+  const sinceAdvertMs = settings.advertMs * random();
   const takesOverMs = masterDownMs(settings, backup) - sinceAdvertMs;
   const clientSwitchMs = (ms: number) =>
-    ignoresGratuitousArp ? Math.max(ms, staleNeighbourMs(chance(), chance())) : ms;
+    ignoresGratuitousArp ? Math.max(ms, staleNeighbourMs(random(), random())) : ms;
   const first: Ownership = [-Infinity, "d1"];
   switch (event) {
     case "cut":
@@ -63,19 +63,19 @@ function ownersOf(
       // The host of the dead keepalived keeps the address and serves until the backup announces itself.
       return ignoresGratuitousArp ? [first] : [first, [takesOverMs, "d2"]];
     case "kill vrrp process": {
-      const backMs = startedMs(RESPAWN_MS, chance()) + masterDownMs(settings, master);
+      const backMs = startedMs(RESPAWN_MS, random()) + masterDownMs(settings, master);
       const between: Ownership[] = takesOverMs < backMs ? [[takesOverMs, "d2"]] : [];
       return [first, [0, ""], ...between, [backMs, "d1"]];
     }
     case "heal": {
       const before: Ownership = [-Infinity, "d2"];
-      if (!stepsDownSilently(backup, chance())) return [before, [sinceAdvertMs, "d1"]];
-      return [before, [sinceAdvertMs, ""], [sinceAdvertMs + staleNeighbourMs(chance(), chance()), "d1"]];
+      if (!stepsDownSilently(backup, random())) return [before, [sinceAdvertMs, "d1"]];
+      return [before, [sinceAdvertMs, ""], [sinceAdvertMs + staleNeighbourMs(random(), random()), "d1"]];
     }
     case "reboot": {
       const before: Ownership = [-Infinity, "d2"];
       if (fields.flagOr("nopreempt", false)) return [before];
-      return [before, [startedMs(START_UP_MS, chance()) + masterDownMs(settings, master), "d1"]];
+      return [before, [startedMs(START_UP_MS, random()) + masterDownMs(settings, master), "d1"]];
     }
     default:
       throw new NotModelled(`event "${event}"`);

@@ -19,13 +19,13 @@ import { type EntryPointCase, readEntryPointCase } from "./recording.js";
 
 const TRIALS = 2000;
 
-const USAGE = `Usage: npm run validate:doors -- FOLDER|FILE... [--only PATTERN] [--trials N] [--all]
+const USAGE = `Usage: npm run validate:entry-points -- FOLDER|FILE... [--only PATTERN] [--trials N] [--all]
 
-Compares what real front doors did under failure (*.json) with what Seatrial simulates for the same settings.
+Compares recorded failures of real load balancers, routers and resolvers (*.json) with simulations of the same settings.
 
-  --only PATTERN  only files whose name holds this text; * stands for any
-  --trials N      simulated trials of each file (default ${TRIALS}, 1 to 100000)
-  --all           every figure, not only those missed`;
+  --only PATTERN  use only files whose name contains PATTERN; * is a wildcard
+  --trials N      simulated trials per file (default ${TRIALS}, 1 to 100000)
+  --all           print every check, not only the failed ones`;
 
 /**
  * A failed check is attributed to sampling error if at least this fraction of simulated samples deviate as
@@ -55,11 +55,12 @@ function main(args: readonly string[]): number {
   for (const { file, recorded } of cases) {
     const checks = checkEntryPoint(recorded, options.trials);
     const misses = checks.filter(({ pass }) => !pass);
-    const chance = misses.length > 0 && misses.every((check) => (check.chance ?? 0) >= SAMPLING_ERROR_LEVEL);
+    const isSamplingError =
+      misses.length > 0 && misses.every((check) => (check.pValue ?? 0) >= SAMPLING_ERROR_LEVEL);
     if (misses.length > 0) missed++;
-    if (chance) withinSamplingError++;
+    if (isSamplingError) withinSamplingError++;
     print(
-      `${misses.length === 0 ? "ok    " : "MISSED"}  ${file}${chance ? "  (medians within chance)" : ""}`,
+      `${misses.length === 0 ? "ok    " : "MISSED"}  ${file}${isSamplingError ? "  (within sampling error)" : ""}`,
     );
     const shown = options.all ? checks : misses;
     if (shown.length > 0) for (const line of listLines(shown.map(rowOf))) print(`    ${line}`);
@@ -70,15 +71,15 @@ function main(args: readonly string[]): number {
   );
   if (withinSamplingError > 0) {
     print(
-      `${withinSamplingError} of the others miss only medians that the recorded trials are too few to place so closely`,
+      `${withinSamplingError} of the others fail only on medians, by an amount that the small number of recorded trials can explain`,
     );
   }
   return missed === 0 ? EXIT.fine : EXIT.missed;
 }
 
-function rowOf({ what, recorded, simulated, pass, chance }: EntryPointCheck): string[] {
+function rowOf({ what, recorded, simulated, pass, pValue }: EntryPointCheck): string[] {
   const note =
-    chance === undefined ? "" : `${(100 * chance).toFixed(1)} % of simulated samples are as far off`;
+    pValue === undefined ? "" : `${(100 * pValue).toFixed(1)} % of simulated samples deviate as much`;
   return [pass ? "ok" : "missed", what, `recorded ${recorded}`, `simulated ${simulated}`, note];
 }
 
@@ -122,7 +123,7 @@ function readCases({ paths, only }: Options): { file: string; recorded: EntryPoi
     }
   }
   if (cases.length === 0 && errors.length === 0) {
-    errors.push(`${paths.join(", ")}: expected *.json files${only === "" ? "" : ` that fit "${only}"`}`);
+    errors.push(`${paths.join(", ")}: expected *.json files${only === "" ? "" : ` that match "${only}"`}`);
   }
   for (const message of errors) process.stderr.write(`${message}\n`);
   return errors.length === 0 ? cases : undefined;

@@ -12,10 +12,10 @@ export interface EntryPointModel {
   /** The pattern that identifies each event in a recording's log. */
   readonly marks: Readonly<Record<string, RegExp>>;
   /** Whether the failure rate depends on a random choice or a hash. */
-  readonly random: boolean;
+  readonly isRandomized: boolean;
   readonly intervalMs: number;
   readonly observeMs: number;
-  simulate(chance: RandomSource): SimulatedTrial;
+  simulate(random: RandomSource): SimulatedTrial;
 }
 
 /** The case uses a feature that is not modelled. The message names it. */

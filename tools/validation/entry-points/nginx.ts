@@ -45,14 +45,14 @@ export function nginxModel(recorded: EntryPointCase): EntryPointModel {
   const workers = /[;{\s]zone\s/.test(config) ? 1 : Number(wordAfter(config, "worker_processes") ?? 1);
   return {
     marks: {},
-    random: false,
+    isRandomized: false,
     intervalMs,
     observeMs,
-    simulate: (chance) => {
-      const timelines = backendTimelines(recorded, count, chance);
-      const trial = new NginxTrial(recorded, settings, timelines, workers, chance);
+    simulate: (random) => {
+      const timelines = backendTimelines(recorded, count, random);
+      const trial = new NginxTrial(recorded, settings, timelines, workers, random);
       return {
-        ...simulateClients(trial, { intervalMs, observeMs, normalMs, kept: true }, chance),
+        ...simulateClients(trial, { intervalMs, observeMs, normalMs, kept: true }, random),
         marks: {},
       };
     },
@@ -76,16 +76,16 @@ class NginxTrial implements EntryPoint<number> {
     settings: NginxSettings,
     timelines: readonly (readonly ConditionChange[])[],
     workers: number,
-    chance: RandomSource,
+    random: RandomSource,
   ) {
     this.#case = recorded;
     this.#settings = settings;
     this.#timelines = timelines;
-    this.#random = chance;
+    this.#random = random;
     this.#workers = Array.from({ length: workers }, () => timelines.map(freshPeer));
-    this.#clockMs = 1000 * (100 + chance());
+    this.#clockMs = 1000 * (100 + random());
     for (const peers of this.#workers) {
-      for (let turn = Math.floor(chance() * timelines.length); turn > 0; turn--) {
+      for (let turn = Math.floor(random() * timelines.length); turn > 0; turn--) {
         pickPeer(settings, peers, new Set(), 0);
       }
     }

@@ -15,12 +15,12 @@ export class Stalls {
   readonly #toMs: number[] = [];
 
   /** Samples the stalls of one trial. */
-  constructor(fromMs: number, toMs: number, chance: RandomSource) {
+  constructor(fromMs: number, toMs: number, random: RandomSource) {
     let atMs = fromMs;
     for (;;) {
-      atMs -= MEAN_INTERVAL_MS * Math.log(1 - chance());
+      atMs -= MEAN_INTERVAL_MS * Math.log(1 - random());
       if (atMs >= toMs) break;
-      const uniform = chance();
+      const uniform = random();
       this.#fromMs.push(atMs);
       atMs += SHORTEST_MS + uniform * uniform * (LONGEST_MS - SHORTEST_MS);
       this.#toMs.push(atMs);

@@ -7,6 +7,7 @@
 
 import { holmCorrected } from "../../../src/analysis/statistics/statistics.js";
 import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
+import { counted } from "../../../src/base/text-table.js";
 import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
 import type { Columns, Invariant, Rule, Statistic, Value } from "./statistic.js";
 
@@ -65,11 +66,11 @@ export function evaluate(
   simulated: Columns,
   address: string,
 ): Evaluation[] {
-  const draws = new RandomStreams(`validate/${address}`);
+  const random = new RandomStreams(`validate/${address}`);
   const count = Math.max(RESAMPLES, RESAMPLES_PER_STATISTIC * statistics.length);
   const evaluated = statistics.map((statistic) => {
     const values = simulated[statistic.name] ?? [];
-    const resampling = { draws: draws.counted(statistic.name), count };
+    const resampling = { random: random.counted(statistic.name), count };
     const checks = checksOf(statistic, values, resampling);
     return { statistic, values, checks };
   });
@@ -84,8 +85,8 @@ export function evaluate(
 }
 
 /** The random stream and the number of resamples for one statistic. */
-interface Chance {
-  readonly draws: CounterBasedStream;
+interface Resampling {
+  readonly random: CounterBasedStream;
   readonly count: number;
 }
 
@@ -96,7 +97,7 @@ interface Draft extends Omit<Check, "pass"> {
   readonly refused: boolean;
 }
 
-function checksOf(statistic: Statistic, simulated: readonly Value[], resampling: Chance): Draft[] {
+function checksOf(statistic: Statistic, simulated: readonly Value[], resampling: Resampling): Draft[] {
   const { rule, measured } = statistic;
   if (rule === "printed" || measured.length === 0) return [];
   if (typeof rule !== "string") return [invariantCheck(rule, measured, simulated)];
@@ -165,7 +166,7 @@ function invariantCheck(
     note:
       violations.length === 0
         ? invariant.description
-        : `${invariant.description}: broken ${violations.length} times`,
+        : `${invariant.description}: violated by ${counted(violations.length, "value")}`,
   };
 }
 
@@ -173,7 +174,7 @@ function compared(
   figure: "mean" | "median" | "share" | "min" | "max",
   measured: readonly number[],
   simulated: readonly number[],
-  resampling: Chance,
+  resampling: Resampling,
   salt: number,
 ): Draft {
   const value = aggregate(figure, Float64Array.from(measured).sort());
@@ -198,7 +199,7 @@ function resamples(
   figure: "mean" | "median" | "share" | "min" | "max",
   n: number,
   simulated: readonly number[],
-  { draws, count }: Chance,
+  { random, count }: Resampling,
   salt: number,
 ): Float64Array {
   const sample = new Float64Array(n);
@@ -207,7 +208,7 @@ function resamples(
   const sorts = figure === "median";
   for (let i = 0; i < count; i++) {
     for (let k = 0; k < n; k++) {
-      sample[k] = simulated[Math.floor(draws.uniform(i * n + k, salt) * size)] as number;
+      sample[k] = simulated[Math.floor(random.uniform(i * n + k, salt) * size)] as number;
     }
     results[i] = aggregate(figure, sorts ? sample.sort() : sample);
   }

@@ -138,7 +138,7 @@ export class Fields {
 
   #text(value: unknown, at: string): string {
     if (typeof value === "string") return value;
-    this.#errors.push(`${at}: expected a text, got ${shown(value)}`);
+    this.#errors.push(`${at}: expected a string, got ${shown(value)}`);
     return "";
   }
 

@@ -154,7 +154,7 @@ export class Harness {
       if (from !== undefined) this.call(this.centreOf(from), from, { type: "moveLeader", target: leader });
     }
     throw new Error(
-      `the group of ${this.setup.members.length} did not settle with member ${leader} as its leader`,
+      `could not make member ${leader} the leader of the ${this.setup.members.length}-member cluster`,
     );
   }
 

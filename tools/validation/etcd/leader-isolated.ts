@@ -92,7 +92,7 @@ export function readLeaderIsolated(fields: Fields): MeasuredCase<IsolatedPlan> {
       ...winners(trials, setup),
     ],
     trialsPerRun: trials.length,
-    summary: `leader ${setup.members[leader]?.name} cut off for ${fields.positive("hold_ms")} ms (${fields.textOr("direction", "both")}), ${trials.length} trials`,
+    summary: `leader ${setup.members[leader]?.name} partitioned for ${fields.positive("hold_ms")} ms (${fields.textOr("direction", "both")}), ${trials.length} trials`,
   };
 }
 

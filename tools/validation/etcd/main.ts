@@ -20,7 +20,7 @@ import type { MeasuredCase } from "./case.js";
 import { evaluate } from "./evaluate.js";
 import { UnusableFile } from "./fields.js";
 import { readFile } from "./files.js";
-import { type FileReport, markdownOf, missed, tableOf } from "./report.js";
+import { type FileReport, labelOf, markdownOf, missed, tableOf } from "./report.js";
 import type { Columns } from "./statistic.js";
 import { type CasePlan, type RunJob, runJob } from "./task.js";
 
@@ -28,14 +28,14 @@ const TRIALS = 1000;
 
 const USAGE = `Usage: npm run validate:etcd -- [options] DIR|FILE…
 
-Compares what a real etcd did (files of failure experiments, *.json) with what Seatrial simulates for the same group.
+Compares failure experiments measured on a real etcd (*.json) with simulations of the same cluster.
 
-  --trials N     simulated trials of each statistic, at least (default ${TRIALS}; a pass needs ${TRIALS})
-  --only GLOB    only files whose name fits, e.g. "leader-kill-*"
-  --workers N    threads (default: one per core; 0: in this one)
-  --quiet        one line per file, and what was missed
-  --json         everything as one JSON document on the standard output
-  --write FILE   the tables as Markdown into FILE, below its line "<!-- table -->"
+  --trials N     minimum number of simulated trials per statistic (default ${TRIALS}; fewer are only indicative)
+  --only GLOB    use only files whose name matches, such as "leader-kill-*"
+  --workers N    worker threads, or 0 to use the main thread (default: one per core)
+  --quiet        print one line per file, with the failed checks
+  --json         print the results as one JSON document
+  --write FILE   write the tables as Markdown to FILE, below the line "<!-- table -->"
   --help`;
 
 interface Options {
@@ -72,7 +72,7 @@ export function readCases(files: readonly string[]): Reading {
       if (content.type === "case") reading.cases.push({ file, measured: content.measured });
       else if (content.type === "other")
         reading.skipped.push(`${file}: not etcd (${content.about}), skipped`);
-      else reading.unknown.push(`${file}: case "${content.about}" is not comparable`);
+      else reading.unknown.push(`${file}: case "${content.about}" is not supported`);
     } catch (error) {
       if (error instanceof UnusableFile)
         reading.errors.push(...error.lines.map((line) => `${path}: ${line}`));
@@ -125,7 +125,7 @@ export async function compareCases(
         listener.progress?.(++finished, jobs.length);
         if (outcome.status === "done") (runs[job.file] as Columns[])[job.run] = outcome.result;
         if (outcome.status === "failed")
-          (errors[job.file] as string[]).push(`life ${job.run}: ${outcome.error}`);
+          (errors[job.file] as string[]).push(`run ${job.run}: ${outcome.error}`);
         left[job.file] = (left[job.file] as number) - 1;
         if (left[job.file] === 0) finishCase(job.file);
       },
@@ -170,10 +170,11 @@ async function main(args: readonly string[]): Promise<number> {
   if (reading.errors.length > 0) return EXIT.badInput;
   for (const line of [...reading.skipped, ...reading.unknown])
     (options.json ? terminal.err : terminal.out)(line);
-  if (options.trials < TRIALS) terminal.err(`Fewer than ${TRIALS} trials: a quick look, no verdict.`);
+  if (options.trials < TRIALS)
+    terminal.err(`With fewer than ${TRIALS} trials the results are only indicative.`);
   const reports = await compareCases(reading.cases, options, {
     progress: (finished, total) =>
-      terminal.status(finished === total ? "" : `validate:etcd: ${finished} of ${total} lives simulated`),
+      terminal.status(finished === total ? "" : `validate:etcd: ${finished} of ${total} runs simulated`),
     report: (report) => {
       if (!options.json) terminal.out(options.quiet ? briefOf(report) : longOf(report));
     },
@@ -185,7 +186,7 @@ async function main(args: readonly string[]): Promise<number> {
   const verdict = all === 0 ? `All ${checks} passed` : `${all} of ${checks} MISSED`;
   if (!options.json)
     terminal.out(
-      `${verdict}, ${reports.length} files${reading.unknown.length > 0 ? `, ${reading.unknown.length} not comparable` : ""}`,
+      `${verdict}, ${reports.length} files${reading.unknown.length > 0 ? `, ${reading.unknown.length} not supported` : ""}`,
     );
   return all === 0 && reading.unknown.length === 0 ? EXIT.fine : EXIT.missed;
 }
@@ -211,7 +212,7 @@ function optionsOf(args: readonly string[]): Options | string {
     const { only, quiet, json, write } = values;
     return { paths: positionals, trials, only, workers, quiet, json, write };
   } catch (error) {
-    return error instanceof Error ? error.message : "unreadable arguments";
+    return error instanceof Error ? error.message : "invalid arguments";
   }
 }
 
@@ -240,7 +241,7 @@ function filesOf({ paths, only }: Options, terminal: Terminal): string[] | undef
   const chosen =
     only === undefined ? files : files.filter((file) => picomatch.isMatch(basename(file), `${only}{,.json}`));
   if (chosen.length > 0) return chosen;
-  terminal.err(only === undefined ? "no *.json file there" : `no file fits "${only}"`);
+  terminal.err(only === undefined ? "no *.json files found" : `no file matches "${only}"`);
   return undefined;
 }
 
@@ -256,9 +257,9 @@ function briefOf(report: FileReport): string {
   const checks = report.judgements.flatMap((one) => one.checks).length;
   const misses = report.judgements
     .filter((one) => one.checks.some(({ pass }) => !pass))
-    .map(({ name }) => name);
+    .map(({ name }) => labelOf(name));
   if (report.errors.length > 0)
-    misses.push(`${report.errors.length} lives ended with an error, the first: ${report.errors[0]}`);
+    misses.push(`${report.errors.length} runs failed with an error. The first was: ${report.errors[0]}`);
   return misses.length === 0
     ? `${report.file}: all ${checks} passed`
     : `${report.file}: ${missed(report)} of ${checks} MISSED: ${misses.join("; ")}`;

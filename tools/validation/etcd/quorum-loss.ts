@@ -96,7 +96,7 @@ export function readQuorumLoss(fields: Fields): MeasuredCase<QuorumLossPlan> {
       {
         name: "ages of lost acknowledgements",
         rule: {
-          description: "never older than the line to the survivor is long",
+          description: "never older than the link delay to the survivor",
           min: Number.NEGATIVE_INFINITY,
           max: slowestUs / MILLISECOND + AGE_SLACK_MS,
         },

@@ -17,6 +17,19 @@ export function missed(report: FileReport): number {
   return checks.filter(({ pass }) => !pass).length + report.errors.length;
 }
 
+/** Printed labels of statistics whose names are fixed by the --json output. Other names are printed unchanged. */
+const LABELS: ReadonlyMap<string, string> = new Map([
+  ["old leader hears the new one, after the heal", "heal → old leader learns of the new leader"],
+  ["old leader follows for good, after the cut", "partition → old leader rejoins permanently"],
+  ["all members back and equal", "heal → all members healthy and caught up"],
+  ["oldest lost acknowledgement, before the cut", "age of the oldest lost acknowledgement"],
+  ["first write, dense client", "first write, open-loop client"],
+]);
+
+export function labelOf(name: string): string {
+  return LABELS.get(name) ?? name;
+}
+
 const HEAD = [
   "",
   "statistic",
@@ -30,7 +43,7 @@ const HEAD = [
   "p5",
   "p95",
   "mean",
-  "judged: figure in band (p)",
+  "test: measured value in simulated band (p)",
 ];
 
 /** Formats one file's results as a text table. */
@@ -57,8 +70,8 @@ export function markdownOf(report: FileReport): string {
 
 function rowOf({ name, rule, measured, simulated, checks }: Evaluation): string[] {
   const verdict = checks.length === 0 ? "" : checks.every(({ pass }) => pass) ? "ok" : "MISSED";
-  const checksText = rule === "printed" ? "printed only" : checks.map(checkText).join("; ");
-  return [verdict, name, ...summaryColumns(measured), ...summaryColumns(simulated), checksText];
+  const checksText = rule === "printed" ? "not tested" : checks.map(checkText).join("; ");
+  return [verdict, labelOf(name), ...summaryColumns(measured), ...summaryColumns(simulated), checksText];
 }
 
 function summaryColumns(summary: Summary): string[] {
@@ -68,10 +81,11 @@ function summaryColumns(summary: Summary): string[] {
 
 function checkText({ figure, measured, low, high, p, pass, note }: Check): string {
   if (figure === "law") return note ?? "";
+  const aggregate = figure === "share" ? "fraction" : figure;
   const mark = pass ? "" : " MISSED";
   const suffix = note === undefined ? "" : `, ${note}`;
-  if (Number.isNaN(low)) return `${figure}${suffix}${mark}`;
-  return `${figure} ${number(measured)} in ${number(low)} to ${number(high)} (${pText(p)}${suffix})${mark}`;
+  if (Number.isNaN(low)) return `${aggregate}${suffix}${mark}`;
+  return `${aggregate} ${number(measured)} in ${number(low)} to ${number(high)} (${pText(p)}${suffix})${mark}`;
 }
 
 function pText(p: number): string {

@@ -23,9 +23,10 @@ const PUBLISHED = "expected_all_workloads.csv";
 
 const USAGE = `Usage: npm run validate:gpu-packing -- FOLDER... --traces FOLDER [--random N]
 
-FOLDER      has arrival_order.csv, node_rank.csv and checkpoints.csv, or folders that do; its name is the trace's variant
+FOLDER      folder with arrival_order.csv, node_rank.csv and checkpoints.csv, named after the trace variant,
+            or a folder of such folders
 --traces    folder with openb_node_list_gpu_node.csv and openb_pod_list_<variant>.csv
---random N  runs for the mean of the random policy, 0 for none (default ${RANDOM_RUNS})`;
+--random N  runs for the mean of the Random policy, or 0 to skip it (default ${RANDOM_RUNS})`;
 
 function main(args: readonly string[]): number {
   const options = read(args);

@@ -98,7 +98,7 @@ export function packPods(policy: string, input: PackingInput): PackedPod[] {
 }
 
 function capturing(factory: PluginFactory | undefined, onCreate: (plugin: GpuPlugin) => void): PluginFactory {
-  if (factory === undefined) throw new Error("the policy is on no shelf");
+  if (factory === undefined) throw new Error("the policy is not in the registry");
   return {
     ...factory,
     create: (args, context) => {

@@ -93,7 +93,7 @@ function caseOf(data: unknown, index: number): RecordedCase {
     const isAttempt = isObject(step) && isObject(step.pod) && (step.node ?? step.message) !== undefined;
     if (isAttempt || (isObject(step) && isObject(step.waiting))) continue;
     throw new UnreadableRecording(
-      `cases[${index}].steps[${i}]: expected a pod with its node or a message, or an event with who waited`,
+      `cases[${index}].steps[${i}]: expected a pod with its node or a message, or an event with the waiting pods`,
     );
   }
   return { seed: data.seed, steps: data.steps as RecordedCase["steps"] };

@@ -37,7 +37,7 @@ export function compareRequeues(
     for (const [label, event] of happened) {
       const ours = cluster.framework(pod)?.mayRequeue(pod, refusedBy, event);
       differences.same(
-        `${label} wakes ${key}, refused by ${refusedBy.join(" ")}`,
+        `${label} requeues ${key}, rejected by ${refusedBy.join(" ")}`,
         ours,
         events[label] ?? false,
       );

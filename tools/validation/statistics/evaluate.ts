@@ -36,15 +36,15 @@ export function evaluateTrials(batches: readonly TrialCounts[]): RateCheck[] {
   return [
     {
       passed: isNear(alarms, FALSE_ALARMS, FALSE_ALARMS_OFF),
-      text: `equal policies called different in ${percent(alarms)} of ${studies} studies (5 % ± 2)`,
+      text: `identical policies reported as different in ${percent(alarms)} of ${studies} studies (5 % ± 2)`,
     },
     {
       passed: found >= FOUND_MIN,
-      text: `a planted difference of one standard deviation found in ${percent(found)} (at least 95 %)`,
+      text: `an injected difference of one standard deviation detected in ${percent(found)} (at least 95 %)`,
     },
     {
       passed: isNear(covered, COVERED, COVERED_OFF),
-      text: `the mean queue of M/M/2 covered by ${percent(covered)} of intervals (95 % ± 1.5); ${queue.toFixed(4)} over all runs, ${QUEUE_MEAN.toFixed(4)} by formula`,
+      text: `the mean M/M/2 queue length covered by ${percent(covered)} of intervals (95 % ± 1.5); ${queue.toFixed(4)} over all runs, ${QUEUE_MEAN.toFixed(4)} by formula`,
     },
   ];
 }

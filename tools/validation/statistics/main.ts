@@ -18,9 +18,13 @@ const BATCH = 10;
 
 async function main(args: readonly string[], terminal: Terminal): Promise<number> {
   const program = new Command("npm run validate:statistics --")
-    .description("Plays studies whose right answer is known and counts how often the statistics give it.")
-    .addOption(wholeNumber("--studies <n>", "how many of each kind", 2).default(STUDIES))
-    .addOption(wholeNumber("--first <n>", "number of the first; each has draws of its own", 0).default(0))
+    .description(
+      "Simulates studies with known answers and counts how often the statistical tests are correct.",
+    )
+    .addOption(wholeNumber("--studies <n>", "number of studies of each kind", 2).default(STUDIES))
+    .addOption(
+      wholeNumber("--first <n>", "number of the first study, which determines its seed", 0).default(0),
+    )
     .addOption(wholeNumber("--workers <n>", "worker threads", 1).default(availableParallelism()))
     .exitOverride();
   let options: { readonly studies: number; readonly first: number; readonly workers: number };

@@ -104,7 +104,7 @@ function seeded({ model }: StudyModel, study: number): StudyModel["model"] {
 function primaryOf({ metrics }: ReturnType<typeof simulate>): number {
   return present(
     metrics.find(({ metric }) => metric === PRIMARY),
-    "every run has the declared metric",
+    "every run has the primary metric",
   ).value;
 }
 
@@ -117,8 +117,8 @@ function coin(name: string): PluginFactory {
     name,
     dependsOn: "cluster",
     create: ({ streams }) => {
-      const draws = streams.counted(name);
-      return { score: (_view, pod, node) => Math.floor(101 * draws.uniform(podNumber(pod), node)) };
+      const random = streams.counted(name);
+      return { score: (_view, pod, node) => Math.floor(101 * random.uniform(podNumber(pod), node)) };
     },
   });
 }
