@@ -88,7 +88,7 @@ export function usersOfServices(
           : `; ${other.route.kind} ${other.route.metadata.namespace}/${other.route.metadata.name} takes those with ${describeConditions(other.rule)}`;
       return refuse("host", `expected ${wanted}: the proxies answer ${status}${taken}`, host);
     }
-    return shares.map(({ backend, share, refusal }) => {
+    return shares.map(({ backend, fraction: share, refusal }) => {
       if (refusal === undefined) return { service: backend.service, written, index, share };
       const [namespace = "", name = ""] = backend.service.split("/");
       const known = refusal.missing === "port" ? `${name}:${backend.port}` : name;

@@ -116,7 +116,7 @@ export class Webhooks {
     if (picked === undefined) return 0;
     const pod = this.#core.store.pod(picked);
     if (this.#answers.reaches(centre, pod)) return undefined;
-    const timesOut = this.#answers.isRetried({ refused: false, silent: true, tries: 1 }, centre, pod);
+    const timesOut = this.#answers.isRetried({ onRefusal: false, onTimeout: true, tries: 1 }, centre, pod);
     return timesOut ? timeoutSeconds * SECOND : 0;
   }
 

@@ -78,7 +78,7 @@ export class ClusterAutoscaler {
   #run(): void {
     this.#groups.reconcileRequests();
     const { store, sim } = this.#core;
-    const health = () => ({ found: isUnhealthy(store.nodes), untilUs: Number.POSITIVE_INFINITY });
+    const health = () => ({ result: isUnhealthy(store.nodes), untilUs: Number.POSITIVE_INFINITY });
     if (this.#lastHealth.getOrRun(sim.now, [store.revision], health)) {
       this.#memory = EMPTY_SCALE_DOWN_MEMORY;
       return;
@@ -109,7 +109,7 @@ export class ClusterAutoscaler {
     const pending = pods.map((pod) => this.#simulations.infoOf(pod));
     const upcoming = this.#groups.groups.flatMap(({ orders }) => [...orders.keys()]);
     const simulation = this.#simulations.snapshot(upcoming, this.#removals.nodes);
-    const found: ScaleUp = scaleUp({
+    const result: ScaleUp = scaleUp({
       simulation,
       machines: simulation.nodes.map((node) => ({ capacity: this.#simulations.factsOf(node).allocatable })),
       groups: this.#groups.groups.map((group) => this.#groupOf(group)),
@@ -122,7 +122,7 @@ export class ClusterAutoscaler {
       },
     });
     // The expander's random choice depends on the time, so a result that chose an option cannot be reused.
-    return { found, untilUs: found.chosen === undefined ? this.#groups.backoffEndsUs : sim.now };
+    return { result, untilUs: result.chosen === undefined ? this.#groups.backoffEndsUs : sim.now };
   }
 
   #scaleDown(): void {
@@ -132,12 +132,12 @@ export class ClusterAutoscaler {
       return;
     const intervalUs = now - (this.#memory.lastPassUs ?? Number.NEGATIVE_INFINITY);
     const inputs = [...inputsOf(this.#core, this.#groups, this.#removals), intervalUs];
-    const found = this.#lastDown.getOrRun(now, inputs, () => this.#planScaleDown(options));
-    this.#memory = { ...found.memory, lastPassUs: now };
+    const result = this.#lastDown.getOrRun(now, inputs, () => this.#planScaleDown(options));
+    this.#memory = { ...result.memory, lastPassUs: now };
     if (now - this.#lastScaleUpUs < delayAfterAddUs) return;
     this.#removals.begin(
-      found.deleteEmpty.map(({ node }) => node),
-      found.deleteDrain.map(({ node }) => node),
+      result.deleteEmpty.map(({ node }) => node),
+      result.deleteDrain.map(({ node }) => node),
     );
   }
 
@@ -162,8 +162,8 @@ export class ClusterAutoscaler {
       options,
       deleting: this.#removals.nodes,
     };
-    const found = scaleDown(facts, this.#memory);
-    return { found, untilUs: repeatsUntilUs(facts, this.#memory, found) };
+    const result = scaleDown(facts, this.#memory);
+    return { result, untilUs: repeatsUntilUs(facts, this.#memory, result) };
   }
 
   #groupOf(group: Group): NodeGroup {

@@ -98,7 +98,7 @@ export class Karpenter {
     const simulation = this.#simulations.snapshot(this.#upcomingNodes(), this.#removals.nodes);
     const pods = pending.map((pod) => this.#simulations.infoOf(pod));
     return {
-      found: provision(simulation, pods, this.#types()).launches,
+      result: provision(simulation, pods, this.#types()).launches,
       untilUs: this.#groups.backoffEndsUs,
     };
   }
@@ -117,15 +117,15 @@ export class Karpenter {
     if (now < dueUs) return;
     this.#lastConsolidationUs = now;
     const inputs = inputsOf(this.#core, this.#groups, this.#removals);
-    const found = this.#lastConsolidation.getOrRun(now, inputs, () => this.#findConsolidation());
-    const key = found === undefined ? "" : `${found.nodes.join()}/${found.replacement?.name ?? ""}`;
+    const result = this.#lastConsolidation.getOrRun(now, inputs, () => this.#findConsolidation());
+    const key = result === undefined ? "" : `${result.nodes.join()}/${result.replacement?.name ?? ""}`;
     this.#awaitingValidation = undefined;
-    if (found === undefined) return;
+    if (result === undefined) return;
     if (awaiting?.key !== key) this.#awaitingValidation = { key, sinceUs: now };
-    else if (found.replacement === undefined) this.#removals.begin([], found.nodes);
+    else if (result.replacement === undefined) this.#removals.begin([], result.nodes);
     else {
-      const fresh = this.#launch(found.replacement);
-      if (fresh !== undefined) this.#replacing = { fresh, old: found.nodes };
+      const fresh = this.#launch(result.replacement);
+      if (fresh !== undefined) this.#replacing = { fresh, old: result.nodes };
     }
   }
 
@@ -152,7 +152,7 @@ export class Karpenter {
       if (consolidatableUs > sim.now) untilUs = Math.min(untilUs, consolidatableUs);
       return consolidatableUs <= sim.now;
     };
-    const found = consolidate({
+    const result = consolidate({
       simulation: this.#simulations.snapshot([], new Set()),
       nodes: existing
         .filter(
@@ -169,7 +169,7 @@ export class Karpenter {
       allowed: allowedDisruptions(budget, existing.length, this.#removals.nodes.size, unready),
       onlyEmpty,
     });
-    return { found, untilUs };
+    return { result, untilUs };
   }
 
   *#upcomingNodes(): Iterable<number> {

@@ -9,7 +9,7 @@ import type { NodeRemovals } from "./node-removals.js";
 
 /** The result of a pass. Until `untilUs`, another pass with the same inputs would return the same result. */
 export interface PassResult<T> {
-  readonly found: T;
+  readonly result: T;
   readonly untilUs: Micros;
 }
 
@@ -42,6 +42,6 @@ export class PassCache<T> {
       this.#cached = pass();
       this.#inputs = inputs;
     }
-    return this.#cached.found;
+    return this.#cached.result;
   }
 }

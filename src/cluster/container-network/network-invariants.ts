@@ -25,7 +25,7 @@ export function checkPodNetwork(
   for (const pod of pods) {
     // If two containers want the same port, one of them crash-loops, so the pod can never be Ready.
     if (pod.ready && hasPortConflict(pod)) violated("oneStack", nameOf(pod));
-    const offset = addresses.placeOf(pod);
+    const offset = addresses.offsetOf(pod);
     if (addresses.allocationsOf(pod) !== (offset === undefined ? 0 : 1)) violated("perPod", nameOf(pod));
     if (offset === undefined) continue;
     const address = `${pod.node}/${offset}`;

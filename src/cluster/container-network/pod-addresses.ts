@@ -96,7 +96,7 @@ export class PodAddresses {
   }
 
   /** Returns the offset of the pod's address in its node's range, or undefined if it has none. */
-  placeOf(pod: PodRecord): number | undefined {
+  offsetOf(pod: PodRecord): number | undefined {
     return this.#addressOf.get(pod.id)?.offset;
   }
 

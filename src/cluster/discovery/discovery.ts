@@ -22,7 +22,7 @@ const STEPS = 10;
 interface Call extends CallModel {
   readonly callee: number;
   /** The cached success probability by the caller's centre. Cleared when a dependency changes. */
-  readonly chances: number[];
+  readonly successRates: number[];
 }
 
 /** The calls that the pods of one workload make. */
@@ -32,7 +32,7 @@ interface Dependencies {
    * The cached result of {@link Discovery.callSuccessRate} by centre. Undefined if the result differs between
    * pods.
    */
-  readonly answered: number[] | undefined;
+  readonly rates: number[] | undefined;
 }
 
 /** Provides the success rate of requests to a Service. `from` is the calling workload. */
@@ -84,21 +84,21 @@ export class Discovery {
   readonly #successRatesByNode = new Map<string, number>();
 
   /** Must be called after the initial objects are in the store. */
-  constructor(core: ClusterCore, model: DiscoveryModel, started: StartedPods, answered: SuccessRates) {
+  constructor(core: ClusterCore, model: DiscoveryModel, started: StartedPods, rates: SuccessRates) {
     this.#core = core;
     this.#model = model;
     this.#started = started;
-    this.#successRates = answered;
+    this.#successRates = rates;
     this.#dnsDownSinceUs = core.model.topology.centres.map(() => -1);
     const { server, nodeLocal } = model.dns;
     this.#dnsService = server === undefined ? -1 : this.#idOf(server);
     for (const workload of new Set(model.calls.map(({ from }) => from))) {
       const own = model.calls.filter(({ from }) => from === workload);
-      const calls = own.map((call) => ({ ...call, callee: this.#idOf(call), chances: [] }));
+      const calls = own.map((call) => ({ ...call, callee: this.#idOf(call), successRates: [] }));
       const isSameForAllPods = calls.every(
         ({ by, callee }) => by !== "environment" && !this.#isNodeLocal(callee),
       );
-      this.#dependencies.set(workload, { calls, answered: isSameForAllPods ? [] : undefined });
+      this.#dependencies.set(workload, { calls, rates: isSameForAllPods ? [] : undefined });
     }
     this.#allCalls = [...this.#dependencies.values()].flatMap(({ calls }) => calls);
     for (const later of model.later) {
@@ -170,11 +170,11 @@ export class Discovery {
   /** Discards the cached probabilities that depend on the Service, or all of them if no Service is given. */
   invalidate(service = ALL): void {
     const isDnsAffected = this.#isAffected(this.#dnsService, service);
-    for (const { calls, answered } of this.#dependencies.values()) {
-      for (const { callee, by, chances } of calls) {
+    for (const { calls, rates } of this.#dependencies.values()) {
+      for (const { callee, by, successRates } of calls) {
         if (!(by === "dns" && isDnsAffected) && !this.#isAffected(callee, service)) continue;
-        chances.length = 0;
-        if (answered !== undefined) answered.length = 0;
+        successRates.length = 0;
+        if (rates !== undefined) rates.length = 0;
       }
     }
     this.#successRatesByNode.clear();
@@ -186,15 +186,15 @@ export class Discovery {
   }
 
   /** Returns the probability that all the calls that the pod makes for one request succeed. */
-  answered(pod: PodRecord, centre: number): number {
+  callSuccessRate(pod: PodRecord, centre: number): number {
     const dependencies = this.#dependencies.get(pod.workload);
     if (dependencies === undefined) return 1;
-    const known = dependencies.answered?.[centre];
+    const known = dependencies.rates?.[centre];
     if (known !== undefined) return known;
     let probability = 1;
     for (const call of dependencies.calls)
       probability *= 1 - call.share * (1 - this.#callSuccessRate(call, pod, centre));
-    if (dependencies.answered !== undefined) dependencies.answered[centre] = probability;
+    if (dependencies.rates !== undefined) dependencies.rates[centre] = probability;
     return probability;
   }
 
@@ -215,7 +215,7 @@ export class Discovery {
     if (this.#dnsService < 0) return false;
     const { sim } = this.#core;
     const successRates = this.#successRates.successRates(this.#dnsService, NODE);
-    this.#reportOutage(successRates.every((share) => share === 0));
+    this.#reportOutage(successRates.every((rate) => rate === 0));
     if (!dns.nodeLocal) return false;
     let hasChanged = false;
     for (const [centre, sinceUs] of this.#dnsDownSinceUs.entries()) {
@@ -285,12 +285,12 @@ export class Discovery {
       this.#successRatesByNode.set(key, known);
       return known;
     }
-    if (call.chances.length === 0) {
-      const answered = this.#successRates.successRates(call.callee, call.from);
-      for (const [from, share] of answered.entries())
-        call.chances.push(this.#successProbability(call, from, share));
+    if (call.successRates.length === 0) {
+      const rates = this.#successRates.successRates(call.callee, call.from);
+      for (const [from, rate] of rates.entries())
+        call.successRates.push(this.#successProbability(call, from, rate));
     }
-    return call.chances[centre] ?? 0;
+    return call.successRates[centre] ?? 0;
   }
 
   /** Whether the Service has internalTrafficPolicy Local. */
@@ -302,11 +302,11 @@ export class Discovery {
    * Returns the call's success probability including DNS and retries. `calleeRate` is the success rate of one
    * request from this centre.
    */
-  #successProbability(call: Call, centre: number, answered: number): number {
+  #successProbability(call: Call, centre: number, calleeRate: number): number {
     const resolved = call.by === "dns" ? this.#resolutionRate(call, centre) : 1;
     // With session affinity, every retry goes to the pod that failed the first attempt.
     const isSticky = this.#core.store.service(call.callee).routing?.sticky === true;
-    const [once, always] = isSticky ? [resolved, answered] : [resolved * answered, 1];
+    const [once, always] = isSticky ? [resolved, calleeRate] : [resolved * calleeRate, 1];
     let lost = 1;
     for (let tries = 0; tries <= call.retries; tries++) lost *= 1 - once;
     return (1 - lost) * always;

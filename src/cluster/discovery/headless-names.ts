@@ -80,7 +80,7 @@ export class HeadlessNames {
   cachedEndpoints(
     service: number,
     centre: number,
-  ): readonly { readonly pods: readonly number[]; readonly share: number }[] | undefined {
+  ): readonly { readonly pods: readonly number[]; readonly fraction: number }[] | undefined {
     const versions = this.#versions.get(service * CENTRES_END + centre);
     if (versions === undefined || versions.length < 2) return undefined;
     const { now } = this.#core.sim;
@@ -88,7 +88,7 @@ export class HeadlessNames {
       const next = versions[index + 1];
       const older = index === 0 ? 0 : staleFraction(this.#nodeLocal, this.#cacheUs, now - sinceUs);
       const all = next === undefined ? 1 : staleFraction(this.#nodeLocal, this.#cacheUs, now - next.sinceUs);
-      return { pods, share: all - older };
+      return { pods, fraction: all - older };
     });
   }
 

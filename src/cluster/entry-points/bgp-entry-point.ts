@@ -17,7 +17,7 @@ import { checkDetectionMs, checkRecoveryMs, type HostFailureMode, refuses } from
 import type { BgpEntryPointModel } from "./rules/model.js";
 import { checkTimingOf } from "./vrrp-entry-point.js";
 
-type LossCause = HostFailureMode | "unanswered";
+type LossCause = HostFailureMode | "checkFailed";
 
 export class BgpEntryPoint implements EntryPoint {
   readonly #model: BgpEntryPointModel;
@@ -38,7 +38,7 @@ export class BgpEntryPoint implements EntryPoint {
   constructor(model: BgpEntryPointModel, context: EntryPointContext) {
     this.#model = model;
     this.#context = context;
-    this.#lossCauses = model.hosts.map(() => "dark");
+    this.#lossCauses = model.hosts.map(() => "powerLoss");
     const { topology } = context.core.model;
     this.#routes = topology.centres.map(() =>
       model.hosts.map((_, hostIndex) => {
@@ -82,8 +82,8 @@ export class BgpEntryPoint implements EntryPoint {
         if (isReachable && passesCheck)
           views.setActual(index, true, () => this.#recoveryDelayUs(index, hostIndex));
         else {
-          const cause = isReachable ? "unanswered" : this.#context.failureModeOf(host);
-          if (views.isTrue(index)) this.#lossCauses[hostIndex] = cause;
+          const cause = isReachable ? "checkFailed" : this.#context.failureModeOf(host);
+          if (views.isUp(index)) this.#lossCauses[hostIndex] = cause;
           views.setActual(index, false, () => this.#withdrawalDelayUs(hostIndex, cause));
         }
       }
@@ -105,7 +105,7 @@ export class BgpEntryPoint implements EntryPoint {
   #withdrawalDelayUs(hostIndex: number, cause: LossCause): Micros {
     const { holdUs, bfd, check, hosts } = this.#model;
     const random = this.#randomFor(hostIndex);
-    if (cause === "unanswered") {
+    if (cause === "checkFailed") {
       return check === undefined
         ? 0
         : checkDetectionMs(checkTimingOf(check), "killed", random()) * MILLISECOND;
@@ -121,8 +121,8 @@ export class BgpEntryPoint implements EntryPoint {
   #recoveryDelayUs(index: number, hostIndex: number): Micros {
     const { check } = this.#model;
     const random = this.#randomFor(hostIndex);
-    const cause = this.#lossCauses[hostIndex] ?? "dark";
-    if (cause === "unanswered") {
+    const cause = this.#lossCauses[hostIndex] ?? "powerLoss";
+    if (cause === "checkFailed") {
       return check === undefined ? 0 : checkRecoveryMs(checkTimingOf(check), random()) * MILLISECOND;
     }
     const lostUs = this.#context.core.sim.now - (this.#withdrawnUs.get(index) ?? 0);
@@ -139,8 +139,8 @@ export class BgpEntryPoint implements EntryPoint {
     const atUs = this.#context.core.sim.now;
     if (!this.#context.views.isObservedUp(index)) {
       this.#withdrawnUs.set(index, atUs);
-      const cause = this.#lossCauses[hostIndex] ?? "dark";
-      if (cause !== "unanswered" && !refuses(cause)) {
+      const cause = this.#lossCauses[hostIndex] ?? "powerLoss";
+      if (cause !== "checkFailed" && !refuses(cause)) {
         const before = this.#errors.get(index);
         const waitMs = errorWaitMs(before?.waitMs, (atUs - (before?.atUs ?? 0)) / MILLISECOND);
         this.#errors.set(index, { atUs, waitMs });

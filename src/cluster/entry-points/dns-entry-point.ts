@@ -28,9 +28,9 @@ interface UserGroup {
   answerUs: Micros;
   sinceUs: Micros;
   /** For each centre, the fraction of resolvers that have it cached. */
-  held: ReadonlyMap<number, number>;
+  cached: ReadonlyMap<number, number>;
   /** The number of steps until all resolvers have the current record. */
-  left: number;
+  stepsLeft: number;
 }
 
 export class DnsEntryPoint implements EntryPoint {
@@ -55,7 +55,7 @@ export class DnsEntryPoint implements EntryPoint {
         (a, b) => distance(topology, id, a) - distance(topology, id, b) || a - b,
       );
       const answer = preferred[0] ?? NOWHERE;
-      return { preferred, answer, answerUs: 0, sinceUs: 0, held: new Map([[answer, 1]]), left: 0 };
+      return { preferred, answer, answerUs: 0, sinceUs: 0, cached: new Map([[answer, 1]]), stepsLeft: 0 };
     });
     this.#step = () => step(Math.max(1, Math.round(model.ttlUs / STEPS)));
   }
@@ -65,11 +65,11 @@ export class DnsEntryPoint implements EntryPoint {
   }
 
   forward(centre: number): readonly CentreFraction[] {
-    const cached = [...(this.#users[centre]?.held ?? [])];
+    const cached = [...(this.#users[centre]?.cached ?? [])];
     return cached
       .filter(([to]) => to !== NOWHERE)
       .sort(([a], [b]) => a - b)
-      .map(([to, share]) => ({ centre: to, share }));
+      .map(([to, fraction]) => ({ centre: to, fraction }));
   }
 
   refresh(): void {
@@ -83,7 +83,7 @@ export class DnsEntryPoint implements EntryPoint {
       views.setActual(index, isHealthy, () => {
         if (isHealthy) return checkRecoveryMs(check, random()) * MILLISECOND;
         return (
-          checkDetectionMs(check, core.network.isCentrePowered(centre) ? "killed" : "dark", random()) *
+          checkDetectionMs(check, core.network.isCentrePowered(centre) ? "killed" : "powerLoss", random()) *
           MILLISECOND
         );
       });
@@ -104,9 +104,9 @@ export class DnsEntryPoint implements EntryPoint {
     const now = this.#context.core.sim.now;
     let latest: UserGroup | undefined;
     for (const users of this.#users) {
-      if (users.left === 0) continue;
-      const part = 1 / users.left--;
-      users.held = movedTo(users.held, users.answer, () => part);
+      if (users.stepsLeft === 0) continue;
+      const part = 1 / users.stepsLeft--;
+      users.cached = movedTo(users.cached, users.answer, () => part);
       if (latest === undefined || users.answerUs > latest.answerUs) latest = users;
     }
     if (latest === undefined) return;
@@ -130,9 +130,9 @@ export class DnsEntryPoint implements EntryPoint {
       const best = users.preferred.find(isHealthy) ?? users.preferred[0] ?? NOWHERE;
       const answer = isServerUp ? best : NOWHERE;
       if (answer === users.answer) continue;
-      Object.assign(users, { answer, answerUs: core.sim.now, sinceUs, left: STEPS });
+      Object.assign(users, { answer, answerUs: core.sim.now, sinceUs, stepsLeft: STEPS });
       // Resolvers without a cached record query continuously, so they get the new one immediately.
-      users.held = movedTo(users.held, answer, (from) =>
+      users.cached = movedTo(users.cached, answer, (from) =>
         from === NOWHERE || this.#model.ttlUs === 0 ? 1 : 0,
       );
     }
@@ -140,7 +140,7 @@ export class DnsEntryPoint implements EntryPoint {
   }
 
   #scheduleStep(): void {
-    if (this.#isStepScheduled || this.#users.every(({ left: stepsLeft }) => stepsLeft === 0)) return;
+    if (this.#isStepScheduled || this.#users.every(({ stepsLeft }) => stepsLeft === 0)) return;
     this.#isStepScheduled = true;
     this.#step();
   }
@@ -154,11 +154,11 @@ function movedTo(
 ): ReadonlyMap<number, number> {
   const after = new Map<number, number>();
   let others = 0;
-  for (const [from, share] of cached) {
+  for (const [from, fraction] of cached) {
     const moving = from === answer ? 1 : part(from);
     if (moving === 1) continue;
-    after.set(from, share * (1 - moving));
-    others += share * (1 - moving);
+    after.set(from, fraction * (1 - moving));
+    others += fraction * (1 - moving);
   }
   if (others < 1) after.set(answer, 1 - others);
   return after;

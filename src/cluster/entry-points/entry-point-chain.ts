@@ -169,10 +169,10 @@ export class EntryPointChain {
     const position = this.#models.findLastIndex(({ kind }) => kind === "ingress" || kind === "nginx");
     const model = this.#models[position];
     if (model?.kind !== "ingress" && model?.kind !== "nginx") return NO_RETRY;
-    const silent = model.connectTimeoutUs < CLIENT_TIMEOUT_US;
+    const onTimeout = model.connectTimeoutUs < CLIENT_TIMEOUT_US;
     // nginx tries each upstream server once, which is more attempts than any user waits for, so the limit is
     // ignored.
-    const next = { refused: true, silent, tries: model.kind === "nginx" ? Infinity : model.tries };
+    const next = { onRefusal: true, onTimeout, tries: model.kind === "nginx" ? Infinity : model.tries };
     if (model.passive === undefined) return next;
     const { store } = this.#core;
     const service =
@@ -186,7 +186,7 @@ export class EntryPointChain {
       return this.#answers.isRetried(RETRY_ON_REFUSAL, entry, pod) ? 0 : model.connectTimeoutUs / MILLISECOND;
     };
     const ejections = new Ejections(model, model.passive, this.#contextOf(position), count, failsAfterMs);
-    return { ...next, asked: (id, entry, pods) => ejections.activePods(id, entry, pods) };
+    return { ...next, activePods: (id, entry, pods) => ejections.activePods(id, entry, pods) };
   }
 
   #contextOf(position: number): EntryPointContext {
@@ -215,9 +215,9 @@ export class EntryPointChain {
 
   #failureModeOf(host: EntryPointHost): HostFailureMode {
     const { network } = this.#core;
-    if (host.centre >= 0 && !network.isCentrePowered(host.centre)) return "dark";
-    if (host.node >= 0 && !network.isNodePowered(host.node)) return "dark";
-    if (!this.#killed.has(host)) return "cut";
+    if (host.centre >= 0 && !network.isCentrePowered(host.centre)) return "powerLoss";
+    if (host.node >= 0 && !network.isNodePowered(host.node)) return "powerLoss";
+    if (!this.#killed.has(host)) return "partitioned";
     return this.#stopped.has(host) ? "stopped" : "killed";
   }
 
@@ -225,19 +225,19 @@ export class EntryPointChain {
   #route(position: number, centre: number): readonly CentreFraction[] {
     const entryPoint = this.#entryPoints[position];
     if (entryPoint === undefined)
-      return this.#core.network.isCentrePowered(centre) ? [{ centre, share: 1 }] : [];
+      return this.#core.network.isCentrePowered(centre) ? [{ centre, fraction: 1 }] : [];
     // All clients use the outermost entry point's address. An inner one is bypassed in centres where it is
     // not present.
     if (position > 0 && !entryPoint.handles(centre)) return this.#route(position + 1, centre);
     const sums = new Map<number, number>();
     const withinCapacity = this.#withinCapacity(position);
-    for (const { centre: next, share: sent } of entryPoint.forward(centre)) {
-      const share = sent * withinCapacity;
+    for (const { centre: next, fraction: sent } of entryPoint.forward(centre)) {
+      const fraction = sent * withinCapacity;
       for (const entry of this.#route(position + 1, next)) {
-        sums.set(entry.centre, (sums.get(entry.centre) ?? 0) + share * entry.share);
+        sums.set(entry.centre, (sums.get(entry.centre) ?? 0) + fraction * entry.fraction);
       }
     }
-    return [...sums].sort(([a], [b]) => a - b).map(([at, share]) => ({ centre: at, share }));
+    return [...sums].sort(([a], [b]) => a - b).map(([at, fraction]) => ({ centre: at, fraction }));
   }
 
   /**
@@ -279,7 +279,7 @@ export class EntryPointChain {
   }
 }
 
-const RETRY_ON_REFUSAL: RetryPolicy = { ...NO_RETRY, refused: true };
+const RETRY_ON_REFUSAL: RetryPolicy = { ...NO_RETRY, onRefusal: true };
 
 /** How long users wait for a response (see network.ts). */
 const CLIENT_TIMEOUT_US = 5_000_000;

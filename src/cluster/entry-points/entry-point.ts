@@ -8,18 +8,18 @@ import type { EntryPointHost } from "./rules/model.js";
 /** A fraction of the requests, and the centre to which it is forwarded. */
 export interface CentreFraction {
   readonly centre: number;
-  readonly share: number;
+  readonly fraction: number;
 }
 
 /** How a proxy in front of the pods retries a failed request. */
 export interface RetryPolicy {
   /** Whether the proxy tries another pod after a refused connection, and (`onTimeout`) after a timeout. */
-  readonly refused: boolean;
-  readonly silent: boolean;
+  readonly onRefusal: boolean;
+  readonly onTimeout: boolean;
   /** The maximum number of pods that one request is sent to. */
   readonly tries: number;
   /** Filters out the pods that the proxy has ejected. Undefined if it never ejects any. */
-  readonly asked?: (service: number, entry: number, pods: readonly number[]) => readonly number[];
+  readonly activePods?: (service: number, entry: number, pods: readonly number[]) => readonly number[];
 }
 
 export interface EntryPoint {
@@ -78,5 +78,5 @@ export function fractionsByCentre(
   for (const centre of centres) counts.set(centre, (counts.get(centre) ?? 0) + 1);
   return [...counts]
     .sort(([a], [b]) => a - b)
-    .map(([centre, count]) => ({ centre, share: count / targetCount }));
+    .map(([centre, count]) => ({ centre, fraction: count / targetCount }));
 }

@@ -31,7 +31,7 @@ export class IngressEntryPoint implements EntryPoint {
     const service = store.services.find(
       ({ namespace, name }) => namespace === model.namespace && name === model.service,
     );
-    assert(service !== undefined, `door ${model.name} stands behind a Service that exists`);
+    assert(service !== undefined, `the Service of entry point ${model.name} exists`);
     this.#service = service.id;
     const notify = (): void => context.changed({ sinceUs: sim.now, milestones: [], service: service.id });
     proxies.onChange((changed) => {

@@ -13,8 +13,8 @@ import { checkTimingOf } from "./vrrp-entry-point.js";
 interface CentreNodes {
   readonly ids: readonly number[];
   /** The number of nodes in rotation, and (`upInRotation`) how many of those are really up. */
-  believed: number;
-  wellBelieved: number;
+  inRotation: number;
+  upInRotation: number;
 }
 
 export class NodeBalancer implements EntryPoint {
@@ -39,7 +39,7 @@ export class NodeBalancer implements EntryPoint {
     const { topology } = context.core.model;
     this.#nodes = topology.centres.map(({ id }) => {
       const ids = topology.nodes.filter(({ centre }) => centre === id).map((node) => node.id);
-      return { ids, believed: ids.length, wellBelieved: ids.length };
+      return { ids, inRotation: ids.length, upInRotation: ids.length };
     });
   }
 
@@ -52,19 +52,19 @@ export class NodeBalancer implements EntryPoint {
   forward(centre: number): readonly CentreFraction[] {
     const hostCentre = this.#hostCentreFor(centre);
     if (hostCentre < 0) return [];
-    let believed = 0;
+    let inRotation = 0;
     let reached = 0;
     const available: CentreFraction[] = [];
     for (const to of this.#centresFrom(hostCentre)) {
       const nodes = this.#nodes[to];
       if (nodes === undefined || !this.#isLinkObservedUp(hostCentre, to)) continue;
-      believed += nodes.believed;
-      if (nodes.wellBelieved === 0 || !reaches(this.#context.core, hostCentre, to)) continue;
-      reached += nodes.wellBelieved;
-      available.push({ centre: to, share: nodes.wellBelieved });
+      inRotation += nodes.inRotation;
+      if (nodes.upInRotation === 0 || !reaches(this.#context.core, hostCentre, to)) continue;
+      reached += nodes.upInRotation;
+      available.push({ centre: to, fraction: nodes.upInRotation });
     }
-    const all = this.#redispatches ? reached : believed;
-    return available.map(({ centre: to, share }) => ({ centre: to, share: share / all }));
+    const all = this.#redispatches ? reached : inRotation;
+    return available.map(({ centre: to, fraction }) => ({ centre: to, fraction: fraction / all }));
   }
 
   refresh(): void {
@@ -75,22 +75,22 @@ export class NodeBalancer implements EntryPoint {
         const index = this.#nodeViews.get(node);
         if (index === undefined && isUp) continue;
         const view = index ?? this.#addNode(node, nodes);
-        if (views.isTrue(view) === isUp) continue;
+        if (views.isUp(view) === isUp) continue;
         const name = `node/${core.model.topology.nodes[node]?.name}`;
         views.setActual(view, isUp, () => this.#delayUs(name, isUp));
       }
-      nodes.wellBelieved = 0;
+      nodes.upInRotation = 0;
       for (const node of nodes.ids) {
         const index = this.#nodeViews.get(node);
-        if (index === undefined || (views.isObservedUp(index) && views.isTrue(index))) nodes.wellBelieved++;
+        if (index === undefined || (views.isObservedUp(index) && views.isUp(index))) nodes.upInRotation++;
       }
     }
     this.#refreshLinks();
   }
 
   get description(): string {
-    const believed = this.#nodes.reduce((sum, nodes) => sum + nodes.believed, 0);
-    return `${believed} nodes in use`;
+    const inRotation = this.#nodes.reduce((sum, nodes) => sum + nodes.inRotation, 0);
+    return `${inRotation} nodes in use`;
   }
 
   /**
@@ -140,8 +140,8 @@ export class NodeBalancer implements EntryPoint {
     const index: number = views.add((sinceUs) => {
       // The view has just been updated, so it matches the node's real state.
       const delta = views.isObservedUp(index) ? 1 : -1;
-      nodes.believed += delta;
-      if (delta > 0) nodes.wellBelieved++;
+      nodes.inRotation += delta;
+      if (delta > 0) nodes.upInRotation++;
       this.#notify(sinceUs);
     });
     this.#nodeViews.set(node, index);
@@ -153,7 +153,7 @@ export class NodeBalancer implements EntryPoint {
     if (this.#model.kind !== "balancer") return Number.POSITIVE_INFINITY;
     const check = checkTimingOf(this.#model.check);
     const random = this.#context.randomFor(`${this.#model.name}/${subject}`);
-    if (!isUp) return haproxyDetectionMs(check, "cut", random()) * MILLISECOND;
+    if (!isUp) return haproxyDetectionMs(check, "partitioned", random()) * MILLISECOND;
     return checkRecoveryMs(check, random()) * MILLISECOND;
   }
 

@@ -21,11 +21,11 @@ interface CentreState {
   /** For each host, the index of the view that tracks whether it is available. */
   readonly hosts: readonly number[];
   /** The index of the view that tracks whether the routers' ARP entry for the address is correct. */
-  readonly heard: number;
+  readonly arpView: number;
   owner: number;
 }
 
-type LossCause = HostFailureMode | "unanswered";
+type LossCause = HostFailureMode | "checkFailed";
 
 export class VrrpEntryPoint implements EntryPoint {
   readonly #model: VrrpEntryPointModel;
@@ -37,13 +37,13 @@ export class VrrpEntryPoint implements EntryPoint {
   constructor(model: VrrpEntryPointModel, context: EntryPointContext) {
     this.#model = model;
     this.#context = context;
-    this.#lossCauses = model.hosts.map(() => "dark");
+    this.#lossCauses = model.hosts.map(() => "powerLoss");
     const { views, core } = context;
     this.#centres = core.model.topology.centres.map(({ id }) => {
       const hosts = model.hosts.map((_, host) =>
         views.add((sinceUs) => this.#onViewChanged(id, host, sinceUs)),
       );
-      return { centre: id, hosts, heard: views.add((sinceUs) => this.#notify(sinceUs)), owner: 0 };
+      return { centre: id, hosts, arpView: views.add((sinceUs) => this.#notify(sinceUs)), owner: 0 };
     });
   }
 
@@ -54,8 +54,8 @@ export class VrrpEntryPoint implements EntryPoint {
   forward(centre: number): readonly CentreFraction[] {
     const state = this.#centres[centre];
     const owner = state && this.#model.hosts[state.owner];
-    if (owner === undefined || !this.#context.views.isObservedUp(state?.heard ?? 0)) return [];
-    return this.#isReachable(centre, state?.owner ?? 0) ? [{ centre: owner.centre, share: 1 }] : [];
+    if (owner === undefined || !this.#context.views.isObservedUp(state?.arpView ?? 0)) return [];
+    return this.#isReachable(centre, state?.owner ?? 0) ? [{ centre: owner.centre, fraction: 1 }] : [];
   }
 
   refresh(): void {
@@ -69,8 +69,8 @@ export class VrrpEntryPoint implements EntryPoint {
         if (isReachable && passesCheck)
           views.setActual(index, true, () => this.#recoveryDelayUs(state, hostIndex));
         else {
-          const cause = isReachable ? "unanswered" : this.#context.failureModeOf(host);
-          if (views.isTrue(index)) this.#lossCauses[hostIndex] = cause;
+          const cause = isReachable ? "checkFailed" : this.#context.failureModeOf(host);
+          if (views.isUp(index)) this.#lossCauses[hostIndex] = cause;
           views.setActual(index, false, () => this.#failoverDelayUs(state, hostIndex, cause));
         }
       }
@@ -96,7 +96,7 @@ export class VrrpEntryPoint implements EntryPoint {
     const next = hosts.findIndex((_, other) => other !== hostIndex && this.#isReachable(state.centre, other));
     const priority = priorityOf(Math.max(0, next));
     const random = this.#randomFor(hostIndex);
-    if (cause === "unanswered" && check !== undefined) {
+    if (cause === "checkFailed" && check !== undefined) {
       return (
         (checkDetectionMs(checkTimingOf(check), "killed", random()) + skewMs(this.#settings, priority)) *
         MILLISECOND
@@ -115,14 +115,14 @@ export class VrrpEntryPoint implements EntryPoint {
     const { check } = this.#model;
     const random = this.#randomFor(hostIndex);
     const cause = this.#lossCauses[hostIndex];
-    if (cause === "cut" && hostIndex < state.owner) {
+    if (cause === "partitioned" && hostIndex < state.owner) {
       if (stepsDownSilently(priorityOf(state.owner), random())) {
-        this.#context.views.suspend(state.heard, staleNeighbourMs(random(), random()) * MILLISECOND);
+        this.#context.views.suspend(state.arpView, staleNeighbourMs(random(), random()) * MILLISECOND);
       }
       return 0;
     }
     const checkMs =
-      cause === "unanswered" && check !== undefined ? checkRecoveryMs(checkTimingOf(check), random()) : 0;
+      cause === "checkFailed" && check !== undefined ? checkRecoveryMs(checkTimingOf(check), random()) : 0;
     return (checkMs + preemptMs(this.#settings, priorityOf(hostIndex), random())) * MILLISECOND;
   }
 
@@ -136,7 +136,8 @@ export class VrrpEntryPoint implements EntryPoint {
     const { views } = this.#context;
     const isAvailable = (host: number): boolean => views.isObservedUp(state.hosts[host] ?? 0);
     const first = this.#model.hosts.findIndex((_, host) => isAvailable(host));
-    const stays = isAvailable(state.owner) && !this.#model.preempt && this.#lossCauses[hostIndex] !== "cut";
+    const stays =
+      isAvailable(state.owner) && !this.#model.preempt && this.#lossCauses[hostIndex] !== "partitioned";
     const owner = stays || first < 0 ? state.owner : first;
     if (owner === state.owner) return;
     state.owner = owner;

@@ -24,10 +24,13 @@ export class TrafficInvariants {
     let servedByStandby = false;
     for (const { id, name } of model.topology.centres) {
       let sum = 0;
-      for (const { centre, share } of traffic.entriesOf(id)) {
-        assert(share >= 0 && network.isCentrePowered(centre), `users of ${name} enter where there is power`);
-        sum += share;
-        servedByStandby ||= share > 0 && standby.includes(centre);
+      for (const { centre, fraction } of traffic.entriesOf(id)) {
+        assert(
+          fraction >= 0 && network.isCentrePowered(centre),
+          `users of ${name} enter where there is power`,
+        );
+        sum += fraction;
+        servedByStandby ||= fraction > 0 && standby.includes(centre);
       }
       assert(sum <= 1 + TOLERANCE, `users of ${name} enter once`);
     }

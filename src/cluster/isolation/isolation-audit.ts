@@ -287,7 +287,7 @@ export class IsolationAudit {
     const blastRadius = [...this.#blastRadii].flatMap(([{ workload }, radii]) =>
       radii.flatMap((radius, i): BlastRadiusRow[] => {
         radius.finish(horizonUs);
-        const { mean, worstShare, worstUs, worst } = radius;
+        const { mean, peak: worstShare, worstUs, worst } = radius;
         if (worstShare === 0) return [];
         return [
           {

@@ -144,8 +144,8 @@ export class Kubelets {
   }
 
   /** Sets the result of a running pod's readiness probe. The containers keep running. */
-  setWell(pod: PodRecord, ready: boolean): void {
-    this.#workers.setWell(pod, ready);
+  setReadiness(pod: PodRecord, ready: boolean): void {
+    this.#workers.setReadiness(pod, ready);
   }
 
   /** Kills a pod's containers, or its sandbox if `withSandbox` is true. */
@@ -162,7 +162,7 @@ export class Kubelets {
    * Updates the MemoryPressure condition of all nodes and reports the changes. `belowThreshold` holds the
    * nodes that are low on memory.
    */
-  lookedAtMemory(belowThreshold: ReadonlySet<number>): void {
+  reportMemoryPressure(belowThreshold: ReadonlySet<number>): void {
     for (const node of this.#workers.pressure.update(belowThreshold)) this.#scheduleStatusUpdate(node);
   }
 

@@ -139,7 +139,7 @@ export class PodWorkers {
   }
 
   /** Sets the result of a running pod's readiness probe, which fails while the pod responds too slowly. */
-  setWell(pod: PodRecord, ready: boolean): void {
+  setReadiness(pod: PodRecord, ready: boolean): void {
     const worker = this.#workers.find(pod.id);
     if (worker?.stage !== "running" || worker.status.phase !== "Running") return;
     worker.status.ready = ready;

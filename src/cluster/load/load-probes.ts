@@ -16,7 +16,7 @@ import { responseTime } from "./rules/queue.js";
 /** The kubelet's reactions to probe results. */
 export interface ProbedPods {
   /** Applies a readiness probe result. The containers keep running. */
-  setWell(pod: PodRecord, ready: boolean): void;
+  setReadiness(pod: PodRecord, ready: boolean): void;
   /** Restarts the pod's containers after a failed liveness probe. */
   restart(pod: PodRecord): void;
 }
@@ -53,7 +53,7 @@ export class LoadProbes {
       const before = probe.state.healthy;
       probe.state = afterProbe(probe.state, probe.rule, succeeded);
       if (probe.state.healthy === before) continue;
-      if (probe.kind === "readiness") this.#kubelets.setWell(load.pod, probe.state.healthy);
+      if (probe.kind === "readiness") this.#kubelets.setReadiness(load.pod, probe.state.healthy);
       else if (!probe.state.healthy) {
         if (atUs > this.#core.model.warmUpUs) this.restarts++;
         this.#kubelets.restart(load.pod);
@@ -64,9 +64,9 @@ export class LoadProbes {
 
   #probeSucceeds({ queue, pod }: PodLoad, { timeoutUs }: ProbeRule, atUs: Micros, index: number): boolean {
     if (queue === undefined) return true;
-    const { curve, inSystem, load, serviceUs, refusedShare } = queue;
+    const { curve, inSystem, load, serviceUs, refusedFraction } = queue;
     const { late } = responseTime(curve, inSystem, load, serviceUs, timeoutUs);
-    const failing = 1 - (1 - late) * (1 - refusedShare);
+    const failing = 1 - (1 - late) * (1 - refusedFraction);
     if (failing < 1e-6 || failing > 1 - 1e-6) return failing < 0.5;
     const stream = this.#core.streams.counted(`load/probes/${pod.workload}/${index}`);
     return stream.uniform(pod.id, atUs) >= failing;

@@ -45,10 +45,10 @@ export interface ServiceLoad {
   capacity: number;
   /** The mean response time in the last step. */
   responseUs: number;
-  share: number;
-  /** The number of requests that succeeded in time, and (`bad`) that failed, in the current step. */
-  good: number;
-  bad: number;
+  successRate: number;
+  /** The number of requests that succeeded in time, and (`failed`) that failed, in the current step. */
+  succeeded: number;
+  failed: number;
   sumUs: number;
   served: number;
   /** The totals at the end of the warm-up. */
@@ -109,7 +109,7 @@ export class Load {
    */
   start(): void {
     const { sim } = this.#core;
-    for (const { service, share } of this.services) this.#notify(service, share);
+    for (const { service, successRate } of this.services) this.#notify(service, successRate);
     sim.after(this.#stepUs, sim.kinds["load-step"], 0);
   }
 
@@ -162,9 +162,9 @@ export class Load {
       answered: 0,
       capacity: 0,
       responseUs: 0,
-      share: 1,
-      good: 0,
-      bad: 0,
+      successRate: 1,
+      succeeded: 0,
+      failed: 0,
       sumUs: 0,
       served: 0,
       before: { arrived: 0, answered: 0 },
@@ -212,11 +212,11 @@ export class Load {
     for (const [home, rate] of target.rates.entries()) {
       const requests = (all * rate) / base;
       let lost = 1;
-      for (const { centre, share } of this.#routing.entriesOf(home)) {
-        entering[centre] = (entering[centre] ?? 0) + requests * share;
-        lost -= share;
+      for (const { centre, fraction } of this.#routing.entriesOf(home)) {
+        entering[centre] = (entering[centre] ?? 0) + requests * fraction;
+        lost -= fraction;
       }
-      if (lost > 0) target.bad += requests * lost;
+      if (lost > 0) target.failed += requests * lost;
     }
     const { retryPolicy } = this.#routing;
     for (const [entry, requests] of entering.entries()) {
@@ -232,11 +232,11 @@ export class Load {
     const { outcomes } = this.#routing;
     const { discovery, headless } = outcomes;
     if (outcomes.isStandby(entry)) {
-      target.good += requests;
+      target.succeeded += requests;
       return;
     }
     const cached = headless.cachedEndpoints(target.service, entry);
-    if (discovery?.isCreated(target.service) === false) target.bad += requests;
+    if (discovery?.isCreated(target.service) === false) target.failed += requests;
     else if (cached === undefined) {
       const pods = outcomes.endpointsFor(target.service, entry, true);
       this.#distribute(
@@ -244,11 +244,11 @@ export class Load {
         entry,
         requests,
         retryPolicy,
-        retryPolicy.asked?.(target.service, entry, pods) ?? pods,
+        retryPolicy.activePods?.(target.service, entry, pods) ?? pods,
       );
     } else
-      for (const { pods, share } of cached)
-        this.#distribute(target, entry, requests * share, retryPolicy, pods);
+      for (const { pods, fraction } of cached)
+        this.#distribute(target, entry, requests * fraction, retryPolicy, pods);
   }
 
   /** Distributes requests evenly over these pods. */
@@ -264,19 +264,19 @@ export class Load {
     const { outcomes } = this.#routing;
     const isTried = (pod: PodRecord): boolean =>
       outcomes.reaches(entry, pod) || !outcomes.isRetried(retryPolicy, entry, pod);
-    const tried = retryPolicy.refused ? pods.filter((id) => isTried(store.pod(id))) : pods;
+    const tried = retryPolicy.onRefusal ? pods.filter((id) => isTried(store.pod(id))) : pods;
     if (tried.length === 0) {
-      target.bad += requests;
+      target.failed += requests;
       return;
     }
     const lost = requests * allTriesFailFraction(retryPolicy.tries, pods.length - tried.length, pods.length);
     const each = (requests - lost) / tried.length;
-    target.bad += lost;
+    target.failed += lost;
     for (const id of tried) {
       const pod = store.pod(id);
       const centre = centreOf(pod);
       const arriving = outcomes.reaches(entry, pod) ? each * (1 - outcomes.routes.loss(entry, centre)) : 0;
-      target.bad += each - arriving;
+      target.failed += each - arriving;
       if (arriving > 0)
         this.pods.partOf(this.pods.of(pod, this.#core.sim.now), target.service).arrivals += arriving;
     }
@@ -293,8 +293,8 @@ export class Load {
       for (const part of parts) {
         const target = this.#byId.get(part.service);
         if (target !== undefined) {
-          target.good += part.arrivals * callSuccessRate;
-          target.bad += part.arrivals * (1 - callSuccessRate);
+          target.succeeded += part.arrivals * callSuccessRate;
+          target.failed += part.arrivals * (1 - callSuccessRate);
         }
         part.arrivals = 0;
       }
@@ -312,7 +312,7 @@ export class Load {
     this.pods.recordUsage(load, cost, step.served, seconds, step.inSystem);
     const all = inSystem + arrivals;
     if (all <= 0) {
-      load.queue = { curve, inSystem: 0, load: 0, serviceUs: cost.serviceUs, refusedShare: 0 };
+      load.queue = { curve, inSystem: 0, load: 0, serviceUs: cost.serviceUs, refusedFraction: 0 };
       const [only] = parts;
       const target = only === undefined ? undefined : this.#byId.get(only.service);
       if (target !== undefined) target.capacity += perSecond;
@@ -320,22 +320,22 @@ export class Load {
     }
     const serviceUs = perSecond > 0 ? (curve.servers * SECOND) / perSecond : cost.serviceUs;
     const busy = capacity > 0 ? arrivals / capacity : 2;
-    const refusedShare = arrivals > 0 ? Math.min(1, step.refused / arrivals) : 0;
-    load.queue = { curve, inSystem: step.inSystem, load: busy, serviceUs, refusedShare };
+    const refusedFraction = arrivals > 0 ? Math.min(1, step.refused / arrivals) : 0;
+    load.queue = { curve, inSystem: step.inSystem, load: busy, serviceUs, refusedFraction };
     for (const part of parts) {
       const target = this.#byId.get(part.service);
-      const share = (part.inSystem + part.arrivals) / all;
-      part.inSystem = step.inSystem * share;
+      const fraction = (part.inSystem + part.arrivals) / all;
+      part.inSystem = step.inSystem * fraction;
       part.arrivals = 0;
       if (target === undefined) continue;
-      const served = step.served * share;
+      const served = step.served * fraction;
       const time = this.#responsesOf(target, part, load.queue);
       const late = callSuccessRate === 1 ? time.late : 1 - (1 - time.late) * callSuccessRate;
-      target.good += served * (1 - late);
-      target.bad += served * late + step.refused * share;
+      target.succeeded += served * (1 - late);
+      target.failed += served * late + step.refused * fraction;
       target.served += served;
       target.sumUs += served * time.spread.meanUs;
-      target.capacity += perSecond * share;
+      target.capacity += perSecond * fraction;
       if (this.#core.sim.now > this.#core.model.warmUpUs) target.times.add(served, time.spread);
     }
   }
@@ -355,27 +355,27 @@ export class Load {
 
   #finishStep(target: ServiceLoad, seconds: number): void {
     const { sim, model } = this.#core;
-    const { attempts, good, bad } = target;
+    const { attempts, succeeded, failed } = target;
     const before = { ...attempts.totals };
     // Retries are disabled during the warm-up, because the first seconds without pods would otherwise cause a
     // retry storm.
-    attempts.settle(good, bad, sim.now > model.warmUpUs);
-    target.answered = good / seconds;
+    attempts.settle(succeeded, failed, sim.now > model.warmUpUs);
+    target.answered = succeeded / seconds;
     target.responseUs = target.served > 0 ? target.sumUs / target.served : 0;
     // The success rate counts user requests rather than attempts, and ignores those that are still in
     // progress.
     const answered = attempts.totals.answered - before.answered;
     const ended = answered + attempts.totals.failed - before.failed;
-    const share = ended > 0 ? answered / ended : target.share;
+    const successRate = ended > 0 ? answered / ended : target.successRate;
     if (
-      Math.abs(share - target.share) > SUCCESS_RATE_STEP ||
-      (share !== target.share && (share === 0 || share === 1))
+      Math.abs(successRate - target.successRate) > SUCCESS_RATE_STEP ||
+      (successRate !== target.successRate && (successRate === 0 || successRate === 1))
     ) {
-      target.share = share;
-      this.#notify(target.service, share);
+      target.successRate = successRate;
+      this.#notify(target.service, successRate);
     }
-    target.good = 0;
-    target.bad = 0;
+    target.succeeded = 0;
+    target.failed = 0;
     target.sumUs = 0;
     target.served = 0;
     if (sim.now <= model.warmUpUs) {
@@ -389,13 +389,14 @@ export class Load {
     if (load === undefined) return;
     for (const { service, inSystem, arrivals } of load.parts) {
       const target = this.#byId.get(service);
-      if (target !== undefined) target.bad += inSystem + arrivals;
+      if (target !== undefined) target.failed += inSystem + arrivals;
     }
     this.pods.forget(pod.id);
   }
 
-  #notify(service: number, share: number): void {
-    for (const listener of this.#successRateListeners) listener(service, this.#core.sim.now, share, "load");
+  #notify(service: number, successRate: number): void {
+    for (const listener of this.#successRateListeners)
+      listener(service, this.#core.sim.now, successRate, "load");
   }
 }
 

@@ -25,7 +25,7 @@ export interface KilledPods {
   /** Marks the pod as Failed and stops it permanently. */
   evict(pod: PodRecord): void;
   /** Reports the nodes that are under memory pressure at an eviction manager poll. */
-  lookedAtMemory(underPressure: ReadonlySet<number>): void;
+  reportMemoryPressure(underPressure: ReadonlySet<number>): void;
 }
 
 interface User extends MemoryUser {
@@ -55,7 +55,7 @@ export class MemoryShortage {
       const underPressure = new Set<number>();
       for (const [node, users] of this.#users())
         if (this.#relieve(node, users, isPoll)) underPressure.add(node);
-      if (isPoll) pods.lookedAtMemory(underPressure);
+      if (isPoll) pods.reportMemoryPressure(underPressure);
     });
   }
 

@@ -17,7 +17,7 @@ type Sums = Float64Array;
 
 interface WeightedPath {
   readonly key: number;
-  readonly share: number;
+  readonly fraction: number;
 }
 
 /** The current request paths of a Service, and since when they have applied. */
@@ -90,17 +90,17 @@ export class Latency {
     const spanUs = sim.now - Math.max(paths.sinceUs, model.warmUpUs);
     paths.sinceUs = sim.now;
     if (spanUs <= 0) return;
-    for (const { key, share } of paths.entries)
-      this.#entries[key] = (this.#entries[key] ?? 0) + share * spanUs;
-    for (const { key, share } of paths.pods) this.#pods[key] = (this.#pods[key] ?? 0) + share * spanUs;
+    for (const { key, fraction } of paths.entries)
+      this.#entries[key] = (this.#entries[key] ?? 0) + fraction * spanUs;
+    for (const { key, fraction } of paths.pods) this.#pods[key] = (this.#pods[key] ?? 0) + fraction * spanUs;
   }
 
   #entriesOf(service: number): readonly WeightedPath[] {
     const entries: WeightedPath[] = [];
     for (let home = 0; home < this.#centres; home++) {
       for (const entry of this.#traffic.entriesOf(home)) {
-        const share = entry.share * this.#traffic.successRateAt(service, entry.centre);
-        if (share > 0) entries.push({ key: this.#key(service, home, entry.centre), share });
+        const fraction = entry.fraction * this.#traffic.successRateAt(service, entry.centre);
+        if (fraction > 0) entries.push({ key: this.#key(service, home, entry.centre), fraction });
       }
     }
     return entries;
@@ -109,8 +109,8 @@ export class Latency {
   #podsOf(service: number): readonly WeightedPath[] {
     const pods: WeightedPath[] = [];
     for (const [entry, fractions] of this.#traffic.outcomes.byCentre(service).entries()) {
-      for (const [centre, share] of fractions.entries()) {
-        if (share > 0) pods.push({ key: this.#key(service, entry, centre), share });
+      for (const [centre, fraction] of fractions.entries()) {
+        if (fraction > 0) pods.push({ key: this.#key(service, entry, centre), fraction });
       }
     }
     return pods;
@@ -178,8 +178,8 @@ export class Latency {
     const { discovery } = this.#traffic.outcomes;
     if (discovery === undefined) return 0;
     let us = 0;
-    for (const { callee, share, by } of discovery.callsOf(service)) {
-      if (!random.happens(share)) continue;
+    for (const { callee, share: fraction, by } of discovery.callsOf(service)) {
+      if (!random.happens(fraction)) continue;
       const pod = this.#pick(this.#pods, callee, centre, random);
       if (pod < 0) continue;
       if (by === "dns") us += this.#times.tripUs(centre, centre, random);
@@ -239,7 +239,7 @@ function quantilesOf(samples: readonly Samples[], low: number, high: number): re
   const [only, another] = samples;
   if (only !== undefined && another === undefined) {
     const { sorted } = only;
-    return [low, high].flatMap((share) => sorted[Math.ceil(share * sorted.length) - 1] ?? []);
+    return [low, high].flatMap((fraction) => sorted[Math.ceil(fraction * sorted.length) - 1] ?? []);
   }
   const weight = samples.reduce((sum, one) => sum + one.sorted.length * one.weight, 0);
   let leftLow = low * weight;

@@ -14,7 +14,7 @@ import type { PodRecord } from "../store/records.js";
 import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
 
 /** Each request goes to one pod and is not retried. */
-export const NO_RETRY: RetryPolicy = { refused: false, silent: false, tries: 1 };
+export const NO_RETRY: RetryPolicy = { onRefusal: false, onTimeout: false, tries: 1 };
 
 /**
  * A summary of a list of endpoints. It does not depend on the caller's centre, so it can be shared between
@@ -141,9 +141,9 @@ export class RequestOutcomes {
     const cached = this.headless.cachedEndpoints(service, entry);
     if (cached === undefined) {
       const pods = this.endpointsFor(service, entry, from === this.#usersFrom, node);
-      return rateOf(retryPolicy.asked?.(service, entry, pods) ?? pods);
+      return rateOf(retryPolicy.activePods?.(service, entry, pods) ?? pods);
     }
-    return cached.reduce((sum, { pods, share }) => sum + share * rateOf(pods), 0);
+    return cached.reduce((sum, { pods, fraction }) => sum + fraction * rateOf(pods), 0);
   }
 
   /** Summarises the pods as seen by the workload `from`, or by external users. */
@@ -172,16 +172,16 @@ export class RequestOutcomes {
     entry: number,
     retryPolicy: RetryPolicy,
   ): number {
-    let tried = pods - (retryPolicy.silent ? silent : 0);
+    let tried = pods - (retryPolicy.onTimeout ? silent : 0);
     let answered = 0;
     for (let centre = 0; centre < answering.length; centre++) {
       const alive = serving[centre] ?? 0;
       const dead = refusing[centre] ?? 0;
       if (alive + dead === 0) continue;
       if (this.routes.connected(entry, centre)) {
-        if (retryPolicy.refused) tried -= dead;
+        if (retryPolicy.onRefusal) tried -= dead;
         if (alive > 0) answered += (answering[centre] ?? 0) * (1 - this.routes.loss(entry, centre));
-      } else if (retryPolicy.silent) tried -= alive + dead;
+      } else if (retryPolicy.onTimeout) tried -= alive + dead;
     }
     if (tried === 0) return 0;
     return (answered / tried) * (1 - allTriesFailFraction(retryPolicy.tries, pods - tried, pods));
@@ -200,7 +200,9 @@ export class RequestOutcomes {
       // The proxies of all centres usually have the same endpoint list.
       if (pods !== tried) serving = this.#servingByCentre(pods);
       tried = pods;
-      return serving.map((share, centre) => (share > 0 && this.routes.connected(entry, centre) ? share : 0));
+      return serving.map((fraction, centre) =>
+        fraction > 0 && this.routes.connected(entry, centre) ? fraction : 0,
+      );
     });
   }
 
@@ -236,7 +238,7 @@ export class RequestOutcomes {
 
   /** Returns the probability that the pod's calls to other Services succeed. */
   callSuccessRate(pod: PodRecord, centre: number): number {
-    return this.discovery?.answered(pod, centre) ?? 1;
+    return this.discovery?.callSuccessRate(pod, centre) ?? 1;
   }
 
   /** Whether the pod is serving and reachable from the entry centre. */
@@ -263,6 +265,6 @@ export class RequestOutcomes {
       node >= 0 &&
       this.routes.reachesNode(node) &&
       this.routes.connected(entry, this.#centreOfNode[node] ?? -1);
-    return refuses ? retryPolicy.refused : retryPolicy.silent;
+    return refuses ? retryPolicy.onRefusal : retryPolicy.onTimeout;
   }
 }

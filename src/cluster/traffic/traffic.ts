@@ -41,7 +41,7 @@ export type SuccessRateListener = (
  * Models keep-alive connections as unlimited retries: connections to dead pods are soon replaced, and the
  * others stay with a live pod.
  */
-export const KEEP_ALIVE: RetryPolicy = { refused: true, silent: true, tries: Infinity };
+export const KEEP_ALIVE: RetryPolicy = { onRefusal: true, onTimeout: true, tries: Infinity };
 
 /**
  * `service` is undefined if all Services are affected. `podsChanged` is true if the serving pods may have
@@ -287,7 +287,7 @@ export class Traffic {
   }
 
   #onEntryChanged(): void {
-    const hasEjection = this.retryPolicy.asked !== undefined;
+    const hasEjection = this.retryPolicy.activePods !== undefined;
     for (const [service, flow] of this.#flows) {
       const successRate = hasEjection
         ? this.#computeSuccessRate(service, flow)
@@ -341,8 +341,8 @@ export class Traffic {
     if (flow.total === 0) return 0;
     let answered = 0;
     for (let home = 0; home < flow.rates.length; home++) {
-      for (const { centre, share: successRate } of this.#entries.entriesOf(home)) {
-        answered += (flow.rates[home] ?? 0) * successRate * (flow.successRateAt[centre] ?? 0);
+      for (const { centre, fraction } of this.#entries.entriesOf(home)) {
+        answered += (flow.rates[home] ?? 0) * fraction * (flow.successRateAt[centre] ?? 0);
       }
     }
     return answered / flow.total;

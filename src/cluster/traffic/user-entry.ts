@@ -12,7 +12,7 @@ interface Entry {
   /** The centre where the users currently enter. */
   at: number;
   /** The centre to which they are failing over, or -1. */
-  goingTo: number;
+  failoverTarget: number;
   generation: number;
 }
 
@@ -29,8 +29,8 @@ export class UserEntries {
   constructor(core: ClusterCore) {
     const { centres } = core.model.topology;
     this.#core = core;
-    this.#entries = centres.map(({ id }) => ({ at: id, goingTo: -1, generation: 0 }));
-    this.#allToCentre = centres.map(({ id }) => [{ centre: id, share: 1 }]);
+    this.#entries = centres.map(({ id }) => ({ at: id, failoverTarget: -1, generation: 0 }));
+    this.#allToCentre = centres.map(({ id }) => [{ centre: id, fraction: 1 }]);
     this.#preferences = centres.map((home) => {
       const distance = ({ id, site }: (typeof centres)[number]): number =>
         id === home.id ? 0 : site === home.site ? 1 : 2;
@@ -68,10 +68,10 @@ export class UserEntries {
     const wanted = this.#preferences[home]?.find((centre) => network.isCentrePowered(centre)) ?? entry.at;
     if (wanted === entry.at) {
       // Cancel any pending failover: the centre recovered in time, or there is no other centre to use.
-      entry.goingTo = -1;
+      entry.failoverTarget = -1;
       entry.generation++;
-    } else if (wanted !== entry.goingTo) {
-      entry.goingTo = wanted;
+    } else if (wanted !== entry.failoverTarget) {
+      entry.failoverTarget = wanted;
       const delay = noise.us("entry-failover", model.network.entryFailoverUs);
       sim.after(delay, sim.kinds["entry-failover"], home, ++entry.generation);
     }
@@ -80,8 +80,8 @@ export class UserEntries {
   #completeFailover(home: number, generation: number): void {
     const entry = this.#entry(home);
     if (entry.generation !== generation) return;
-    entry.at = entry.goingTo;
-    entry.goingTo = -1;
+    entry.at = entry.failoverTarget;
+    entry.failoverTarget = -1;
     for (const listener of this.#listeners) listener();
   }
 

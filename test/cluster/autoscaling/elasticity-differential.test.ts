@@ -23,7 +23,7 @@ function randomOf(kind: string, run: number) {
 type RandomChoices = ReturnType<typeof randomOf>;
 
 function scenarioOf(spec: object): StudyModel {
-  const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "twin" } };
+  const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "differential" } };
   return studyOf(
     JSON.stringify({ ...head, spec: { controlPlane: { etcd: { members: { a: 1 } } }, ...spec } }),
   );
@@ -53,8 +53,8 @@ function failuresOf({ below, pick }: RandomChoices, minutes: number): object[] {
 function simulateBoth({ model, policies: [policy] }: StudyModel, run: number): Replication {
   if (policy === undefined) throw new Error("a study has a policy");
   const fast = simulate(model, policy, run, { events: true });
-  const reference = simulate(model, policy, run, { events: true, literal: true });
-  expect({ ...fast, steps: 0 }, `life ${run}`).toEqual({ ...reference, steps: 0 });
+  const reference = simulate(model, policy, run, { events: true, reference: true });
+  expect({ ...fast, steps: 0 }, `run ${run}`).toEqual({ ...reference, steps: 0 });
   return fast;
 }
 
@@ -211,6 +211,6 @@ describe("reuse of earlier results", () => {
       const { metrics } = simulateBoth(scalingScenarioOf(random, nodesOf(random)), run);
       scalings += metrics.find(({ metric }) => metric === "nodeScalings")?.value ?? 0;
     }
-    expect(scalings, "nodes came and went often enough to tell").toBeGreaterThan(2 * RUNS);
+    expect(scalings, "the runs include enough node scaling to be meaningful").toBeGreaterThan(2 * RUNS);
   });
 });

@@ -150,7 +150,7 @@ describe("a HorizontalPodAutoscaler", () => {
 
   it("keeps only the recommendations that the stabilization window needs", () => {
     const hpaSpec = fc.sample(spec, 1)[0];
-    if (hpaSpec === undefined) throw new Error("a sample was drawn");
+    if (hpaSpec === undefined) throw new Error("fast-check returned no sample");
     let memory: HorizontalMemory = EMPTY_HORIZONTAL_MEMORY;
     const { behavior: _, ...plain } = hpaSpec;
     for (let pass = 0; pass < 200; pass++) {

@@ -84,12 +84,12 @@ describe("a scale-down pass over an unchanged cluster", () => {
         const found = scaleDown(facts, memory);
         if (cached !== undefined && nowUs < cached.untilUs) {
           const expected = { ...cached.found, memory: { ...cached.found.memory, lastPassUs: nowUs } };
-          expect(found, `life ${run} at ${nowUs}`).toEqual(expected);
+          expect(found, `run ${run} at ${nowUs}`).toEqual(expected);
           repeated++;
         } else cached = { found, untilUs: repeatsUntilUs(facts, memory, found) };
         memory = { ...found.memory, lastPassUs: nowUs };
       }
     }
-    expect(repeated, "passes repeated often enough to tell").toBeGreaterThan(passes / 3);
+    expect(repeated, "enough passes were repeated to be meaningful").toBeGreaterThan(passes / 3);
   });
 });

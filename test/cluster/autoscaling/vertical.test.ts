@@ -13,7 +13,7 @@ function recommendationAfter(minutes: number, coresAt: (minute: number) => numbe
   for (let minute = 0; minute <= minutes; minute++)
     history.add(1, minute * MINUTE, coresAt(minute), bytes, 1);
   const found = history.recommend();
-  if (found === undefined) throw new Error("something was seen");
+  if (found === undefined) throw new Error("the history has no samples");
   return found;
 }
 

@@ -55,7 +55,7 @@ describe("a range for pods, Services and nodes", () => {
 
   it("is reported by its most problematic part, which the message names", () => {
     expect(compilePlan({ nodes: "192.0.0.0/4" }).problems.map(({ message }) => message)).toContain(
-      "192.0.2.0/24 is reserved for documentation: real networks filter it",
+      "192.0.2.0/24 is reserved for documentation, and real networks filter it",
     );
     expect(compilePlan({ pods: "224.0.0.0/16" }).problems[0]?.message).toBe(
       "224.0.0.0/4 is class D, multicast: no pod can have such an address",
@@ -91,12 +91,16 @@ describe("combinations of ranges", () => {
     ["pods and nodes", { pods: "192.168.0.0/16", nodes: "192.168.10.0/24" }, "refuse"],
     ["Services and nodes", { services: "10.96.0.0/16", nodes: "10.0.0.0/8" }, "refuse"],
     ["virtual addresses and pods", { pods: "10.244.0.0/16", virtual: "10.244.7.0/24" }, "refuse"],
-    ["neighbours", { pods: "10.244.0.0/16", services: "10.245.0.0/16", nodes: "10.243.0.0/16" }, "accept"],
-    ["a peer with routes", { pods: "10.244.0.0/16", ...peer("10.244.0.0/16") }, "refuse"],
-    ["a peer without routes", { pods: "10.244.0.0/16", ...peer("10.244.0.0/16", false) }, "warn"],
-    ["a peer elsewhere", { pods: "10.244.0.0/16", ...peer("10.245.0.0/16") }, "accept"],
+    [
+      "adjacent ranges",
+      { pods: "10.244.0.0/16", services: "10.245.0.0/16", nodes: "10.243.0.0/16" },
+      "accept",
+    ],
+    ["a routed peer", { pods: "10.244.0.0/16", ...peer("10.244.0.0/16") }, "refuse"],
+    ["an unrouted peer", { pods: "10.244.0.0/16", ...peer("10.244.0.0/16", false) }, "warn"],
+    ["a peer with a separate range", { pods: "10.244.0.0/16", ...peer("10.245.0.0/16") }, "accept"],
     ["Docker's bridge", { nodes: "172.16.0.0/12" }, "warn"],
-    ["two networks of nodes", { nodes: ["10.1.0.0/16", "10.1.2.0/24"] }, "accept"],
+    ["two overlapping node ranges", { nodes: ["10.1.0.0/16", "10.1.2.0/24"] }, "accept"],
     ["IPv6 pods and Services", { pods: "fd00:1::/48", services: "fd00:1::/112" }, "refuse"],
   ] as const)("%s: %#", (_, written, expected) => {
     expect(verdict(written as AddressesWritten)).toBe(expected);

@@ -37,41 +37,45 @@ const FROM_WEB = "from: [{ podSelector: { matchLabels: { app: web } } }]";
 
 describe("a NetworkPolicy", () => {
   it.each([
-    ["selects nobody on the way", ["{ podSelector: { matchLabels: { app: other } } }"], []],
-    ["denies all that comes in", ["{ podSelector: {} }"], ["users > web", "web > back"]],
     [
-      "lets users in by any block",
+      "has no effect if it selects no pod on the path",
+      ["{ podSelector: { matchLabels: { app: other } } }"],
+      [],
+    ],
+    ["denies all ingress by default", ["{ podSelector: {} }"], ["users > web", "web > back"]],
+    [
+      "admits users through any ipBlock",
       [
         "{ podSelector: { matchLabels: { app: web } }, ingress: [{ from: [{ ipBlock: { cidr: 0.0.0.0/0 } }] }] }",
       ],
       [],
     ],
     [
-      "lets the caller in",
+      "admits a selected caller",
       [`{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB} }] }`],
       [],
     ],
     [
-      "lets the caller in by another port",
+      "blocks a caller that is allowed only on another port",
       [`{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB}, ports: [{ port: 81 }] }] }`],
       ["web > back"],
     ],
     [
-      "lets in by a range of ports",
+      "admits a port within a port range",
       [
         `{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB}, ports: [{ port: 79, endPort: 81 }] }] }`,
       ],
       [],
     ],
     [
-      "lets out to the service, and forgets DNS",
+      "blocks DNS if egress is allowed only within the namespace",
       [
         "{ podSelector: { matchLabels: { app: web } }, policyTypes: [Egress], egress: [{ to: [{ podSelector: {} }] }] }",
       ],
       ["web > kube-dns"],
     ],
     [
-      "adds up with others: what one allows is allowed",
+      "is additive: a flow that any policy allows is allowed",
       [
         "{ podSelector: { matchLabels: { app: back } } }",
         `{ podSelector: { matchLabels: { app: back } }, ingress: [{ ${FROM_WEB} }] }`,
@@ -79,7 +83,7 @@ describe("a NetworkPolicy", () => {
       [],
     ],
     [
-      "lets in from a namespace by its name",
+      "admits a namespace selected by name",
       [
         "{ podSelector: { matchLabels: { app: back } }, ingress: [{ from: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: default } } }] }] }",
       ],

@@ -23,9 +23,9 @@ const BUGS: readonly (readonly [Principle, (cluster: Cluster) => void])[] = [
   [
     "ownAddress",
     ({ kubelets: { addresses } }) => {
-      const placeOf = addresses.placeOf.bind(addresses);
-      vi.spyOn(addresses, "placeOf").mockImplementation((pod) =>
-        placeOf(pod) === undefined ? undefined : 0,
+      const offsetOf = addresses.offsetOf.bind(addresses);
+      vi.spyOn(addresses, "offsetOf").mockImplementation((pod) =>
+        offsetOf(pod) === undefined ? undefined : 0,
       );
     },
   ],
@@ -81,9 +81,9 @@ describe("the principles that a configuration gives up", () => {
     });
     const objects = [agent, proxy, web].filter((object) => object !== undefined);
     expect(principleExceptions({ objects, hasPolicies: true, unrouted: ["old"] })).toEqual([
-      "gives up that every pod has an address of its own: deployment/shop/agent (hostNetwork)",
-      "gives up that no pod needs a port of its node to be reached: deployment/shop/proxy (hostPort)",
-      "gives up that pods see each other's own addresses: peer old (not routed: addresses are translated)",
+      "departs from the Kubernetes principle that every pod has an address of its own: deployment/shop/agent (hostNetwork)",
+      "departs from the Kubernetes principle that pods are reachable without host ports: deployment/shop/proxy (hostPort)",
+      "departs from the Kubernetes principle that pods communicate without NAT: peer old (not routed, so it needs NAT)",
     ]);
   });
 });

@@ -56,8 +56,8 @@ function setUp(entryPoints: readonly EntryPointModel[], seed = "1") {
   });
   const proxies = new Proxies(harness);
   const traffic = new Traffic(harness, harness, proxies);
-  const successRates: [atUs: number, share: number][] = [];
-  traffic.onSuccessRate((_, atUs, share) => successRates.push([atUs, share]));
+  const successRates: [atUs: number, successRate: number][] = [];
+  traffic.onSuccessRate((_, atUs, successRate) => successRates.push([atUs, successRate]));
   harness.start([proxies.handlers, traffic.handlers]);
   proxies.start();
   traffic.start();
@@ -68,9 +68,10 @@ function setUp(entryPoints: readonly EntryPointModel[], seed = "1") {
     traffic.networkChanged();
     return harness.sim.now;
   };
-  const where = (home: number = PRODUCTION): readonly { readonly centre: number; readonly share: number }[] =>
-    traffic.entriesOf(home);
-  return { harness, traffic, shares: successRates, strike: inject, where };
+  const where = (
+    home: number = PRODUCTION,
+  ): readonly { readonly centre: number; readonly fraction: number }[] => traffic.entriesOf(home);
+  return { harness, traffic, successRates, inject, where };
 }
 
 /**
@@ -84,9 +85,9 @@ function lastChanges(
 ): number[] {
   return Array.from({ length: count }, (_, seed) => {
     const setup = setUp(entryPoints, `${seed}`);
-    const atUs = setup.strike(() => inject(setup));
+    const atUs = setup.inject(() => inject(setup));
     setup.harness.runFor(10 * MINUTE);
-    return ((setup.shares.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
+    return ((setup.successRates.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
   }).sort((a, b) => a - b);
 }
 
@@ -111,13 +112,13 @@ describe("a VRRP address", () => {
         [{ ...VRRP, hosts: HOSTS.map((host, node) => ({ ...host, node: 2 * node })) }],
         `${seed}`,
       );
-      setup.strike(() => setup.harness.isolatedNodes.add(0));
+      setup.inject(() => setup.harness.isolatedNodes.add(0));
       setup.harness.runFor(MINUTE);
       expect(setup.traffic.successRate(0)).toBe(1);
-      const atUs = setup.strike(() => setup.harness.isolatedNodes.delete(0));
+      const atUs = setup.inject(() => setup.harness.isolatedNodes.delete(0));
       setup.harness.runFor(2 * MINUTE);
-      expect(setup.where()).toEqual([{ centre: PRODUCTION, share: 1 }]);
-      return ((setup.shares.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
+      expect(setup.where()).toEqual([{ centre: PRODUCTION, fraction: 1 }]);
+      return ((setup.successRates.at(-1)?.[0] ?? atUs) - atUs) / SECOND;
     });
     const holes = durations.filter((seconds) => seconds > 0);
     expect(holes.length).toBeGreaterThan(6);
@@ -127,27 +128,27 @@ describe("a VRRP address", () => {
   });
 
   it("is held on both sides of a network partition, and users reach the host on their side", () => {
-    const { harness, strike: inject, where } = setUp([VRRP]);
+    const { harness, inject, where } = setUp([VRRP]);
     inject(() => harness.cutLinks.add("0-1"));
     harness.runFor(MINUTE);
-    expect(where(PRODUCTION)).toEqual([{ centre: PRODUCTION, share: 1 }]);
-    expect(where(RECOVERY)).toEqual([{ centre: RECOVERY, share: 1 }]);
+    expect(where(PRODUCTION)).toEqual([{ centre: PRODUCTION, fraction: 1 }]);
+    expect(where(RECOVERY)).toEqual([{ centre: RECOVERY, fraction: 1 }]);
   });
 
   it("stays with the backup under nopreempt when the master restarts", () => {
-    const { harness, strike: inject, where } = setUp([{ ...VRRP, preempt: false }]);
+    const { harness, inject, where } = setUp([{ ...VRRP, preempt: false }]);
     inject(() => harness.darkCentres.add(PRODUCTION));
     harness.runFor(MINUTE);
     inject(() => harness.darkCentres.delete(PRODUCTION));
     harness.runFor(10 * MINUTE);
-    expect(where()).toEqual([{ centre: RECOVERY, share: 1 }]);
+    expect(where()).toEqual([{ centre: RECOVERY, fraction: 1 }]);
   });
 });
 
 describe("an address announced by BGP", () => {
   it("loses the dead host's half of the traffic for 100 to 243 s with a hold time of 240 s", () => {
     const setup = setUp([BGP]);
-    setup.strike(() => setup.harness.darkCentres.add(PRODUCTION));
+    setup.inject(() => setup.harness.darkCentres.add(PRODUCTION));
     expect(setup.traffic.successRate(0)).toBe(0.5);
     const seconds = lastChanges([BGP], loseProduction);
     expect(seconds[0]).toBeGreaterThan(100);
@@ -162,7 +163,7 @@ describe("an address announced by BGP", () => {
     const { harness, traffic, where } = setUp([BGP]);
     traffic.entryPoints?.crash(0);
     harness.runFor(1);
-    expect(where()).toEqual([{ centre: RECOVERY, share: 1 }]);
+    expect(where()).toEqual([{ centre: RECOVERY, fraction: 1 }]);
     traffic.entryPoints?.restart(0);
     harness.runFor(6 * SECOND);
     expect(where()).toHaveLength(2);
@@ -174,7 +175,7 @@ describe("a BGP route over a flapping link", () => {
     const bfd = { intervalUs: 0.3 * SECOND, multiplier: 3 };
     const hosts = HOSTS.map((host, node) => ({ ...host, node: 2 * node }));
     const withdrawnSeconds = Array.from({ length: 12 }, (_, seed) => {
-      const { harness, strike: inject, where } = setUp([{ ...BGP, bfd, hosts }], `${seed}`);
+      const { harness, inject, where } = setUp([{ ...BGP, bfd, hosts }], `${seed}`);
       return [1, 2].map(() => {
         inject(() => harness.isolatedNodes.add(0));
         harness.runFor(5 * SECOND);
@@ -183,7 +184,9 @@ describe("a BGP route over a flapping link", () => {
         return (harness.sim.now - atUs) / SECOND;
       });
     });
-    const [first = [], second = []] = [0, 1].map((cut) => withdrawnSeconds.map((times) => times[cut] ?? 0));
+    const [first = [], second = []] = [0, 1].map((failure) =>
+      withdrawnSeconds.map((times) => times[failure] ?? 0),
+    );
     // The session ended up to 4.4 s before the link recovered.
     expect(Math.min(...first)).toBeGreaterThan(40);
     expect(Math.max(...first)).toBeLessThan(66);
@@ -194,7 +197,7 @@ describe("a BGP route over a flapping link", () => {
 
 describe("a DNS name", () => {
   it("moves users evenly over one TTL after three health checks have failed", () => {
-    const { harness, shares: successRates, strike: inject, traffic } = setUp([NAME]);
+    const { harness, successRates, inject, traffic } = setUp([NAME]);
     const atUs = inject(() => harness.darkCentres.add(PRODUCTION));
     harness.runFor(3 * MINUTE);
     const [, first] = successRates;
@@ -206,7 +209,7 @@ describe("a DNS name", () => {
     expect(last).toEqual([atUs + noticedUs + 60 * SECOND, 1]);
     const half = successRates.find(([at]) => at >= atUs + noticedUs + 30 * SECOND);
     expect(half?.[1]).toBeCloseTo(0.5, 6);
-    expect(traffic.entriesOf(PRODUCTION)).toEqual([{ centre: RECOVERY, share: 1 }]);
+    expect(traffic.entriesOf(PRODUCTION)).toEqual([{ centre: RECOVERY, fraction: 1 }]);
   });
 
   it("expires from caches over one TTL when its server is down, and resolves again as soon as it is back", () => {
@@ -222,10 +225,10 @@ describe("a DNS name", () => {
   });
 
   it("leads users to the surviving centre when it is in front of a VRRP address", () => {
-    const { harness, strike: inject, where, traffic } = setUp([NAME, VRRP]);
+    const { harness, inject, where, traffic } = setUp([NAME, VRRP]);
     inject(() => harness.darkCentres.add(PRODUCTION));
     harness.runFor(3 * MINUTE);
-    expect(where()).toEqual([{ centre: RECOVERY, share: 1 }]);
+    expect(where()).toEqual([{ centre: RECOVERY, fraction: 1 }]);
     expect(traffic.successRate(0)).toBe(1);
     harness.runFor(1);
   });
@@ -234,13 +237,13 @@ describe("a DNS name", () => {
 describe("a load balancer", () => {
   it("keeps sending to an unresponsive node for fall × inter + (fall − 1) × inter, plus up to one more interval", () => {
     const setup = setUp([BALANCER]);
-    setup.strike(() => setup.harness.isolatedNodes.add(1));
+    setup.inject(() => setup.harness.isolatedNodes.add(1));
     expect(setup.traffic.successRate(0)).toBe(0.75);
     const seconds = lastChanges([BALANCER], ({ harness }) => harness.isolatedNodes.add(1));
     expect(seconds[0]).toBeGreaterThanOrEqual(10);
     expect(seconds.at(-1)).toBeLessThanOrEqual(12);
     const redispatching = setUp([{ ...BALANCER, redispatch: true }]);
-    redispatching.strike(() => redispatching.harness.isolatedNodes.add(1));
+    redispatching.inject(() => redispatching.harness.isolatedNodes.add(1));
     expect(redispatching.traffic.successRate(0)).toBe(1);
   });
 
@@ -255,7 +258,7 @@ describe("a load balancer", () => {
 
 it("a NodePort list loses a dead node's fraction of the requests for as long as the node is down", () => {
   const ports: EntryPointModel = { name: "ports", kind: "nodePort", hosts: [], centres: [PRODUCTION] };
-  const { harness, strike: inject, traffic } = setUp([ports]);
+  const { harness, inject, traffic } = setUp([ports]);
   inject(() => harness.isolatedNodes.add(1));
   harness.runFor(30 * MINUTE);
   expect(traffic.successRate(0)).toBe(0.5);
@@ -274,14 +277,14 @@ describe("nginx in front of the nodes", () => {
   });
 
   it("retries on the next node only if its connect timeout is shorter than the users' timeout", () => {
-    for (const [timeoutUs, share] of [
+    for (const [timeoutUs, successRate] of [
       [MINUTE, 0.5],
       [SECOND, 1],
     ] as const) {
-      const { harness, strike: inject, traffic } = setUp([nginx(timeoutUs)]);
+      const { harness, inject, traffic } = setUp([nginx(timeoutUs)]);
       inject(() => harness.isolatedNodes.add(1));
       harness.runFor(10 * MINUTE);
-      expect(traffic.successRate(0)).toBe(share);
+      expect(traffic.successRate(0)).toBe(successRate);
     }
   });
 
@@ -308,7 +311,7 @@ describe("nginx in front of the nodes", () => {
     const during = traffic.successRate(0);
     for (const pod of pods) harness.setServing(pod, true);
     const backUs = harness.sim.now;
-    traffic.onSuccessRate((_, atUs, share) => ends.push([(atUs - backUs) / SECOND, share]));
+    traffic.onSuccessRate((_, atUs, successRate) => ends.push([(atUs - backUs) / SECOND, successRate]));
     const ends: [number, number][] = [];
     harness.runFor(MINUTE);
     return { during, ends };

@@ -62,7 +62,8 @@ describe("the users' recovery breakdown", () => {
 function podNetwork(seed: number): Pick<NetworkModel, "container" | "podAddresses"> {
   const network = CONTAINER_NETWORKS[seed % CONTAINER_NETWORKS.length];
   const mode = network?.modes[network.defaultMode];
-  if (network === undefined || mode === undefined) throw new Error("the shelf has networks with modes");
+  if (network === undefined || mode === undefined)
+    throw new Error("the registry has no network with a default mode");
   return {
     container: { network, modeName: network.defaultMode, mode },
     podAddresses: { podsPerNode: 5, pods: Infinity, nodes: Infinity },

@@ -221,7 +221,7 @@ describe("BIRD", () => {
   });
 
   it("reconnects within seconds after a long partition, because both peers keep retrying", () => {
-    const samples = (value: number) => routeRecoveryMs(600_000, "cut", () => value);
+    const samples = (value: number) => routeRecoveryMs(600_000, "partitioned", () => value);
     expect([samples(0), samples(0.5)]).toEqual([3750, 687.5]);
     expect(routeRecoveryMs(600_000, "killed", () => 1)).toBe(5000);
   });

@@ -104,7 +104,7 @@ function bench(): Bench {
     now: () => now,
     pods: {
       addresses: over(kubelets.addresses, {
-        placeOf: (pod: PodRecord) => lies.place ?? kubelets.addresses.placeOf(pod),
+        offsetOf: (pod: PodRecord) => lies.place ?? kubelets.addresses.offsetOf(pod),
         allocationsOf: (pod: PodRecord) => lies.allocations ?? kubelets.addresses.allocationsOf(pod),
       }),
       routes: over(traffic.outcomes.routes, {
@@ -114,7 +114,7 @@ function bench(): Bench {
     },
     parts: {
       traffic: over(traffic, {
-        share: (service: number) => lies.share ?? traffic.successRate(service),
+        successRate: (service: number) => lies.share ?? traffic.successRate(service),
         entriesOf: (home: number) => lies.entries ?? traffic.entriesOf(home),
       }),
       network: over(network, {
@@ -364,7 +364,11 @@ const LIES: readonly (readonly [rule: string, lie: Bench["lies"], says: RegExp])
   ],
   ["more answers than requests", { share: 1.1 }, /1.1 of the requests are answered/],
   ["answers of pods that are dead", { serving: false }, /who answers requests serves/],
-  ["users who enter twice", { entries: [0.6, 0.6].map((share) => ({ centre: 0, share })) }, /enter once/],
+  [
+    "users who enter twice",
+    { entries: [0.6, 0.6].map((fraction) => ({ centre: 0, fraction })) },
+    /enter once/,
+  ],
 ];
 
 describe("a rule of the way of a request that is broken", () => {

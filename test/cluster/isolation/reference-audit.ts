@@ -194,7 +194,7 @@ export class ReferenceAudit {
       case "writer":
         return Math.max(0, this.#running.filter((pod) => pod.workload === workload).length - 1);
       default:
-        throw new Error(`no literal reading of ${demand.kind}`);
+        throw new Error(`the reference audit does not support ${demand.kind}`);
     }
   }
 }

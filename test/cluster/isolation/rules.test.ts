@@ -259,7 +259,7 @@ value: 1000
     // The high-priority pods are created when both nodes are full.
     const rollout = "{ at: 1m, deployment: shop/late, change: { replicas: 2 } }";
     const compiled = load(
-      { rules: ["{ name: polite, of: deployment/shop/late, preempts: nobody }"], rollout },
+      { rules: ["{ name: polite, of: deployment/shop/late, preempts: never }"], rollout },
       classes,
       deployment("early", 8, cpu(1)),
       deployment("late", 0, cpu(1), "      priorityClassName: high"),

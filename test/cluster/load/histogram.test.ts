@@ -21,12 +21,12 @@ describe("the response time distribution", () => {
         mean: 1,
         late: 0,
         utilisation: uniform(),
-        waitForAll: stream.below(2) * 1e7 * uniform(),
+        backlogDelay: stream.below(2) * 1e7 * uniform(),
       };
       const expected: number[] = [];
       let slower = 1;
       for (let i = 0, endUs = 100; i < 100 && slower > 1e-6; i++, endUs *= 1.2) {
-        const beyond = slowerThan((endUs - time.waitForAll) / serviceUs, servers, time.utilisation);
+        const beyond = slowerThan((endUs - time.backlogDelay) / serviceUs, servers, time.utilisation);
         expected.push(slower - beyond);
         slower = beyond;
       }
@@ -36,9 +36,9 @@ describe("the response time distribution", () => {
   });
 
   it("is reused only for a queue state with the same inputs", () => {
-    const queue = { curve: new QueueCurve(2), inSystem: 3, load: 0.7, serviceUs: 20_000, refusedShare: 0 };
+    const queue = { curve: new QueueCurve(2), inSystem: 3, load: 0.7, serviceUs: 20_000, refusedFraction: 0 };
     const responses = new Responses(queue, 1e6);
-    expect(responses.isValidFor({ ...queue, refusedShare: 0.5 })).toBe(true);
+    expect(responses.isValidFor({ ...queue, refusedFraction: 0.5 })).toBe(true);
     for (const other of [{ curve: new QueueCurve(3) }, { inSystem: 4 }, { load: 0.6 }, { serviceUs: 20_001 }])
       expect(responses.isValidFor({ ...queue, ...other })).toBe(false);
   });

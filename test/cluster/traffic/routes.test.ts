@@ -37,8 +37,8 @@ function backendsFor(text: string, requests: readonly string[], more: Partial<Ht
     objects.flatMap((one) =>
       one.kind === "Service" && `${one.metadata.namespace}/${one.metadata.name}` === name ? [one] : [],
     )[0];
-  const describeBackend = ({ backend, share, refusal }: RoutedFraction): string =>
-    `${share === 1 ? "" : `${100 * share} % `}${refusal === undefined ? "" : `${refusal.status} `}${backend.service.split("/")[1]}`;
+  const describeBackend = ({ backend, fraction, refusal }: RoutedFraction): string =>
+    `${fraction === 1 ? "" : `${100 * fraction} % `}${refusal === undefined ? "" : `${refusal.status} `}${backend.service.split("/")[1]}`;
   return requests.map((one) => {
     const [host = "", path = ""] = one.split(" ");
     const matched = ruleFor(routes, { host, path, ...more });

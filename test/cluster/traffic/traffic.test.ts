@@ -22,7 +22,7 @@ function setUp(options: HarnessOptions = {}) {
   const proxies = new Proxies(harness);
   const traffic = new Traffic(harness, harness, proxies);
   const successRates: [number, number][] = [];
-  traffic.onSuccessRate((_, atUs, share) => successRates.push([atUs, share]));
+  traffic.onSuccessRate((_, atUs, successRate) => successRates.push([atUs, successRate]));
   harness.start([proxies.handlers, traffic.handlers]);
   proxies.start();
   traffic.start();
@@ -36,7 +36,7 @@ function setUp(options: HarnessOptions = {}) {
     harness.darkCentres.delete(centre);
     traffic.networkChanged();
   };
-  return { harness, proxies, traffic, shares: successRates, podsIn, darken: powerOff, light: powerOn };
+  return { harness, proxies, traffic, successRates, podsIn, powerOff, powerOn };
 }
 
 describe("the proxies of a centre", () => {
@@ -76,7 +76,7 @@ describe("the proxies of a centre", () => {
 
 describe("the success rate", () => {
   it("is 0 without endpoints, and 1 once all pods serve", () => {
-    const { harness, shares: successRates, traffic } = setUp();
+    const { harness, successRates, traffic } = setUp();
     expect(traffic.successRate(0)).toBe(0);
     harness.runFor(20 * SECOND);
     expect(successRates[0]).toEqual([0, 0]);
@@ -84,7 +84,7 @@ describe("the success rate", () => {
   });
 
   it("drops by a dead pod's fraction until the proxies have removed it", () => {
-    const { harness, podsIn, traffic, shares: successRates } = setUp();
+    const { harness, podsIn, traffic, successRates } = setUp();
     harness.runFor(20 * SECOND);
     const [pod] = podsIn(1);
     if (pod === undefined) throw new Error("pods run in every centre");
@@ -121,7 +121,7 @@ describe("the success rate", () => {
 
 describe("users whose centre loses power", () => {
   it("fail for entryFailoverUs, enter at the other centre of their site, and return with the same delay", () => {
-    const { harness, traffic, darken: powerOff, light: powerOn } = setUp();
+    const { harness, traffic, powerOff, powerOn } = setUp();
     harness.runFor(20 * SECOND);
     powerOff(0);
     // Production's requests (3 of 4) fail, and remote's reach 4 of the 6 endpoints.
@@ -142,7 +142,7 @@ describe("users whose centre loses power", () => {
   });
 
   it("do not move if the centre recovers before the failover completes", () => {
-    const { harness, traffic, darken: powerOff, light: powerOn } = setUp();
+    const { harness, traffic, powerOff, powerOn } = setUp();
     harness.runFor(20 * SECOND);
     powerOff(0);
     harness.runFor(30 * SECOND);
@@ -157,7 +157,7 @@ describe("users whose centre loses power", () => {
   });
 
   it("fail over to the next centre if the first failover target also loses power", () => {
-    const { harness, traffic, darken: powerOff } = setUp();
+    const { harness, traffic, powerOff } = setUp();
     harness.runFor(20 * SECOND);
     powerOff(0);
     harness.runFor(30 * SECOND);
@@ -187,16 +187,10 @@ describe("a Service's request totals", () => {
   });
 
   it("equal a step-by-step sum of the success rate under random failures", () => {
-    const step = fc.record({ kind: fc.constantFrom("serve", "dark", "cut", "isolate"), which: fc.nat(20) });
+    const step = fc.record({ kind: fc.constantFrom("serve", "power", "cut", "isolate"), which: fc.nat(20) });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 15 }), fc.nat(1_000), (steps, seed) => {
-        const {
-          harness,
-          traffic,
-          proxies,
-          darken: powerOff,
-          light: powerOn,
-        } = setUp({
+        const { harness, traffic, proxies, powerOff, powerOn } = setUp({
           seed: String(seed),
           entryFailoverUs: constant(3 * SECOND),
         });
@@ -210,7 +204,7 @@ describe("a Service's request totals", () => {
           const toggle = <T>(set: Set<T>, item: T): unknown =>
             set.has(item) ? set.delete(item) : set.add(item);
           if (kind === "serve" && pod !== undefined) harness.setServing(pod, !harness.isServing(pod));
-          else if (kind === "dark") {
+          else if (kind === "power") {
             const centre = which % 3;
             if (harness.darkCentres.has(centre)) powerOn(centre);
             else powerOff(centre);

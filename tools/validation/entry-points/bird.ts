@@ -69,7 +69,7 @@ function routingOf(
       const bfd = settings.isAbsent("bfd_ms")
         ? undefined
         : { intervalMs: settings.number("bfd_ms"), multiplier: settings.numberOr("bfd_multiplier", 5) };
-      const expiredMs = routeWithdrawalMs({ ...router, ...(bfd && { bfd }) }, "cut", random);
+      const expiredMs = routeWithdrawalMs({ ...router, ...(bfd && { bfd }) }, "partitioned", random);
       const goneMs = expiredMs + (bfd !== undefined && random() < LATE_PROBABILITY ? LATE_MS * random() : 0);
       const routed = route(hosts, goneMs, others);
       const holder = (flow: number, atMs: number) => {

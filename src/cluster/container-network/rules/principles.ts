@@ -5,9 +5,9 @@
 
 export const PRINCIPLES = {
   ownAddress: "every pod has an address of its own",
-  flat: "all pods are in one network, without a wall between them",
-  noMapping: "no pod needs a port of its node to be reached",
-  podsWithoutNat: "pods see each other's own addresses",
+  flat: "every pod can reach every other pod",
+  noMapping: "pods are reachable without host ports",
+  podsWithoutNat: "pods communicate without NAT",
   oneStack: "the containers of a pod share one address and its ports",
   perPod: "addresses are given to pods, not to containers: a restart keeps them",
 } as const;

@@ -103,10 +103,10 @@ function acceptsFromMs({ lostMs, wait, waitMs = ERROR_WAIT_MS }: FailedPeer): nu
  * Returns the time of the first connection attempt at or after `earliestMs`, for a peer whose error wait
  * ended at `fromMs`.
  */
-function nextAttemptMs(fromMs: number, heardMs: number, random: RandomSource): number {
+function nextAttemptMs(fromMs: number, earliestMs: number, random: RandomSource): number {
   let atMs = fromMs;
   do atMs += jittered(CONNECT_DELAY_MS, random());
-  while (atMs < heardMs);
+  while (atMs < earliestMs);
   return atMs;
 }
 
@@ -150,20 +150,22 @@ export function routeRecoveryMs(
   if (refuses(mode)) return delayMs();
   const peer = () => ({ lostMs: -lostMs, wait: random(), waitMs });
   const router = peer();
-  if (mode === "dark") {
+  if (mode === "powerLoss") {
     const acceptsMs = acceptsFromMs(router);
-    if (acceptsMs < 0) return Math.min(delayMs(), heardMs(delayMs(), random()));
+    if (acceptsMs < 0) return Math.min(delayMs(), connectedAfterMs(delayMs(), random()));
     return Math.min(nextAttemptMs(0, acceptsMs, random), acceptsMs + delayMs());
   }
   const atMs = reconnectMs(router, peer(), random);
-  return atMs >= 0 ? atMs : Math.min(heardMs(delayMs(), random()), heardMs(delayMs(), random()));
+  return atMs >= 0
+    ? atMs
+    : Math.min(connectedAfterMs(delayMs(), random()), connectedAfterMs(delayMs(), random()));
 }
 
 /**
  * Returns when a peer that has been retrying gets through. At the time of recovery, it is either between two
  * attempts or in the middle of one.
  */
-function heardMs(delayMs: number, phase: number): number {
+function connectedAfterMs(delayMs: number, phase: number): number {
   const atMs = phase * (delayMs + NO_ROUTE_MS);
   return atMs < delayMs ? delayMs - atMs : PROBE_MS - ((atMs - delayMs) % PROBE_MS);
 }

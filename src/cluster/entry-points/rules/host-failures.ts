@@ -11,7 +11,7 @@ import { HAPROXY_DEFAULTS, markDownAfterMs } from "./haproxy.js";
  * - `killed`: the process has crashed, so the host refuses connections.
  * - `stopped`: like `killed`, but after a graceful shutdown.
  */
-export type HostFailureMode = "dark" | "cut" | "killed" | "stopped";
+export type HostFailureMode = "powerLoss" | "partitioned" | "killed" | "stopped";
 
 /** Whether connections are refused immediately instead of timing out. */
 export function refuses(mode: HostFailureMode): boolean {

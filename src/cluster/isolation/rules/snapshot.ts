@@ -101,12 +101,12 @@ export function auditSnapshot(
     findings: audit.checks.map(({ ruling }, i) => {
       return { ruling, extent: extents[i] ?? 0, pods: culprits[i] ?? [] };
     }),
-    carried: [...audit.distributions.values()].flatMap((carried): DistributionSnapshot[] => {
-      if (carried.total === 0) return [];
+    carried: [...audit.distributions.values()].flatMap((distribution): DistributionSnapshot[] => {
+      if (distribution.total === 0) return [];
       const fullest = DOMAINS.map((domain) => {
-        return [domain, { place: carried.fullest(domain), pods: carried.maxPods(domain) }];
+        return [domain, { place: distribution.fullest(domain), pods: distribution.maxPods(domain) }];
       });
-      const { workload, total, desired } = carried;
+      const { workload, total, desired } = distribution;
       return [{ workload, running: total, asked: desired, fullest: Object.fromEntries(fullest) }];
     }),
   };

@@ -71,7 +71,7 @@ export class PeakTracker<Detail> {
   #detail: Detail;
   #areaUs = 0;
   #observedUs: Micros = 0;
-  worstShare = 0;
+  peak = 0;
   worstUs: Micros = 0;
   worst: Detail;
 
@@ -88,7 +88,7 @@ export class PeakTracker<Detail> {
   set(now: Micros, value: number, detail: () => Detail): void {
     this.#accumulate(now);
     this.#value = value;
-    if (value > this.worstShare) this.#detail = detail();
+    if (value > this.peak) this.#detail = detail();
   }
 
   finish(now: Micros): void {
@@ -106,8 +106,8 @@ export class PeakTracker<Detail> {
     if (now <= from || this.#value === 0) return;
     this.#areaUs += this.#value * (now - from);
     this.#observedUs += now - from;
-    if (this.#value <= this.worstShare) return;
-    this.worstShare = this.#value;
+    if (this.#value <= this.peak) return;
+    this.peak = this.#value;
     this.worstUs = from;
     this.worst = this.#detail;
   }

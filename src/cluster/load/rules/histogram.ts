@@ -29,15 +29,15 @@ export interface ResponseDistribution {
  * queue. `time` is in µs.
  */
 export function distributionOf(time: ResponseTime, servers: number, serviceUs: number): ResponseDistribution {
-  const { mean, waitForAll, utilisation } = time;
+  const { mean, backlogDelay, utilisation } = time;
   const waiting = waitingProbability(servers, utilisation);
   let first = 0;
-  while (first < BUCKETS && (ENDS_US[first] as number) <= waitForAll) first++;
+  while (first < BUCKETS && (ENDS_US[first] as number) <= backlogDelay) first++;
   const fractions: number[] = [];
   let slower = 1;
   for (let i = first; i < BUCKETS && slower > 1e-6; i++) {
     const beyond = slowerThan(
-      ((ENDS_US[i] as number) - waitForAll) / serviceUs,
+      ((ENDS_US[i] as number) - backlogDelay) / serviceUs,
       servers,
       utilisation,
       waiting,

@@ -110,14 +110,14 @@ export interface QueueState {
   readonly load: number;
   readonly serviceUs: number;
   /** The fraction of arrivals that found the queue full. */
-  readonly refusedShare: number;
+  readonly refusedFraction: number;
 }
 
 /** The response time of requests that arrive at a queue, in the same unit as the service time. */
 export interface ResponseTime {
   readonly mean: number;
   /** The backlog delay, which every request experiences. */
-  readonly waitForAll: number;
+  readonly backlogDelay: number;
   /** After the backlog delay, requests behave as in an M/M/c queue with this utilisation. */
   readonly utilisation: number;
   /** The fraction of requests that take longer than the given limit. */
@@ -142,8 +142,8 @@ export function responseTime(
   const steady = load > 1 ? 1 / load : load;
   const random = Math.min(reached, steady, 0.999_999);
   const typical = random <= 0 ? 0 : meanInSystem(servers, random);
-  const waitForAll = Math.max(0, ((inSystem - typical) * serviceTime) / servers);
+  const backlogDelay = Math.max(0, ((inSystem - typical) * serviceTime) / servers);
   const spread = random <= 0 ? serviceTime : (typical * serviceTime) / (servers * random);
-  const late = Number.isFinite(limit) ? slowerThan((limit - waitForAll) / serviceTime, servers, random) : 0;
-  return { mean: waitForAll + spread, waitForAll, utilisation: random, late };
+  const late = Number.isFinite(limit) ? slowerThan((limit - backlogDelay) / serviceTime, servers, random) : 0;
+  return { mean: backlogDelay + spread, backlogDelay, utilisation: random, late };
 }

@@ -29,13 +29,13 @@ export function principleExceptions({ objects, hasPolicies, unrouted }: NetworkC
       add("noMapping", `${name} (hostPort)`);
     }
   }
-  for (const peer of unrouted) add("podsWithoutNat", `peer ${peer} (not routed: addresses are translated)`);
+  for (const peer of unrouted) add("podsWithoutNat", `peer ${peer} (not routed, so it needs NAT)`);
   return (Object.keys(PRINCIPLES) as Principle[]).flatMap((principle) => {
     const cause = found.get(principle);
     if (cause === undefined) return [];
     const shown =
       cause.length > SHOWN_MAX ? [...cause.slice(0, SHOWN_MAX), `${cause.length - SHOWN_MAX} more`] : cause;
-    return [`gives up that ${PRINCIPLES[principle]}: ${shown.join(", ")}`];
+    return [`departs from the Kubernetes principle that ${PRINCIPLES[principle]}: ${shown.join(", ")}`];
   });
 }
 

@@ -127,7 +127,7 @@ export function describeConditions({ method, headers = [], query = [] }: RouteRu
 /** A backend of a rule, with its fraction of the requests. */
 export interface RoutedFraction {
   readonly backend: RouteBackend;
-  readonly share: number;
+  readonly fraction: number;
   /** The error that the proxy returns for this backend, or undefined if it forwards the requests. */
   readonly refusal?: { readonly status: 500 | 503; readonly missing: "Service" | "port" };
 }
@@ -145,11 +145,11 @@ export function backendFractions(
   return rule.backends
     .filter(({ weight }) => weight > 0)
     .map((backend) => {
-      const share = backend.weight / total;
+      const fraction = backend.weight / total;
       const service = serviceNamed(backend.service);
-      if (service !== undefined && hasPort(route, service, backend.port)) return { backend, share };
+      if (service !== undefined && hasPort(route, service, backend.port)) return { backend, fraction };
       const missing = service === undefined ? "Service" : "port";
-      return { backend, share, refusal: { status: route.kind === "Ingress" ? 503 : 500, missing } };
+      return { backend, fraction, refusal: { status: route.kind === "Ingress" ? 503 : 500, missing } };
     });
 }
 

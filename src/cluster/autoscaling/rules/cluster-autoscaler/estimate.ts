@@ -41,8 +41,8 @@ function largestFirst(groups: readonly PodGroup[], { facts }: NodeTemplate): Pod
     (cpuMilli > 0 ? shape.requestOf(CPU) / cpuMilli : 0) +
     (memoryBytes > 0 ? shape.requestOf(MEMORY) / memoryBytes : 0);
   return groups
-    .map((group) => ({ group, share: scoreOf(group) }))
-    .sort((a, b) => b.share - a.share)
+    .map((group) => ({ group, score: scoreOf(group) }))
+    .sort((a, b) => b.score - a.score)
     .map(({ group }) => group);
 }
 

@@ -30,13 +30,13 @@ export interface Expander {
 
 const leastWaste: Expander = {
   name: "least-waste",
-  description: "The group whose new nodes have the smallest shares of CPU and memory left over.",
+  description: "The group whose new nodes would have the least unused CPU and memory.",
   best: (options) => lowest(options, wasteOf),
 };
 
 const mostPods: Expander = {
   name: "most-pods",
-  description: "The group that helps the most pods.",
+  description: "The group whose new nodes would fit the most pods.",
   best: (options) => lowest(options, ({ pods }) => -pods.length),
 };
 
@@ -48,13 +48,13 @@ const leastNodes: Expander = {
 
 const priority: Expander = {
   name: "priority",
-  description: "The group whose name matches a pattern of the highest priority.",
+  description: "The group whose name matches the pattern with the highest priority.",
   best: byPriority,
 };
 
 const random: Expander = {
   name: "random",
-  description: "Any group that helps.",
+  description: "A random group among those that fit any of the pods.",
   best: (options) => options,
 };
 

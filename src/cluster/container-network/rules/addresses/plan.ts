@@ -55,16 +55,18 @@ function checkSingleRange({ use, range, at }: UsedRange, { nodeMask }: AddressPl
   if (use === "pods") {
     const mask = nodeMask[range.family];
     if (mask < range.prefix) {
-      addError(`expected room for nodes: each gets a /${mask}, which is larger than this whole range`);
+      addError(
+        `expected a range that fits at least one node: each node gets a /${mask}, which is larger than this range`,
+      );
     } else if (range.family === "IPv6" && mask - range.prefix > NODE_BITS_MAX_IPV6) {
       addError(
-        `expected at least a /${mask - NODE_BITS_MAX_IPV6}: nodes get a /${mask}, at most 2^16 of them`,
+        `expected a prefix of at least /${mask - NODE_BITS_MAX_IPV6}: each node gets a /${mask}, and the range may hold at most 2^16 nodes`,
       );
     }
   }
   if (use === "services" && range.prefix < SERVICE_PREFIX_MIN[range.family]) {
     addError(
-      `expected a prefix of at least /${SERVICE_PREFIX_MIN[range.family]}: the API server takes no wider range`,
+      `expected a prefix of at least /${SERVICE_PREFIX_MIN[range.family]}: the API server rejects a larger Service range`,
     );
   }
   return problems;
@@ -87,11 +89,11 @@ function checkFamilies(plan: AddressPlan, use: AddressUse): PlanProblem[] {
   if (pods.length === 0) return [];
   const missing = own.find(({ range }) => !pods.includes(range.family));
   if (missing !== undefined) {
-    const message = `expected a family that pods have: there is no ${missing.range.family} range for pods`;
+    const message = `expected an IP family that the pods also use: there is no ${missing.range.family} range for pods`;
     return [{ severity: "error", message, at: missing.at }];
   }
   if (pods[0] !== first.range.family) {
-    const message = `expected the pods' order of families: their first range is ${pods[0]}`;
+    const message = `expected the IP families in the same order as for pods: the first pod range is ${pods[0]}`;
     return [{ severity: "error", message, at }];
   }
   return [];
@@ -107,7 +109,7 @@ function checkOverlaps(ranges: readonly UsedRange[]): PlanProblem[] {
       problems.push({ ...overlapOf(used, other), at: used.at });
     }
     if (used.use !== "peer" && rangesOverlap(used.range, DOCKER_BRIDGE)) {
-      const message = `overlaps with ${DOCKER_BRIDGE.text}, Docker's bridge on hosts that run Docker: they can't reach these addresses`;
+      const message = `overlaps with ${DOCKER_BRIDGE.text}, the default subnet of Docker's bridge: hosts that run Docker cannot reach these addresses`;
       problems.push({ severity: "warning", message, at: used.at });
     }
   }
@@ -118,10 +120,10 @@ function overlapOf(used: UsedRange, other: UsedRange): RangeProblem {
   const both = `overlaps with ${other.name} (${other.range.text})`;
   const isUnroutedPeer = [used, other].some(({ use, routed }) => use === "peer" && routed !== true);
   return isUnroutedPeer
-    ? { severity: "warning", message: `${both}: no route may ever lead from one to the other` }
+    ? { severity: "warning", message: `${both}: traffic can never be routed between the two ranges` }
     : {
         severity: "error",
-        message: `expected ranges apart: ${both}; the longer prefix would hide part of the other`,
+        message: `expected ranges that do not overlap: this one ${both}, and the more specific range would shadow part of the other`,
       };
 }
 

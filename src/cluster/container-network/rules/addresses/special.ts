@@ -23,28 +23,32 @@ const special = (text: string, verdicts: SpecialRange["verdicts"], what: string)
   what,
 });
 
-const DOCUMENTATION = "reserved for documentation: real networks filter it";
+const DOCUMENTATION = "reserved for documentation, and real networks filter it";
 
 const SPECIAL: readonly SpecialRange[] = [
-  special("0.0.0.0/8", all("refuse"), '"this host" and the wildcard'),
-  special("127.0.0.0/8", all("refuse"), "loopback: it never leaves a host"),
-  special("169.254.0.0/16", all("refuse"), "link-local: cloud metadata and NodeLocal DNS live there"),
+  special("0.0.0.0/8", all("refuse"), 'reserved for "this host" and the wildcard address'),
+  special("127.0.0.0/8", all("refuse"), "the loopback range"),
+  special(
+    "169.254.0.0/16",
+    all("refuse"),
+    "link-local, and used by cloud metadata services and NodeLocal DNSCache",
+  ),
   special("224.0.0.0/4", all("refuse"), "class D, multicast"),
-  special("240.0.0.0/4", all("refuse"), "class E, reserved, with the broadcast address"),
+  special("240.0.0.0/4", all("refuse"), "class E, which is reserved and includes the broadcast address"),
   special("::/128", all("refuse"), "the unspecified address"),
-  special("::1/128", all("refuse"), "loopback: it never leaves a host"),
-  special("::ffff:0:0/96", all("refuse"), "IPv4 addresses written as IPv6"),
+  special("::1/128", all("refuse"), "the loopback range"),
+  special("::ffff:0:0/96", all("refuse"), "reserved for IPv4-mapped addresses"),
   special("fe80::/10", all("refuse"), "link-local"),
   special("ff00::/8", all("refuse"), "multicast"),
   special("192.0.2.0/24", all("warn"), DOCUMENTATION),
   special("198.51.100.0/24", all("warn"), DOCUMENTATION),
   special("203.0.113.0/24", all("warn"), DOCUMENTATION),
   special("2001:db8::/32", all("warn"), DOCUMENTATION),
-  special("198.18.0.0/15", all("warn"), "reserved for benchmarks of network devices"),
+  special("198.18.0.0/15", all("warn"), "reserved for benchmarking network devices"),
   special(
     "100.64.0.0/10",
     all("warn"),
-    "shared address space of carriers (RFC 6598): it may overlap with the provider's own",
+    "the shared address space for carrier-grade NAT (RFC 6598), which your provider may also use",
   ),
   special("10.0.0.0/8", all("accept"), "private"),
   special("172.16.0.0/12", all("accept"), "private"),
@@ -84,7 +88,10 @@ export function checkRangeUse(range: AddressRange, use: AddressUse): RangeProble
     return { severity: "warning", message: `${worst.range.text} is ${worst.what}` };
   }
   if (PUBLIC[use] === "warn" && !overlapping.some((entry) => contains(entry.range, range))) {
-    return { severity: "warning", message: `public addresses: ${use} would hide the real hosts behind them` };
+    return {
+      severity: "warning",
+      message: `this range has public addresses: using it for ${use} makes the real hosts at those addresses unreachable`,
+    };
   }
   return undefined;
 }

@@ -5,7 +5,7 @@ const BIRD: Convergence = { kind: "bgp", holdMs: 240_000, errorWaitMs: 60_000, r
 
 export const calico: ContainerNetwork = {
   name: "calico",
-  says: "routes by BGP or a tunnel, blocks of 64 addresses, NetworkPolicy and its own",
+  says: "BGP routing or an overlay, address blocks of 64, NetworkPolicy and Calico policies",
   defaultMode: "ipip",
   modes: {
     ipip: { overheadBytes: 20, hopUs: 8, convergence: BIRD, encrypts: false },

@@ -3,7 +3,7 @@ import { type ContainerNetwork, STATIC } from "./types.js";
 /** Flannel only sets up a tunnel or a route to each node's pod CIDR. */
 export const flannel: ContainerNetwork = {
   name: "flannel",
-  says: "a range for each node and a tunnel between them; no NetworkPolicy",
+  says: "an overlay between per-node pod CIDRs; no NetworkPolicy support",
   defaultMode: "vxlan",
   modes: {
     vxlan: { overheadBytes: 50, hopUs: 15, convergence: STATIC, streamShare: 0.64, encrypts: false },

@@ -5,7 +5,7 @@ const GOBGP: Convergence = { kind: "bgp", holdMs: 90_000, errorWaitMs: 30_000, r
 
 export const kubeRouter: ContainerNetwork = {
   name: "kube-router",
-  says: "routes by BGP, IPIP between subnets, NetworkPolicy",
+  says: "BGP routing, IPIP between subnets, NetworkPolicy",
   defaultMode: "bgp",
   modes: {
     bgp: { overheadBytes: 0, hopUs: 5, convergence: GOBGP, streamShare: 0.72, encrypts: false },

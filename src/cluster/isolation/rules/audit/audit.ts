@@ -35,7 +35,7 @@ export interface AuditSetup {
 /** The checks that concern one kind of pod, with the pod's role in each. */
 interface Roles {
   readonly checks: readonly { readonly index: number; readonly role: number }[];
-  readonly carried: PodDistribution | undefined;
+  readonly distribution: PodDistribution | undefined;
   readonly daemon: boolean;
 }
 
@@ -166,7 +166,7 @@ export class Audit {
     this.#up[id] = up;
     this.#countCapacity(id);
     for (const { roles } of this.#onNode.get(id) ?? []) {
-      if (roles.carried !== undefined) this.#countRunning(roles.carried, id, up ? 1 : -1);
+      if (roles.distribution !== undefined) this.#countRunning(roles.distribution, id, up ? 1 : -1);
     }
   }
 
@@ -222,8 +222,8 @@ export class Audit {
       (this.checks[index] as Check).move(role, node, delta);
       this.touched.add(index);
     }
-    if (roles.carried !== undefined && this.#up[node] === true)
-      this.#countRunning(roles.carried, node, delta);
+    if (roles.distribution !== undefined && this.#up[node] === true)
+      this.#countRunning(roles.distribution, node, delta);
     if (roles.daemon) return;
     const podCount = (this.#podCounts.get(node) ?? 0) + delta;
     if (podCount === 0) this.#podCounts.delete(node);
@@ -247,7 +247,7 @@ export class Audit {
         const role = (this.checks[index] as Check).roleOf(kind);
         return role === 0 ? [] : [{ index, role }];
       });
-      roles = { checks, carried: this.distributions.get(kind.workload), daemon: kind.daemon };
+      roles = { checks, distribution: this.distributions.get(kind.workload), daemon: kind.daemon };
       this.#roles.set(kind, roles);
     }
     return roles;
