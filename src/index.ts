@@ -6,8 +6,8 @@
 export type {
   CapacityResult,
   CapacitySearch,
+  CountCheck as CapacityVerdict,
   Evaluation,
-  Judgement as CapacityVerdict,
 } from "./analysis/capacity/bisection.js";
 export { findCapacity } from "./analysis/capacity/bisection.js";
 export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-pool.js";
@@ -91,7 +91,10 @@ export { scheduleAfterChanges } from "./analysis/snapshot/schedule-after-changes
 export type { Suggestion } from "./analysis/snapshot/suggestions.js";
 export type { ZoneUtilisation } from "./analysis/snapshot/utilisation.js";
 export { utilisationOf } from "./analysis/snapshot/utilisation.js";
-export type { Aftermath as ChangedCluster, Doings as ClusterChanges } from "./analysis/snapshot/what-if.js";
+export type {
+  ChangedSnapshot as ChangedCluster,
+  SnapshotChanges as ClusterChanges,
+} from "./analysis/snapshot/what-if.js";
 export { whatIf } from "./analysis/snapshot/what-if.js";
 export type {
   Difference,
@@ -139,7 +142,7 @@ export type { Scenario } from "./scenario/schema/scenario.js";
 
 export type {
   /** @deprecated Use `CapacityVerdict`. */
-  Judgement,
+  CountCheck as Judgement,
 } from "./analysis/capacity/bisection.js";
 export type {
   /** @deprecated Use `FailedScenarioRun`. */
@@ -165,9 +168,9 @@ export {
 } from "./analysis/snapshot/schedule-after-changes.js";
 export type {
   /** @deprecated Use `ChangedCluster`. */
-  Aftermath,
+  ChangedSnapshot as Aftermath,
   /** @deprecated Use `ClusterChanges`. */
-  Doings,
+  SnapshotChanges as Doings,
 } from "./analysis/snapshot/what-if.js";
 export type {
   /** @deprecated Use `SampleStatistics`. */

@@ -1,52 +1,53 @@
 /**
- * The smallest count (of a pool's nodes, say) that keeps a promise. Bisection, which is right as long as more is never
- * worse; a few further counts are tried to see whether that holds, and evidence against it is reported.
+ * Finds the smallest count, such as the nodes of a pool, that meets the objectives. Bisection is correct only
+ * if a larger count is never worse, so the search also probes a few other counts and reports any that
+ * contradict this.
  */
 import { assert } from "../../base/assert.js";
 
-/** Whether the promise is kept with a count, and the figures that say so. */
-export interface Judgement {
+/** Whether a count meets the objectives, with the measured values as text. */
+export interface CountCheck {
   readonly met: boolean;
   readonly detail: string;
 }
 
-export interface Evaluation extends Judgement {
+export interface Evaluation extends CountCheck {
   readonly count: number;
 }
 
-export interface CapacitySearch<Of extends Judgement = Judgement> {
-  /** Smallest and largest count to consider, both included. */
+export interface CapacitySearch<Check extends CountCheck = CountCheck> {
+  /** The inclusive range of counts to search. */
   readonly min: number;
   readonly max: number;
-  /** Judges one count; asked once for each. The same count always gets the same answer. */
-  readonly evaluate: (count: number) => Promise<Of>;
-  readonly onEvaluated?: (evaluation: Evaluation & Of) => void;
+  /** Evaluates one count. It must be deterministic, and is called at most once for each count. */
+  readonly evaluate: (count: number) => Promise<Check>;
+  readonly onEvaluated?: (evaluation: Evaluation & Check) => void;
 }
 
-export interface CapacityResult<Of extends Judgement = Judgement> {
-  /** The smallest count found to keep the promise; null where none evaluated does. */
+export interface CapacityResult<Check extends CountCheck = CountCheck> {
+  /** The smallest count found that meets the objectives; null if no evaluated count does. */
   readonly count: number | null;
-  /** Proof that it suffices: the run at `count`. */
-  readonly enough: (Evaluation & Of) | null;
-  /** Proof that less does not: the run at `count` − 1; null where `count` is the smallest considered. */
-  readonly tooFew: (Evaluation & Of) | null;
-  /** Every count judged, ascending. */
-  readonly evaluations: readonly (Evaluation & Of)[];
-  /** Counts that keep the promise while a larger one breaks it: more is not always better here. */
+  /** The evaluation of `count`, which shows that it is enough. */
+  readonly enough: (Evaluation & Check) | null;
+  /** The evaluation of `count` − 1, which shows that fewer are not enough; null if `count` is `min`. */
+  readonly tooFew: (Evaluation & Check) | null;
+  /** All evaluations, by ascending count. */
+  readonly evaluations: readonly (Evaluation & Check)[];
+  /** Pairs in which a count meets the objectives (`kept`) but a larger one does not (`broken`). */
   readonly nonMonotone: readonly { readonly kept: number; readonly broken: number }[];
 }
 
-/** Finds the smallest count from `min` to `max` that keeps the promise. */
-export async function findCapacity<Of extends Judgement>(
-  search: CapacitySearch<Of>,
-): Promise<CapacityResult<Of>> {
+/** Finds the smallest count from `min` to `max` that meets the objectives. */
+export async function findCapacity<Check extends CountCheck>(
+  search: CapacitySearch<Check>,
+): Promise<CapacityResult<Check>> {
   const { min, max } = search;
   assert(
     Number.isInteger(min) && Number.isInteger(max) && min <= max,
     "a capacity search needs whole min ≤ max",
   );
-  const known = new Map<number, Evaluation & Of>();
-  const judge = async (count: number): Promise<boolean> => {
+  const known = new Map<number, Evaluation & Check>();
+  const passes = async (count: number): Promise<boolean> => {
     let evaluation = known.get(count);
     if (evaluation === undefined) {
       evaluation = { count, ...(await search.evaluate(count)) };
@@ -55,7 +56,7 @@ export async function findCapacity<Of extends Judgement>(
     }
     return evaluation.met;
   };
-  const found = await bisectAndProbe(min, max, judge);
+  const found = await bisectAndProbe(min, max, passes);
   const evaluations = [...known.values()].sort((a, b) => a.count - b.count);
   return {
     count: found,
@@ -66,39 +67,42 @@ export async function findCapacity<Of extends Judgement>(
   };
 }
 
-type Judge = (count: number) => Promise<boolean>;
+type Passes = (count: number) => Promise<boolean>;
 
-async function bisectAndProbe(min: number, max: number, judge: Judge): Promise<number | null> {
-  let kept = await firstKept([max, min, Math.floor((min + max) / 2)], judge);
+async function bisectAndProbe(min: number, max: number, passes: Passes): Promise<number | null> {
+  let kept = await firstPassing([max, min, Math.floor((min + max) / 2)], passes);
   if (kept === null) return null;
   for (;;) {
-    const smallest = await bisect(min, kept, judge);
-    // Below, only a kept promise contradicts; each one found makes the answer smaller, so this ends.
-    const smaller = await firstKept(within(min, smallest - 1, [smallest - 2, middle(min, smallest)]), judge);
+    const smallest = await bisect(min, kept, passes);
+    // Probe smaller counts. Each one that passes lowers the answer, so the loop terminates.
+    const smaller = await firstPassing(
+      within(min, smallest - 1, [smallest - 2, middle(min, smallest)]),
+      passes,
+    );
     if (smaller === null) {
       for (const count of within(smallest + 1, max, [smallest + 1, middle(smallest, max)]))
-        await judge(count);
+        await passes(count);
       return smallest;
     }
     kept = smaller;
   }
 }
 
-/** Between `min` and a kept count: the kept one whose predecessor is broken, or `min`. */
-async function bisect(min: number, kept: number, judge: Judge): Promise<number> {
-  if (await judge(min)) return min;
+/** Returns `min` if it passes. Otherwise returns a passing count up to `passing` whose predecessor fails. */
+async function bisect(min: number, kept: number, passes: Passes): Promise<number> {
+  if (await passes(min)) return min;
   let low = min;
   let high = kept;
   while (high - low > 1) {
     const count = middle(low, high);
-    if (await judge(count)) high = count;
+    if (await passes(count)) high = count;
     else low = count;
   }
   return high;
 }
 
-async function firstKept(counts: readonly number[], judge: Judge): Promise<number | null> {
-  for (const count of counts) if (await judge(count)) return count;
+async function firstPassing(counts: readonly number[], passes: Passes): Promise<number | null> {
+  for (const count of counts) if (await passes(count)) return count;
   return null;
 }
 
@@ -110,7 +114,7 @@ function within(min: number, max: number, counts: readonly number[]): number[] {
   return counts.filter((count) => min <= count && count <= max);
 }
 
-/** Each broken count with the largest kept one below it. */
+/** Pairs each failing count with the largest passing count below it. */
 function contradictions(evaluations: readonly Evaluation[]): { kept: number; broken: number }[] {
   const found: { kept: number; broken: number }[] = [];
   let kept: number | undefined;

@@ -1,23 +1,29 @@
-/** Whether a study's runs decide about an objective, and how many more would. */
+/** Finds the objectives that the runs so far cannot decide, and estimates how many replications would. */
 import type { Verdict } from "../runner/objectives.js";
 import type { SummaryRow } from "../statistics/summary.js";
 
 export interface Undecided {
   readonly metric: string;
   readonly of: string;
-  /** What the objective promises. */
+  /** The objective's bound. */
   readonly bound: number;
-  /** 95 % interval of the mean, which holds the bound. */
+  /** The 95 % confidence interval of the mean, which contains the bound. */
   readonly low: number;
   readonly high: number;
-  /** Replications after which the interval would leave the bound out, were mean and spread to stay as they are. */
+  /**
+   * The number of replications at which the interval would exclude the bound, if the mean and the variance
+   * stayed the same.
+   */
   readonly replications: number;
 }
 
-/** More than this is as good as never. */
+/** A cap on the estimate. Anything larger is impractical anyway. */
 const REPLICATIONS_MAX = 1_000_000;
 
-/** Verdicts whose interval holds the promised bound: met or missed by chance. */
+/**
+ * Returns the verdicts whose confidence interval contains the bound, so that the result could be due to
+ * chance.
+ */
 export function undecidedOf(verdicts: readonly Verdict[], summary: readonly SummaryRow[]): Undecided[] {
   return verdicts.flatMap(({ objective, policy, of }) => {
     const row = summary.find(
@@ -29,9 +35,10 @@ export function undecidedOf(verdicts: readonly Verdict[], summary: readonly Summ
     if (mean === null || low === null || high === null || low === high) return [];
     if (bound < low || bound > high) return [];
     const distance = Math.abs(mean - bound);
-    const half = (high - low) / 2;
-    const times = distance === 0 ? Number.POSITIVE_INFINITY : (half / distance) * (half / distance);
-    const replications = Math.min(REPLICATIONS_MAX, Math.max(n + 1, Math.ceil(n * times)));
+    const halfWidth = (high - low) / 2;
+    const factor =
+      distance === 0 ? Number.POSITIVE_INFINITY : (halfWidth / distance) * (halfWidth / distance);
+    const replications = Math.min(REPLICATIONS_MAX, Math.max(n + 1, Math.ceil(n * factor)));
     return [{ metric: objective.metric, of, bound, low, high, replications }];
   });
 }

@@ -1,32 +1,33 @@
-/** Workloads that grow, and how long the nodes last. */
+/** Projects workload growth to find how long the current nodes are enough. */
 
 import { unreachable } from "../../base/assert.js";
 import type { KubernetesObject, PodSpec, ResourceList } from "../../kube/api/objects.js";
 import { isWorkload, withController } from "../../kube/rules/workload-kinds.js";
-import type { Answer, Counts, PlanEstate } from "./estate.js";
+import type { Counts, FitResult, PlanCluster } from "./plan-cluster.js";
 
 /**
- * The objects grown by a factor: Deployments, ReplicaSets and Jobs by their pods, StatefulSets by what each pod asks
- * for, since a database grows in size and not in number. DaemonSets grow with the nodes.
+ * Scales the workloads by a factor. Deployments, ReplicaSets and Jobs get more pods. StatefulSets get larger
+ * pods, because a database grows in size and not in replicas. DaemonSets are unchanged, because they follow
+ * the nodes.
  */
-export function grown(objects: readonly KubernetesObject[], factor: number): KubernetesObject[] {
-  const more = (count: number): number => (count === 0 ? 0 : Math.max(1, Math.round(count * factor)));
+export function scaleWorkloads(objects: readonly KubernetesObject[], factor: number): KubernetesObject[] {
+  const scaleCount = (count: number): number => (count === 0 ? 0 : Math.max(1, Math.round(count * factor)));
   return objects.map((object): KubernetesObject => {
     if (!isWorkload(object)) return object;
     const { controller, workload } = withController(object);
     switch (controller) {
       case "Deployment":
       case "ReplicaSet":
-        return { ...workload, replicas: more(workload.replicas) };
+        return { ...workload, replicas: scaleCount(workload.replicas) };
       case "Job": {
         const { completions } = workload;
-        const all = completions === undefined ? {} : { completions: more(completions) };
-        return { ...workload, parallelism: more(workload.parallelism), ...all };
+        const all = completions === undefined ? {} : { completions: scaleCount(completions) };
+        return { ...workload, parallelism: scaleCount(workload.parallelism), ...all };
       }
       case "StatefulSet":
         return {
           ...workload,
-          template: { ...workload.template, spec: larger(workload.template.spec, factor) },
+          template: { ...workload.template, spec: scaleResources(workload.template.spec, factor) },
         };
       case "DaemonSet":
         return workload;
@@ -36,10 +37,10 @@ export function grown(objects: readonly KubernetesObject[], factor: number): Kub
   });
 }
 
-function larger(spec: PodSpec, factor: number): PodSpec {
+function scaleResources(spec: PodSpec, factor: number): PodSpec {
   const amounts = (list: ResourceList): ResourceList =>
     Object.fromEntries(
-      // Milli-units are exact enough, and stay what people write.
+      // Rounding up to milli-units is precise enough and keeps the quantities readable.
       Object.entries(list).map(([name, amount]) => [
         name,
         BigInt(Math.ceil((Number(amount) / 1_000_000) * factor - 1e-6)) * 1_000_000n,
@@ -57,24 +58,27 @@ function larger(spec: PodSpec, factor: number): PodSpec {
   };
 }
 
-/** Looked ahead so many months. */
+/** The length of the projection, in months. */
 const MONTHS_MAX = 120;
 
 export interface Growth {
-  /** Months in a row, from now on, in which everything keeps running. */
+  /** The number of consecutive months for which all pods fit. */
   readonly months: number;
-  /** Whether it was still so at the end of what was looked at. */
+  /** True if the pods still fit at the end of the projection. */
   readonly limited: boolean;
-  /** What is missing in the month after. */
-  readonly after: Answer | undefined;
+  /** The result for the first month in which they do not fit. */
+  readonly after: FitResult | undefined;
 }
 
-/** How many months the counts last with a growth of `rate` (0.04: 4 %) a month, compounded. */
-export function monthsLeft(estate: PlanEstate, counts: Counts, rate: number): Growth {
+/**
+ * Returns for how many months the node counts are enough, given a compound monthly growth `rate` (0.04 is 4
+ * %).
+ */
+export function monthsLeft(planCluster: PlanCluster, counts: Counts, rate: number): Growth {
   let factor = 1;
   for (let month = 1; month <= MONTHS_MAX; month++) {
     factor *= 1 + rate;
-    const after = estate.with({ objects: grown(estate.objects, factor) }).answer(counts);
+    const after = planCluster.with({ objects: scaleWorkloads(planCluster.objects, factor) }).answer(counts);
     if (!after.fits) return { months: month - 1, limited: false, after };
   }
   return { months: MONTHS_MAX, limited: true, after: undefined };

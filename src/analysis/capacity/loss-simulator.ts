@@ -14,8 +14,8 @@ import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js
 import { writeFiles } from "../input/files.js";
 import { compileStudy, type OpenedScenario } from "../input/open-scenario.js";
 import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
-import type { Counts, Left } from "./estate.js";
 import { bindingOfRuns } from "./pending.js";
+import type { Counts, PendingPod } from "./plan-cluster.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 import { strandedPods } from "./stranded.js";
 import type { Loss } from "./survivals.js";
@@ -30,7 +30,7 @@ export interface Proof {
   readonly expected: boolean;
   readonly replications: number;
   readonly detail: string;
-  readonly left: readonly Left[];
+  readonly left: readonly PendingPod[];
   /** The constraint that keeps the pods of `left` Pending. */
   readonly binding?: string;
   /** The command that repeats a failing replication. */

@@ -8,9 +8,9 @@ import { registryWith } from "../../policies/registry.js";
 import { BadInput } from "../input/bad-input.js";
 import { compileStudy, type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
 import { makeFolder } from "../results/results-folder.js";
-import { type Counts, PlanEstate } from "./estate.js";
 import { LossSimulator, type Proof } from "./loss-simulator.js";
-import { Answers, oneLessOf, planStatic, type StaticPlan } from "./plan.js";
+import { FitCache, oneLessOf, planStatic, type StaticPlan } from "./plan.js";
+import { type Counts, PlanCluster } from "./plan-cluster.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
 import { currentCounts, searchPools } from "./pools.js";
 import { type ProofContext, prove } from "./proof.js";
@@ -52,34 +52,34 @@ export async function planMultiPool(
   const { name } = scenario.metadata;
   const now = currentCounts(scenario);
   const pools = searchPools(opened, options, now);
-  const written = scenario.spec.plan;
-  const survive = options.survive ?? written?.survive ?? [];
+  const planSpec = scenario.spec.plan;
+  const survive = options.survive ?? planSpec?.survive ?? [];
   // Each pool needs at least one compiled node to serve as the template for the others.
   const templates = Object.fromEntries(pools.map((pool) => [pool.name, Math.max(1, now[pool.name] ?? 0)]));
   const base = await compileStudy(withScenario(opened, withCounts(scenario, templates)));
   const [policy] = base.study.policies;
   if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);
-  const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
-  const estate = new PlanEstate(base.study.model, {
+  const customPlugins = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
+  const planCluster = new PlanCluster(base.study.model, {
     profiles: policy.profiles,
-    registry: registryWith(own),
+    registry: registryWith(customPlugins),
     seed: base.study.model.seed,
     survive,
-    mayWait: written?.mayWait ?? [],
+    mayWait: planSpec?.mayWait ?? [],
     ...(options.drained === undefined ? {} : { drained: options.drained }),
   });
   const folder = resultsFolder(options, name, "-plan");
   makeFolder(folder);
   for (const line of base.warnings) execution.onWarning?.(line);
-  const answers = new Answers(estate);
-  const task = { pools, ratios: written?.ratios ?? [], now };
+  const answers = new FitCache(planCluster);
+  const task = { pools, ratios: planSpec?.ratios ?? [], now };
   const isIdeal = scenario.spec.controlPlane?.mode === "ideal";
   const simulated = options.simulate !== false && !(isIdeal && survive.length > 0);
   const simulator = new LossSimulator(opened, base.study.model, folder, execution);
   const { plan, proofs, ...outcome } = simulated
-    ? await searchAndProve({ estate, answers, simulator, task })
+    ? await searchAndProve({ planCluster, answers, simulator, task })
     : { plan: planStatic(task, answers), proofs: [], settled: true };
-  const questions = answerQuestions(estate, answers, task, plan.search, options);
+  const questions = answerQuestions(planCluster, answers, task, plan.search, options);
   const report = {
     name,
     policy: policy.name,
@@ -161,7 +161,11 @@ export async function estimateAllPools(
   const [policy] = policies;
   if (policy === undefined || policy.file !== undefined) return undefined;
   const survive = SURVIVAL_OF_SCOPE[widest];
-  const estate = new PlanEstate(model, { profiles: policy.profiles, seed: model.seed, survive: [survive] });
+  const planCluster = new PlanCluster(model, {
+    profiles: policy.profiles,
+    seed: model.seed,
+    survive: [survive],
+  });
   const task = { pools, ratios: [], now, triesMax: ESTIMATE_TRIES_MAX };
-  return { survive, terms: model.terms, plan: planStatic(task, new Answers(estate)) };
+  return { survive, terms: model.terms, plan: planStatic(task, new FitCache(planCluster)) };
 }

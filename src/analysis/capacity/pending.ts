@@ -1,4 +1,4 @@
-/** What keeps the pods pending that a run's tables show. */
+/** Finds the constraints that keep pods Pending, from the tables of finished runs. */
 import type { Replication } from "../../base/metrics/replication.js";
 import { type BindingConstraint, constraintsOf } from "../snapshot/binding.js";
 

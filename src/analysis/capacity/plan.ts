@@ -1,80 +1,95 @@
-/** The whole static plan: the cheapest nodes of several pools, each pool by itself, and what binds at one node less. */
-import type { Answer, Counts, PlanEstate } from "./estate.js";
-import { grown } from "./growth.js";
+/**
+ * Plans by placement alone: the cheapest counts for several pools, the minimum of each pool by itself, and
+ * what fails with one node fewer.
+ */
+
+import { scaleWorkloads } from "./growth.js";
+import type { Counts, FitResult, PlanCluster } from "./plan-cluster.js";
 import { cheapest, type SearchPool, type SearchResult } from "./search.js";
 
 export interface PlanTask {
   readonly pools: readonly SearchPool[];
   readonly ratios: readonly Readonly<Record<string, number>>[];
-  /** As the scenario has them. */
+  /** The scenario's current node counts. */
   readonly now: Counts;
-  /** Combinations that are tried where not all can be. */
+  /** The number of combinations to try if an exhaustive search is too large. */
   readonly triesMax?: number;
 }
 
-/** One node less of one pool than the answer, and what is missing then. */
+/** The result with one node fewer than the answer in one pool. */
 export interface OneLess {
   readonly pool: string;
   readonly counts: Counts;
-  readonly answer: Answer;
+  readonly answer: FitResult;
 }
 
 export interface StaticPlan {
-  readonly now: Answer;
+  readonly now: FitResult;
   readonly search: SearchResult;
   readonly oneLess: readonly OneLess[];
-  /** The fewest of each pool with all others as they are now; null: not even the most would do. */
+  /**
+   * The minimum count of each pool if all other pools keep their current count; null if even its maximum is
+   * not enough.
+   */
   readonly alone: Readonly<Record<string, number | null>>;
 }
 
-/** Answers by counts, each asked once; what simulation has found otherwise takes the place of what placement says. */
-export class Answers {
-  readonly #whole: PlanEstate;
-  #estate: PlanEstate;
-  readonly #known = new Map<string, Answer>();
-  readonly #corrected = new Map<string, Answer>();
-  /** The last loss that was too much is the likeliest to be so again. */
-  #first: string | undefined;
+/**
+ * Caches the placement result of each set of counts. A result from simulation overrides that of placement.
+ */
+export class FitCache {
+  readonly #withoutReserve: PlanCluster;
+  #planCluster: PlanCluster;
+  readonly #known = new Map<string, FitResult>();
+  readonly #corrected = new Map<string, FitResult>();
+  /** The loss that failed most recently. It is tried first because it is the most likely to fail again. */
+  #lastFailedLoss: string | undefined;
 
-  constructor(estate: PlanEstate) {
-    this.#whole = estate;
-    this.#estate = estate;
+  constructor(planCluster: PlanCluster) {
+    this.#withoutReserve = planCluster;
+    this.#planCluster = planCluster;
   }
 
   /**
-   * From now on with so much more work (0.02: 2 %) than there is: a run leaves its room in other pieces than placement
-   * does, which puts all pods in their best order at once.
+   * Adds a fraction of extra workload (0.02 is 2 %) to all later placements. This allows for a simulated run
+   * fragmenting the free capacity differently from placement, which schedules all pods at once in queue
+   * order.
    */
-  reserve(share: number): void {
-    this.#estate = this.#whole.with({ objects: grown(this.#whole.objects, 1 + share) });
+  reserve(fraction: number): void {
+    this.#planCluster = this.#withoutReserve.with({
+      objects: scaleWorkloads(this.#withoutReserve.objects, 1 + fraction),
+    });
     this.#known.clear();
   }
 
-  /** What is placed: with the reserve, where there is one. */
-  get estate(): PlanEstate {
-    return this.#estate;
+  /** The cluster that is placed, including any reserve. */
+  get planCluster(): PlanCluster {
+    return this.#planCluster;
   }
 
-  of(counts: Counts): Answer {
+  of(counts: Counts): FitResult {
     const key = keyOf(counts);
     let answer = this.#corrected.get(key) ?? this.#known.get(key);
     if (answer === undefined) {
-      answer = this.#estate.answer(counts, this.#first);
-      this.#first = answer.lost ?? this.#first;
+      answer = this.#planCluster.answer(counts, this.#lastFailedLoss);
+      this.#lastFailedLoss = answer.lost ?? this.#lastFailedLoss;
       this.#known.set(key, answer);
     }
     return answer;
   }
 
-  /** The same without what is missing: most counts that are too few are seen at a glance. */
+  /**
+   * Like `of`, but without the details, so that most counts that are too small are rejected without a
+   * placement.
+   */
   fits(counts: Counts): boolean {
     const key = keyOf(counts);
     const known = this.#corrected.get(key) ?? this.#known.get(key);
     if (known !== undefined) return known.fits;
-    return !this.#estate.isTooLittle(counts) && this.of(counts).fits;
+    return !this.#planCluster.lacksTotalCapacity(counts) && this.of(counts).fits;
   }
 
-  correct(counts: Counts, answer: Answer): void {
+  correct(counts: Counts, answer: FitResult): void {
     this.#corrected.set(keyOf(counts), answer);
   }
 }
@@ -83,9 +98,9 @@ function keyOf(counts: Counts): string {
   return JSON.stringify(Object.entries(counts).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-export function planStatic({ pools, ratios, now, triesMax }: PlanTask, answers: Answers): StaticPlan {
-  const keeps = (counts: Counts): boolean => answers.fits({ ...now, ...counts });
-  const search = cheapest({ pools, ratios, keeps, ...(triesMax === undefined ? {} : { triesMax }) });
+export function planStatic({ pools, ratios, now, triesMax }: PlanTask, answers: FitCache): StaticPlan {
+  const isEnough = (counts: Counts): boolean => answers.fits({ ...now, ...counts });
+  const search = cheapest({ pools, ratios, isEnough, ...(triesMax === undefined ? {} : { triesMax }) });
   return {
     now: answers.of(now),
     search,
@@ -94,12 +109,12 @@ export function planStatic({ pools, ratios, now, triesMax }: PlanTask, answers: 
   };
 }
 
-/** What is missing with one node less of each pool that may have less. */
+/** Returns the result with one node fewer, for each pool that is above its minimum. */
 export function oneLessOf(
   counts: Counts | null,
   pools: readonly SearchPool[],
   now: Counts,
-  answers: Answers,
+  answers: FitCache,
 ): OneLess[] {
   if (counts === null) return [];
   return pools.flatMap(({ name, min }) => {
@@ -110,8 +125,12 @@ export function oneLessOf(
   });
 }
 
-/** By bisection: right where more is never worse. */
-function aloneOf(pools: readonly SearchPool[], now: Counts, answers: Answers): Record<string, number | null> {
+/** Uses bisection, which assumes that more nodes are never worse. */
+function aloneOf(
+  pools: readonly SearchPool[],
+  now: Counts,
+  answers: FitCache,
+): Record<string, number | null> {
   return Object.fromEntries(
     pools.map(({ name, min, max }) => {
       const fits = (count: number): boolean => answers.fits({ ...now, [name]: count });

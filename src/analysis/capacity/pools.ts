@@ -3,12 +3,12 @@
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { BadInput } from "../input/bad-input.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
-import type { Counts } from "./estate.js";
+import type { Counts } from "./plan-cluster.js";
 import type { PlanOptions } from "./plan-options.js";
 import type { SearchPool } from "./search.js";
 import { machineOf } from "./variant.js";
 
-/** Node counts of the scenario's own pools. */
+/** Returns the node counts of the scenario's pools. */
 export function currentCounts({ spec }: Scenario): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const { name: centre, nodePools = [] } of (spec.topology?.sites ?? []).flatMap(
@@ -19,7 +19,10 @@ export function currentCounts({ spec }: Scenario): Record<string, number> {
   return counts;
 }
 
-/** The pool of the options, else those of `spec.plan`, else all. By default a pool may double or gain ten nodes. */
+/**
+ * Returns the pool named in the options, otherwise those of `spec.plan`, otherwise all. By default a pool may
+ * double or gain ten nodes, whichever is more.
+ */
 export function searchPools(
   { file, parsed }: OpenedScenario,
   options: Pick<PlanOptions, "pool" | "min" | "max">,
@@ -28,14 +31,14 @@ export function searchPools(
   const { plan } = parsed.scenario.spec;
   const centres = new Set(Object.keys(now).map((name) => name.split("/")[0]));
   const priceOf = (name: string): number => plan?.pools?.[name]?.price ?? machineOf(plan, name)?.price ?? 1;
-  const most = (name: string): number => Math.max(2 * (now[name] ?? 0), (now[name] ?? 0) + SPARE_NODES);
+  const defaultMax = (name: string): number => Math.max(2 * (now[name] ?? 0), (now[name] ?? 0) + SPARE_NODES);
   if (options.pool !== undefined) {
-    const { pool: name, min = 0, max = most(options.pool) } = options;
+    const { pool: name, min = 0, max = defaultMax(options.pool) } = options;
     if (now[name] === undefined) throw new BadInput([`--pool: expected a pool of ${file}, got "${name}"`]);
     return [{ name, min, max, price: priceOf(name) }];
   }
-  const written = Object.entries(plan?.pools ?? {});
-  const problems = written.flatMap(([name, { min = 0, max, machine }]) => {
+  const configured = Object.entries(plan?.pools ?? {});
+  const problems = configured.flatMap(([name, { min = 0, max, machine }]) => {
     const at = `${file}: spec.plan.pools.${name}`;
     if (machine !== undefined && plan?.machines?.[machine] === undefined) {
       return [`${at}.machine: expected a machine type of spec.plan.machines, got "${machine}"`];
@@ -44,7 +47,7 @@ export function searchPools(
     const known = now[name] !== undefined || (machine !== undefined && centres.has(name.split("/")[0]));
     return known ? [] : [`${at}: expected a pool of the topology (${Object.keys(now).join(", ")})`];
   });
-  const names = written.length > 0 ? written.map(([name]) => name) : Object.keys(now);
+  const names = configured.length > 0 ? configured.map(([name]) => name) : Object.keys(now);
   for (const name of (plan?.ratios ?? []).flatMap((ratio) => Object.keys(ratio))) {
     if (!names.includes(name))
       problems.push(`${file}: spec.plan.ratios: expected pools that are counted, got "${name}"`);
@@ -53,7 +56,7 @@ export function searchPools(
     problems.push(`${file}: expected node pools in spec.topology, whose nodes can be counted`);
   if (problems.length > 0) throw new BadInput(problems);
   return names.map((name) => {
-    const { min = 0, max = most(name) } = plan?.pools?.[name] ?? {};
+    const { min = 0, max = defaultMax(name) } = plan?.pools?.[name] ?? {};
     return { name, min, max, price: priceOf(name) };
   });
 }

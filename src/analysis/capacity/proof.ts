@@ -1,8 +1,8 @@
 /** Checks a plan by simulation: its node counts, and one node fewer in each pool, under every loss it has to survive. */
 
-import type { Counts, PlanEstate } from "./estate.js";
 import type { LossSimulator, Proof } from "./loss-simulator.js";
-import type { Answers, PlanTask } from "./plan.js";
+import type { FitCache, PlanTask } from "./plan.js";
+import type { Counts, PlanCluster } from "./plan-cluster.js";
 import type { Loss } from "./survivals.js";
 
 /** After this many simulations the plan is reported as undecided. */
@@ -19,8 +19,8 @@ export interface ProofResult {
 }
 
 export interface ProofContext {
-  readonly estate: PlanEstate;
-  readonly answers: Answers;
+  readonly planCluster: PlanCluster;
+  readonly answers: FitCache;
   readonly simulator: LossSimulator;
   readonly task: PlanTask;
 }
@@ -31,11 +31,11 @@ export interface ProofContext {
  */
 export async function prove(
   answer: Counts,
-  { estate, answers, simulator, task }: ProofContext,
+  { planCluster, answers, simulator, task }: ProofContext,
 ): Promise<ProofResult> {
   const { now, pools } = task;
   let counts: Counts = { ...now, ...answer };
-  let proofs = await simulateLosses(counts, estate, simulator);
+  let proofs = await simulateLosses(counts, planCluster, simulator);
   const broken = proofs.find(({ met }) => !met);
   if (broken !== undefined) {
     answers.correct(counts, { fits: false, lost: broken.lost, left: broken.left });
@@ -54,7 +54,7 @@ export async function prove(
     }
     const fewer = { ...counts, [name]: count - 1 };
     const { lost } = answers.of(fewer);
-    const others = await simulateLosses(fewer, estate, simulator, lost);
+    const others = await simulateLosses(fewer, planCluster, simulator, lost);
     const miss = others.find(({ met }) => !met);
     if (miss === undefined) {
       counts = fewer;
@@ -77,11 +77,11 @@ export async function prove(
 /** Simulates no loss and then each loss, until one fails. The loss named `first` is tried before all others. */
 async function simulateLosses(
   counts: Counts,
-  estate: PlanEstate,
+  planCluster: PlanCluster,
   simulator: LossSimulator,
   first?: string,
 ): Promise<Proof[]> {
-  const losses = lossesToSimulate(estate.losses(counts));
+  const losses = lossesToSimulate(planCluster.losses(counts));
   const likely = (loss: Loss): boolean => first?.startsWith(loss.name) === true;
   const ordered: (Loss | undefined)[] = [
     ...losses.filter(likely),

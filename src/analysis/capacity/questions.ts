@@ -2,9 +2,9 @@
 
 import { BadInput } from "../input/bad-input.js";
 import { headroomFor, nextPodOf } from "../snapshot/headroom.js";
-import type { Counts, PlanEstate } from "./estate.js";
 import { type Growth, monthsLeft } from "./growth.js";
-import { Answers, type PlanTask, planStatic } from "./plan.js";
+import { FitCache, type PlanTask, planStatic } from "./plan.js";
+import type { Counts, PlanCluster } from "./plan-cluster.js";
 import type { PlanOptions } from "./plan-options.js";
 import { priceOfReplica, type ReplicaPrice } from "./replicas.js";
 import { withoutRules } from "./rules.js";
@@ -26,40 +26,40 @@ export interface PlanAnswers {
 
 /** Growth and headroom are about the current node counts; replicas and rules are about the cheapest ones. */
 export function answerQuestions(
-  estate: PlanEstate,
-  answers: Answers,
+  planCluster: PlanCluster,
+  answers: FitCache,
   task: PlanTask,
   cheapest: SearchResult,
   { growth, fit, sizes, replica, withoutRules: rules }: PlanOptions,
 ): PlanAnswers {
   const { pools, now } = task;
   return {
-    ...(growth === undefined ? {} : { growth: growthOf(estate, now, growth) }),
-    ...(fit === undefined ? {} : { headroom: headroomOf(estate, now, fit) }),
+    ...(growth === undefined ? {} : { growth: growthOf(planCluster, now, growth) }),
+    ...(fit === undefined ? {} : { headroom: headroomOf(planCluster, now, fit) }),
     ...(sizes === true ? { sizes: sizesOf(answers, pools, now) } : {}),
-    ...(replica === undefined ? {} : { replicas: replicasOf(answers.estate, task, cheapest, replica) }),
-    ...(rules === undefined ? {} : { rules: rulesOf(answers.estate, task, rules) }),
+    ...(replica === undefined ? {} : { replicas: replicasOf(answers.planCluster, task, cheapest, replica) }),
+    ...(rules === undefined ? {} : { rules: rulesOf(answers.planCluster, task, rules) }),
   };
 }
 
-function growthOf(estate: PlanEstate, now: Counts, rate: number): NonNullable<PlanAnswers["growth"]> {
+function growthOf(planCluster: PlanCluster, now: Counts, rate: number): NonNullable<PlanAnswers["growth"]> {
   return {
     rate,
-    ...monthsLeft(estate, now, rate),
-    alive: monthsLeft(estate.with({ survive: [] }), now, rate),
+    ...monthsLeft(planCluster, now, rate),
+    alive: monthsLeft(planCluster.with({ survive: [] }), now, rate),
   };
 }
 
 /** What one more replica of each workload costs, on the cheapest nodes. */
 function replicasOf(
-  estate: PlanEstate,
+  planCluster: PlanCluster,
   task: PlanTask,
   { counts, cost }: SearchResult,
   workloads: readonly string[],
 ): NonNullable<PlanAnswers["replicas"]> {
   if (counts === null) return [];
   return workloads.map((workload) => {
-    const price = priceOfReplica(estate, task, { counts, cost }, workload);
+    const price = priceOfReplica(planCluster, task, { counts, cost }, workload);
     if (price !== undefined) return price;
     throw new BadInput([`--replica: expected a workload with replicas as namespace/name, got "${workload}"`]);
   });
@@ -67,35 +67,35 @@ function replicasOf(
 
 /** What the workloads' hard rules cost: the cheapest counts without them. */
 function rulesOf(
-  estate: PlanEstate,
+  planCluster: PlanCluster,
   task: PlanTask,
   workloads: readonly string[],
 ): NonNullable<PlanAnswers["rules"]> {
   return workloads.map((workload) => {
-    const objects = withoutRules(estate.objects, workload);
+    const objects = withoutRules(planCluster.objects, workload);
     if (objects === undefined) {
       throw new BadInput([
         `--without-rules: expected a workload with hard rules as namespace/name, got "${workload}"`,
       ]);
     }
-    const { search } = planStatic(task, new Answers(estate.with({ objects })));
+    const { search } = planStatic(task, new FitCache(planCluster.with({ objects })));
     return { workload, cost: search.counts === null ? null : search.cost };
   });
 }
 
 /** How many more pods fit now, and after each loss once the displaced pods are rescheduled. */
 function headroomOf(
-  estate: PlanEstate,
+  planCluster: PlanCluster,
   now: Counts,
   wanted: readonly string[],
 ): NonNullable<PlanAnswers["headroom"]> {
-  const placed = estate.place(now);
-  const losses = estate.losses(now).filter(({ scope }) => scope !== "node");
+  const placed = planCluster.place(now);
+  const losses = planCluster.losses(now).filter(({ scope }) => scope !== "node");
   const states = [
     { lost: undefined, cluster: placed },
-    ...losses.map(({ name, nodes }) => ({ lost: name, cluster: estate.lose(placed, nodes) })),
+    ...losses.map(({ name, nodes }) => ({ lost: name, cluster: planCluster.lose(placed, nodes) })),
   ];
-  const { objects } = estate.made(now);
+  const { objects } = planCluster.expand(now);
   return wanted.map((workload) => {
     const pod = nextPodOf(placed.pods, objects, workload);
     if (pod === undefined) {
@@ -108,7 +108,7 @@ function headroomOf(
 
 /** The fewest nodes if only pools of one name are used, with the same count in every centre that has one. */
 function sizesOf(
-  answers: Answers,
+  answers: FitCache,
   pools: readonly SearchPool[],
   now: Counts,
 ): NonNullable<PlanAnswers["sizes"]> {

@@ -1,45 +1,55 @@
-/** What more replicas of a workload cost: none at first, since nodes are whole, and then the price of more nodes. */
+/**
+ * The cost of more replicas of a workload. The first few are free because they fit into spare capacity;
+ * further ones need more nodes.
+ */
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isScalable } from "../../kube/rules/workload-kinds.js";
 import { headroomFor, nextPodOf } from "../snapshot/headroom.js";
-import type { Counts, PlanEstate } from "./estate.js";
-import { Answers, type PlanTask } from "./plan.js";
+import { FitCache, type PlanTask } from "./plan.js";
+import type { Counts, PlanCluster } from "./plan-cluster.js";
 import { cheapest } from "./search.js";
 
 export interface ReplicaPrice {
   readonly workload: string;
-  /** So many more find room on the cheapest nodes, through every loss. */
+  /** The number of extra replicas that fit on the cheapest nodes, even after every loss. */
   readonly free: number;
-  /** What the one after them adds to the price; null: no counts that were tried have room for it. */
+  /**
+   * The added cost of the next replica after those; null if it fits with none of the counts that were tried.
+   */
   readonly next: number | null;
 }
 
-/** More than this is room enough. */
+/** Counting stops at this many free replicas. */
 const FREE_MAX = 1_000;
 
-/** `counts` and `cost`: the cheapest nodes as it is. undefined where the workload, `namespace/name`, has no replicas. */
+/**
+ * `counts` and `cost` describe the cheapest nodes for the current workloads. Returns undefined if `workload`
+ * (`namespace/name`) is not scalable.
+ */
 export function priceOfReplica(
-  estate: PlanEstate,
+  planCluster: PlanCluster,
   task: PlanTask,
   { counts, cost }: { readonly counts: Counts; readonly cost: number },
   workload: string,
 ): ReplicaPrice | undefined {
   const all = { ...task.now, ...counts };
-  const placed = estate.place(all);
-  const pod = nextPodOf(placed.pods, estate.made(all).objects, workload);
-  if (pod === undefined || withMore(estate.objects, workload, 0) === undefined) return undefined;
-  const losses = estate.losses(all);
-  const clusters = [placed, ...losses.map(({ nodes }) => estate.lose(placed, nodes))];
+  const placed = planCluster.place(all);
+  const pod = nextPodOf(placed.pods, planCluster.expand(all).objects, workload);
+  if (pod === undefined || withExtraReplicas(planCluster.objects, workload, 0) === undefined)
+    return undefined;
+  const losses = planCluster.losses(all);
+  const clusters = [placed, ...losses.map(({ nodes }) => planCluster.lose(placed, nodes))];
   const free = Math.min(...clusters.map((cluster) => headroomFor(cluster, pod, FREE_MAX).more));
-  const objects = withMore(estate.objects, workload, free + 1) ?? estate.objects;
-  const answers = new Answers(estate.with({ objects }));
+  const objects = withExtraReplicas(planCluster.objects, workload, free + 1) ?? planCluster.objects;
+  const answers = new FitCache(planCluster.with({ objects }));
   const { pools, ratios } = task;
-  const search = cheapest({ pools, ratios, keeps: (tried) => answers.fits({ ...task.now, ...tried }) });
-  // Where not every combination could be tried, the search may come upon cheaper nodes for more: they do for fewer, too.
+  const search = cheapest({ pools, ratios, isEnough: (tried) => answers.fits({ ...task.now, ...tried }) });
+  // A search that is not exhaustive can find cheaper nodes for more replicas. Those would also hold fewer, so
+  // the added cost is 0.
   return { workload, free, next: search.counts === null ? null : Math.max(0, search.cost - cost) };
 }
 
-function withMore(
+function withExtraReplicas(
   objects: readonly KubernetesObject[],
   workload: string,
   more: number,

@@ -1,10 +1,11 @@
-/** Workloads without their hard rules about other pods: what such a rule costs is the difference. */
+/** Removes a workload's required constraints on other pods, so that a plan can show what they cost. */
 import type { KubernetesObject, PodSpec } from "../../kube/api/objects.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 
 /**
- * The objects with the hard spread constraints and required pod (anti-)affinity of one workload, `namespace/name`, made
- * mere preferences; undefined where it has none.
+ * Returns the objects with one workload (`namespace/name`) relaxed: its spread constraints become
+ * ScheduleAnyway, and its pod affinity and anti-affinity are dropped. Returns undefined if it has no such
+ * required constraints.
  */
 export function withoutRules(
   objects: readonly KubernetesObject[],

@@ -1,7 +1,8 @@
 /**
- * The cheapest counts of several pools that keep a promise. Where there are few enough, every cheaper one is tried, so
- * that it does not matter whether more is ever worse; else the search goes down from the most, pool by pool, and trades
- * nodes of one pool for fewer of another until nothing gets cheaper.
+ * Finds the cheapest node counts for several pools that pass a check. If there are few enough combinations,
+ * it tries them in order of cost, which is correct even if more nodes are sometimes worse. Otherwise it runs
+ * a local search: it starts from the maximum counts, shrinks one pool at a time, and then trades a node of
+ * one pool for nodes of another while that lowers the cost.
  */
 import { assert } from "../../base/assert.js";
 
@@ -9,38 +10,41 @@ export interface SearchPool {
   readonly name: string;
   readonly min: number;
   readonly max: number;
-  /** Of one node. */
+  /** The price of one node. */
   readonly price: number;
 }
 
 export interface SearchTask {
   readonly pools: readonly SearchPool[];
-  /** Pools whose counts are equal multiples: each names so many nodes a step. Pools of none step alone. */
+  /**
+   * Groups of pools that grow together, each by the given number of nodes per step. Other pools grow
+   * independently.
+   */
   readonly ratios?: readonly Readonly<Record<string, number>>[];
-  /** Is the promise kept? Asked once for each. */
-  readonly keeps: (counts: Readonly<Record<string, number>>) => boolean;
-  /** Most counts that are tried where not all can be. */
+  /** Whether the counts are enough. It is called at most once for each combination. */
+  readonly isEnough: (counts: Readonly<Record<string, number>>) => boolean;
+  /** The number of combinations after which the local search stops. */
   readonly triesMax?: number;
 }
 
 export interface SearchResult {
-  /** The cheapest that keeps the promise; null: none that was tried does. */
+  /** The cheapest counts that are enough; null if none of those tried are. */
   readonly counts: Readonly<Record<string, number>> | null;
   readonly cost: number;
-  /** true: every cheaper one was tried (or ruled out), so that none is cheaper. */
+  /** True if every cheaper combination was ruled out, so that the result is optimal. */
   readonly proven: boolean;
   readonly tried: number;
-  /** Counts that keep the promise while more nodes break it. */
+  /** Pairs in which counts are enough (`kept`) but larger counts are not (`broken`). */
   readonly worseWithMore: readonly { readonly kept: string; readonly broken: string }[];
 }
 
-/** So many combinations are looked at one by one. */
+/** The largest number of combinations for which the exhaustive search is attempted. */
 const COMBINATIONS_MAX = 20_000;
-/** ... and so many of them are placed, before the search goes down from the most instead. */
+/** The exhaustive search gives way to the local search after this many checks. */
 const EXACT_TRIES = 1_500;
 const TRIES_MAX = 160;
 
-/** One thing that can be counted: a pool, or pools in a fixed ratio. */
+/** One dimension of the search: a pool, or a group of pools in a fixed ratio. */
 interface Step {
   readonly of: readonly (readonly [name: string, nodes: number])[];
   readonly min: number;
@@ -69,18 +73,18 @@ class Search {
       (product, { min, max }) => product * Math.max(0, max - min + 1),
       1,
     );
-    const most = this.#steps.map(({ max }) => max);
+    const maxima = this.#steps.map(({ max }) => max);
     if (combinations === 0) return this.#result(null, true);
     if (combinations <= COMBINATIONS_MAX) {
-      const found = this.#inOrder(combinations);
+      const found = this.#searchExhaustively(combinations);
       if (found !== "tooMany") return this.#result(found, true);
     }
-    const start = this.#keeps(most) ? most : this.#another(most);
-    return this.#result(start === null ? null : this.#down(start), false);
+    const start = this.#isEnough(maxima) ? maxima : this.#findStart(maxima);
+    return this.#result(start === null ? null : this.#descend(start), false);
   }
 
-  /** All combinations, cheapest first, fewest nodes first among equals. */
-  #inOrder(combinations: number): Point | null | "tooMany" {
+  /** Tries all combinations in order of cost. Among equal costs, fewer nodes come first. */
+  #searchExhaustively(combinations: number): Point | null | "tooMany" {
     const points: Point[] = [[]];
     let all: Point[] = points;
     for (const { min, max } of this.#steps) {
@@ -93,82 +97,88 @@ class Search {
     keyed.sort((a, b) => a.cost - b.cost || a.nodes - b.nodes || compare(a.point, b.point));
     for (const { point } of keyed) {
       if (this.#known.size >= EXACT_TRIES) return "tooMany";
-      if (this.#keeps(point)) return point;
+      if (this.#isEnough(point)) return point;
     }
     return null;
   }
 
-  /** Where the most nodes do not keep the promise, fewer of some pool may. */
-  #another(most: Point): Point | null {
-    for (let share = 7; share >= 1; share--) {
-      for (let index = 0; index < most.length; index++) {
+  /**
+   * Looks for a starting point if the maximum counts fail, because a smaller count in one pool may still
+   * pass.
+   */
+  #findStart(maxima: Point): Point | null {
+    for (let eighths = 7; eighths >= 1; eighths--) {
+      for (let index = 0; index < maxima.length; index++) {
         const { min, max } = this.#step(index);
-        const fewer = min + Math.floor(((max - min) * share) / 8);
-        const point = most.with(index, fewer);
-        if (!this.#isTired() && this.#keeps(point)) return point;
+        const fewer = min + Math.floor(((max - min) * eighths) / 8);
+        const point = maxima.with(index, fewer);
+        if (!this.#isBudgetSpent() && this.#isEnough(point)) return point;
       }
     }
     return null;
   }
 
-  /** From counts that keep the promise to some that are cheaper in no way that was tried. */
-  #down(start: Point): Point {
+  /** Descends from passing counts to a local minimum of the cost. */
+  #descend(start: Point): Point {
     const byPrice = this.#steps
       .map((_, index) => index)
       .sort((a, b) => this.#step(b).price - this.#step(a).price);
     let best = start;
-    // Pools are shrunk in turns, each first once: the order decides in which valley the search ends.
-    for (let first = 0; first < byPrice.length && !this.#isTired(); first++) {
+    // The order in which pools shrink decides which local minimum is found, so each pool goes first once.
+    for (let first = 0; first < byPrice.length && !this.#isBudgetSpent(); first++) {
       let point = start;
       for (let turn = 0; turn < byPrice.length; turn++) {
         point = this.#shrink(point, byPrice[(first + turn) % byPrice.length] ?? 0);
       }
       if (this.#cost(point) < this.#cost(best)) best = point;
     }
-    for (let better: Point | undefined = best; better !== undefined && !this.#isTired(); ) {
+    for (let better: Point | undefined = best; better !== undefined && !this.#isBudgetSpent(); ) {
       best = better;
       better = this.#trade(best);
     }
     return best;
   }
 
-  /** The fewest of one pool, the others as they are, if more is never worse. */
+  /**
+   * Bisects one pool down to its minimum while the others stay fixed. This assumes that more nodes are never
+   * worse.
+   */
   #shrink(point: Point, index: number): Point {
     let low = this.#step(index).min;
     let high = point[index] ?? 0;
-    if (high <= low || this.#keeps(point.with(index, low))) return point.with(index, Math.min(low, high));
+    if (high <= low || this.#isEnough(point.with(index, low))) return point.with(index, Math.min(low, high));
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if (this.#keeps(point.with(index, middle))) high = middle;
+      if (this.#isEnough(point.with(index, middle))) high = middle;
       else low = middle;
     }
     return point.with(index, high);
   }
 
-  /** One more of a pool for fewer of another, where that is cheaper. */
+  /** Tries to add one node to a pool and remove nodes of greater total price from another. */
   #trade(point: Point): Point | undefined {
     for (let more = 0; more < point.length; more++) {
       for (let fewer = 0; fewer < point.length; fewer++) {
         const [up, down] = [this.#step(more), this.#step(fewer)];
         const least = Math.floor(up.price / down.price) + 1;
         const [a = 0, b = 0] = [point[more], point[fewer]];
-        if (more === fewer || a + 1 > up.max || b - least < down.min || this.#isTired()) continue;
+        if (more === fewer || a + 1 > up.max || b - least < down.min || this.#isBudgetSpent()) continue;
         const other = point.with(more, a + 1).with(fewer, b - least);
-        if (this.#keeps(other)) return this.#shrink(other, fewer);
+        if (this.#isEnough(other)) return this.#shrink(other, fewer);
       }
     }
     return undefined;
   }
 
-  #isTired(): boolean {
+  #isBudgetSpent(): boolean {
     return this.#known.size >= (this.#task.triesMax ?? TRIES_MAX);
   }
 
-  #keeps(point: Point): boolean {
+  #isEnough(point: Point): boolean {
     const key = point.join();
     let kept = this.#known.get(key);
     if (kept === undefined) {
-      kept = this.#task.keeps(this.#countsOf(point));
+      kept = this.#task.isEnough(this.#countsOf(point));
       this.#known.set(key, kept);
     }
     return kept;
@@ -198,9 +208,9 @@ class Search {
 
   #result(point: Point | null, proven: boolean): SearchResult {
     const tried = this.#known.size;
-    // One node more shows whether more is ever worse.
+    // Check one more node in each pool, to detect cases in which more nodes are worse.
     for (const [index, count] of point?.entries() ?? []) {
-      if (point !== null && count < this.#step(index).max) this.#keeps(point.with(index, count + 1));
+      if (point !== null && count < this.#step(index).max) this.#isEnough(point.with(index, count + 1));
     }
     const worse: { kept: string; broken: string }[] = [];
     if (point !== null) {
@@ -248,7 +258,7 @@ function compare(a: Point, b: Point): number {
   return 0;
 }
 
-/** `north/web=4, south/web=4` */
+/** Formats counts as `north/web=4, south/web=4`. */
 export function countsText(counts: Readonly<Record<string, number>>): string {
   return Object.entries(counts)
     .map(([name, count]) => `${name}=${count}`)

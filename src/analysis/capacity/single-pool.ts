@@ -17,13 +17,13 @@ import { writeResult } from "../results/csv.js";
 import { makeFolder, writeCollectingErrors } from "../results/results-folder.js";
 import type { BindingConstraint } from "../snapshot/binding.js";
 import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
-import { type CapacityResult, type Evaluation, findCapacity, type Judgement } from "./bisection.js";
+import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { Undecided } from "./certainty.js";
 import { bindingOfRuns } from "./pending.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 
 /** The verdict on one node count. */
-interface CountVerdict extends Judgement {
+interface CountVerdict extends CountCheck {
   /** Set if more replications were run than the scenario asks for. */
   readonly replications?: number;
   /** Objectives whose confidence interval contains the bound. */
@@ -94,11 +94,11 @@ export async function planSinglePool(
 
 function rangeOf(
   { file, parsed, options }: OpenedScenario<PlanOptions>,
-  written: PlanRange | undefined,
+  configured: PlanRange | undefined,
 ): PlanRange {
-  const pool = options.pool ?? written?.pool;
-  const min = options.min ?? written?.min ?? 1;
-  const max = options.max ?? written?.max;
+  const pool = options.pool ?? configured?.pool;
+  const min = options.min ?? configured?.min ?? 1;
+  const max = options.max ?? configured?.max;
   if (pool === undefined || max === undefined) {
     const missing = pool === undefined ? "--pool centre/pool" : "--max";
     throw new BadInput([`${missing}: expected it, since ${file} has no spec.plan that says so`]);
@@ -126,9 +126,9 @@ async function evaluateCount(
   const isExtended = replications > study.replications;
   const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
   const inputs = studyInputs(asRun, study, { nodes });
-  const own = join(folder, `nodes-${count}`);
-  const { writeErrors } = writeCollectingErrors(own, () =>
-    writeResult(own, result, { version: VERSION, inputs }),
+  const countFolder = join(folder, `nodes-${count}`);
+  const { writeErrors } = writeCollectingErrors(countFolder, () =>
+    writeResult(countFolder, result, { version: VERSION, inputs }),
   );
   for (const line of writeErrors) execution.onWriteError?.(line);
   if (result.failed.length > 0) throw new PlanStopped(folder);

@@ -1,4 +1,7 @@
-/** Pods that a loss has taken and that nothing makes again: none of them is pending, and none of them runs. */
+/**
+ * Finds the lost pods that were never replaced. They are neither Pending nor running, so the other metrics
+ * miss them.
+ */
 import type { FailureRow, PodRow } from "../../base/metrics/replication.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 
@@ -8,7 +11,10 @@ function replacesLostPods(workload: string): boolean {
   return controller === "Deployment" || controller === "ReplicaSet";
 }
 
-/** By workload, `deployment/shop/web`, the most of any failure; workloads of which `mayWait` is true are left out. */
+/**
+ * Returns the number of such pods by workload (`deployment/shop/web`), as the maximum over all failures.
+ * Workloads for which `mayWait` is true are skipped.
+ */
 export function strandedPods(
   run: { readonly failures: readonly FailureRow[]; readonly pods: readonly PodRow[] },
   mayWait: (workload: string) => boolean = () => false,

@@ -1,24 +1,27 @@
-/** What may be lost while everything has to keep running. */
+/** The losses that a capacity plan must survive. */
 import type { Node } from "../../kube/api/objects.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
-/** Any one node, rack, centre or site. */
+/** Each stands for the loss of any one node, rack, centre or site. */
 export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite"] as const;
 export type Survival = (typeof SURVIVALS)[number];
 
 export interface Loss {
-  /** `centre north`, `rack north-r1`, `node north-web-0`, `site metro` */
+  /** For example `centre north`, `rack north-r1`, `node north-web-0` or `site metro`. */
   readonly name: string;
   readonly scope: "node" | "rack" | "centre" | "site";
   readonly of: string;
-  /** Names of the nodes that lose their power. */
+  /** The names of the nodes that lose power. */
   readonly nodes: readonly string[];
 }
 
 const LABELS = { anyRack: LABEL_RACK, anyCentre: LABEL_ZONE, anySite: LABEL_REGION } as const;
 const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
 
-/** Every single loss, the widest kinds first; what all nodes share cannot be survived and is left in all the same. */
+/**
+ * Lists every single loss, largest scope first. A domain that contains all nodes is included, although its
+ * loss cannot be survived.
+ */
 export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): Loss[] {
   const kinds = [...SURVIVALS].reverse().filter((kind) => survive.includes(kind));
   return kinds.flatMap((kind) => {

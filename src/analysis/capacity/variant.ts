@@ -1,12 +1,18 @@
-/** A scenario with other nodes and one loss in place of its failures: what a plan's proofs play. */
+/**
+ * Derives the scenarios that a plan simulates: with other node counts, and with one loss in place of the
+ * scenario's failures.
+ */
 import type { PlanWritten, Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
-import type { Counts } from "./estate.js";
+import type { Counts } from "./plan-cluster.js";
 import type { Loss } from "./survivals.js";
 
 type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 
-/** With so many nodes in the pools; machine types of `spec.plan` take the place of what the pools say. */
+/**
+ * Returns the scenario with these node counts. Machine types from `spec.plan` override the pools' allocatable
+ * resources.
+ */
 export function withCounts(scenario: Scenario, counts: Counts): Scenario {
   const { spec } = scenario;
   const centreOf = (centre: Centre): Centre => {
@@ -36,10 +42,16 @@ export function machineOf(plan: PlanWritten | undefined, pool: string) {
   return plan?.machines?.[plan.pools?.[pool]?.machine ?? ""];
 }
 
-/** How long after the loss a run has to go on: unreachable after 50 s, evicted 300 s later, and time to start. */
+/**
+ * The minimum run time after the loss. It covers 50 s until the node is unreachable, 300 s until the
+ * eviction, and pod startup.
+ */
 const AFTER_US = 12 * 60_000_000;
 
-/** The loss alone, of the power, a while after the warm-up; `undefined`: nothing fails. Times in µs. */
+/**
+ * Replaces the scenario's failures with one power loss, two minutes after the warm-up, or with none if `loss`
+ * is undefined.
+ */
 export function withLoss(
   scenario: Scenario,
   loss: Loss | undefined,
@@ -55,7 +67,7 @@ export function withLoss(
   return { ...scenario, spec: { ...spec, horizon: `${horizon / 1_000_000}s`, failures, objectives } };
 }
 
-/** The opened scenario with another specification. */
+/** Returns the opened scenario with its content replaced. */
 export function withScenario(opened: OpenedScenario, scenario: Scenario): OpenedScenario {
   return { ...opened, parsed: { ...opened.parsed, scenario } };
 }

@@ -7,7 +7,7 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
-import { PlanEstate } from "../capacity/estate.js";
+import { PlanCluster } from "../capacity/plan-cluster.js";
 import { movedPod } from "../snapshot/changes.js";
 import type { RawObject, ReadObjects } from "../snapshot/read.js";
 import { BadInput, stopOrWarn, type Warn } from "./bad-input.js";
@@ -65,8 +65,8 @@ export function scenarioSnapshot(
     const objects = objectsAt(study.model, policy, 0, atUs);
     return { snapshot: { ...nothing, objects }, added: nothing, profiles, volumes: true };
   }
-  const estate = new PlanEstate(study.model, { profiles, seed: study.model.seed, survive: [] });
-  const { objects } = estate.made({});
+  const estate = new PlanCluster(study.model, { profiles, seed: study.model.seed, survive: [] });
+  const { objects } = estate.expand({});
   const raw = manifestsOf(study.model.objects, scenario, from);
   if (!isSettled) return { snapshot: { ...nothing, objects, raw }, added: nothing, profiles };
   const placed = estate.place({});

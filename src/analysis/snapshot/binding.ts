@@ -21,24 +21,26 @@ export type BindingKind =
   | "gate"
   | "other";
 
-/** What binds a number of pending pods. */
+/** The constraint that keeps a number of pods Pending. */
 export interface BindingConstraint {
   readonly kind: BindingKind;
   /** kube-scheduler's reason, such as `Insufficient cpu`. */
   readonly reason: string;
-  /** Pods that it binds. */
+  /** The number of pods that it blocks. */
   readonly pods: number;
-  /** Would more nodes of a kind that is there already help? */
+  /** Whether more nodes of an existing type would help. */
   readonly moreNodesHelp: boolean;
-  /** What is short or in the way, and what people do about it: one sentence without a full stop. */
+  /** The problem and its remedy, as one sentence without a full stop. */
   readonly text: string;
 }
 
 interface Rule {
   readonly kind: BindingKind;
   readonly matches: RegExp;
-  /** Of one node among several refusals the one that binds has the highest rank: what only this pod meets, above what
-   * keeps every pod off the node. */
+  /**
+   * If a pod has several reasons, the one with the highest rank is reported. Reasons that are specific to the
+   * pod rank above those that keep every pod off a node.
+   */
   readonly rank: number;
   readonly moreNodesHelp: boolean;
   readonly text: (reason: string) => string;

@@ -1,4 +1,4 @@
-/** What binds a pod that finds no node, with the figures that show it: what the scheduler's message does not say. */
+/** Explains an unschedulable pod with the amounts and names that the scheduler's message leaves out. */
 
 import { formatQuantity } from "../../base/units/quantity.js";
 import { labelOf } from "../../kube/api/selectors.js";
@@ -8,28 +8,34 @@ import { claimNameOf } from "../../policies/framework/volumes.js";
 import type { PlacementCluster } from "./cluster.js";
 import { quantityOf } from "./fixes-resources.js";
 import type { NodeAnswer } from "./node-answer.js";
-import { isDead } from "./nodes.js";
+import { isNodeDown } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 type Refused = Extract<NodeAnswer, { kind: "refused" }>;
 
-/** Names listed before "and n more". */
+/** The number of names to list before "and n more". */
 const NAMES_MAX = 3;
 
-/** One sentence each, without a full stop, in the order in which they bind; `answers` are the scheduler's, all refusals. */
+/**
+ * Returns one sentence without a full stop for each cause: resources, then spread constraints, then volumes.
+ * `answers` are the scheduler's rejections.
+ */
 export function causesOf(sandbox: Sandbox, answers: readonly NodeAnswer[]): string[] {
   const { cluster, info } = sandbox;
   const refused = answers.filter((answer) => answer.kind === "refused");
   const by = (plugin: string): Refused[] => refused.filter((answer) => answer.plugin === plugin);
   return [
-    ...piecesOf(cluster, info, by("NodeResourcesFit")),
+    ...fragmentationCauses(cluster, info, by("NodeResourcesFit")),
     ...(by("PodTopologySpread").length > 0 ? spreadCauses(cluster, info) : []),
     ...volumeCauses(cluster, info),
   ];
 }
 
-/** `312 cpu are free on 40 nodes, none with 2 in one piece`, of the nodes that nothing but room keeps the pod from. */
-function piecesOf(cluster: PlacementCluster, info: PodInfo, full: readonly Refused[]): string[] {
+/**
+ * Compares the request with the total and the largest free amount on the nodes that NodeResourcesFit
+ * rejected, which shows fragmentation.
+ */
+function fragmentationCauses(cluster: PlacementCluster, info: PodInfo, full: readonly Refused[]): string[] {
   const { cache } = cluster;
   const nodes = full.map(({ node }) => cluster.nodeId(node));
   if (nodes.length < 2) return [];
@@ -46,14 +52,16 @@ function piecesOf(cluster: PlacementCluster, info: PodInfo, full: readonly Refus
     }
     const text = (value: number): string => formatQuantity(quantityOf(resource, value));
     if (largest >= amount) return [];
-    const pieces = sum >= amount ? `, but at most ${text(largest)} in one piece` : "";
+    const fragmentation = sum >= amount ? `, but at most ${text(largest)} in one piece` : "";
     return [
-      `${text(sum)} ${name} free on these ${nodes.length} nodes${pieces}; the pod asks for ${text(amount)}`,
+      `${text(sum)} ${name} free on these ${nodes.length} nodes${fragmentation}; the pod asks for ${text(amount)}`,
     ];
   });
 }
 
-/** Which domain with few pods holds the others back, and why it takes none. */
+/**
+ * Finds the domain with the fewest pods that blocks the other domains, and why it cannot take a pod itself.
+ */
 function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
   const hard = info.shape.spreadConstraints.filter(
     ({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule",
@@ -67,24 +75,29 @@ function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
       return [`minDomains asks for ${minDomains} domains of ${key}, ${there}: a node in another is needed`];
     }
     const least = Math.min(...Array.from(domains.values(), ({ pods }) => pods));
-    const holding = [...domains].filter(([, { pods, open }]) => pods === least && !open);
-    if (holding.length === 0) return [];
-    const why = holding.flatMap(([, { closed }]) => closed)[0] ?? "";
-    const verb = holding.length === 1 ? "counts as a domain" : "count as domains";
+    const blocking = [...domains].filter(([, { pods, open }]) => pods === least && !open);
+    if (blocking.length === 0) return [];
+    const why = blocking.flatMap(([, { closed }]) => closed)[0] ?? "";
+    const verb = blocking.length === 1 ? "counts as a domain" : "count as domains";
     return [
-      `${namesOf(holding.map(([value]) => value))} ${verb} of ${key} with ${least} of these pods but cannot take any${why === "" ? "" : ` (${why})`}, so that no other may have more than ${least + maxSkew}`,
+      `${namesOf(blocking.map(([value]) => value))} ${verb} of ${key} with ${least} of these pods but cannot take any${why === "" ? "" : ` (${why})`}, so that no other may have more than ${least + maxSkew}`,
     ];
   });
 }
 
 interface Domain {
   pods: number;
-  /** Some node of it would take the pod, as far as taints, cordons and death go. */
+  /**
+   * Whether any of its nodes is up, uncordoned and free of untolerated taints. `closed` has the reasons for
+   * the others.
+   */
   open: boolean;
   readonly closed: string[];
 }
 
-/** Domains that the constraint counts, with its pods in them (as countHard of the plugin). */
+/**
+ * Returns the domains that the constraint counts, with their matching pods (like countHard in the plugin).
+ */
 function domainsOf(
   cluster: PlacementCluster,
   info: PodInfo,
@@ -97,7 +110,7 @@ function domainsOf(
     const node = cache.node(id);
     const value = labelOf(node.labels, constraint.topologyKey);
     if (value === undefined) continue;
-    const why = closedBy(cluster, node, info);
+    const why = whyUnavailable(cluster, node, info);
     if (constraint.nodeTaintsPolicy === "Honor" && hasUntolerated(node, info)) continue;
     if (constraint.nodeAffinityPolicy === "Honor" && shape.nodeAffinity?.(node) === false) continue;
     const domain = domains.get(value) ?? { pods: 0, open: false, closed: [] };
@@ -120,9 +133,9 @@ function hasUntolerated({ taints }: NodeInfo, { shape }: PodInfo): boolean {
   );
 }
 
-function closedBy(cluster: PlacementCluster, node: NodeInfo, info: PodInfo): string | undefined {
+function whyUnavailable(cluster: PlacementCluster, node: NodeInfo, info: PodInfo): string | undefined {
   const object = cluster.node(node.name);
-  if (object !== undefined && isDead(object)) return `node ${node.name} is down`;
+  if (object !== undefined && isNodeDown(object)) return `node ${node.name} is down`;
   if (node.unschedulable) return `node ${node.name} is cordoned`;
   const taint = node.taints.find(
     (one) => one.effect !== "PreferNoSchedule" && !isTolerated(info.shape.tolerations, one),
@@ -130,7 +143,7 @@ function closedBy(cluster: PlacementCluster, node: NodeInfo, info: PodInfo): str
   return taint === undefined ? undefined : `node ${node.name} has the taint ${taint.key}`;
 }
 
-/** A bound volume holds its pod to some nodes: which, and where they stand. */
+/** Names the nodes and the topology to which a bound volume restricts its pod. */
 function volumeCauses(cluster: PlacementCluster, info: PodInfo): string[] {
   const { volumes } = cluster.cache;
   if (volumes === undefined) return [];

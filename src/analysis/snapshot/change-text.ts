@@ -1,10 +1,10 @@
-/** Changes in words. */
+/** Describes changes for people. */
 
 import type { PodAffinityTerm, Taint, Toleration } from "../../kube/api/objects.js";
 import { NODE_TAINT_PREFIX } from "../../kube/api/well-known.js";
 import type { Change } from "./changes.js";
 
-/** Changes that belong together, in a row; further nodes of one kind are counted. */
+/** Describes the changes of one suggestion. Several identical new nodes are given as a count. */
 export function describeChanges(changes: readonly Change[]): string {
   const [first] = changes;
   if (first?.kind === "addNode" && changes.length > 1 && changes.every(({ kind }) => kind === "addNode")) {
@@ -13,7 +13,7 @@ export function describeChanges(changes: readonly Change[]): string {
   return changes.map(describeChange).join(", and ");
 }
 
-/** One change as an imperative: `increase allocatable cpu of node n1 by 200m`. */
+/** Describes one change as an instruction, such as `uncordon node n1`. */
 export function describeChange(change: Change): string {
   switch (change.kind) {
     case "increaseAllocatable":
@@ -67,7 +67,7 @@ export function describeChange(change: Change): string {
   }
 }
 
-/** Written by a controller while the node is in trouble: it goes when the trouble does. */
+/** Whether a controller sets the taint for a node condition, and removes it when the node recovers. */
 function isCondition({ key }: Taint): boolean {
   return key.startsWith(NODE_TAINT_PREFIX);
 }
@@ -90,7 +90,7 @@ function termText({ labelSelector, topologyKey }: PodAffinityTerm): string {
   return `pods ${what === "" ? "of any labels" : `with ${what}`} over ${topologyKey}`;
 }
 
-/** "1 more pod", "2 more pods", "1 more cpu". */
+/** Uses the singular for "1 more pod". */
 function amountName(resource: string, by: string): string {
   return resource === "pods" && by === "1" ? "pod" : resource;
 }

@@ -1,4 +1,4 @@
-/** What could be changed so that a pod fits: as data, and applied to objects. */
+/** The changes that could make a pod schedulable, as data, and the functions that apply them to objects. */
 
 import { fromWhole, parseQuantity, type Quantity } from "../../base/units/quantity.js";
 import type {
@@ -14,12 +14,12 @@ import type {
 } from "../../kube/api/objects.js";
 import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
 import { podKey } from "./cluster.js";
-import { daemonPodsFor, isDeathTaint, nodeLike } from "./nodes.js";
+import { daemonPodsFor, isNodeDownTaint, nodeLike } from "./nodes.js";
 import { withRequestAtMost } from "./requests.js";
 
-/** One change of one object. Pods are `namespace/name`, amounts are quantities as Kubernetes writes them. */
+/** One change to one object. Pods are named `namespace/name`, and amounts are Kubernetes quantities. */
 export type Change =
-  // of a node
+  // Changes to a node
   | {
       readonly kind: "increaseAllocatable";
       readonly node: string;
@@ -30,15 +30,21 @@ export type Change =
   | { readonly kind: "removeNodeLabel"; readonly node: string; readonly key: string }
   | { readonly kind: "removeTaint"; readonly node: string; readonly taint: Taint }
   | { readonly kind: "uncordon"; readonly node: string }
-  // of the cluster
-  /** A further node with the labels, taints and DaemonSet pods of another; `labels` are its own, such as another zone. */
+  // Changes to the cluster
+  /**
+   * Adds a node with the labels, taints and DaemonSet pods of `like`. `labels` overrides some labels, for
+   * example the zone.
+   */
   | { readonly kind: "addNode"; readonly name: string; readonly like: string; readonly labels?: Labels }
-  /** A label for every node that lacks it. `value` puts all into one domain; people give each node its own. */
+  /**
+   * Adds a label to every node that lacks it. `value` is a placeholder that puts all these nodes into one
+   * domain.
+   */
   | { readonly kind: "labelNodes"; readonly key: string; readonly value: string }
   | { readonly kind: "removePod"; readonly pod: string; readonly node: string }
-  /** A running pod is made anew on another node. */
+  /** Recreates a running pod on another node. */
   | { readonly kind: "movePod"; readonly pod: string; readonly from: string; readonly to: string }
-  // of the pod
+  // Changes to the pod
   | { readonly kind: "addToleration"; readonly pod: string; readonly toleration: Toleration }
   | {
       readonly kind: "reduceRequest";
@@ -68,16 +74,16 @@ export type Change =
       readonly topologyKey: string;
       readonly maxSkew: number;
     }
-  /** DoNotSchedule becomes ScheduleAnyway. */
+  /** Changes DoNotSchedule to ScheduleAnyway. */
   | { readonly kind: "softenSpreadConstraint"; readonly pod: string; readonly topologyKey: string }
-  /** nodeTaintsPolicy: Honor, so that nodes whose taints keep the pod off are no domains. */
+  /** Sets nodeTaintsPolicy: Honor, so that nodes with untolerated taints do not count as domains. */
   | { readonly kind: "honorNodeTaints"; readonly pod: string; readonly topologyKey: string }
-  /** A priority with which preemption makes room. */
+  /** Raises the priority so that the pod can preempt others. */
   | {
       readonly kind: "setPriority";
       readonly pod: string;
       readonly priority: number;
-      /** A class that the cluster has; undefined: one would have to be made. */
+      /** An existing PriorityClass; undefined if a new one is needed. */
       readonly priorityClassName?: string;
     }
   | { readonly kind: "removeSchedulingGates"; readonly pod: string; readonly gates: readonly string[] };
@@ -98,7 +104,7 @@ export function isPodChange(change: Change): change is PodChange {
   return "pod" in change && change.kind !== "removePod" && change.kind !== "movePod";
 }
 
-/** The objects after the changes, in order. What a change names must be there. */
+/** Returns the objects after applying the changes in order. The objects that a change names must exist. */
 export function applyChanges(
   objects: readonly KubernetesObject[],
   changes: readonly Change[],
@@ -138,12 +144,12 @@ function applyChange(objects: KubernetesObject[], change: Change): KubernetesObj
   });
 }
 
-/** The pod as it would be on the other node. */
+/** Returns the pod bound to another node. */
 export function movedPod(pod: Pod, node: string): Pod {
   return { ...pod, spec: { ...pod.spec, nodeName: node } };
 }
 
-/** The node with the label where it has none of that key. */
+/** Adds the label to the node, unless it already has that key. */
 export function labelledNode(
   node: Node,
   { key, value }: { readonly key: string; readonly value: string },
@@ -171,9 +177,9 @@ export function changeNode(node: Node, change: NodeChange): Node {
       return { ...node, metadata: { ...metadata, labels: Object.fromEntries(labels) } };
     }
     case "removeTaint": {
-      // The node reports again: its controller takes all such taints away.
-      if (isDeathTaint(change.taint)) {
-        return { ...node, taints: node.taints.filter((taint) => !isDeathTaint(taint)), ready: true };
+      // When the node reports Ready again, the node lifecycle controller removes all such taints.
+      if (isNodeDownTaint(change.taint)) {
+        return { ...node, taints: node.taints.filter((taint) => !isNodeDownTaint(taint)), ready: true };
       }
       return { ...node, taints: node.taints.filter((taint) => !sameTaint(taint, change.taint)) };
     }
@@ -230,7 +236,7 @@ function changeSpec(spec: PodSpec, change: PodChange): PodSpec {
   }
 }
 
-/** With the host's network the container listens on the port itself. */
+/** Changes a host port. With hostNetwork, the container port must change with it. */
 function withHostPort(spec: PodSpec, change: Extract<Change, { kind: "changeHostPort" }>): PodSpec {
   const renumbered = (containers: PodSpec["containers"]): PodSpec["containers"] =>
     containers.map((container) => ({
@@ -256,7 +262,10 @@ function withoutTerm(affinity: Affinity, rule: AffinityRule, term: PodAffinityTe
   return { ...affinity, [rule]: { ...terms, required: terms.required.filter((_, index) => index !== at) } };
 }
 
-/** The API allows a topology key once among the hard constraints; where a file has it twice, all are changed. */
+/**
+ * The API allows each topology key only once among the DoNotSchedule constraints. If a file repeats one, all
+ * are changed.
+ */
 function withSpread(
   spec: PodSpec,
   topologyKey: string,
@@ -272,7 +281,7 @@ function withSpread(
   };
 }
 
-/** Bytes (and the like) rounded up to a figure that people write: whole MiB from 1 MiB on. */
+/** Rounds an amount such as bytes up to a readable value: whole MiB from 1 MiB on. */
 export function roundedUp(units: number): Quantity {
   const mebi = 1024 * 1024;
   return fromWhole(units < mebi ? units : Math.ceil(units / mebi) * mebi);

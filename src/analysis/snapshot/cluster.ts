@@ -1,4 +1,7 @@
-/** A cluster that stands still: the objects of a snapshot in a scheduler's cache, with the frameworks that decide. */
+/**
+ * A static cluster: the objects of a snapshot in a scheduler cache, with one scheduling framework for each
+ * profile.
+ */
 
 import { assert } from "../../base/assert.js";
 import { RandomStreams } from "../../engine/random.js";
@@ -29,23 +32,22 @@ import { ShapesByContent } from "./shapes.js";
 
 export interface ClusterOptions {
   readonly profiles: readonly ProfileSpec[];
-  /** Root of the draws (ties, where preemption begins). */
+  /** The seed for breaking ties and for the node at which preemption starts. */
   readonly seed?: string;
-  /** Plugins that the profiles name; by default the built-in ones. */
+  /** The plugins that the profiles can name. Defaults to the built-in plugins. */
   readonly registry?: ReadonlyMap<string, PluginFactory>;
   /** @deprecated Use `registry`. */
   readonly shelf?: ReadonlyMap<string, PluginFactory>;
-  /** true: claims are looked at even where there is no volume object. */
+  /** If true, claims are checked even if there are no volume objects. */
   readonly volumes?: boolean;
 }
 
-/** A pod of the cluster. */
 export interface PlacedPod {
   /** `namespace/name` */
   readonly key: string;
   readonly object: Pod;
   readonly info: PodInfo;
-  /** Name of its node; undefined: it has none yet. */
+  /** The name of its node; undefined if it is not scheduled. */
   readonly node: string | undefined;
 }
 
@@ -58,14 +60,14 @@ export function podKey({ metadata }: Pick<Pod, "metadata">): string {
   return `${metadata.namespace}/${metadata.name}`;
 }
 
-/** Ended pods take no room and are not scheduled. */
+/** Whether the pod is in a terminal phase. Such pods use no resources and are not scheduled. */
 export function hasEnded({ status }: Pod): boolean {
   return isTerminal(status);
 }
 
 /**
- * Nodes and pods may be added, replaced and removed. A pod whose node the snapshot lacks takes no room and waits for
- * none. Object order is the order of everything that has no other.
+ * Nodes and pods can be added, replaced and removed. A pod that is bound to a node outside the snapshot uses
+ * no resources and is not Pending. Ties are broken by the order of the objects.
  */
 export class PlacementCluster {
   readonly cache: SchedulerCache;
@@ -76,12 +78,15 @@ export class PlacementCluster {
   readonly #nodes = new Map<string, LiveNode>();
   readonly #pods = new Map<string, PlacedPod>();
   readonly #budgets: DisruptionBudget[];
-  /** undefined: the snapshot shows no volume object, so that claims are not looked at. Shared by copies. */
+  /**
+   * undefined if the snapshot has no volume objects, in which case claims are ignored. Copies of the cluster
+   * share this table.
+   */
   readonly #volumes: VolumeTable | undefined;
   readonly #namespaces: readonly Extract<KubernetesObject, { kind: "Namespace" }>[];
-  /** As the objects have them; those that every cluster has are not among them. */
+  /** The PriorityClasses among the objects. The built-in system classes are not added. */
   readonly priorityClasses: readonly PriorityClass[];
-  /** Ids that were given to nodes, by name: a node that comes back gets its own. */
+  /** The ids assigned to nodes, by name. A node that is removed and added again keeps its id. */
   readonly #nodeIds: Map<string, number>;
   #podIds = 0;
 
@@ -137,7 +142,7 @@ export class PlacementCluster {
     return cluster;
   }
 
-  /** The same again, to try things out in: what happens there does not happen here. */
+  /** Returns a copy for experiments. Changes to its nodes and pods do not affect this cluster. */
   copy(): PlacementCluster {
     const { resources } = this.cache;
     const copy = new PlacementCluster(
@@ -151,10 +156,10 @@ export class PlacementCluster {
       this.priorityClasses,
     );
     copy.#podIds = this.#podIds;
-    for (const { object, compiled } of this.#nodes.values()) copy.#join(object, compiled);
+    for (const { object, compiled } of this.#nodes.values()) copy.#insertNode(object, compiled);
     for (const pod of this.#pods.values()) {
-      // What may change of a pod that has its node, nobody changes.
-      copy.#enter(pod.node === undefined ? { ...pod, info: { ...pod.info, nominatedNode: -1 } } : pod);
+      // A bound pod's info is never mutated, so it can be shared.
+      copy.#insertPod(pod.node === undefined ? { ...pod, info: { ...pod.info, nominatedNode: -1 } } : pod);
     }
     for (const { key, info } of this.#pods.values()) {
       if (info.nominatedNode >= 0) copy.#nominator.nominate(copy.pod(key).info, info.nominatedNode);
@@ -182,7 +187,7 @@ export class PlacementCluster {
     return this.#nodes.get(name)?.object;
   }
 
-  /** Dense id of a live node, for questions to the cache. */
+  /** Returns the node's dense id in the scheduler cache. */
   nodeId(name: string): number {
     const id = this.cache.nodeByName(name);
     assert(id >= 0, `${name} is a live node`);
@@ -203,7 +208,7 @@ export class PlacementCluster {
     return this.cache.podsOn(this.nodeId(node)).map((info) => this.pod(keyOfInfo(info)));
   }
 
-  /** The profile that decides about the pod; undefined where another scheduler would. */
+  /** Returns the framework of the pod's profile, or undefined if the pod belongs to another scheduler. */
   framework(pod: PodInfo): SchedulingFramework | undefined {
     return this.#frameworks.get(pod.shape.schedulerName);
   }
@@ -213,13 +218,13 @@ export class PlacementCluster {
     const id = this.#nodeIds.get(name) ?? this.#nodeIds.size;
     this.#nodeIds.set(name, id);
     const { taints, unschedulable, allocatable, images } = object;
-    this.#join(
+    this.#insertNode(
       object,
       compileNode({ name, labels, taints, unschedulable, allocatable, images }, id, this.cache.resources),
     );
   }
 
-  /** The node with other facts; its name and its pods stay. */
+  /** Updates a node. It keeps its name and its pods. */
   replaceNode(object: Node): void {
     const { name, labels } = object.metadata;
     const { taints, unschedulable, allocatable, images } = object;
@@ -229,7 +234,7 @@ export class PlacementCluster {
     this.cache.updateNode(compiled);
   }
 
-  /** The node goes, with the pods on it. */
+  /** Removes the node and its pods. */
   removeNode(name: string): void {
     for (const { key } of this.podsOn(name)) this.removePod(key);
     this.cache.removeNode(this.nodeId(name));
@@ -237,8 +242,8 @@ export class PlacementCluster {
   }
 
   /**
-   * A pod with spec.nodeName is on its node, any other looks for one. `single`: there is hardly another that asks for
-   * the same.
+   * Adds a pod, which is bound if it has spec.nodeName and Pending otherwise. Set `single` for a one-off pod,
+   * to skip the search for pods of the same shape.
    */
   addPod(object: Pod, { single = false }: { readonly single?: boolean } = {}): PlacedPod {
     const key = podKey(object);
@@ -255,8 +260,9 @@ export class PlacementCluster {
       nominatedNode: -1,
     };
     const pod: PlacedPod = { key, object, info, node: nodeName };
-    this.#enter(pod);
-    // What no API server has seen yet has no claims from its controllers either.
+    this.#insertPod(pod);
+    // A pod that has not passed through an API server has no claims yet, so create them as its controllers
+    // would.
     if (this.#volumes !== undefined && nodeName === undefined && object.metadata.uid === "") {
       const { version } = this.#volumes;
       ensureClaims(this.#volumes, object.metadata, object.spec);
@@ -267,24 +273,27 @@ export class PlacementCluster {
     return pod;
   }
 
-  /** The pod as the API shows it from now on, maybe under another name: it keeps its node, and looks as it did. */
+  /** Replaces a pod's object, possibly under another name. The pod keeps its node and its shape. */
   relist(key: string, object: Pod): void {
     const { info, node } = this.removePod(key);
     const { name, deletionTimestamp } = object.metadata;
     const again = { ...info, id: this.#podIds++, name, terminating: deletionTimestamp !== undefined };
-    this.#enter({ key: podKey(object), object, info: again, node });
+    this.#insertPod({ key: podKey(object), object, info: again, node });
   }
 
   removePod(key: string): PlacedPod {
     const pod = this.pod(key);
     this.#nominator.denominate(pod.info);
-    if (this.#hasRoom(pod)) this.#leave(pod, this.nodeId(pod.node ?? ""));
+    if (this.#isOnKnownNode(pod)) this.#removeFromNode(pod, this.nodeId(pod.node ?? ""));
     this.#pods.delete(key);
     return pod;
   }
 
-  /** The cache keeps a set of ports: where pods share one (placed by name), it is still taken when one of them goes. */
-  #leave({ info }: PlacedPod, node: number): void {
+  /**
+   * The cache keeps host ports as a set. Pods with spec.nodeName can share a port, so the remaining pods are
+   * added again to keep it marked as used.
+   */
+  #removeFromNode({ info }: PlacedPod, node: number): void {
     this.cache.removePod(info, node);
     if (info.shape.hostPorts.length === 0) return;
     for (const other of this.cache.podsOn(node).filter(({ shape }) => shape.hostPorts.length > 0)) {
@@ -293,7 +302,7 @@ export class PlacementCluster {
     }
   }
 
-  /** The pod goes to the node, as after a decision. */
+  /** Binds the pod and its volumes to the node. */
   bind(key: string, node: string): void {
     const pod = this.pod(key);
     assert(pod.node === undefined, `${key} has no node yet`);
@@ -306,17 +315,17 @@ export class PlacementCluster {
     this.cache.addPod(pod.info, id);
   }
 
-  /** Deletes the claims of the pod's ephemeral volumes, which go with it. */
+  /** Deletes the claims of the pod's ephemeral volumes, as the deletion of the pod would. */
   deleteEphemeralClaims({ metadata, spec }: Pod): void {
     for (const { name, ephemeral } of spec.volumes) {
       if (ephemeral !== undefined) this.#volumes?.deleteClaim(metadata.namespace, `${metadata.name}-${name}`);
     }
   }
 
-  /** The pod gives its node back and looks for one again. */
+  /** Makes a bound pod Pending again. */
   unbind(key: string): void {
     const { object, info } = this.removePod(key);
-    this.#enter({ key, object, info, node: undefined });
+    this.#insertPod({ key, object, info, node: undefined });
   }
 
   #bindsVolumes({ shape }: PodInfo): boolean {
@@ -324,7 +333,7 @@ export class PlacementCluster {
     return profile?.plugins.some(({ name, filter }) => name === "VolumeBinding" && filter) === true;
   }
 
-  /** Takes one disruption from every budget over the pod, as an eviction does. */
+  /** Uses up one allowed disruption of every budget that selects the pod, as an eviction does. */
   disrupt({ shape }: PodInfo): void {
     for (const [index, budget] of this.#budgets.entries()) {
       if (budget.namespace !== shape.namespace || !budget.matches(shape.labels)) continue;
@@ -333,7 +342,7 @@ export class PlacementCluster {
     }
   }
 
-  /** A new nomination clears those of lower priority on the node. */
+  /** Nominates the pod, and clears the nominations of lower-priority pods on that node. */
   nominate(pod: PodInfo, node: number): void {
     for (const other of this.#nominator.lowerPriorityOn(node, pod.shape.priority).slice()) {
       this.#nominator.denominate(other);
@@ -345,23 +354,23 @@ export class PlacementCluster {
     this.#nominator.denominate(pod);
   }
 
-  /** Pods nominated to the node. */
+  /** Returns the pods that are nominated to the node. */
   nominatedOn(node: number): readonly PodInfo[] {
     return this.#nominator.podsOn(node) ?? [];
   }
 
-  #join(object: Node, compiled: CompiledNode): void {
+  #insertNode(object: Node, compiled: CompiledNode): void {
     this.#nodes.set(object.metadata.name, { object, compiled });
     this.cache.addNode(compiled);
   }
 
-  #enter(pod: PlacedPod): void {
+  #insertPod(pod: PlacedPod): void {
     assert(!this.#pods.has(pod.key), `there is no other pod ${pod.key}`);
     this.#pods.set(pod.key, pod);
-    if (this.#hasRoom(pod)) this.cache.addPod(pod.info, this.nodeId(pod.node ?? ""));
+    if (this.#isOnKnownNode(pod)) this.cache.addPod(pod.info, this.nodeId(pod.node ?? ""));
   }
 
-  #hasRoom({ node }: PlacedPod): boolean {
+  #isOnKnownNode({ node }: PlacedPod): boolean {
     return node !== undefined && this.#nodes.has(node);
   }
 }
@@ -370,7 +379,10 @@ export function keyOfInfo({ name, shape }: PodInfo): string {
   return `${shape.namespace}/${name}`;
 }
 
-/** As the volume controller leaves them; undefined where there is none at all. */
+/**
+ * Builds the volume table and binds Immediate claims, as the volume controller would. Returns undefined if
+ * there are no volume objects, unless `always` is set.
+ */
 function volumesOf(objects: readonly KubernetesObject[], always: boolean): VolumeTable | undefined {
   if (!always && !objects.some(({ kind }) => VOLUME_KINDS.includes(kind))) return undefined;
   const table = VolumeTable.of(objects);
@@ -378,14 +390,14 @@ function volumesOf(objects: readonly KubernetesObject[], always: boolean): Volum
   return table;
 }
 
-/** Any of these in a snapshot says that it shows its volumes. */
+/** A snapshot that contains any of these kinds is assumed to include its volumes. */
 export const VOLUME_KINDS: readonly KubernetesObject["kind"][] = [
   "PersistentVolumeClaim",
   "PersistentVolume",
   "StorageClass",
 ];
 
-/** A budget without requirements protects nothing from preemption (filterPodsWithPDBViolation). */
+/** A budget with an empty selector protects no pod from preemption (filterPodsWithPDBViolation). */
 function budgetOf(budget: PodDisruptionBudget): DisruptionBudget {
   const { selector, disruptionsAllowed = 0, disruptedPods, metadata } = budget;
   const empty = selector === undefined || isEmptySelector(selector);

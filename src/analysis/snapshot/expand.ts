@@ -38,12 +38,14 @@ import {
 import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
 import { hasEnded, podKey } from "./cluster.js";
 
-/** What is there already: a workload that has some of its pods gets the rest. Kept by owner, since each workload asks. */
+/**
+ * The existing pods and ReplicaSets, indexed by owner, so that a workload gets only the pods that it lacks.
+ */
 export class Existing {
   readonly nodes: readonly Node[];
-  /** Pods, `namespace/name`. */
+  /** The `namespace/name` of all pods. */
   readonly names = new Set<string>();
-  /** By controller, `Kind/namespace/name`. */
+  /** By the controller's `Kind/namespace/name`. */
   readonly #pods = new Map<string, Pod[]>();
   readonly #replicaSets = new Map<string, ReplicaSet[]>();
 
@@ -59,7 +61,7 @@ export class Existing {
     } else if (object.kind === "ReplicaSet") addTo(this.#replicaSets, object);
   }
 
-  /** All that the owner controls, ended ones included. */
+  /** Returns all pods that the owner controls, including terminal ones. */
   podsOf(owner: Owner): readonly Pod[] {
     return this.#pods.get(ownerKey(owner.kind, owner.metadata.namespace, owner.metadata.name)) ?? [];
   }
@@ -88,9 +90,11 @@ const NO_PODS: Expansion = { pods: [], replicaSets: [], surplus: 0 };
 
 export interface Expansion {
   readonly pods: readonly Pod[];
-  /** ReplicaSets that Deployments make, for what selects by owner. */
+  /**
+   * The ReplicaSets that a Deployment creates. Default spread constraints and budgets look pods up by owner.
+   */
   readonly replicaSets: readonly ReplicaSet[];
-  /** Pods that the workload has beyond its replicas; they stay. */
+  /** The number of pods above the workload's replicas. They are not removed. */
   readonly surplus: number;
 }
 
@@ -120,7 +124,7 @@ export function withSamplePod(object: KubernetesObject): KubernetesObject {
   return isScalable(object) ? withSize(object, 1) : object;
 }
 
-/** With a ReplicaSet of the Deployment already there, its pods go on in that one. */
+/** If the Deployment already has ReplicaSets, the new pods join the largest one. */
 function expandDeployment(deployment: ManagedBy<"Deployment">, existing: Existing): Expansion {
   const { metadata, template, selector, minReadySeconds } = deployment;
   const owned = existing.replicaSetsOf(deployment);
@@ -131,20 +135,25 @@ function expandDeployment(deployment: ManagedBy<"Deployment">, existing: Existin
   const labels = { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: hash };
   const replicaSet: ReplicaSet = newest ?? {
     kind: "ReplicaSet",
-    metadata: madeBy(deployment, `${metadata.name}-${hash}`, labels),
+    metadata: ownedMetadata(deployment, `${metadata.name}-${hash}`, labels),
     replicas: deployment.replicas,
     selector: { ...selector, matchLabels: { ...selector.matchLabels, [LABEL_POD_TEMPLATE_HASH]: hash } },
     template: { ...template, labels },
     minReadySeconds,
   };
-  const pods = numbered(replicaSet, { ...template, labels }, deployment.replicas - present, existing.names);
+  const pods = numberedPods(
+    replicaSet,
+    { ...template, labels },
+    deployment.replicas - present,
+    existing.names,
+  );
   const surplus = Math.max(0, present - deployment.replicas);
   return { pods, replicaSets: newest === undefined ? [replicaSet] : [], surplus };
 }
 
 function expandReplicaSet(owner: ManagedBy<"ReplicaSet">, existing: Existing): Expansion {
   const present = podsOf(owner, existing).length;
-  const pods = numbered(owner, owner.template, owner.replicas - present, existing.names);
+  const pods = numberedPods(owner, owner.template, owner.replicas - present, existing.names);
   return { pods, replicaSets: [], surplus: Math.max(0, present - owner.replicas) };
 }
 
@@ -174,7 +183,7 @@ function expandJob(job: ManagedBy<"Job">, existing: Existing): Expansion {
   );
   const desired = desiredJobPods({ ...jobProgress(job), succeeded }, active);
   const missing = desired - (job.podReplacementPolicy === "Failed" ? unended : active);
-  return { ...NO_PODS, pods: numbered(job, jobPodTemplate(job), missing, existing.names) };
+  return { ...NO_PODS, pods: numberedPods(job, jobPodTemplate(job), missing, existing.names) };
 }
 
 function expandDaemonSet(set: ManagedBy<"DaemonSet">, existing: Existing): Expansion {
@@ -196,15 +205,18 @@ function expandDaemonSet(set: ManagedBy<"DaemonSet">, existing: Existing): Expan
 
 type Owner = Pick<WorkloadObject, "kind" | "metadata">;
 
-/** Its pods that are or will be running. */
+/** Returns the owner's pods that are neither terminal nor terminating. */
 function podsOf(owner: Owner, existing: Existing): Pod[] {
   return existing
     .podsOf(owner)
     .filter((pod) => !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined);
 }
 
-/** `name-1`, `name-2`, …, past names that are taken. Real pods have five random characters there. */
-function numbered(owner: Owner, template: PodTemplate, count: number, names: ReadonlySet<string>): Pod[] {
+/**
+ * Creates pods named `name-1`, `name-2` and so on, skipping names in use. Real pods have a random
+ * five-character suffix.
+ */
+function numberedPods(owner: Owner, template: PodTemplate, count: number, names: ReadonlySet<string>): Pod[] {
   const pods: Pod[] = [];
   for (let number = 1; pods.length < count; number++) {
     const name = `${owner.metadata.name}-${number}`;
@@ -216,13 +228,13 @@ function numbered(owner: Owner, template: PodTemplate, count: number, names: Rea
 function podOf(owner: Owner, { labels, annotations, spec }: PodTemplate, name: string): Pod {
   return {
     kind: "Pod",
-    metadata: { ...madeBy(owner, name, labels), annotations },
+    metadata: { ...ownedMetadata(owner, name, labels), annotations },
     spec,
     status: { phase: "Pending", ready: false },
   };
 }
 
-function madeBy({ kind, metadata }: Owner, name: string, labels: Labels): ObjectMeta {
+function ownedMetadata({ kind, metadata }: Owner, name: string, labels: Labels): ObjectMeta {
   const { apiVersion } = WORKLOAD_KINDS[kind];
   return {
     name,
@@ -234,10 +246,13 @@ function madeBy({ kind, metadata }: Owner, name: string, labels: Labels): Object
   };
 }
 
-/** Characters of Kubernetes' own template hashes (apimachinery/pkg/util/rand, alphanums). */
+/** The alphabet of Kubernetes' template hashes (alphanums in apimachinery/pkg/util/rand). */
 const HASH_CHARACTERS = "bcdfghjklmnpqrstvwxz2456789";
 
-/** A name for a template: FNV-1a over its text. Not Kubernetes' value, which hashes Go's structures. */
+/**
+ * Hashes a template with FNV-1a over its JSON. The value differs from that of Kubernetes, which hashes Go
+ * structs.
+ */
 function hashOf(template: PodTemplate): string {
   const text = JSON.stringify(template, (_, value: unknown) =>
     typeof value === "bigint" ? `${value}n` : value,

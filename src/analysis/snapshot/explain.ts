@@ -1,4 +1,7 @@
-/** Why a pod is where it is, or is nowhere: the scheduler's answer for each node, and what would change it. */
+/**
+ * Explains a pod's placement, or why it is Pending: the scheduler's result for each node, and the changes
+ * that would help.
+ */
 import { assert } from "../../base/assert.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import type { Diagnosis } from "../../policies/framework/diagnosis.js";
@@ -7,11 +10,11 @@ import type { Decision, PreemptionResult, Rejection } from "../../policies/frame
 import { causesOf } from "./causes.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
 import { fixesFor } from "./fixes.js";
-import { oneLeavingSuffices, quantityOf, shortagesOf } from "./fixes-resources.js";
+import { isOneRemovalEnough, quantityOf, shortagesOf } from "./fixes-resources.js";
+import { evaluateForGroup } from "./group-suggestions.js";
 import type { NodeAnswer } from "./node-answer.js";
 import { Sandbox } from "./sandbox.js";
 import { type Suggestion, suggest } from "./suggestions.js";
-import { forAll } from "./together.js";
 
 export type Preemption =
   | {
@@ -24,55 +27,61 @@ export type Preemption =
   | { readonly kind: "off" };
 
 export type Verdict =
-  /** Fits now; `best` are the nodes with the highest total. */
+  /** The pod fits now. `best` are the nodes with the highest total score. */
   | { readonly kind: "schedulable"; readonly best: readonly string[]; readonly total: number }
-  /** Waits for its gates, whatever the nodes say. */
+  /** The pod has scheduling gates, so it is not scheduled even if a node is feasible. */
   | { readonly kind: "gated"; readonly gates: readonly string[] }
-  /** No profile of the configuration has this name: another scheduler decides, or none does. */
+  /** No profile in the configuration has the pod's schedulerName. */
   | { readonly kind: "otherScheduler"; readonly schedulerName: string }
-  /** Every node refuses for a reason that no leaving pod changes: nodes or the pod must be changed. */
+  /**
+   * Every node rejects the pod for a reason that removing other pods cannot fix. The nodes or the pod must
+   * change.
+   */
   | { readonly kind: "forever" }
-  /** Full: on no node would one pod's leaving make room. */
+  /** The nodes are full, and removing a single pod would not free enough on any of them. */
   | { readonly kind: "untilCapacity"; readonly preemption: Preemption }
   /**
-   * A rule about other pods is in the way, and those who hold the places are of its own kind: whoever left would be
-   * made again, and wait instead.
+   * An affinity, spread or port constraint blocks the pod, and the conflicting pods have the same controller.
+   * If one of them were removed, its replacement would be Pending instead.
    */
   | { readonly kind: "untilRuleChanges"; readonly preemption: Preemption }
-  /** On some node a pod's leaving makes it fit, be it by preemption or by itself. */
+  /** The pod fits on some node once another pod leaves it, through preemption or otherwise. */
   | { readonly kind: "untilPodLeaves"; readonly preemption: Preemption };
 
 export interface Explanation {
   readonly pod: string;
-  /** All pods to which the very same applies, this one first. */
+  /** All pods to which this explanation applies, starting with `pod`. */
   readonly pods: readonly string[];
   readonly schedulerName: string;
   readonly priority: number;
-  /** The node that it is on: the answers are what the scheduler would say were it to be placed again. */
+  /**
+   * The pod's current node. For a bound pod, the explanation shows what would happen if it were scheduled
+   * again.
+   */
   readonly boundTo: string | undefined;
   readonly nominatedNode: string | undefined;
   readonly verdict: Verdict;
-  /** kube-scheduler's own words for a pod that finds no node (FailedScheduling); undefined where it finds one. */
+  /** kube-scheduler's FailedScheduling message; undefined if the pod fits. */
   readonly message: string | undefined;
   /** In node order. */
   readonly nodes: readonly NodeAnswer[];
-  /** What binds, with its figures: one sentence each, without a full stop. */
+  /** The blocking constraints with their amounts, each as one sentence without a full stop. */
   readonly causes: readonly string[];
-  /** Each by itself makes the pod schedulable. */
+  /** Alternatives, each of which makes the pod schedulable. */
   readonly suggestions: readonly Suggestion[];
 }
 
 export interface ExplainOptions {
-  /** Answers and suggestions for this node alone. */
+  /** Restricts the node results and the suggestions to this node. */
   readonly node?: string;
-  /** false: the answers alone. */
+  /** Set to false to skip the search for suggestions. */
   readonly suggestions?: boolean;
 }
 
-/** Many pods at once get by with fewer tries for each. */
-const CANDIDATES_OF_MANY = 4;
+/** The number of candidate nodes for each pod when several pods are explained at once. */
+const CANDIDATES_PER_GROUP = 4;
 
-/** Explains pods of one cluster, which it leaves as it is. */
+/** Explains the pods of a cluster without changing it. */
 export class Explainer {
   readonly #cluster: PlacementCluster;
   #sandbox: Sandbox | undefined;
@@ -81,12 +90,12 @@ export class Explainer {
     this.#cluster = cluster;
   }
 
-  /** The pod with this key, pending or bound; it is there. */
+  /** Explains a Pending or bound pod, which must exist. */
   explain(key: string, options: ExplainOptions = {}): Explanation {
     return this.#explain(this.#cluster.pod(key), [key], options);
   }
 
-  /** Every pending pod, pods that ask for the same under the same conditions together. */
+  /** Explains all Pending pods. Pods with the same shape and nominated node share one explanation. */
   explainPending(options: ExplainOptions = {}): Explanation[] {
     const groups = new Map<string, PlacedPod[]>();
     for (const pod of pendingPods(this.#cluster)) {
@@ -95,7 +104,7 @@ export class Explainer {
       if (group === undefined) groups.set(key, [pod]);
       else group.push(pod);
     }
-    const candidates = groups.size > 1 ? { candidates: CANDIDATES_OF_MANY } : {};
+    const candidates = groups.size > 1 ? { candidates: CANDIDATES_PER_GROUP } : {};
     return Array.from(groups.values(), (pods) => {
       const [first] = pods;
       assert(first !== undefined, "no group is empty");
@@ -127,12 +136,13 @@ export class Explainer {
     }
     this.#sandbox ??= new Sandbox(this.#cluster);
     const sandbox = this.#sandbox;
-    sandbox.take(pod.key);
+    sandbox.selectPod(pod.key);
     try {
       const all = answersOf(sandbox);
       const gate = sandbox.gate();
       const fits = all.some(({ kind }) => kind === "feasible");
-      // A whole attempt is made only where it fails: a decision has effects on plugins' memory.
+      // A full scheduling attempt is made only if it will fail, because a successful one changes the state of
+      // plugins.
       const decision = gate !== undefined || fits ? undefined : this.#attempt(pod, sandbox);
       return {
         ...head,
@@ -141,7 +151,8 @@ export class Explainer {
           gate?.reasons.join(", ") ?? (decision?.kind === "unschedulable" ? decision.message : undefined),
         nodes: all.filter(({ node }) => options.node === undefined || node === options.node),
         causes: fits ? [] : causesOf(sandbox, all),
-        suggestions: options.suggestions === false ? [] : forAll(sandbox, pods, suggest(sandbox, options)),
+        suggestions:
+          options.suggestions === false ? [] : evaluateForGroup(sandbox, pods, suggest(sandbox, options)),
       };
     } finally {
       sandbox.release();
@@ -155,7 +166,7 @@ export class Explainer {
   }
 }
 
-/** Pods that wait for a node, in the cluster's order. Those being deleted wait no more. */
+/** Returns the Pending pods that are not terminating, in the cluster's order. */
 export function pendingPods(cluster: PlacementCluster): PlacedPod[] {
   return [...cluster.pods].filter(({ node, info }) => node === undefined && !info.terminating);
 }
@@ -165,7 +176,7 @@ function answersOf(sandbox: Sandbox): NodeAnswer[] {
   const { cache } = cluster;
   const diagnosis = cluster.framework(info)?.diagnose(info);
   assert(diagnosis !== undefined, "the pod has a profile");
-  const left = leftOut(diagnosis);
+  const skipped = preFilterRejection(diagnosis);
   const answers = new Map<number, NodeAnswer>();
   for (const node of diagnosis.nodes) {
     const { name } = cache.node(node.node);
@@ -177,13 +188,13 @@ function answersOf(sandbox: Sandbox): NodeAnswer[] {
     );
   }
   return [...cache.nodeOrder].flatMap((node) => {
-    const answer = answers.get(node) ?? (left && refusal(sandbox, node, left));
+    const answer = answers.get(node) ?? (skipped && refusal(sandbox, node, skipped));
     return answer === undefined ? [] : [answer];
   });
 }
 
-/** Who refused the nodes that no filter looked at. */
-function leftOut({ preFilter, limited }: Diagnosis): Rejection | undefined {
+/** Returns the PreFilter rejection of the nodes that no Filter plugin examined. */
+function preFilterRejection({ preFilter, limited }: Diagnosis): Rejection | undefined {
   return preFilter ?? (limited && excludedByPreFilter(limited.plugins));
 }
 
@@ -213,31 +224,37 @@ function verdictOf(
   const resolvable = [...decision.rejections].filter(([, { code }]) => code === "Unschedulable");
   if (resolvable.length === 0) return { kind: "forever" };
   const full = resolvable.filter(([, { plugin }]) => plugin === "NodeResourcesFit");
-  const leaving =
+  const evictionHelps =
     preemption.kind === "helps" ||
-    full.some(([node]) => oneLeavingSuffices(cluster, info, node)) ||
-    ruledOut(sandbox, resolvable);
-  if (leaving) return { kind: "untilPodLeaves", preemption };
+    full.some(([node]) => isOneRemovalEnough(cluster, info, node)) ||
+    isResolvableByEviction(sandbox, resolvable);
+  if (evictionHelps) return { kind: "untilPodLeaves", preemption };
   return { kind: full.length > 0 ? "untilCapacity" : "untilRuleChanges", preemption };
 }
 
-/** Nodes asked of each refusal by a rule, a port or a volume. */
-const ASKED = 2;
+/** The number of nodes to examine for each plugin that rejected the pod. */
+const NODES_PER_PLUGIN = 2;
 
-/** Does a pod hold a node's place that is no sibling, which would be made again and be in the way again? */
-function ruledOut(sandbox: Sandbox, refusals: readonly (readonly [number, Rejection])[]): boolean {
-  const asked = new Map<string, number>();
+/**
+ * Whether removing other pods would resolve an affinity, spread, port or volume conflict. Siblings do not
+ * count, because their replacements would conflict again.
+ */
+function isResolvableByEviction(
+  sandbox: Sandbox,
+  refusals: readonly (readonly [number, Rejection])[],
+): boolean {
+  const examined = new Map<string, number>();
   return refusals.some(([node, rejection]) => {
     if (rejection.plugin === "NodeResourcesFit") return false;
-    const count = asked.get(rejection.plugin) ?? 0;
-    asked.set(rejection.plugin, count + 1);
-    if (count >= ASKED) return false;
+    const count = examined.get(rejection.plugin) ?? 0;
+    examined.set(rejection.plugin, count + 1);
+    if (count >= NODES_PER_PLUGIN) return false;
     const { name } = sandbox.cluster.cache.node(node);
     return !KNOWN_EVICTIONS.has(rejection.plugin) || fixesFor(sandbox, name, rejection, "evict").length > 0;
   });
 }
 
-/** Plugins for which it is known who would have to leave. */
+/** The plugins for which Seatrial can tell which pods would have to be removed. */
 const KNOWN_EVICTIONS: ReadonlySet<string> = new Set(["NodePorts", "PodTopologySpread", "InterPodAffinity"]);
 
 function best(answers: readonly NodeAnswer[]): Verdict {
@@ -266,10 +283,13 @@ function preemptionOf(cluster: PlacementCluster, result: PreemptionResult | unde
   };
 }
 
-/** What the event may hold (apimachinery validation.NoteLengthLimit); kube-scheduler cuts the rest. */
+/**
+ * The maximum length of an event's note (apimachinery validation.NoteLengthLimit). kube-scheduler truncates
+ * longer messages.
+ */
 const NOTE_LENGTH_MAX = 1024;
 
-/** The message as the FailedScheduling event shows it (scheduler.truncateMessage). */
+/** Returns the message as the FailedScheduling event shows it (scheduler.truncateMessage). */
 export function eventNote(message: string): string {
   const suffix = " ...";
   if (message.length <= NOTE_LENGTH_MAX) return message;

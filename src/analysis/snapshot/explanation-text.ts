@@ -1,4 +1,4 @@
-/** An explanation as people read it. */
+/** Formats an explanation for the terminal. */
 
 import { counted, listLines, tableBlocks } from "../../base/text-table.js";
 import { formatQuantity, parseQuantity } from "../../base/units/quantity.js";
@@ -7,7 +7,7 @@ import { type Explanation, eventNote, type Preemption } from "./explain.js";
 import type { NodeAnswer, NodeShortage } from "./node-answer.js";
 import type { Suggestion } from "./suggestions.js";
 
-/** Nodes shown one by one; of more than that, the first of each answer. */
+/** Up to this many nodes are listed individually. Beyond that, rejected nodes are grouped by reason. */
 const NODES_SHOWN = 20;
 const NAMES_SHOWN = 3;
 const PODS_SHOWN = 5;
@@ -15,7 +15,7 @@ const PODS_SHOWN = 5;
 type Refused = Extract<NodeAnswer, { kind: "refused" }>;
 type Feasible = Extract<NodeAnswer, { kind: "feasible" }>;
 
-/** The whole answer for one pod (or pods to which the same applies), without a line feed at the end. */
+/** Formats the explanation of one pod or group of identical pods, without a trailing newline. */
 export function explanationText(explanation: Explanation, width: number): string {
   return [
     headText(explanation),
@@ -93,7 +93,7 @@ function nodesText(nodes: readonly NodeAnswer[], width: number): string[] {
   return blocks;
 }
 
-/** Highest totals first; `weight × score` a plugin. */
+/** Formats the normalised score of each plugin for each node, highest total first. */
 function scoresText(feasible: readonly Feasible[], width: number): string[] {
   const ranked = [...feasible].sort((a, b) => b.total - a.total || (a.node < b.node ? -1 : 1));
   const shown = ranked.slice(0, NODES_SHOWN);
@@ -114,7 +114,7 @@ function scoresText(feasible: readonly Feasible[], width: number): string[] {
   return more > 0 ? [...lines, `… and ${counted(more, "more node")} that would take it`] : lines;
 }
 
-/** Few nodes one a line, many by who refused them and why. */
+/** Lists a few nodes one per line, or many nodes grouped by plugin and reason. */
 function refusalsText(refused: readonly Refused[]): string[] {
   if (refused.length <= NODES_SHOWN) {
     return listLines([
@@ -150,7 +150,7 @@ function reasonText({ reasons, shortages }: Refused): string {
   return lacks.length === 0 ? reasons.join(", ") : `${reasons.join(", ")} (${lacks.join("; ")})`;
 }
 
-/** `needs 200m more cpu on any of 3 nodes`: what the nodes without room lack, where no node takes the pod. */
+/** If no node is feasible, says what the full nodes lack: `needs 200m more cpu on any of 3 nodes`. */
 function needsText(nodes: readonly NodeAnswer[]): string[] {
   if (nodes.some(({ kind }) => kind === "feasible")) return [];
   const groups = new Map<string, Refused[]>();
@@ -189,7 +189,7 @@ function causesText(causes: readonly string[]): string[] {
   return causes.length === 0 ? [] : ["", ...causes.map((cause) => `  ${cause}`)];
 }
 
-/** Those that serve all pods of the explanation, then those that serve some. */
+/** Lists the suggestions that help all pods of the explanation, and then those that help only some. */
 function suggestionsText(suggestions: readonly Suggestion[]): string[] {
   if (suggestions.length === 0) return [];
   const partly = suggestions.filter(({ places }) => places !== undefined && places.pods < places.of);
@@ -221,9 +221,9 @@ function namesNode(change: Suggestion["changes"][number]): boolean {
   return "node" in change || ["addNode", "labelNodes", "movePod"].includes(change.kind);
 }
 
-/** `a, b, c and 97 more` */
+/** Formats names as `a, b, c and 97 more`. */
 export function namesText(names: readonly string[], shown: number): string {
-  // Naming all but one is no shorter.
+  // "and 1 more" would be no shorter than the name itself.
   if (names.length <= shown + 1) return names.join(", ");
   return `${names.slice(0, shown).join(", ")} and ${names.length - shown} more`;
 }

@@ -6,5 +6,5 @@ export interface Fix {
   readonly changes: readonly Change[];
 }
 
-/** Who would have to change: the author of the pod, the owner of the node, or the pods that are in the way. */
+/** What a fix changes: the pod's spec, the node, or the other pods that block it. */
 export type Side = "pod" | "node" | "evict";

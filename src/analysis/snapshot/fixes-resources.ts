@@ -1,4 +1,4 @@
-/** What would make room for a pod on a full node. */
+/** Proposes changes that let a pod fit on a node with too few free resources. */
 
 import { formatQuantity, fromMilli, fromWhole, type Quantity } from "../../base/units/quantity.js";
 import { isExtendedResource } from "../../policies/framework/resources.js";
@@ -9,23 +9,25 @@ import type { Fix } from "./fix.js";
 import { areSiblings, isTiedToNode } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
-/** The name under which a node says how many pods it takes. */
+/** The resource name of a node's pod limit. */
 const PODS = "pods";
-/** More pods than this are no longer a proposal. */
+/** No fix that removes more pods than this is proposed. */
 const EVICTIONS_MAX = 5;
-/** A request is not proposed to fall below this share of itself. */
-const LEAST_SHARE = 0.5;
+/** A request is never reduced below this fraction of its value. */
+const REQUEST_FRACTION_MIN = 0.5;
 
-/** What one node lacks for a pod: cpu in milli, everything else in whole units. */
+/**
+ * The amount of one resource that a node lacks for a pod, in millicores for cpu and whole units otherwise.
+ */
 export interface Shortage {
-  /** -1: the number of pods. */
+  /** The resource id, or -1 for the pod count. */
   readonly resource: number;
   readonly name: string;
   readonly requested: number;
   readonly by: number;
 }
 
-/** What the node lacks; pods nominated to it that go before this one count as there. */
+/** Returns what the node lacks. Pods of equal or higher priority that are nominated to it count as bound. */
 export function shortagesOf(cluster: PlacementCluster, pod: PodInfo, node: number): Shortage[] {
   const { cache } = cluster;
   const waiting = cluster
@@ -56,7 +58,7 @@ function ignoredBy(cluster: PlacementCluster, { shape }: PodInfo): (name: string
     (ignoredResources.includes(name) || ignoredResourceGroups.includes(name.split("/")[0] ?? ""));
 }
 
-/** An amount of a resource as a quantity. */
+/** Converts an amount in the scheduler's units to a quantity. */
 export function quantityOf(resource: number, amount: number): Quantity {
   return resource === CPU ? fromMilli(amount) : fromWhole(amount);
 }
@@ -83,12 +85,12 @@ export function resourceFixes(sandbox: Sandbox, node: string): Fix[] {
   return fixes;
 }
 
-/** Undefined where the pod would keep too little of what it asks for to be the same pod. */
+/** Returns undefined if the request would have to fall below `REQUEST_FRACTION_MIN` of its value. */
 function reduction({ pod }: Sandbox, { resource, name, requested, by }: Shortage): Change | undefined {
   const mebi = 1024 * 1024;
   const left = requested - by;
   const to = resource !== CPU && left >= mebi ? Math.floor(left / mebi) * mebi : left;
-  if (resource < 0 || to < requested * LEAST_SHARE) return undefined;
+  if (resource < 0 || to < requested * REQUEST_FRACTION_MIN) return undefined;
   return {
     kind: "reduceRequest",
     pod: podKey(pod),
@@ -98,43 +100,49 @@ function reduction({ pod }: Sandbox, { resource, name, requested, by }: Shortage
   };
 }
 
-/** Pods that a person would think of moving: not those that belong to the node. */
-export function movable({ object }: PlacedPod): boolean {
+/** Whether the pod could run on another node, which excludes DaemonSet and static pods. */
+export function isMovable({ object }: PlacedPod): boolean {
   return !isTiedToNode(object);
 }
 
-/** The least important pod that alone makes room, else the greatest of the least important until there is room. */
+/**
+ * Proposes to remove the lowest-priority pod that frees enough by itself, or otherwise the largest pods until
+ * enough is free.
+ */
 function evictions({ cluster, pod }: Sandbox, node: string, shortages: readonly Shortage[]): Change[] {
-  const pods = cluster.podsOn(node).filter((other) => movable(other) && !areSiblings(other.object, pod));
-  return leavingPods(pods, shortages).map(({ key }) => ({ kind: "removePod", pod: key, node }));
+  const pods = cluster.podsOn(node).filter((other) => isMovable(other) && !areSiblings(other.object, pod));
+  return podsToRemove(pods, shortages).map(({ key }) => ({ kind: "removePod", pod: key, node }));
 }
 
-/** Of these pods of one node, those that make room for the shortages; none where more than a few would have to go. */
-export function leavingPods(pods: readonly PlacedPod[], shortages: readonly Shortage[]): PlacedPod[] {
+/**
+ * Chooses pods of one node whose removal covers the shortages. Returns none if that takes more than
+ * `EVICTIONS_MAX` pods.
+ */
+export function podsToRemove(pods: readonly PlacedPod[], shortages: readonly Shortage[]): PlacedPod[] {
   const frees = (pod: PlacedPod, { resource }: Shortage): number =>
     resource < 0 ? 1 : pod.info.shape.requestOf(resource);
-  /** Share of all shortages that the pod's leaving covers, 0..1 each. */
-  const cover = (pod: PlacedPod): number =>
+  /** Sums, over all shortages, the fraction (0 to 1) that removing the pod would cover. */
+  const coverageOf = (pod: PlacedPod): number =>
     shortages.reduce((sum, shortage) => sum + Math.min(1, frees(pod, shortage) / shortage.by), 0);
   const byPriority = (a: PlacedPod, b: PlacedPod): number =>
     a.info.shape.priority - b.info.shape.priority || (a.key < b.key ? -1 : 1);
-  const alone = pods.filter((pod) => cover(pod) >= shortages.length).sort(byPriority)[0];
+  const alone = pods.filter((pod) => coverageOf(pod) >= shortages.length).sort(byPriority)[0];
   if (alone !== undefined) return [alone];
-  const open = new Map(shortages.map((shortage) => [shortage, shortage.by]));
+  const remaining = new Map(shortages.map((shortage) => [shortage, shortage.by]));
   const chosen: PlacedPod[] = [];
-  const order = pods.map((pod) => ({ pod, share: cover(pod) })).filter(({ share }) => share > 0);
+  const order = pods.map((pod) => ({ pod, share: coverageOf(pod) })).filter(({ share }) => share > 0);
   order.sort((a, b) => b.share - a.share || byPriority(a.pod, b.pod));
   for (const { pod } of order) {
-    if ([...open.values()].every((left) => left <= 0)) break;
+    if ([...remaining.values()].every((left) => left <= 0)) break;
     chosen.push(pod);
-    for (const [shortage, left] of open) open.set(shortage, left - frees(pod, shortage));
+    for (const [shortage, left] of remaining) remaining.set(shortage, left - frees(pod, shortage));
   }
-  const enough = [...open.values()].every((left) => left <= 0) && chosen.length <= EVICTIONS_MAX;
+  const enough = [...remaining.values()].every((left) => left <= 0) && chosen.length <= EVICTIONS_MAX;
   return enough ? chosen : [];
 }
 
-/** Would one pod's leaving make room on the node? */
-export function oneLeavingSuffices(cluster: PlacementCluster, pod: PodInfo, node: number): boolean {
+/** Whether removing a single pod from the node would free enough resources. */
+export function isOneRemovalEnough(cluster: PlacementCluster, pod: PodInfo, node: number): boolean {
   const shortages = shortagesOf(cluster, pod, node);
   return cluster.cache
     .podsOn(node)

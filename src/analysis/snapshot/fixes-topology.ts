@@ -1,4 +1,4 @@
-/** What would satisfy spread constraints and pod affinity on a node. */
+/** Proposes changes that let a pod satisfy its spread constraints and pod affinity on a node. */
 import type { PodAffinityTerm } from "../../kube/api/objects.js";
 import { labelOf } from "../../kube/api/selectors.js";
 import type { AffinityTerm, PodInfo, SpreadConstraint } from "../../policies/framework/types.js";
@@ -8,7 +8,7 @@ import type { Fix, Side } from "./fix.js";
 import { areSiblings } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
-/** More pods than this are no longer a proposal. */
+/** No fix that removes more pods than this is proposed. */
 const EVICTIONS_MAX = 5;
 
 // ── PodTopologySpread ──
@@ -35,7 +35,7 @@ export function spreadFixes(sandbox: Sandbox, node: string, side: Side): Fix[] {
   }
 }
 
-/** A greater skew, as little as will do, or a constraint that only prefers. */
+/** Proposes to honour node taints, to raise maxSkew as little as possible, or to switch to ScheduleAnyway. */
 function relaxations(
   sandbox: Sandbox,
   node: string,
@@ -62,7 +62,7 @@ function passesSpread(sandbox: Sandbox, node: string, changes: readonly Change[]
   const mark = sandbox.mark();
   for (const change of changes) sandbox.apply(change);
   const passed = sandbox.check(node)?.plugin !== "PodTopologySpread";
-  sandbox.back(mark);
+  sandbox.rollBack(mark);
   return passed;
 }
 
@@ -70,12 +70,14 @@ function isLabelKnown({ cluster }: Sandbox, key: string): boolean {
   return cluster.nodes.some(({ metadata }) => labelOf(metadata.labels, key) !== undefined);
 }
 
-/** One domain for all: which place each node stands in only its owner knows. */
+/** Puts all nodes into one placeholder domain, because only the operator knows their real topology. */
 function labelNodes(key: string): Change {
   return { kind: "labelNodes", key, value: "one" };
 }
 
-/** Those of the pod's own hard constraints that refuse the node with the others set aside. */
+/**
+ * Returns the pod's DoNotSchedule constraints that reject the node even if the other constraints are relaxed.
+ */
 function violatedConstraints(sandbox: Sandbox, node: string): SpreadConstraint[] {
   const hard = sandbox.info.shape.spreadConstraints.filter(
     ({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule",
@@ -90,12 +92,12 @@ function violatedConstraints(sandbox: Sandbox, node: string): SpreadConstraint[]
       }
     }
     const refused = sandbox.check(node)?.plugin === "PodTopologySpread";
-    sandbox.back(mark);
+    sandbox.rollBack(mark);
     return refused;
   });
 }
 
-/** The least skew under which the node would pass, found by doubling and halving. */
+/** Finds the smallest maxSkew with which the node passes, by doubling and then bisection. */
 function skewChange(sandbox: Sandbox, node: string, constraint: SpreadConstraint): Change | undefined {
   const pod = podKey(sandbox.pod);
   const { topologyKey, maxSkew } = constraint;
@@ -108,7 +110,7 @@ function skewChange(sandbox: Sandbox, node: string, constraint: SpreadConstraint
     }
     sandbox.apply(change(skew));
     const passed = sandbox.check(node)?.plugin !== "PodTopologySpread";
-    sandbox.back(mark);
+    sandbox.rollBack(mark);
     return passed;
   };
   let step = 1;
@@ -126,7 +128,9 @@ function skewChange(sandbox: Sandbox, node: string, constraint: SpreadConstraint
 
 const SKEW_STEP_MAX = 4096;
 
-/** The label of the domain with the fewest counted pods, which is where one more is welcome. */
+/**
+ * Proposes to label the node into the domain with the fewest matching pods, which can always take another.
+ */
 function domainLabel(sandbox: Sandbox, node: string, constraint: SpreadConstraint): Change[] {
   const counts = new Map<string, number>();
   const { cache } = sandbox.cluster;
@@ -146,7 +150,7 @@ function isCounted(constraint: SpreadConstraint, incoming: PodInfo, pod: PodInfo
   return pod.shape.namespace === incoming.shape.namespace && constraint.matches(pod.shape.labels);
 }
 
-/** Fewer replicas in the node's domain: one after the other until the node passes. */
+/** Removes matching pods from the node's domain, one at a time, until the node passes. */
 function spreadEvictions(sandbox: Sandbox, node: string, violated: readonly SpreadConstraint[]): Change[] {
   const changes: Change[] = [];
   const mark = sandbox.mark();
@@ -163,7 +167,7 @@ function spreadEvictions(sandbox: Sandbox, node: string, violated: readonly Spre
     }
   }
   const enough = sandbox.check(node)?.plugin !== "PodTopologySpread";
-  sandbox.back(mark);
+  sandbox.rollBack(mark);
   return enough ? changes : [];
 }
 
@@ -171,16 +175,16 @@ function spreadEvictions(sandbox: Sandbox, node: string, violated: readonly Spre
 
 export function affinityFixes(sandbox: Sandbox, node: string, reasons: readonly string[], side: Side): Fix[] {
   const [reason = ""] = reasons;
-  if (reason.includes("existing pods")) return objectionFixes(sandbox, node);
+  if (reason.includes("existing pods")) return existingAntiAffinityFixes(sandbox, node);
   if (reason.includes("anti-affinity")) return antiAffinityFixes(sandbox, node);
-  return side === "pod" ? farAwayFixes(sandbox, node) : joiningFixes(sandbox, node);
+  return side === "pod" ? dropAffinityFixes(sandbox, node) : joinDomainFixes(sandbox, node);
 }
 
-/** Pods here that do not want the incoming one beside them. */
-function objectionFixes(sandbox: Sandbox, node: string): Fix[] {
+/** Proposes to remove the existing pods whose anti-affinity rejects the incoming pod. */
+function existingAntiAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   const { cluster, info } = sandbox;
   const namespace = cluster.cache.namespaceLabels(info.shape.namespace);
-  const objecting = (pod: PodInfo, on: string): boolean =>
+  const rejectsIncoming = (pod: PodInfo, on: string): boolean =>
     pod.shape.requiredAntiAffinity.some(
       (term) =>
         term.matches(info.shape, namespace) &&
@@ -191,14 +195,14 @@ function objectionFixes(sandbox: Sandbox, node: string): Fix[] {
   for (const id of cluster.cache.nodesWithRequiredAntiAffinityPods()) {
     const on = cluster.cache.node(id).name;
     for (const pod of cluster.cache.podsWithRequiredAntiAffinityOn(id)) {
-      if (objecting(pod, on) && isSibling(sandbox, pod)) return [];
-      if (objecting(pod, on)) changes.push({ kind: "removePod", pod: keyOfInfo(pod), node: on });
+      if (rejectsIncoming(pod, on) && isSibling(sandbox, pod)) return [];
+      if (rejectsIncoming(pod, on)) changes.push({ kind: "removePod", pod: keyOfInfo(pod), node: on });
     }
   }
   return fewEvictions(changes);
 }
 
-/** The incoming pod does not want to be beside pods here. */
+/** Handles the incoming pod's own anti-affinity, by removing the matching pods or dropping the terms. */
 function antiAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   const matched = matchedTerms(sandbox, node, sandbox.info.shape.requiredAntiAffinity);
   const evictions = new Map<string, Change>();
@@ -220,8 +224,11 @@ function antiAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   return fixes;
 }
 
-/** The incoming pod wants to be beside pods that are not here: it gives up one such wish, or all. */
-function farAwayFixes(sandbox: Sandbox, node: string): Fix[] {
+/**
+ * Handles a pod affinity that no pod in this domain matches, by dropping one term or, if that is not enough,
+ * all terms.
+ */
+function dropAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   const terms = ownTerms(sandbox, "podAffinity");
   const pod = podKey(sandbox.pod);
   const removal = (term: PodAffinityTerm): Change => ({
@@ -235,14 +242,14 @@ function farAwayFixes(sandbox: Sandbox, node: string): Fix[] {
     const mark = sandbox.mark();
     sandbox.apply(removal(term));
     const refusal = sandbox.check(node);
-    sandbox.back(mark);
+    sandbox.rollBack(mark);
     return refusal === undefined || !refusal.reasons.includes(AFFINITY_REASON);
   });
   return [{ side: "pod", changes: (single === undefined ? terms : [single]).map(removal) }];
 }
 
-/** A node outside of the topology could join the domain where the wanted pods are. */
-function joiningFixes(sandbox: Sandbox, node: string): Fix[] {
+/** Proposes to label a node that lacks the topology key into the domain of the matching pods. */
+function joinDomainFixes(sandbox: Sandbox, node: string): Fix[] {
   const { cluster, info } = sandbox;
   const labels: Change[] = [];
   for (const term of info.shape.requiredAffinity) {
@@ -259,7 +266,9 @@ function joiningFixes(sandbox: Sandbox, node: string): Fix[] {
   return labels.length > 0 ? [{ side: "node", changes: labels }] : [];
 }
 
-/** A pod of the same controller: it would be made again, so that its leaving wins nothing. */
+/**
+ * Whether the other pod has the same controller. Removing it would not help, because it would be replaced.
+ */
 function isSibling({ cluster, pod }: Sandbox, other: PodInfo): boolean {
   const found = cluster.find(keyOfInfo(other));
   return found !== undefined && areSiblings(found.object, pod);
@@ -280,7 +289,7 @@ interface PodOn {
   readonly on: string;
 }
 
-/** Terms with the pods in the node's domain that they select; those without any are left out. */
+/** Returns the terms that select pods in the node's domain, with those pods. */
 function matchedTerms(
   { cluster }: Sandbox,
   node: string,
@@ -299,7 +308,10 @@ function matchedTerms(
     .filter(({ pods }) => pods.length > 0);
 }
 
-/** As kube-scheduler asks of an incoming pod's terms: also with no namespace labels at all. */
+/**
+ * Matches like kube-scheduler does for an incoming pod's terms, which are also tested against empty namespace
+ * labels.
+ */
 function selects({ cache }: PlacementCluster, term: AffinityTerm, { shape }: PodInfo): boolean {
   return term.matches(shape, cache.namespaceLabels(shape.namespace)) || term.matches(shape, {});
 }
@@ -313,7 +325,7 @@ function domainWith(cluster: PlacementCluster, term: AffinityTerm): string | und
   return undefined;
 }
 
-/** In node order, the least important of a node first. */
+/** Returns the pods by ascending priority, and in node order within one priority. */
 function podsInDomain({ cache }: PlacementCluster, key: string, value: string): PodOn[] {
   const found: PodOn[] = [];
   for (const id of cache.nodeOrder) {

@@ -1,6 +1,6 @@
 /**
- * For one refusal of one node: the changes that would take it away, on either side. They are proposals; whoever uses
- * them asks the scheduler again.
+ * Proposes changes that would remove one plugin's rejection of one node. The caller must check them with the
+ * scheduler, because other plugins may still reject the node.
  */
 import type { NodeSelectorRequirement, NodeSelectorTerm, Taint, Toleration } from "../../kube/api/objects.js";
 import { labelOf } from "../../kube/api/selectors.js";
@@ -18,18 +18,21 @@ import { podKey } from "./cluster.js";
 import type { Fix, Side } from "./fix.js";
 import { resourceFixes } from "./fixes-resources.js";
 import { affinityFixes, spreadFixes } from "./fixes-topology.js";
-import { areSiblings, isDaemonPod, isDeathTaint } from "./nodes.js";
+import { areSiblings, isDaemonPod, isNodeDownTaint } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /**
- * One side's proposals for the refusal that `sandbox` has just met on `node`. Empty: nothing that Seatrial knows of
- * would help there.
+ * Returns the fixes of one side for the rejection that `sandbox` has just reported for `node`. The list is
+ * empty if no fix is known.
  */
 export function fixesFor(sandbox: Sandbox, node: string, refusal: Rejection, side: Side): Fix[] {
   return proposals(sandbox, node, refusal, side).filter((fix) => fix.side === side);
 }
 
-/** Of all sides where that costs nothing; only of `side` where the scheduler has to be asked. */
+/**
+ * Returns the fixes of all sides if they are cheap to compute, and only those of `side` if they need
+ * scheduler checks.
+ */
 function proposals(sandbox: Sandbox, node: string, { plugin, reasons }: Rejection, side: Side): Fix[] {
   switch (plugin) {
     case "NodeUnschedulable":
@@ -61,18 +64,18 @@ function cordonFixes(sandbox: Sandbox, node: string): Fix[] {
   ];
 }
 
-/** All taints in the way at once: the plugin names only the first. */
+/** Handles all untolerated taints at once, although the plugin names only the first. */
 function taintFixes(sandbox: Sandbox, node: string): Fix[] {
   const { tolerations } = sandbox.pod.spec;
   const taints = (sandbox.cluster.node(node)?.taints ?? []).filter(
     (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint),
   );
-  const dead = taints.filter(isDeathTaint);
-  const removed = [...taints.filter((taint) => !isDeathTaint(taint)), ...dead.slice(0, 1)];
+  const dead = taints.filter(isNodeDownTaint);
+  const removed = [...taints.filter((taint) => !isNodeDownTaint(taint)), ...dead.slice(0, 1)];
   const fixes: Fix[] = [
     { side: "node", changes: removed.map((taint) => ({ kind: "removeTaint", node, taint })) },
   ];
-  // What tolerates a dead node is bound to it and never starts.
+  // A pod that tolerated a failed node would be bound to it and never start.
   if (dead.length === 0) {
     fixes.unshift({ side: "pod", changes: taints.map((taint) => tolerationChange(sandbox, taint)) });
   }
@@ -85,7 +88,7 @@ function tolerationChange(sandbox: Sandbox, { key, value, effect }: Taint): Chan
   return { kind: "addToleration", pod: podKey(sandbox.pod), toleration };
 }
 
-/** Of the pod's own terms and of those that its profile adds. */
+/** Covers the pod's own node affinity and the profile's addedAffinity. */
 function nodeAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   const { pod } = sandbox;
   const info = sandbox.cluster.cache.node(sandbox.cluster.nodeId(node));
@@ -97,7 +100,7 @@ function nodeAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   return fixes;
 }
 
-/** What the pod would have to give up. */
+/** Returns the selectors and terms that the pod would have to drop. */
 function ownAffinityChanges({ pod }: Sandbox, info: NodeInfo): Change[] {
   const changes: Change[] = [];
   for (const [key, value] of Object.entries(pod.spec.nodeSelector)) {
@@ -112,7 +115,7 @@ function ownAffinityChanges({ pod }: Sandbox, info: NodeInfo): Change[] {
   return changes;
 }
 
-/** The labels that the node would need; undefined where no label makes it match. */
+/** Returns the label changes that the node needs, or undefined if no labels make it match. */
 function labelChanges({ pod, cluster }: Sandbox, info: NodeInfo): Change[] | undefined {
   const changes: Change[] = [];
   for (const [key, value] of Object.entries(pod.spec.nodeSelector)) {
@@ -123,12 +126,14 @@ function labelChanges({ pod, cluster }: Sandbox, info: NodeInfo): Change[] | und
   const added = addedAffinityOf(cluster.profiles.find((p) => p.schedulerName === pod.spec.schedulerName));
   for (const terms of [pod.spec.affinity?.nodeAffinity?.required, added]) {
     if (terms === undefined || terms.some((term) => termHolds(term, info))) continue;
-    const ways = terms.map((term) => labelsForTerm(term, info)).filter((way) => way !== undefined);
-    const shortest = ways.sort((a, b) => a.length - b.length)[0];
+    const alternatives = terms
+      .map((term) => labelsForTerm(term, info))
+      .filter((alternative) => alternative !== undefined);
+    const shortest = alternatives.sort((a, b) => a.length - b.length)[0];
     if (shortest === undefined) return undefined;
     changes.push(...shortest);
   }
-  // A hostname is not a label to give away, and one label cannot be two.
+  // The hostname label cannot be changed, and one key cannot have two values.
   const keys = changes.map((change) => ("key" in change ? change.key : ""));
   return keys.includes("kubernetes.io/hostname") || new Set(keys).size < keys.length ? undefined : changes;
 }
@@ -159,7 +164,10 @@ function labelsForTerm(term: NodeSelectorTerm, info: NodeInfo): Change[] | undef
   return changes;
 }
 
-/** The label that makes a requirement hold; undefined where none does, as for what the API server would refuse. */
+/**
+ * Returns the label change that satisfies a requirement. It is undefined if there is none, for example for an
+ * invalid requirement.
+ */
 function labelFor({ key, operator, values }: NodeSelectorRequirement, node: string): Change | undefined {
   const [first] = values;
   switch (operator) {
@@ -176,7 +184,7 @@ function labelFor({ key, operator, values }: NodeSelectorRequirement, node: stri
       const bound = values.length === 1 ? parseInt64(first ?? "") : undefined;
       if (bound === undefined) return undefined;
       const value = String(bound + (operator === "Gt" ? 1n : -1n));
-      // A label's value cannot begin with a dash.
+      // A label value cannot begin with a dash.
       return value.startsWith("-") ? undefined : { kind: "setNodeLabel", node, key, value };
     }
   }

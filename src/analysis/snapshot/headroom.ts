@@ -1,4 +1,7 @@
-/** How many more pods of a kind a cluster takes, and where: pods are added one after the other until one finds no node. */
+/**
+ * Counts how many more copies of a pod fit into a cluster, and where, by adding them until one is
+ * unschedulable.
+ */
 
 import { type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.js";
 import type { KubernetesObject, Pod } from "../../kube/api/objects.js";
@@ -7,28 +10,28 @@ import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { movedPod } from "./changes.js";
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { podKey } from "./cluster.js";
-import { isDead } from "./nodes.js";
+import { isNodeDown } from "./nodes.js";
 import { recreated } from "./what-if.js";
 
 export interface Headroom {
-  /** The pod that was added again and again, `namespace/name`. */
+  /** The `namespace/name` of the pod that was copied. */
   readonly pod: string;
-  /** So many more find a node, with nobody evicted for them. */
+  /** The number of copies that fit without preemption. */
   readonly more: number;
-  /** Whether the count ended at the limit, not at a refusal. */
+  /** True if counting stopped at the limit and not at an unschedulable pod. */
   readonly limited: boolean;
-  /** Pods by node, in node order; nodes that take none are left out. */
+  /** The number of copies on each node, in node order. Nodes without any are omitted. */
   readonly nodes: ReadonlyMap<string, number>;
-  /** The scheduler's message for the first that finds none; undefined where the limit came first. */
+  /** The scheduler's message for the first copy that does not fit; undefined if the limit was reached. */
   readonly message: string | undefined;
-  /** The same as data. It is not written to JSON output. */
+  /** The message as data. It is not written to JSON output. */
   readonly reasons?: PendingReasons;
 }
 
-/** Where nothing ends it (a pod that asks for nothing on nodes without end), counting does. */
+/** Counting stops here, because a pod without requests might otherwise fit almost without end. */
 export const HEADROOM_MAX = 100_000;
 
-/** Counts in a copy: the cluster stays as it is. */
+/** Works on a copy, so the cluster is not changed. */
 export function headroomFor(cluster: PlacementCluster, pod: Pod, limit = HEADROOM_MAX): Headroom {
   const copy = cluster.copy();
   const nodes = new Map<string, number>();
@@ -66,7 +69,7 @@ export function headroomFor(cluster: PlacementCluster, pod: Pod, limit = HEADROO
 function inOrder(cluster: PlacementCluster, nodes: ReadonlyMap<string, number>): Map<string, number> {
   return new Map(
     cluster.nodes
-      .filter((node) => !isDead(node))
+      .filter((node) => !isNodeDown(node))
       .flatMap(({ metadata: { name } }) => {
         const count = nodes.get(name);
         return count === undefined ? [] : [[name, count] as const];
@@ -74,7 +77,10 @@ function inOrder(cluster: PlacementCluster, nodes: ReadonlyMap<string, number>):
   );
 }
 
-/** A pod as the named workload (`[kind/]namespace/name`) would make its next one; undefined where it has none. */
+/**
+ * Returns the next pod that a workload (`[kind/]namespace/name`) would create, or undefined if it has no pod
+ * to copy.
+ */
 export function nextPodOf(
   pods: Iterable<PlacedPod>,
   objects: readonly KubernetesObject[],

@@ -1,28 +1,31 @@
-/** Which running pods would have to stand elsewhere for a pod to fit: room that is there, but in pieces. */
+/**
+ * Finds running pods to move to other nodes so that a Pending pod fits. This helps if the cluster has enough
+ * free capacity but it is fragmented.
+ */
 import type { Change } from "./changes.js";
 import type { PlacedPod } from "./cluster.js";
-import { leavingPods, movable, shortagesOf } from "./fixes-resources.js";
-import { isDead } from "./nodes.js";
+import { isMovable, podsToRemove, shortagesOf } from "./fixes-resources.js";
+import { isNodeDown } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
-/** A pod that is moved may itself need another to move, and no more. */
+/** A moved pod may displace another pod, but the chain ends there. */
 const DEPTH = 2;
-/** Sets of pods tried on one node, and nodes tried for one of them. */
+/** The number of pod sets to try on one node. `TARGETS` is the number of nodes to try for each moved pod. */
 const SETS = 4;
 const TARGETS = 4;
-/** Work that a search may cost, in node checks (Sandbox.work). */
+/** The budget of one search, in node checks (see Sandbox.work). */
 const WORK_MAX = 300;
 
 type Move = Extract<Change, { kind: "movePod" }>;
 
 /**
- * Moves, in the order in which they can be made, after which the node takes the pod that the sandbox holds; undefined
- * where none were found, [] where the node takes it as it is. Each pod is checked by the scheduler where it goes. Leaves
- * its changes in the sandbox: take them back to a mark.
+ * Returns moves, in a feasible order, after which the sandbox's pod fits on the node. The list is empty if it
+ * fits already, and undefined if no moves were found. The scheduler checks each pod on its new node. The
+ * moves stay applied in the sandbox, so the caller must roll back to a mark.
  */
 export function movesFor(sandbox: Sandbox, node: string): readonly Move[] | undefined {
   const until = sandbox.work + WORK_MAX;
-  return makeRoom(sandbox, {
+  return freeCapacity(sandbox, {
     key: undefined,
     node,
     depth: DEPTH,
@@ -33,21 +36,21 @@ export function movesFor(sandbox: Sandbox, node: string): readonly Move[] | unde
 }
 
 interface Task {
-  /** The pod that needs the room; undefined: the one that the sandbox holds. */
+  /** The pod that needs the capacity; undefined for the sandbox's pod. */
   readonly key: string | undefined;
   readonly node: string;
   readonly depth: number;
-  /** Pods that have moved already: once is enough. */
+  /** The pods that have already been moved. No pod moves twice. */
   readonly moved: ReadonlySet<string>;
-  /** Nodes on which room is being made, which is not to be taken again. */
+  /** The nodes on which capacity is being freed. No pod may move to them. */
   readonly cleared: ReadonlySet<string>;
-  /** Work at which the search gives up. */
+  /** The value of Sandbox.work at which the search gives up. */
   readonly until: number;
 }
 
-type Around = Pick<Task, "depth" | "moved" | "cleared" | "until">;
+type SearchState = Pick<Task, "depth" | "moved" | "cleared" | "until">;
 
-function makeRoom(
+function freeCapacity(
   sandbox: Sandbox,
   { key, node, depth, moved, cleared, until }: Task,
 ): readonly Move[] | undefined {
@@ -59,20 +62,23 @@ function makeRoom(
   const shortages = shortagesOf(cluster, info, cluster.nodeId(node));
   const pods = cluster
     .podsOn(node)
-    .filter((pod) => movable(pod) && !pod.info.terminating && pod.key !== key && !moved.has(pod.key));
-  const around = { depth: depth - 1, moved, cleared: new Set([...cleared, node]), until };
+    .filter((pod) => isMovable(pod) && !pod.info.terminating && pod.key !== key && !moved.has(pod.key));
+  const state = { depth: depth - 1, moved, cleared: new Set([...cleared, node]), until };
   for (const leaving of setsOf(pods, shortages)) {
     const mark = sandbox.mark();
-    const moves = moveAll(sandbox, leaving, node, around);
+    const moves = moveAll(sandbox, leaving, node, state);
     if (moves !== undefined && sandbox.checkPod(info, node) === undefined) return moves;
-    sandbox.back(mark);
+    sandbox.rollBack(mark);
   }
   return undefined;
 }
 
-/** Single pods that alone make room, the least first, else the fewest that do together. */
+/**
+ * Returns the pods that free enough by themselves, smallest first. If there are none, returns one set that
+ * does so together.
+ */
 function setsOf(pods: readonly PlacedPod[], shortages: ReturnType<typeof shortagesOf>): PlacedPod[][] {
-  const alone = pods.filter((pod) => leavingPods([pod], shortages).length === 1);
+  const alone = pods.filter((pod) => podsToRemove([pod], shortages).length === 1);
   const sizeOf = ({ info }: PlacedPod): number =>
     shortages.reduce(
       (sum, { resource, by }) => sum + (resource < 0 ? 1 : info.shape.requestOf(resource) / by),
@@ -80,7 +86,7 @@ function setsOf(pods: readonly PlacedPod[], shortages: ReturnType<typeof shortag
     );
   const sets = alone.sort((a, b) => sizeOf(a) - sizeOf(b) || (a.key < b.key ? -1 : 1)).map((pod) => [pod]);
   if (sets.length > 0) return sets.slice(0, SETS);
-  const together = leavingPods(pods, shortages);
+  const together = podsToRemove(pods, shortages);
   return together.length === 0 ? [] : [together];
 }
 
@@ -88,44 +94,44 @@ function moveAll(
   sandbox: Sandbox,
   leaving: readonly PlacedPod[],
   from: string,
-  around: Around,
+  state: SearchState,
 ): Move[] | undefined {
-  const moved = new Set([...around.moved, ...leaving.map(({ key }) => key)]);
+  const moved = new Set([...state.moved, ...leaving.map(({ key }) => key)]);
   const moves: Move[] = [];
   for (const { key } of leaving) {
-    const found = moveAway(sandbox, key, from, { ...around, moved });
+    const found = moveAway(sandbox, key, from, { ...state, moved });
     if (found === undefined) return undefined;
     moves.push(...found);
   }
   return moves;
 }
 
-/** The pod goes to a node with room, else to one where moving others makes it. */
-function moveAway(sandbox: Sandbox, key: string, from: string, around: Around): Move[] | undefined {
+/** Moves the pod to a node on which it fits, moving other pods first if necessary. */
+function moveAway(sandbox: Sandbox, key: string, from: string, state: SearchState): Move[] | undefined {
   const { cluster } = sandbox;
   const { info } = cluster.pod(key);
-  if (sandbox.work > around.until) return undefined;
-  const lack = (node: string): number =>
+  if (sandbox.work > state.until) return undefined;
+  const shortfall = (node: string): number =>
     shortagesOf(cluster, info, cluster.nodeId(node)).reduce(
       (sum, { by, requested }) => sum + by / requested,
       0,
     );
   const targets = cluster.nodes
-    .filter((node) => !isDead(node) && !node.unschedulable)
+    .filter((node) => !isNodeDown(node) && !node.unschedulable)
     .map(({ metadata }) => metadata.name)
-    .filter((name) => !around.cleared.has(name))
-    .map((name) => ({ name, lack: lack(name) }))
+    .filter((name) => !state.cleared.has(name))
+    .map((name) => ({ name, lack: shortfall(name) }))
     .sort((a, b) => a.lack - b.lack)
     .slice(0, TARGETS);
   for (const { name: to } of targets) {
     const mark = sandbox.mark();
-    const before = makeRoom(sandbox, { key, node: to, ...around });
+    const before = freeCapacity(sandbox, { key, node: to, ...state });
     if (before !== undefined) {
       const move: Move = { kind: "movePod", pod: key, from, to };
       sandbox.apply(move);
       return [...before, move];
     }
-    sandbox.back(mark);
+    sandbox.rollBack(mark);
   }
   return undefined;
 }

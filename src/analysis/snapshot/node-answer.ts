@@ -9,7 +9,7 @@ export type NodeAnswer =
       readonly plugin: string;
       readonly code: RejectionCode;
       readonly reasons: readonly string[];
-      /** Where NodeResourcesFit refused. */
+      /** Only filled if NodeResourcesFit rejected the node. */
       readonly shortages: readonly NodeShortage[];
     }
   | {
@@ -20,7 +20,7 @@ export type NodeAnswer =
       readonly scores: readonly ScoreDetail[];
     };
 
-/** What a node lacks. Amounts are quantities as Kubernetes writes them. */
+/** The amount of one resource that a node lacks, as Kubernetes quantities. */
 export interface NodeShortage {
   readonly resource: string;
   readonly requested: string;

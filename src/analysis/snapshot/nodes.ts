@@ -1,4 +1,4 @@
-/** Nodes made after the picture of others, and the DaemonSet pods that come with them. */
+/** Helpers for copying nodes with their DaemonSet pods, and for classifying nodes and pods. */
 import type { Labels, Node, Pod, Taint } from "../../kube/api/objects.js";
 import { isMirrorPod } from "../../kube/api/pods.js";
 import {
@@ -12,10 +12,13 @@ import { isEvictedByDrain } from "../../kube/rules/eviction.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 
-/** A node of another name: same labels (but for the hostname), taints and capacity, ready and uncordoned. */
-export function nodeLike(like: Node, name: string, own: Labels = {}): Node {
+/**
+ * Returns a Ready, uncordoned copy of a node under another name. It has the same labels (except the
+ * hostname), taints and capacity.
+ */
+export function nodeLike(like: Node, name: string, extraLabels: Labels = {}): Node {
   const { annotations } = like.metadata;
-  const labels = { ...like.metadata.labels, ...own };
+  const labels = { ...like.metadata.labels, ...extraLabels };
   return {
     ...like,
     metadata: {
@@ -26,26 +29,26 @@ export function nodeLike(like: Node, name: string, own: Labels = {}): Node {
       annotations,
       ownerReferences: [],
     },
-    // Controllers write these on nodes in trouble; a new one is in none.
+    // Controllers set these taints on unhealthy or cordoned nodes, so a new node has none.
     taints: like.taints.filter(({ key }) => !key.startsWith(NODE_TAINT_PREFIX)),
     unschedulable: false,
     ready: true,
   };
 }
 
-const DEATH_TAINTS: readonly string[] = [TAINT_NOT_READY, TAINT_UNREACHABLE, TAINT_OUT_OF_SERVICE];
+const NODE_DOWN_TAINTS: readonly string[] = [TAINT_NOT_READY, TAINT_UNREACHABLE, TAINT_OUT_OF_SERVICE];
 
-/** Written on nodes that do not report, or are surely off: what is bound there does not run. */
-export function isDeathTaint({ key }: Taint): boolean {
-  return DEATH_TAINTS.includes(key);
+/** Whether the taint marks a node as not ready, unreachable or out of service. */
+export function isNodeDownTaint({ key }: Taint): boolean {
+  return NODE_DOWN_TAINTS.includes(key);
 }
 
-/** Listed, but no pod that is bound there now would run. */
-export function isDead({ ready, taints }: Node): boolean {
-  return !ready || taints.some(isDeathTaint);
+/** Whether the Node object exists but a pod bound to it would not run. */
+export function isNodeDown({ ready, taints }: Node): boolean {
+  return !ready || taints.some(isNodeDownTaint);
 }
 
-/** Made by the same controller: when one goes, another comes in its place. */
+/** Whether two pods have the same controller, which replaces either if it is removed. */
 export function areSiblings(a: Pod, b: Pod): boolean {
   if (a.metadata.namespace !== b.metadata.namespace) return false;
   const owner = a.metadata.ownerReferences.find(({ controller }) => controller);
@@ -74,7 +77,10 @@ export function isTiedToNode(pod: Pod): boolean {
   return isDaemonPod(pod) || isMirrorPod(pod.metadata);
 }
 
-/** The DaemonSet pods on `like` once more, on the node `name`. `bound: false`: they look for their way there. */
+/**
+ * Copies the DaemonSet pods of the node `like` to the node `name`. With `bound: false`, they are Pending and
+ * pinned to it.
+ */
 export function daemonPodsFor(
   name: string,
   like: string,

@@ -1,4 +1,4 @@
-/** Snapshots and manifests as files: what of them is modelled, and what is named as left out. */
+/** Reads snapshots and manifests from files, and reports the content that Seatrial does not model. */
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Field } from "../../kube/read/field.js";
 import { expandPaths, type FileSource } from "../../kube/read/files.js";
@@ -7,26 +7,26 @@ import { readManifests } from "../../kube/read/manifests.js";
 import type { Problems, Severity } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 
-/** A Kubernetes object as it stood in its file. */
+/** A Kubernetes object as written in its file. */
 export type RawObject = Readonly<Record<string, unknown>>;
 
 export interface ReadObjects {
   /** In file order. */
   readonly objects: readonly KubernetesObject[];
-  /** The same objects as they stood in their files. */
+  /** The same objects as written in their files. */
   readonly raw: ReadonlyMap<KubernetesObject, RawObject>;
-  /** Objects of kinds that decide nothing about placement, by kind. */
+  /** The number of skipped objects of each kind that has no effect on placement. */
   readonly leftOut: ReadonlyMap<string, number>;
 }
 
 export interface ReadOptions {
-  /** What becomes of things that decide about placement and are not modelled: named in a warning, or refused. */
+  /** Whether content that affects placement but is not modelled is a warning or an error. */
   readonly unmodelled?: Severity;
-  /** The objects are in the cluster already. */
+  /** True if the objects already exist in a cluster. */
   readonly isSnapshot?: boolean;
 }
 
-/** API groups whose objects decide where pods go, by schedulers or plugins that Seatrial has not got. */
+/** API groups whose objects affect placement through schedulers or plugins that Seatrial does not model. */
 const SCHEDULING_GROUPS: ReadonlyMap<string, string> = new Map([
   ["resource.k8s.io", "dynamic resource allocation"],
   ["scheduling.x-k8s.io", "the out-of-tree scheduler plugins"],
@@ -34,7 +34,10 @@ const SCHEDULING_GROUPS: ReadonlyMap<string, string> = new Map([
   ["kueue.x-k8s.io", "Kueue"],
 ]);
 
-/** Reads files, folders (recursively) and patterns as one cluster: an object of which two files say different things is an error. */
+/**
+ * Reads files, folders (recursively) and glob patterns as one cluster. Conflicting definitions of an object
+ * are an error.
+ */
 export function readObjects(
   paths: readonly string[],
   from: FileSource,
@@ -68,7 +71,7 @@ function* documentsOf(
   for (const file of files) yield* readDocuments(file, from, problems);
 }
 
-/** Collects what is asked for and not modelled, to name each thing once, where it was first met. */
+/** Collects the unmodelled features in use, so that each is reported once, at its first occurrence. */
 class Unmodelled {
   readonly #severity: Severity;
   readonly #found = new Map<string, { readonly first: Field; count: number }>();
@@ -77,13 +80,13 @@ class Unmodelled {
     this.#severity = severity;
   }
 
-  /** Does an object of this kind decide about placement? */
+  /** Records the object and returns true if its kind affects placement. */
   sawKind(object: Field, kind: string): boolean {
     const version = object.at("apiVersion").value;
     const group = typeof version === "string" ? (version.split("/")[0] ?? "") : "";
-    const whose = SCHEDULING_GROUPS.get(group);
-    if (whose === undefined) return false;
-    this.#add(`${kind} (${whose})`, object.at("kind"));
+    const feature = SCHEDULING_GROUPS.get(group);
+    if (feature === undefined) return false;
+    this.#add(`${kind} (${feature})`, object.at("kind"));
     return true;
   }
 
@@ -97,8 +100,8 @@ class Unmodelled {
 
   report(): void {
     for (const [what, { first, count }] of this.#found) {
-      const often = count === 1 ? "" : ` (${count} times, here first)`;
-      first.problem(`${what} decides where pods go and is not modelled; it has no effect here${often}`, {
+      const repeats = count === 1 ? "" : ` (${count} times, here first)`;
+      first.problem(`${what} decides where pods go and is not modelled; it has no effect here${repeats}`, {
         severity: this.#severity,
         hideValue: true,
       });

@@ -1,4 +1,4 @@
-/** A pod that asks for less: its containers' requests scaled down until the whole fits. */
+/** Scales down a pod's container requests to a given total. */
 
 import type { Quantity } from "../../base/units/quantity.js";
 import type { Container, PodSpec, ResourceRequirements } from "../../kube/api/objects.js";
@@ -8,18 +8,19 @@ const MILLI = 1_000_000n;
 const UNIT = 1_000_000_000n;
 
 /**
- * The spec with requests of one resource lowered so that the pod asks for at most `most` of it. Containers and
- * sidecars shrink in proportion, init steps are cut, overhead stays; where the pod as a whole asks, it asks for less.
+ * Lowers the requests for one resource so that the pod's effective request is at most `limit`. Containers and
+ * sidecars shrink in proportion. Init containers and pod-level requests are capped, and the overhead is
+ * unchanged.
  */
-export function withRequestAtMost(spec: PodSpec, resource: string, most: Quantity): PodSpec {
-  const room = most - (spec.overhead[resource] ?? 0n);
-  const long = [...spec.containers, ...sidecarsOf(spec)];
-  const sum = long.reduce((total, container) => total + requestOf(container, resource), 0n);
+export function withRequestAtMost(spec: PodSpec, resource: string, limit: Quantity): PodSpec {
+  const budget = limit - (spec.overhead[resource] ?? 0n);
+  const longRunning = [...spec.containers, ...sidecarsOf(spec)];
+  const sum = longRunning.reduce((total, container) => total + requestOf(container, resource), 0n);
   const grain = resource === "cpu" ? MILLI : UNIT;
   const scaled = (container: Container): Container =>
-    sum <= room
+    sum <= budget
       ? container
-      : withRequest(container, resource, floorTo((requestOf(container, resource) * room) / sum, grain));
+      : withRequest(container, resource, floorTo((requestOf(container, resource) * budget) / sum, grain));
   let sidecars = 0n;
   const initContainers = spec.initContainers.map((container) => {
     if (isSidecar(container)) {
@@ -28,16 +29,16 @@ export function withRequestAtMost(spec: PodSpec, resource: string, most: Quantit
       return sidecar;
     }
     const step = requestOf(container, resource);
-    return step + sidecars <= room ? container : withRequest(container, resource, room - sidecars);
+    return step + sidecars <= budget ? container : withRequest(container, resource, budget - sidecars);
   });
   const ofPod = spec.resources?.requests[resource];
   return {
     ...spec,
     containers: spec.containers.map(scaled),
     initContainers,
-    ...(spec.resources === undefined || ofPod === undefined || ofPod <= room
+    ...(spec.resources === undefined || ofPod === undefined || ofPod <= budget
       ? {}
-      : { resources: lowered(spec.resources, resource, room) }),
+      : { resources: lowered(spec.resources, resource, budget) }),
   };
 }
 
@@ -49,7 +50,7 @@ function withRequest(container: Container, resource: string, to: Quantity): Cont
   return { ...container, resources: lowered(container.resources, resource, to) };
 }
 
-/** Extended resources and huge pages cannot be promised twice: their limit is their request. */
+/** Extended resources and huge pages cannot be overcommitted, so their limit must follow their request. */
 function lowered({ requests, limits }: ResourceRequirements, resource: string, to: Quantity) {
   const fixed = limits[resource] !== undefined && !["cpu", "memory", "ephemeral-storage"].includes(resource);
   return {

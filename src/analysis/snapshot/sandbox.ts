@@ -1,4 +1,4 @@
-/** A copy of the cluster in which changes are tried for one pod, and taken back. */
+/** A copy of the cluster in which changes can be tried for one pod and then rolled back. */
 
 import { assert } from "../../base/assert.js";
 import type { Node, Pod } from "../../kube/api/objects.js";
@@ -15,26 +15,27 @@ import {
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { daemonPodsFor, nodeLike } from "./nodes.js";
 
-/** So many pods are counted in the time of one node check. */
+/** Counting this many pods takes about as long as one node check. */
 const PODS_PER_CHECK = 700;
 
 /**
- * Holds one pod at a time, which has no node here. Answers are those of the pod's own profile; order of nodes and of
- * pods on a node may differ from the cluster's after a change was taken back, which feasibility does not depend on.
+ * The sandbox works on one pod at a time, which is unbound in the copy and is checked with its own profile.
+ * After a rollback, the order of nodes and pods may differ from the original cluster's, which does not affect
+ * feasibility.
  */
 export class Sandbox {
   readonly cluster: PlacementCluster;
   #pod: PlacedPod | undefined;
   readonly #undo: (() => void)[] = [];
   #work = 0;
-  /** The pod at hand without rules, see {@link check}. */
+  /** The current pod without its affinity and spread constraints. See {@link check}. */
   #plain: { readonly of: PodInfo; readonly info: PodInfo } | undefined;
 
   constructor(cluster: PlacementCluster) {
     this.cluster = cluster.copy();
   }
 
-  /** Node checks so far. Where all pods must be counted for one, it weighs more. */
+  /** The cost of all checks so far, in node checks. A check that has to count all pods costs more than 1. */
   get work(): number {
     return this.#work;
   }
@@ -47,8 +48,11 @@ export class Sandbox {
     return this.#current().info;
   }
 
-  /** Takes the pod up; it leaves its node if it has one. Changes of a pod before are taken back. */
-  take(key: string): void {
+  /**
+   * Makes this the current pod and unbinds it from its node. The changes made for the previous pod are rolled
+   * back.
+   */
+  selectPod(key: string): void {
     this.release();
     const before = this.cluster.removePod(key);
     const { nodeName, ...spec } = before.object.spec;
@@ -61,38 +65,38 @@ export class Sandbox {
     });
   }
 
-  /** Everything as in the cluster. */
+  /** Rolls back all changes and releases the current pod. */
   release(): void {
     this.#rewind(0);
   }
 
-  /** Takes hold again of the pod that it held, after somebody has put it back into the cluster as it was. */
+  /** Refreshes the current pod after a caller has removed it from `cluster` and added it again unchanged. */
   resume(key: string): void {
     assert(this.#pod?.key === key, "the pod is the one taken up");
     this.#pod = this.cluster.pod(key);
   }
 
-  /** Changes made after this mark can be taken back with {@link back}. */
+  /** Returns a mark to which {@link rollBack} can return. */
   mark(): number {
     return this.#undo.length;
   }
 
-  back(mark: number): void {
+  rollBack(mark: number): void {
     assert(mark >= 1, "the pod stays taken up");
     this.#rewind(mark);
   }
 
-  /** Who refuses the node; undefined where it would take the pod. */
+  /** Returns why the node rejects the current pod, or undefined if it is feasible. */
   check(node: string): Rejection | undefined {
     const counting = this.#countingWork(this.info);
-    // What the node says for itself costs next to nothing, and comes first in kube-scheduler's order too.
+    // Checks that involve only the node are cheap, and kube-scheduler also runs them first.
     const plain = counting > 0 ? this.#check(this.#withoutRules(), node) : undefined;
     if (plain !== undefined) return plain;
     this.#work += counting;
     return this.#check(this.info, node);
   }
 
-  /** The same for any pod, which counts as not on that node. */
+  /** Like {@link check}, for any pod that is not on that node. */
   checkPod(info: PodInfo, node: string): Rejection | undefined {
     if (info === this.#pod?.info) return this.check(node);
     this.#work += this.#countingWork(info);
@@ -106,7 +110,7 @@ export class Sandbox {
     return framework.check(info, this.cluster.nodeId(node));
   }
 
-  /** The pod as if it had no rules about others. */
+  /** Returns the current pod without its constraints on other pods. */
   #withoutRules(): PodInfo {
     if (this.#plain?.of !== this.info) {
       const { shape } = this.info;
@@ -124,12 +128,12 @@ export class Sandbox {
     return this.#plain.info;
   }
 
-  /** May the pod enter the queue? */
+  /** Returns the PreEnqueue rejection, or undefined if the pod may enter the queue. */
   gate(): Rejection | undefined {
     return this.cluster.framework(this.info)?.preEnqueue(this.info);
   }
 
-  /** Names of the nodes that would take the pod, in node order. */
+  /** Returns the names of the feasible nodes, in node order. */
   feasible(): string[] {
     const framework = this.cluster.framework(this.info);
     const { cache } = this.cluster;
@@ -164,7 +168,9 @@ export class Sandbox {
     }
   }
 
-  /** PreFilter counts the cluster's pods for pods with rules about others. */
+  /**
+   * Returns the extra cost of PreFilter, which counts all pods for a pod with affinity or spread constraints.
+   */
   #countingWork({ shape }: PodInfo): number {
     const { requiredAffinity, requiredAntiAffinity, spreadConstraints } = shape;
     const counts = requiredAffinity.length + requiredAntiAffinity.length + spreadConstraints.length > 0;

@@ -1,25 +1,31 @@
-/** What comes of somebody's doings: pods are placed, and a drain goes on as far as replacements and budgets let it. */
+/**
+ * Schedules the pods of a changed snapshot, and continues each drain as far as replacements and disruption
+ * budgets allow.
+ */
 import type { Pod } from "../../kube/api/objects.js";
 import { type PlacementCluster, podKey } from "./cluster.js";
 import { type Placement, type ScheduleResult, schedulePending } from "./schedule.js";
-import { type Aftermath, type HeldPod, recreated } from "./what-if.js";
+import { type ChangedSnapshot, type HeldPod, recreated } from "./what-if.js";
 
 export interface ScheduledChanges extends ScheduleResult {
-  /** Pods that lost their node, the later ones of a drain included: `namespace/name` → its name. */
+  /**
+   * The former node of each displaced pod, by `namespace/name`. This includes pods that a drain evicted in
+   * later rounds.
+   */
   readonly moved: ReadonlyMap<string, string>;
-  /** Pods that kubectl drain tries to evict for ever: nothing that happens by itself lets them go. */
+  /** The pods that kubectl drain would retry forever, because their budget never allows the eviction. */
   readonly held: ReadonlyMap<string, HeldPod>;
 }
 
-/** Places all pending pods of the cluster, which was made of the aftermath's objects. */
+/** Schedules all Pending pods. `cluster` must have been built from the changed snapshot's objects. */
 export function scheduleAfterChanges(
   cluster: PlacementCluster,
-  { moved, held, lost, budgets }: Aftermath,
+  { moved, held, lost, budgets }: ChangedSnapshot,
 ): ScheduledChanges {
   const placements = new Map<string, Placement>();
   const evicted = new Map<string, string>();
   const gone = new Map(lost);
-  const away = new Map(moved);
+  const displaced = new Map(moved);
   const waiting = new Map(held);
   const replaced = new Set<string>();
   for (;;) {
@@ -27,7 +33,7 @@ export function scheduleAfterChanges(
     for (const placement of result.placements) placements.set(placement.pod, placement);
     for (const [pod, node] of result.evicted) evicted.set(pod, node);
     for (const [pod, node] of result.lost) gone.set(pod, node);
-    for (const key of away.keys()) {
+    for (const key of displaced.keys()) {
       if (replaced.has(key) || placements.get(key)?.outcome.kind !== "placed") continue;
       replaced.add(key);
       budgets.replaced(asRunning(cluster.pod(key).object));
@@ -36,7 +42,7 @@ export function scheduleAfterChanges(
     for (const [key, { node }] of waiting) {
       const pod = cluster.find(key);
       if (pod?.node !== node) {
-        // Somebody more important took its place meanwhile.
+        // A pod of higher priority has preempted it in the meantime.
         waiting.delete(key);
         continue;
       }
@@ -51,15 +57,15 @@ export function scheduleAfterChanges(
       budgets.evicted(object);
       cluster.removePod(key);
       cluster.deleteEphemeralClaims(object);
-      const again = recreated(object);
-      if (again === undefined) gone.set(podKey(object), node);
+      const replacement = recreated(object);
+      if (replacement === undefined) gone.set(podKey(object), node);
       else {
-        cluster.addPod(again);
-        away.set(key, node);
+        cluster.addPod(replacement);
+        displaced.set(key, node);
       }
     }
     if (!progress) {
-      return { placements: [...placements.values()], evicted, lost: gone, moved: away, held: waiting };
+      return { placements: [...placements.values()], evicted, lost: gone, moved: displaced, held: waiting };
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Places all pending pods of a cluster that stands still, one after the other, as one scheduler would. */
+/** Schedules all Pending pods of a static cluster one at a time, as a single scheduler would. */
 
 import { NO_REASONS, type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
@@ -29,18 +29,21 @@ export interface Placement {
 export interface ScheduleResult {
   /** In the order in which the pods were first taken from the queue. */
   readonly placements: readonly Placement[];
-  /** Pods that preemption took from their nodes: `namespace/name` → the node. Those with a controller were placed anew. */
+  /**
+   * The former node of each preempted pod, by `namespace/name`. Pods that have a controller were queued
+   * again.
+   */
   readonly evicted: ReadonlyMap<string, string>;
-  /** Evicted ones that nothing makes again. */
+  /** The preempted pods that have no controller to replace them. */
   readonly lost: ReadonlyMap<string, string>;
 }
 
-/** A preemptor's attempts in a row; each makes room for it, so that more are hardly ever needed. */
+/** The maximum number of consecutive preemptions for one pod. One is almost always enough. */
 const PREEMPTIONS_MAX = 5;
 
 /**
- * Changes the cluster: pods are bound, victims leave at once. Pods that fit nowhere are tried again as long as others
- * were placed meanwhile, since those may be what they wait for.
+ * Binds pods in the given cluster, and removes preemption victims immediately. Unschedulable pods are retried
+ * as long as other pods were placed in the meantime, because they may depend on those pods.
  */
 export function schedulePending(cluster: PlacementCluster): ScheduleResult {
   return new Scheduling(cluster).run();
@@ -51,12 +54,12 @@ class Scheduling {
   readonly #outcomes = new Map<string, Placement>();
   readonly #evicted = new Map<string, string>();
   readonly #lost = new Map<string, string>();
-  /** Of pods that failed: by shape, with the state of the cluster in which they did. */
+  /** The last failure of each pod shape, with the cache version at which it happened. */
   readonly #failures = new Map<number, { readonly version: number; readonly outcome: PendingOutcome }>();
-  /** Victims that their controllers have made anew. */
-  #returned: string[] = [];
-  /** Pods that have a node and wait there for others of their group (Permit). */
-  readonly #promised = new Set<string>();
+  /** The preemption victims that their controllers have recreated. */
+  #recreated: string[] = [];
+  /** The pods that have reserved a node and wait at Permit for the rest of their PodGroup. */
+  readonly #waitingAtPermit = new Set<string>();
 
   constructor(cluster: PlacementCluster) {
     this.#cluster = cluster;
@@ -70,27 +73,27 @@ class Scheduling {
     }
     for (let done = false; !done; ) {
       waiting = this.#placeAll(waiting);
-      const incomplete = this.#giveBack();
+      const incomplete = this.#rejectIncompleteGroups();
       done = incomplete.size === 0;
       waiting = waiting.filter((key) => !incomplete.has(this.#groupOf(key)));
     }
     return { placements: [...this.#outcomes.values()], evicted: this.#evicted, lost: this.#lost };
   }
 
-  /** Returns those that found no node. */
+  /** Returns the pods that stay Pending. */
   #placeAll(pods: readonly string[]): string[] {
     let waiting = [...pods];
     for (let progress = true; progress && waiting.length > 0; ) {
       const left = this.#pass(waiting);
       progress = left.length < waiting.length;
-      waiting = [...left, ...this.#returned];
-      progress ||= this.#returned.length > 0;
-      this.#returned = [];
+      waiting = [...left, ...this.#recreated];
+      progress ||= this.#recreated.length > 0;
+      this.#recreated = [];
     }
     return waiting;
   }
 
-  /** Tries each once and returns those that may be tried again. */
+  /** Tries each pod once, and returns those that can be retried. */
   #pass(keys: readonly string[]): string[] {
     const moves = keys.some((key) => {
       const { info } = this.#cluster.pod(key);
@@ -105,10 +108,10 @@ class Scheduling {
     return left;
   }
 
-  /** Pods of groups that did not come together give their nodes back; returns the groups. */
-  #giveBack(): ReadonlySet<string> {
+  /** Unbinds the pods of incomplete PodGroups, and returns those groups. */
+  #rejectIncompleteGroups(): ReadonlySet<string> {
     const groups = new Set<string>();
-    for (const key of this.#promised) {
+    for (const key of this.#waitingAtPermit) {
       groups.add(this.#groupOf(key));
       this.#cluster.unbind(key);
       const message = "others of its group found no node";
@@ -118,7 +121,7 @@ class Scheduling {
         reasons: podLevelReason(message),
       });
     }
-    this.#promised.clear();
+    this.#waitingAtPermit.clear();
     return groups;
   }
 
@@ -126,7 +129,7 @@ class Scheduling {
     return this.#cluster.pod(key).info.shape.podGroup?.key ?? "";
   }
 
-  /** In the order of the profile's queue sort plugin. */
+  /** Sorts the pods with the profile's QueueSort plugin. */
   #queue(keys: readonly string[]): string[] {
     const queued = keys.map((key, sequence) => ({ key, entry: queuedPod(this.#cluster.pod(key), sequence) }));
     const [profile] = this.#cluster.profiles;
@@ -137,7 +140,10 @@ class Scheduling {
     return queued.sort((a, b) => framework.compareQueued(a.entry, b.entry)).map(({ key }) => key);
   }
 
-  /** Is the pod done with, placed or refused for good? */
+  /**
+   * Returns true if the pod needs no further attempt, because it is placed, gated or belongs to another
+   * scheduler.
+   */
   #attempt(key: string): boolean {
     const { info } = this.#cluster.pod(key);
     const framework = this.#cluster.framework(info);
@@ -147,7 +153,7 @@ class Scheduling {
     }
     const gate = framework.preEnqueue(info);
     if (gate !== undefined) return this.#end(key, info, { kind: "gated", message: gate.reasons.join(", ") });
-    const outcome = this.#known(info) ?? this.#place(key, info);
+    const outcome = this.#cachedFailure(info) ?? this.#place(key, info);
     if (outcome === undefined) return true;
     this.#failures.set(info.shape.id, { version: this.#cluster.cache.version, outcome });
     this.#end(key, info, outcome);
@@ -155,7 +161,7 @@ class Scheduling {
   }
 
   /** Reuses the outcome of a pod of the same shape if nothing has changed since. Pods with claims are never reused. */
-  #known({ shape, nominatedNode }: PodInfo): PendingOutcome | undefined {
+  #cachedFailure({ shape, nominatedNode }: PodInfo): PendingOutcome | undefined {
     const failure = shape.volumes.length > 0 ? undefined : this.#failures.get(shape.id);
     return nominatedNode < 0 && failure?.version === this.#cluster.cache.version
       ? failure.outcome
@@ -193,25 +199,27 @@ class Scheduling {
 
   #permit(key: string, info: PodInfo): void {
     const permit = this.#cluster.framework(info)?.permits.ask(info);
-    if (permit?.kind === "wait") this.#promised.add(key);
-    else for (const other of permit?.others ?? []) this.#promised.delete(keyOfInfo(other));
+    if (permit?.kind === "wait") this.#waitingAtPermit.add(key);
+    else for (const other of permit?.others ?? []) this.#waitingAtPermit.delete(keyOfInfo(other));
   }
 
-  /** The victim leaves at once; what controls it makes it anew, later than all that wait. */
+  /**
+   * Removes the victim immediately. If it has a controller, its replacement is queued after all waiting pods.
+   */
   #evict(victim: PodInfo, node: string): void {
     const key = keyOfInfo(victim);
     this.#cluster.disrupt(victim);
-    this.#promised.delete(key);
+    this.#waitingAtPermit.delete(key);
     const { object } = this.#cluster.removePod(key);
     this.#cluster.deleteEphemeralClaims(object);
     this.#evicted.set(key, node);
-    const again = recreated(object);
-    if (again === undefined) {
+    const replacement = recreated(object);
+    if (replacement === undefined) {
       this.#lost.set(key, node);
       this.#outcomes.delete(key);
     } else {
-      this.#cluster.addPod(again);
-      this.#returned.push(key);
+      this.#cluster.addPod(replacement);
+      this.#recreated.push(key);
     }
   }
 
@@ -221,7 +229,7 @@ class Scheduling {
   }
 }
 
-/** A pod without a creation time was made just now, after all others. */
+/** A pod without a creationTimestamp is treated as newer than all others. */
 function queuedPod({ object, info }: PlacedPod, sequence: number): QueuedPod {
   const created = object.metadata.creationTimestamp;
   const timestampUs = created === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(created) * 1000;

@@ -1,4 +1,7 @@
-/** Pod shapes of a snapshot: compiled once for all pods that ask for the same, with their default spread selectors. */
+/**
+ * Compiles the pod shapes of a snapshot, with their default spread selectors. Pods with the same scheduling
+ * requirements share one shape.
+ */
 import type {
   Container,
   KubernetesObject,
@@ -19,9 +22,11 @@ export class ShapesByContent {
   readonly #compiler: PodShapes;
   readonly #selectors: SpreadSelectors;
   readonly #byKey = new Map<string, PodShape>();
-  /** Of objects met before: what is tried out in a sandbox is put back again and again. */
+  /** A cache by object identity, because a sandbox removes and adds the same pods many times. */
   readonly #byObject = new WeakMap<Pod, PodShape>();
-  /** By a spec that pods share, as those of one template do, and by whatever else of them counts. */
+  /**
+   * A cache by spec identity, which the pods of a template share, and then by namespace, labels and owner.
+   */
   readonly #bySpec = new WeakMap<PodSpec, Map<string, PodShape>>();
 
   constructor(resources: ResourceTable, objects: readonly KubernetesObject[]) {
@@ -29,7 +34,7 @@ export class ShapesByContent {
     this.#selectors = new SpreadSelectors(objects);
   }
 
-  /** A pod without spec.nodeName looks for a node, any other has it already: there it is what others see of it. */
+  /** Returns the pod's shape. For a bound pod, the shape only matters for its effect on other pods. */
   of(pod: Pod): PodShape {
     let shape = this.#byObject.get(pod);
     if (shape === undefined) {
@@ -39,7 +44,10 @@ export class ShapesByContent {
     return shape;
   }
 
-  /** undefined: something of the pod's own counts besides its spec, labels and controller. */
+  /**
+   * Returns undefined if the shape depends on more than the spec, labels and controller: volumes, a node or a
+   * resize.
+   */
   #ofTemplate(pod: Pod): PodShape | undefined {
     const { spec, metadata, status } = pod;
     if (spec.volumes.length > 0 || spec.nodeName !== undefined || status.held !== undefined) return undefined;
@@ -66,7 +74,7 @@ export class ShapesByContent {
     return shape;
   }
 
-  /** The same without a search for pods that ask for the same: for one of a kind. */
+  /** Like {@link of}, but skips the search for an identical shape. Use it for one-off pods. */
   ofSingle(pod: Pod): PodShape {
     let shape = this.#byObject.get(pod);
     if (shape === undefined) {
@@ -88,7 +96,7 @@ export class ShapesByContent {
     );
   }
 
-  /** Default constraints are a matter of pods that look for a node. */
+  /** The default spread selectors are part of the key only for unscheduled pods. */
   #keyOf(pod: Pod): string {
     const { namespace, labels } = pod.metadata;
     const key = `${keyOf(namespace, labels, countedSpec(pod))}${claimsKey(pod)}`;
@@ -101,8 +109,9 @@ export class ShapesByContent {
 }
 
 /**
- * Everything that a shape is compiled from, as text. Volumes' own names (`kube-api-access-x7k2p`) differ between twins
- * and mean nothing. Written out by hand, since it is asked of every pod of a large snapshot.
+ * Serialises everything that a shape is compiled from. Volume names (`kube-api-access-x7k2p`) are left out,
+ * because they differ between otherwise identical pods. The fields are listed explicitly for speed, since
+ * this runs for every pod of a large snapshot.
  */
 function keyOf(namespace: string, labels: ObjectMeta["labels"], spec: PodSpec): string {
   const { resources, overhead, containers, initContainers } = spec;
@@ -125,7 +134,10 @@ function keyOf(namespace: string, labels: ObjectMeta["labels"], spec: PodSpec): 
   ]);
 }
 
-/** Claims and disks. A claim made for a pod is called after it. */
+/**
+ * Returns the key of the pod's claims and disks. It includes the pod's name if a claim is named after the
+ * pod.
+ */
 function claimsKey({ metadata, spec }: Pod): string {
   const sources = spec.volumes.filter((volume) => Object.keys(volume).length > 1);
   if (sources.length === 0) return "";
@@ -134,7 +146,7 @@ function claimsKey({ metadata, spec }: Pod): string {
   return `|${shared ? "" : metadata.name}|${JSON.stringify(sources, exact)}`;
 }
 
-/** Fields of a volume that mean the same in every pod. */
+/** The volume fields whose meaning does not depend on the pod's name. */
 const SHARED_SOURCES: readonly string[] = ["name", "claimName", "disk"];
 
 function containerKey({ image, resources, ports, restartPolicy }: Container): unknown {

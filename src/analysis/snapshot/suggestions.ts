@@ -1,6 +1,8 @@
 /**
- * What would have to change for a pod to fit. Every suggestion has been tried on a copy of the cluster, and none of
- * its changes can be left out.
+ * Searches for changes that would make a Pending pod schedulable. For a few promising nodes, it removes one
+ * rejection after another until the node is feasible. It also tries adding a node, moving pods and raising
+ * the priority. Every suggestion is verified on a copy of the cluster, and changes that are not needed are
+ * dropped from it.
  */
 import type { Labels } from "../../kube/api/objects.js";
 import { isTolerated } from "../../kube/api/tolerations.js";
@@ -12,51 +14,56 @@ import type { Fix, Side } from "./fix.js";
 import { fixesFor } from "./fixes.js";
 import { shortagesOf } from "./fixes-resources.js";
 import { movesFor } from "./moves.js";
-import { isDead } from "./nodes.js";
+import { isNodeDown } from "./nodes.js";
 import { priorityFor } from "./priority.js";
 import type { Sandbox } from "./sandbox.js";
 
-/** All `changes` together make the pod fit; no other suggestion is needed. */
+/** A set of changes that together make the pod schedulable. */
 export interface Suggestion {
   readonly changes: readonly Change[];
   /**
-   * Nodes that would then take the pod: all of them, in node order, where only the pod is changed, else the one that
-   * the changes are about.
+   * The nodes that would then be feasible. If only the pod changes, these are all of them in node order;
+   * otherwise it is the node that the changes are for.
    */
   readonly nodes: readonly string[];
-  /** Pods that preemption would then evict; only with `setPriority`. */
+  /** The pods that would be preempted. Only set for `setPriority`. */
   readonly evicts?: readonly string[];
-  /** Where several pods wait for the same: how many of them find a node with it, of so many that were tried. */
+  /**
+   * For a group of identical pods: how many would be scheduled (`pods`) out of those that were tried (`of`).
+   */
   readonly places?: { readonly pods: number; readonly of: number };
 }
 
 export interface SuggestOptions {
-  /** Only what makes the pod fit on this node. */
+  /** Restricts the suggestions to this node. */
   readonly node?: string;
-  /** How many nodes are tried; 12 by default. */
+  /** The number of nodes to try; 12 by default. */
   readonly candidates?: number;
 }
 
 const CANDIDATES = 12;
-/** Nodes tried of each refusal, so that a rare one is not crowded out by a frequent one. */
+/**
+ * The number of nodes to try for each rejection reason, so that a frequent reason does not crowd out a rare
+ * one.
+ */
 const CANDIDATES_PER_REFUSAL = 3;
-/** Nodes after whose picture a new one is tried. */
+/** The number of suggestions that add a copy of an existing node. */
 const NEW_NODES = 2;
 const SUGGESTIONS_MAX = 12;
-/** Suggestions that differ only in the node or the amount. */
-const ALIKE_MAX = 2;
+/** The maximum number of suggestions that differ only in the node or the amount. */
+const SIMILAR_MAX = 2;
 const ROUNDS_MAX = 8;
-/** Work allowed for one pod, in node checks: from here on nothing further is tried. */
+/** The search budget for one pod, in node checks. */
 const WORK_MAX = 2000;
 
-/** Whose changes are taken where there is a choice, and which of several of one side. */
-interface Taste {
+/** A rule for choosing among fixes: the order in which sides are tried, and which fix of a side to take. */
+interface FixStrategy {
   readonly order: readonly Side[];
-  /** Of several ways of one side the one at this place, as Array.at counts; where there are fewer, the first. */
+  /** The index of the fix to take, as for Array.at. If there is no such fix, the first is taken. */
   readonly way: number;
 }
 
-const TASTES: readonly Taste[] = [
+const STRATEGIES: readonly FixStrategy[] = [
   { order: ["pod", "node", "evict"], way: 0 },
   { order: ["pod", "node", "evict"], way: 1 },
   { order: ["pod", "node", "evict"], way: -1 },
@@ -64,14 +71,14 @@ const TASTES: readonly Taste[] = [
   { order: ["evict", "pod", "node"], way: 0 },
 ];
 
-/** Suggestions for the pod that the sandbox holds, simplest first; none where it fits already. */
+/** Returns suggestions for the sandbox's pod, simplest first. The list is empty if the pod already fits. */
 export function suggest(sandbox: Sandbox, options: SuggestOptions = {}): Suggestion[] {
   return new Search(sandbox, options).run();
 }
 
 interface Found {
   readonly changes: readonly Change[];
-  /** The node that they are for. */
+  /** The node that the changes make feasible. */
   readonly node: string;
   readonly evicts?: readonly string[];
 }
@@ -97,32 +104,32 @@ class Search {
         ? []
         : [{ kind: "removeSchedulingGates", pod: podKey(pod), gates: pod.spec.schedulingGates }];
     for (const gate of gates) this.#sandbox.apply(gate);
-    const open = this.#sandbox.mark();
+    const ungatedMark = this.#sandbox.mark();
     const { fits, refused } = this.#refusals();
     if (fits) {
-      this.#sandbox.back(this.#base);
-      return gates.length === 0 ? [] : this.#tried([{ changes: gates, node: "" }]);
+      this.#sandbox.rollBack(this.#base);
+      return gates.length === 0 ? [] : this.#toSuggestions([{ changes: gates, node: "" }]);
     }
     const candidates = this.#candidates(refused);
     for (const node of candidates) {
-      for (const taste of TASTES) {
-        if (!this.#isTired()) this.#add(gates, this.#repair(node, taste, open), node);
+      for (const strategy of STRATEGIES) {
+        if (!this.#isBudgetSpent()) this.#add(gates, this.#repair(node, strategy, ungatedMark), node);
       }
     }
     if (this.#options.node === undefined) {
-      this.#addNodes(gates, candidates, open);
-      this.#addMoves(gates, candidates, open);
-      this.#addPriority(gates, open);
+      this.#addNodes(gates, candidates, ungatedMark);
+      this.#addMoves(gates, candidates, ungatedMark);
+      this.#addPriority(gates, ungatedMark);
     }
-    this.#sandbox.back(this.#base);
-    return this.#tried(simplestFirst(this.#found));
+    this.#sandbox.rollBack(this.#base);
+    return this.#toSuggestions(simplestFirst(this.#found));
   }
 
-  #isTired(): boolean {
+  #isBudgetSpent(): boolean {
     return this.#sandbox.work - this.#start > WORK_MAX;
   }
 
-  /** Refused nodes with who refused them, in node order. */
+  /** Returns the rejection of each infeasible node, in node order. */
   #refusals(): { readonly fits: boolean; readonly refused: ReadonlyMap<string, Rejection | undefined> } {
     const { cluster, info } = this.#sandbox;
     const { cache } = cluster;
@@ -144,7 +151,7 @@ class Search {
     return { fits, refused };
   }
 
-  /** The nodes that lack least, not more than a few for each refusal. */
+  /** Returns the nodes that are closest to feasible, with only a few for each rejection reason. */
   #candidates(refused: ReadonlyMap<string, Rejection | undefined>): string[] {
     const { node, candidates = CANDIDATES } = this.#options;
     if (node !== undefined) return [node];
@@ -162,7 +169,7 @@ class Search {
       .map(({ name }) => name);
   }
 
-  /** How far a node is from taking the pod, as far as the node alone shows. */
+  /** Estimates how far a node is from feasible, ignoring constraints on other pods. */
   #distance(name: string): { readonly obstacles: number; readonly lack: number } {
     const { cluster, info } = this.#sandbox;
     const { cache } = cluster;
@@ -183,8 +190,10 @@ class Search {
     return { obstacles, lack };
   }
 
-  /** Takes one refusal after the other away until the node takes the pod; undefined where one cannot be. */
-  #repair(node: string, taste: Taste, from: number): Change[] | undefined {
+  /**
+   * Fixes one rejection after another until the node is feasible. Returns undefined if one cannot be fixed.
+   */
+  #repair(node: string, strategy: FixStrategy, from: number): Change[] | undefined {
     const sandbox = this.#sandbox;
     const changes: Change[] = [];
     const seen = new Set<string>();
@@ -193,89 +202,96 @@ class Search {
       const refusal = sandbox.check(node);
       done = refusal === undefined;
       if (refusal === undefined) break;
-      const fix = this.#fix(node, refusal, taste, seen);
+      const fix = this.#fix(node, refusal, strategy, seen);
       if (fix === undefined) break;
       seen.add(JSON.stringify(fix.changes));
       for (const change of fix.changes) sandbox.apply(change);
       changes.push(...fix.changes);
     }
     const after = sandbox.cluster.node(node);
-    const alive = after !== undefined && !isDead(after);
-    sandbox.back(from);
+    const alive = after !== undefined && !isNodeDown(after);
+    sandbox.rollBack(from);
     return done && alive ? changes : undefined;
   }
 
-  /** The first side with something to propose that was not tried yet. */
+  /** Returns an untried fix from the first side that has one. */
   #fix(
     node: string,
     refusal: Rejection,
-    { order, way: at }: Taste,
+    { order, way: at }: FixStrategy,
     seen: ReadonlySet<string>,
   ): Fix | undefined {
     for (const side of order) {
       const fixes = fixesFor(this.#sandbox, node, refusal, side);
-      const ways = fixes.filter(({ changes }) => !seen.has(JSON.stringify(changes)));
-      const way = ways.at(at) ?? ways[0];
+      const alternatives = fixes.filter(({ changes }) => !seen.has(JSON.stringify(changes)));
+      const way = alternatives.at(at) ?? alternatives[0];
       if (way !== undefined) return way;
     }
     return undefined;
   }
 
-  /** Further nodes after the picture of a few, not all refused alike: one stands where the volume is, say. */
-  #addNodes(gates: readonly Change[], candidates: readonly string[], open: number): void {
+  /**
+   * Tries copies of several candidate nodes, because they differ: only one may be in the volume's zone, for
+   * example.
+   */
+  #addNodes(gates: readonly Change[], candidates: readonly string[], ungatedMark: number): void {
     let added = 0;
     for (const like of candidates) {
-      if (added >= NEW_NODES || this.#isTired()) return;
-      if (this.#addNodeLike(gates, like, open)) added++;
+      if (added >= NEW_NODES || this.#isBudgetSpent()) return;
+      if (this.#addNodeLike(gates, like, ungatedMark)) added++;
     }
   }
 
-  /** A further node like this one; where that is not enough in a domain of its own, else with what the pod would need. */
-  #addNodeLike(gates: readonly Change[], like: string, open: number): boolean {
+  /**
+   * Tries a copy of the node, then a copy in a new topology domain, and then a copy together with changes to
+   * the pod.
+   */
+  #addNodeLike(gates: readonly Change[], like: string, ungatedMark: number): boolean {
     const sandbox = this.#sandbox;
     let name = `${like}-new`;
     while (sandbox.cluster.node(name) !== undefined) name += "-new";
     const plain: Change = { kind: "addNode", name, like };
     const elsewhere = newDomainOf(sandbox, like);
-    const ways: Change[] = elsewhere === undefined ? [plain] : [plain, { ...plain, labels: elsewhere }];
-    for (const addition of ways) {
+    const alternatives: Change[] =
+      elsewhere === undefined ? [plain] : [plain, { ...plain, labels: elsewhere }];
+    for (const addition of alternatives) {
       sandbox.apply(addition);
       const fits = sandbox.check(name) === undefined;
-      sandbox.back(open);
+      sandbox.rollBack(ungatedMark);
       if (!fits) continue;
       this.#add(gates, [addition], name);
       return true;
     }
     sandbox.apply(plain);
     const rest = this.#repair(name, { order: ["pod"], way: 0 }, sandbox.mark());
-    sandbox.back(open);
+    sandbox.rollBack(ungatedMark);
     if (rest !== undefined) this.#add(gates, [plain, ...rest], name);
     return rest !== undefined;
   }
 
-  /** Running pods that could stand elsewhere, so that room comes together in one piece. */
-  #addMoves(gates: readonly Change[], candidates: readonly string[], open: number): void {
+  /** Tries moving running pods to defragment the free capacity. */
+  #addMoves(gates: readonly Change[], candidates: readonly string[], ungatedMark: number): void {
     for (const node of candidates.slice(0, CANDIDATES_PER_REFUSAL)) {
-      if (this.#isTired()) return;
+      if (this.#isBudgetSpent()) return;
       const moves = movesFor(this.#sandbox, node);
-      this.#sandbox.back(open);
+      this.#sandbox.rollBack(ungatedMark);
       if (moves === undefined || moves.length === 0) continue;
       this.#found.push({ changes: [...gates, ...moves], node });
       return;
     }
   }
 
-  /** The lowest priority with which preemption makes room. */
-  #addPriority(gates: readonly Change[], open: number): void {
-    if (this.#isTired()) return;
+  /** Tries the lowest priority with which preemption succeeds. */
+  #addPriority(gates: readonly Change[], ungatedMark: number): void {
+    if (this.#isBudgetSpent()) return;
     const found = priorityFor(this.#sandbox);
-    this.#sandbox.back(open);
+    this.#sandbox.rollBack(ungatedMark);
     if (found === undefined) return;
     const { change, node, victims } = found;
     this.#found.push({ changes: [...gates, change], node, evicts: victims });
   }
 
-  /** Keeps the changes, without those that are not needed for the node. */
+  /** Records the changes, after dropping those that the node does not need. */
   #add(gates: readonly Change[], changes: readonly Change[] | undefined, node: string): void {
     if (changes === undefined) return;
     let needed = changes;
@@ -293,18 +309,20 @@ class Search {
     const mark = this.#sandbox.mark();
     for (const change of changes) this.#sandbox.apply(change);
     const works = this.#sandbox.check(node) === undefined;
-    this.#sandbox.back(mark);
+    this.#sandbox.rollBack(mark);
     return works;
   }
 
-  /** Asks for all nodes that changes of the pod would open. */
-  #tried(found: readonly Found[]): Suggestion[] {
+  /**
+   * Converts the results to suggestions. If only the pod changes, it finds all nodes that become feasible.
+   */
+  #toSuggestions(found: readonly Found[]): Suggestion[] {
     return found.flatMap(({ changes, node, evicts }) => {
       if (evicts !== undefined) return [{ changes, nodes: [node], evicts }];
       if (!changes.every(isPodChange)) return [{ changes, nodes: [node] }];
       for (const change of changes) this.#sandbox.apply(change);
       const nodes = this.#sandbox.feasible().filter((name) => isAlive(this.#sandbox, name));
-      this.#sandbox.back(this.#base);
+      this.#sandbox.rollBack(this.#base);
       return nodes.length === 0 ? [] : [{ changes, nodes }];
     });
   }
@@ -312,10 +330,13 @@ class Search {
 
 function isAlive({ cluster }: Sandbox, name: string): boolean {
   const node = cluster.node(name);
-  return node !== undefined && !isDead(node);
+  return node !== undefined && !isNodeDown(node);
 }
 
-/** Labels of a domain that no node has, for the rules that keep the pod off the domains there are. */
+/**
+ * Returns labels for a new topology domain, for the spread and anti-affinity constraints that can exclude all
+ * existing domains.
+ */
 function newDomainOf({ cluster, info }: Sandbox, like: string): Labels | undefined {
   const { spreadConstraints, requiredAntiAffinity } = info.shape;
   const hard = spreadConstraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
@@ -327,30 +348,36 @@ function newDomainOf({ cluster, info }: Sandbox, like: string): Labels | undefin
   return Object.fromEntries(keys.map((key) => [key, "another"]));
 }
 
-/** Without repetitions, without those that contain another, few of a kind, fewest changes first. */
+/**
+ * Orders the results by number of changes. It drops duplicates, supersets of other results, and too many of
+ * one kind.
+ */
 function simplestFirst(found: readonly Found[]): Found[] {
   const ordered = found
     .map((one) => ({ ...one, keys: new Set(one.changes.map((change) => JSON.stringify(change))) }))
-    .sort((a, b) => a.keys.size - b.keys.size || Number(isTidy(b)) - Number(isTidy(a)));
+    .sort((a, b) => a.keys.size - b.keys.size || Number(isHarmless(b)) - Number(isHarmless(a)));
   const kept: typeof ordered = [];
   const alike = new Map<string, number>();
   for (const candidate of ordered) {
     if (kept.some(({ keys }) => [...keys].every((key) => candidate.keys.has(key)))) continue;
     const kind = candidate.changes.map(kindOf).join();
     const count = alike.get(kind) ?? 0;
-    if (count >= ALIKE_MAX) continue;
+    if (count >= SIMILAR_MAX) continue;
     alike.set(kind, count + 1);
     kept.push(candidate);
   }
   return kept.slice(0, SUGGESTIONS_MAX);
 }
 
-/** It gives nothing up: domains that can take no pod are merely counted no more. */
-function isTidy({ changes }: Found): boolean {
+/**
+ * Whether the suggestion weakens no constraint, because it only stops counting domains that cannot take a
+ * pod.
+ */
+function isHarmless({ changes }: Found): boolean {
   return changes.every(({ kind }) => kind === "honorNodeTaints");
 }
 
-/** What a change is about, without the node and the amount. */
+/** Returns the kind of a change, without its node and amount. */
 function kindOf(change: Change): string {
   const { kind } = change;
   if ("resource" in change) return `${kind} ${change.resource}`;

@@ -1,9 +1,9 @@
-/** How full the zones of a cluster are. */
+/** Computes the requested and allocatable resources of each zone. */
 import { placeOf } from "../../kube/read/snapshot.js";
 import type { PlacementCluster } from "./cluster.js";
-import { isDead } from "./nodes.js";
+import { isNodeDown } from "./nodes.js";
 
-export interface Share {
+export interface ResourceTotals {
   readonly requested: number;
   readonly allocatable: number;
 }
@@ -11,29 +11,32 @@ export interface Share {
 export interface ZoneUtilisation {
   readonly zone: string;
   readonly nodes: number;
-  readonly pods: Share;
-  /** By resource name; cpu in milli, all else in whole units. Only resources that some node has. */
-  readonly resources: ReadonlyMap<string, Share>;
+  readonly pods: ResourceTotals;
+  /**
+   * By resource name, in millicores for cpu and whole units otherwise. Resources that no node has are
+   * omitted.
+   */
+  readonly resources: ReadonlyMap<string, ResourceTotals>;
 }
 
-/** By zone, in order of name; dead nodes hold nothing. */
+/** Returns the zones sorted by name. Nodes that are down are not counted. */
 export function utilisationOf({ cache, nodes }: PlacementCluster): ZoneUtilisation[] {
   const zones = new Map<
     string,
     { nodes: number; shares: Map<string, { requested: number; allocatable: number }> }
   >();
   for (const node of nodes) {
-    if (isDead(node)) continue;
+    if (isNodeDown(node)) continue;
     const { zone } = placeOf(node);
     const sums = zones.get(zone) ?? { nodes: 0, shares: new Map() };
     zones.set(zone, sums);
     sums.nodes++;
     const id = cache.nodeByName(node.metadata.name);
     const add = (name: string, requested: number, allocatable: number): void => {
-      const share = sums.shares.get(name) ?? { requested: 0, allocatable: 0 };
-      sums.shares.set(name, share);
-      share.requested += requested;
-      share.allocatable += allocatable;
+      const totals = sums.shares.get(name) ?? { requested: 0, allocatable: 0 };
+      sums.shares.set(name, totals);
+      totals.requested += requested;
+      totals.allocatable += allocatable;
     };
     add("pods", cache.podCount(id), cache.podsMax(id));
     for (let resource = 0; resource < cache.resources.count; resource++) {

@@ -1,4 +1,4 @@
-/** A snapshot after somebody's doings: nodes that come, are drained or are lost with their zone, and manifests applied. */
+/** Applies changes to a snapshot: adding nodes, losing zones, draining nodes and applying manifests. */
 import type { KubernetesObject, Node, Pod, Taint } from "../../kube/api/objects.js";
 import { toleratesTaint } from "../../kube/api/tolerations.js";
 import { TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
@@ -13,35 +13,41 @@ import { hasEnded, podKey, VOLUME_KINDS } from "./cluster.js";
 import { Existing, expandWorkload } from "./expand.js";
 import { daemonPodsFor, isDaemonPod, isDrained, isTiedToNode, nodeLike } from "./nodes.js";
 
-export interface Doings {
-  /** Nodes that join, named after the one that they are like. */
+export interface SnapshotChanges {
+  /** Nodes to add as copies of `like`. They are named after it. */
   readonly addNodes?: { readonly count: number; readonly like: string };
-  /** Nodes that are cordoned; their pods are evicted as far as disruption budgets allow it. */
+  /** Nodes to cordon. Their pods are evicted as far as disruption budgets allow. */
   readonly drain?: readonly string[];
-  /** Zones that are lost: their nodes are listed still, tainted as unreachable. */
+  /** Zones to lose. Their Node objects remain and are tainted as unreachable. */
   readonly withoutZones?: readonly string[];
-  /** The lost zones' Node objects are deleted, as a cloud provider or a person does. */
+  /** If true, the Node objects of the lost zones are deleted, as a cloud provider or an operator would do. */
   readonly nodesDeleted?: boolean;
-  /** Objects that are applied, as they were read. */
+  /** Manifests to apply, before admission. */
   readonly add?: readonly KubernetesObject[];
 }
 
-export interface Aftermath {
-  /** All objects; pods that have to find a node have none. */
+export interface ChangedSnapshot {
+  /** All objects after the changes. Pods that need scheduling have no node. */
   readonly objects: readonly KubernetesObject[];
-  /** Pods that lost their node: `namespace/name` → its name. */
+  /** The former node of each displaced pod, by `namespace/name`. */
   readonly moved: ReadonlyMap<string, string>;
-  /** Pods of the manifests, `namespace/name`. */
+  /** The `namespace/name` of the pods that the manifests added. */
   readonly added: ReadonlySet<string>;
-  /** Pods that are gone for good, since no controller makes them again: `namespace/name` → their node. */
+  /** The former node of each pod that is gone because no controller replaces it, by `namespace/name`. */
   readonly lost: ReadonlyMap<string, string>;
-  /** Pods that a drain cannot evict now: `namespace/name` → their node and who refuses. */
+  /** The pods that a drain cannot evict yet, with their node and the reason, by `namespace/name`. */
   readonly held: ReadonlyMap<string, HeldPod>;
-  /** Pods of dead nodes that nobody makes again before their Node object is gone: `namespace/name` → the node. */
+  /**
+   * The node of each pod that is not replaced until its failed node's Node object is deleted, by
+   * `namespace/name`.
+   */
   readonly stranded: ReadonlyMap<string, string>;
-  /** Disruption budgets after the evictions. */
+  /** The disruption budgets after the evictions. */
   readonly budgets: Budgets;
-  /** Were volume objects or claims among the manifests, so that claims count though the snapshot shows no volumes? */
+  /**
+   * True if the manifests have volume objects or claims, so that claims are checked even if the snapshot has
+   * no volumes.
+   */
   readonly volumes: boolean;
 }
 
@@ -51,51 +57,64 @@ export interface HeldPod {
 }
 
 /**
- * The objects after the doings, in the order: nodes join, zones go, nodes are drained, manifests are applied. Mistakes
- * (names that are not there, manifests that cannot be admitted) are added to `problems`.
+ * Applies the changes in this order: add nodes, lose zones, drain nodes, apply manifests. Errors, such as
+ * unknown names or manifests that fail admission, are added to `problems`.
  */
-export function whatIf(objects: readonly KubernetesObject[], doings: Doings, problems: Problems): Aftermath {
-  const estate = new Estate(objects, problems);
-  if (doings.addNodes !== undefined) estate.addNodes(doings.addNodes.count, doings.addNodes.like);
-  for (const zone of doings.withoutZones ?? []) estate.loseZone(zone, doings.nodesDeleted === true);
-  for (const node of doings.drain ?? []) estate.drain(node);
-  estate.apply(doings.add ?? []);
-  return estate;
+export function whatIf(
+  objects: readonly KubernetesObject[],
+  changes: SnapshotChanges,
+  problems: Problems,
+): ChangedSnapshot {
+  const editor = new SnapshotEditor(objects, problems);
+  if (changes.addNodes !== undefined) editor.addNodes(changes.addNodes.count, changes.addNodes.like);
+  for (const zone of changes.withoutZones ?? []) editor.loseZone(zone, changes.nodesDeleted === true);
+  for (const node of changes.drain ?? []) editor.drain(node);
+  editor.apply(changes.add ?? []);
+  return editor;
 }
 
-/** A pod of a dead node: how it is listed from then on, and what its controller makes in its place. */
-export interface Abandoned {
-  /** undefined: nothing changes, it was on its way out. */
+/** What happens to a pod on a failed node. */
+export interface FailedNodeEviction {
+  /**
+   * The old pod as the API lists it from now on; undefined if it is unchanged because it was already
+   * terminating or terminal.
+   */
   readonly listed: Pod | undefined;
-  /** undefined: none comes before the old one's object is gone. */
-  readonly again: Pod | undefined;
+  /** The pod that its controller creates; undefined if there is none while the old pod's object exists. */
+  readonly replacement: Pod | undefined;
 }
 
 /**
- * Eviction from a dead node (taint-eviction controller): no kubelet confirms the deletion, so the pod is listed as
- * Terminating for as long as its node is. Most controllers make another meanwhile; a StatefulSet never has two.
- * `objectAt`: objects by `Kind/namespace/name`.
+ * Evicts a pod from a failed node, as the taint eviction controller does. No kubelet confirms the deletion,
+ * so the pod stays Terminating for as long as the Node object exists. Most controllers replace it in the
+ * meantime, but a StatefulSet does not. `objectAt` looks up objects by `Kind/namespace/name`.
  */
-export function abandoned(pod: Pod, objectAt: (key: string) => KubernetesObject | undefined): Abandoned {
+export function evictFromFailedNode(
+  pod: Pod,
+  objectAt: (key: string) => KubernetesObject | undefined,
+): FailedNodeEviction {
   if (pod.metadata.deletionTimestamp !== undefined || hasEnded(pod)) {
-    return { listed: undefined, again: undefined };
+    return { listed: undefined, replacement: undefined };
   }
   const stays = pod.spec.tolerations.some(
     (toleration) =>
       toleration.tolerationSeconds === undefined &&
       UNREACHABLE.every((taint) => taint.effect !== "NoExecute" || toleratesTaint(toleration, taint)),
   );
-  if (stays) return { listed: pod, again: undefined };
+  if (stays) return { listed: pod, replacement: undefined };
   const metadata = { ...pod.metadata, deletionTimestamp: pod.metadata.creationTimestamp ?? "now" };
-  const again = recreated(pod);
-  if (again === undefined || waitsForTheOld(pod, objectAt)) {
-    return { listed: { ...pod, metadata }, again: undefined };
+  const replacement = recreated(pod);
+  if (replacement === undefined || waitsForOldPod(pod, objectAt)) {
+    return { listed: { ...pod, metadata }, replacement: undefined };
   }
-  // The new pod keeps the old one's name here, so that one can follow it.
-  return { listed: { ...pod, metadata: { ...metadata, name: `${pod.metadata.name} (terminating)` } }, again };
+  // The replacement keeps the pod's name, so that users can trace it, and the old pod is renamed.
+  return {
+    listed: { ...pod, metadata: { ...metadata, name: `${pod.metadata.name} (terminating)` } },
+    replacement,
+  };
 }
 
-function waitsForTheOld({ metadata }: Pod, objectAt: (key: string) => KubernetesObject | undefined): boolean {
+function waitsForOldPod({ metadata }: Pod, objectAt: (key: string) => KubernetesObject | undefined): boolean {
   const owner = metadata.ownerReferences.find(({ controller }) => controller);
   if (owner === undefined) return false;
   if (workloadKindOf(owner.kind)?.controller === "StatefulSet") return true;
@@ -103,12 +122,12 @@ function waitsForTheOld({ metadata }: Pod, objectAt: (key: string) => Kubernetes
   return workload !== undefined && managedBy("Job", workload)?.podReplacementPolicy === "Failed";
 }
 
-/** The node as the node lifecycle controller leaves it once it no longer reports. */
-export function deadNode(node: Node): Node {
+/** Returns the node as the node lifecycle controller marks it when it stops reporting. */
+export function unreachableNode(node: Node): Node {
   return { ...node, ready: false, taints: [...node.taints, ...UNREACHABLE] };
 }
 
-/** What the node lifecycle controller writes on a node that does not report (both of it, after a while). */
+/** The taints that the node lifecycle controller eventually sets on a node that has stopped reporting. */
 const UNREACHABLE: readonly Taint[] = [
   { key: TAINT_UNREACHABLE, value: "", effect: "NoSchedule" },
   { key: TAINT_UNREACHABLE, value: "", effect: "NoExecute" },
@@ -122,7 +141,7 @@ function keyOf({ kind, metadata }: KubernetesObject): string {
   return `${kind}/${metadata.namespace}/${metadata.name}`;
 }
 
-class Estate implements Aftermath {
+class SnapshotEditor implements ChangedSnapshot {
   readonly moved = new Map<string, string>();
   readonly added = new Set<string>();
   readonly lost = new Map<string, string>();
@@ -170,17 +189,17 @@ class Estate implements Aftermath {
     );
   }
 
-  /** The nodes lose their power for good. */
+  /** Powers the nodes off permanently. */
   loseNodes(gone: readonly string[], deleted: boolean): void {
     for (const name of gone) {
       const node = this.#objects.get(`Node//${name}`);
       if (node?.kind !== "Node") continue;
       if (deleted) this.#objects.delete(keyOf(node));
-      else this.#put(deadNode(node));
+      else this.#put(unreachableNode(node));
     }
     const names = new Set(gone);
     for (const pod of this.#pods()) {
-      // Also a DaemonSet's pod that was still to be placed there.
+      // This includes a Pending DaemonSet pod that is pinned to the node.
       const node = isDaemonPod(pod) ? targetNodeOf(pod.spec) : pod.spec.nodeName;
       if (node === undefined || !names.has(node)) continue;
       // A pod on a lost node is not Ready, so it no longer counts as healthy.
@@ -189,23 +208,26 @@ class Estate implements Aftermath {
       if (deleted && stays) this.#objects.delete(keyOf(pod));
       else if (deleted) this.#evict(pod, node);
       else if (stays) this.#put(notReady(pod));
-      else this.#abandon(notReady(pod), node);
+      else this.#evictFromFailedNode(notReady(pod), node);
     }
   }
 
-  #abandon(pod: Pod, node: string): void {
-    const { listed, again } = abandoned(pod, (key) => this.#objects.get(key));
+  #evictFromFailedNode(pod: Pod, node: string): void {
+    const { listed, replacement } = evictFromFailedNode(pod, (key) => this.#objects.get(key));
     if (listed === undefined) return;
     this.#objects.delete(keyOf(pod));
     this.#put(listed);
-    if (again === undefined) this.stranded.set(podKey(pod), node);
+    if (replacement === undefined) this.stranded.set(podKey(pod), node);
     else {
       this.moved.set(podKey(pod), node);
-      this.#put(again);
+      this.#put(replacement);
     }
   }
 
-  /** Cordons the node and evicts what kubectl drain --ignore-daemonsets --force would, as far as budgets allow it now. */
+  /**
+   * Cordons the node and evicts the pods that `kubectl drain --ignore-daemonsets --force` would, as far as
+   * budgets currently allow.
+   */
   drain(name: string): void {
     const node = this.#node(name, "--drain");
     if (node === undefined) return;
@@ -222,7 +244,7 @@ class Estate implements Aftermath {
     }
   }
 
-  /** Applies manifests: what is there already is replaced, workloads get the pods that they lack. */
+  /** Applies manifests. Existing objects are replaced, and workloads get the pods that they lack. */
   apply(add: readonly KubernetesObject[]): void {
     const shown = [...this.#objects.values()].some(({ kind }) => VOLUME_KINDS.includes(kind));
     const before = shown ? [] : this.#pods();
@@ -247,7 +269,7 @@ class Estate implements Aftermath {
     const existing = new Existing(this.objects, nodes);
     // Pods and workloads use up a quota in the order of the manifests.
     for (const workload of admitted) {
-      if (workload.kind === "Pod") this.#hold(quotas, [workload], `Pod ${podKey(workload)}`);
+      if (workload.kind === "Pod") this.#applyQuotas(quotas, [workload], `Pod ${podKey(workload)}`);
       if (!isWorkload(workload)) continue;
       const { pods, replicaSets, surplus } = expandWorkload(workload, existing);
       for (const replicaSet of replicaSets) {
@@ -255,7 +277,11 @@ class Estate implements Aftermath {
         existing.add(replicaSet);
       }
       for (const pod of pods) this.#add(pod);
-      this.#hold(quotas, pods, `${workload.kind} ${workload.metadata.namespace}/${workload.metadata.name}`);
+      this.#applyQuotas(
+        quotas,
+        pods,
+        `${workload.kind} ${workload.metadata.namespace}/${workload.metadata.name}`,
+      );
       for (const pod of pods) if (this.added.has(podKey(pod))) existing.add(pod);
       if (surplus > 0) {
         const { namespace, name } = workload.metadata;
@@ -264,8 +290,10 @@ class Estate implements Aftermath {
       }
     }
     this.volumes =
-      add.some(({ kind }) => VOLUME_KINDS.includes(kind)) || this.#pods().some((pod) => this.#claims(pod));
-    // Made without volumes, the snapshot is no proof that those of its own pods are missing.
+      add.some(({ kind }) => VOLUME_KINDS.includes(kind)) ||
+      this.#pods().some((pod) => this.#isAddedWithClaim(pod));
+    // If the snapshot was taken without volume objects, the claims of its own pods are unknown and not
+    // missing, so they are dropped.
     if (!this.volumes) return;
     for (const pod of before) {
       const volumes = pod.spec.volumes.filter(
@@ -275,8 +303,8 @@ class Estate implements Aftermath {
     }
   }
 
-  /** Takes away those of the alike pods that no quota lets the API server create. */
-  #hold(quotas: Quotas, pods: readonly Pod[], what: string): void {
+  /** Removes those of the identical new pods that a quota would reject. */
+  #applyQuotas(quotas: Quotas, pods: readonly Pod[], what: string): void {
     const [first] = pods;
     if (first === undefined || !this.added.has(podKey(first))) return;
     const { pods: created, reason } = quotas.create(first.spec, first.metadata.namespace, pods.length);
@@ -289,8 +317,8 @@ class Estate implements Aftermath {
     this.#problems.add({ file: "--add", path: "", message, severity: "warning" });
   }
 
-  /** Is it a pod of the manifests, with a claim? */
-  #claims(pod: Pod): boolean {
+  /** Whether the pod comes from the manifests and has a claim. */
+  #isAddedWithClaim(pod: Pod): boolean {
     return (
       this.added.has(podKey(pod)) &&
       pod.spec.volumes.some(
@@ -305,23 +333,23 @@ class Estate implements Aftermath {
     this.#put(pod);
   }
 
-  /** A controller makes it again, as a new pod that has to find a node; of others nothing is left. */
+  /** Deletes the pod. If it has a controller, a Pending replacement is added. */
   #evict(pod: Pod, node: string): void {
-    // On its way out already: what is to replace it is there.
+    // A pod that was already terminating or terminal needs no new replacement.
     this.#objects.delete(keyOf(pod));
     if (pod.metadata.deletionTimestamp !== undefined || hasEnded(pod)) return;
     const { namespace, name } = pod.metadata;
     for (const volume of pod.spec.volumes) {
-      // Its claim goes with it; the new pod gets a new one.
+      // An ephemeral claim is deleted with its pod, and the replacement gets a new one.
       if (volume.ephemeral !== undefined) {
         this.#objects.delete(`PersistentVolumeClaim/${namespace}/${name}-${volume.name}`);
       }
     }
-    const again = recreated(pod);
-    if (again === undefined) this.lost.set(podKey(pod), node);
+    const replacement = recreated(pod);
+    if (replacement === undefined) this.lost.set(podKey(pod), node);
     else {
       this.moved.set(podKey(pod), node);
-      this.#put(again);
+      this.#put(replacement);
     }
   }
 
@@ -367,13 +395,13 @@ class Estate implements Aftermath {
 }
 
 /**
- * The pod as its controller makes it anew, under its old name (real ones but a StatefulSet's get a new one); undefined
- * where nothing does.
+ * Returns the replacement that the pod's controller creates, or undefined if it has no controller. The
+ * replacement keeps the pod's name, although in Kubernetes only a StatefulSet's pods do.
  */
 export function recreated(pod: Pod): Pod | undefined {
   const { creationTimestamp, deletionTimestamp, ...metadata } = pod.metadata;
   const { nodeName, ...rest } = pod.spec;
-  // What all pods of a template share stays one object: whoever compiled it knows it again.
+  // Reusing the spec object that a template's pods share lets the shape cache recognise it.
   const spec = nodeName === undefined ? pod.spec : rest;
   if (!metadata.ownerReferences.some(({ controller }) => controller)) return undefined;
   return { ...pod, metadata: { ...metadata, uid: "" }, spec, status: { phase: "Pending", ready: false } };

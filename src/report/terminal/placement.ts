@@ -1,7 +1,7 @@
 /** Placements as kubectl would list pods, what is left over and why, and how full the zones are. */
 
 import type { PlacementReport, PlacementRow } from "../../analysis/snapshot/queries/placement-report.js";
-import type { Share, ZoneUtilisation } from "../../analysis/snapshot/utilisation.js";
+import type { ResourceTotals, ZoneUtilisation } from "../../analysis/snapshot/utilisation.js";
 import type { HeldPod } from "../../analysis/snapshot/what-if.js";
 import { counted, listLines } from "../../base/text-table.js";
 
@@ -140,7 +140,7 @@ function arrow(before: string, after: string): string {
   return before === after ? after : `${before} → ${after}`;
 }
 
-function shareText(share: Share | undefined): string {
+function shareText(share: ResourceTotals | undefined): string {
   if (share === undefined || share.allocatable === 0) return "–";
   return `${((100 * share.requested) / share.allocatable).toFixed(1)} %`;
 }

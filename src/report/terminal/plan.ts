@@ -1,9 +1,9 @@
 /** A plan of several pools as people read it. */
 
-import type { Answer, Counts } from "../../analysis/capacity/estate.js";
 import type { Growth } from "../../analysis/capacity/growth.js";
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { StaticPlan } from "../../analysis/capacity/plan.js";
+import type { Counts, FitResult } from "../../analysis/capacity/plan-cluster.js";
 import type { ReplicaPrice } from "../../analysis/capacity/replicas.js";
 import { countsText, type SearchPool } from "../../analysis/capacity/search.js";
 import type { Survival } from "../../analysis/capacity/survivals.js";
@@ -63,7 +63,7 @@ function inTerms(text: string, terms: Terms): string {
 }
 
 /** `with centre north lost 3 pods find no node: …` */
-function missingText({ lost, left }: Answer, terms: Terms): string {
+function missingText({ lost, left }: FitResult, terms: Terms): string {
   const [binding] = constraintsOf(left);
   const state = lost === undefined ? "" : `with ${inTerms(lost, terms)} lost, `;
   // Simulation has said so: what was lost is not made again.

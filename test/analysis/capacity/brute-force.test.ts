@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { PlanEstate } from "../../../src/analysis/capacity/estate.js";
+import { PlanCluster } from "../../../src/analysis/capacity/plan-cluster.js";
 import { strandedPods } from "../../../src/analysis/capacity/stranded.js";
 import type { Loss, Survival } from "../../../src/analysis/capacity/survivals.js";
 import { withCounts, withLoss } from "../../../src/analysis/capacity/variant.js";
@@ -76,7 +76,7 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: Estate): Pro
   all.sort((a, b) => costOf(a) - costOf(b));
   const base = compiled(parsed).study;
   const profiles = base.policies[0]?.profiles ?? [];
-  const estate = new PlanEstate(base.model, { profiles, survive });
+  const estate = new PlanCluster(base.model, { profiles, survive });
   for (const counts of all) {
     if (costOf(counts) === 0) continue;
     const scenario = withCounts(parsed.scenario, named(counts));

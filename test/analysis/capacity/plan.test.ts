@@ -1,9 +1,9 @@
 /** The cheapest nodes of several pools are those that trying every combination finds; growth and losses are as written. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { PlanEstate } from "../../../src/analysis/capacity/estate.js";
-import { grown, monthsLeft } from "../../../src/analysis/capacity/growth.js";
-import { Answers, planStatic } from "../../../src/analysis/capacity/plan.js";
+import { monthsLeft, scaleWorkloads } from "../../../src/analysis/capacity/growth.js";
+import { FitCache, planStatic } from "../../../src/analysis/capacity/plan.js";
+import { PlanCluster } from "../../../src/analysis/capacity/plan-cluster.js";
 import { priceOfReplica } from "../../../src/analysis/capacity/replicas.js";
 import { cheapest } from "../../../src/analysis/capacity/search.js";
 import type { Survival } from "../../../src/analysis/capacity/survivals.js";
@@ -46,8 +46,8 @@ ${objects.join("\n")}
   return study.model;
 }
 
-function estateOf(model: Model, survive: readonly Survival[]): PlanEstate {
-  return new PlanEstate(model, { profiles: [{ ...defaultProfile(), tieBreak: "first" }], survive });
+function estateOf(model: Model, survive: readonly Survival[]): PlanCluster {
+  return new PlanCluster(model, { profiles: [{ ...defaultProfile(), tieBreak: "first" }], survive });
 }
 
 it("names the rule that no room would satisfy, not the cpu that full nodes lack", () => {
@@ -114,7 +114,7 @@ describe("a plan of several pools", () => {
           pools.reduce((sum, { name, price }) => sum + price * (counts[name] ?? 0), 0);
         const costs = all.filter((counts) => estate.answer(counts).fits).map(costOf);
         const now = Object.fromEntries(pools.map(({ name }) => [name, 1]));
-        const { search } = planStatic({ pools, ratios: [], now }, new Answers(estate));
+        const { search } = planStatic({ pools, ratios: [], now }, new FitCache(estate));
         expect(search.proven).toBe(true);
         if (costs.length === 0) expect(search.counts).toBeNull();
         else {
@@ -133,7 +133,7 @@ describe("a plan of several pools", () => {
     ]);
     const pools = estate.pools.map((name) => ({ name, min: 0, max: 4, price: 1 }));
     const now = Object.fromEntries(estate.pools.map((name) => [name, 1]));
-    const { search, oneLess } = planStatic({ pools, ratios: [], now }, new Answers(estate));
+    const { search, oneLess } = planStatic({ pools, ratios: [], now }, new FitCache(estate));
     // Two centres of two nodes of three cores hold the twelve.
     expect(search.counts).toEqual({ "c0/p": 2, "c1/p": 2, "c2/p": 2 });
     expect(oneLess).toHaveLength(3);
@@ -147,8 +147,8 @@ describe("a plan of several pools", () => {
 describe("the search", () => {
   it("goes on where more is worse for a while, and says so", () => {
     const pools = [{ name: "a/p", min: 0, max: 9, price: 1 }];
-    const keeps = ({ "a/p": count = 0 }) => count === 2 || count >= 5;
-    expect(cheapest({ pools, keeps })).toMatchObject({
+    const isEnough = ({ "a/p": count = 0 }) => count === 2 || count >= 5;
+    expect(cheapest({ pools, isEnough })).toMatchObject({
       counts: { "a/p": 2 },
       proven: true,
       worseWithMore: [{ kept: "a/p=2", broken: "a/p=3" }],
@@ -160,16 +160,16 @@ describe("the search", () => {
       { name: "a/p", min: 0, max: 9, price: 1 },
       { name: "b/p", min: 0, max: 3, price: 1 },
     ];
-    const keeps = ({ "a/p": a = 0, "b/p": b = 0 }) => a + b >= 7;
+    const isEnough = ({ "a/p": a = 0, "b/p": b = 0 }) => a + b >= 7;
     const ratios = [{ "a/p": 2, "b/p": 1 }];
-    expect(cheapest({ pools, ratios, keeps }).counts).toEqual({ "a/p": 6, "b/p": 3 });
+    expect(cheapest({ pools, ratios, isEnough }).counts).toEqual({ "a/p": 6, "b/p": 3 });
   });
 });
 
 describe("growth", () => {
   it("makes more pods, compounded by the month, until one finds no node", () => {
     const model = modelOf(["4"], [{ replicas: 2, cpu: "1", spread: false }]);
-    expect(grown(model.objects, 1.5)[0]).toMatchObject({ replicas: 3 });
+    expect(scaleWorkloads(model.objects, 1.5)[0]).toMatchObject({ replicas: 3 });
     const estate = estateOf(model, []);
     // 2 × 1.25^n rounds to 3, 3, 4, 5: four fit.
     expect(monthsLeft(estate, {}, 0.25)).toMatchObject({ months: 3, after: { left: [{}] } });

@@ -1,7 +1,7 @@
 /** A property test: given the same random cluster, the snapshot what-if and the simulation end with the same pods. */
 import { expect, it } from "vitest";
 import { scheduleAfterChanges } from "../../../src/analysis/snapshot/schedule-after-changes.js";
-import { type Doings, whatIf } from "../../../src/analysis/snapshot/what-if.js";
+import { type SnapshotChanges, whatIf } from "../../../src/analysis/snapshot/what-if.js";
 import { present } from "../../../src/base/assert.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { objectsAt } from "../../../src/cluster/store/objects-at.js";
@@ -60,7 +60,7 @@ it("the what-if and the simulation create the same pods, and a drain moves the s
   expect([...seen].sort()).toEqual(["on-drained-node", "pending", "placed"]);
 });
 
-function podsAfter(objects: readonly KubernetesObject[], changes: Doings): Pod[] {
+function podsAfter(objects: readonly KubernetesObject[], changes: SnapshotChanges): Pod[] {
   const aftermath = whatIf(objects, changes, new Problems());
   const cluster = clusterOf(aftermath.objects);
   scheduleAfterChanges(cluster, aftermath);

@@ -5,13 +5,20 @@ import {
   type ScheduledChanges,
   scheduleAfterChanges,
 } from "../../../src/analysis/snapshot/schedule-after-changes.js";
-import { type Aftermath, type Doings, whatIf } from "../../../src/analysis/snapshot/what-if.js";
+import {
+  type ChangedSnapshot,
+  type SnapshotChanges,
+  whatIf,
+} from "../../../src/analysis/snapshot/what-if.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
 
 const ZONE = "topology.kubernetes.io/zone";
 
-function played(items: readonly Json[], doings: Doings): ScheduledChanges & Pick<Aftermath, "stranded"> {
+function played(
+  items: readonly Json[],
+  doings: SnapshotChanges,
+): ScheduledChanges & Pick<ChangedSnapshot, "stranded"> {
   const aftermath = whatIf(objectsOf(items), doings, new Problems());
   const cluster = clusterOf(aftermath.objects, { volumes: aftermath.volumes });
   return { ...scheduleAfterChanges(cluster, aftermath), stranded: aftermath.stranded };

@@ -3,7 +3,7 @@
 import { Problems } from "../../../kube/read/problems.js";
 import { stopOrWarn, type Warn } from "../../input/bad-input.js";
 import type { OpenedSnapshot } from "../../input/scenario-snapshot.js";
-import { type Aftermath, whatIf } from "../what-if.js";
+import { type ChangedSnapshot, whatIf } from "../what-if.js";
 
 export interface ChangeOptions {
   /** Manifests to apply. */
@@ -27,7 +27,7 @@ export function changedSnapshot(
   { snapshot, added }: OpenedSnapshot,
   options: ChangeOptions,
   warn: Warn,
-): Aftermath {
+): ChangedSnapshot {
   const problems = new Problems();
   const { addNodes: count, like, drain = [], withoutCentre = [], nodesDeleted = false } = options;
   if ((count === undefined) !== (like === undefined)) {

@@ -6,7 +6,7 @@ import type { PlacementCluster } from "../cluster.js";
 import { Explainer } from "../explain.js";
 import type { ScheduledChanges } from "../schedule-after-changes.js";
 import type { ZoneUtilisation } from "../utilisation.js";
-import type { Aftermath, HeldPod } from "../what-if.js";
+import type { ChangedSnapshot, HeldPod } from "../what-if.js";
 
 export interface PlacementRow {
   readonly namespace: string;
@@ -60,7 +60,7 @@ export function causesByMessage(
 export function placementRows(
   cluster: PlacementCluster,
   result: ScheduledChanges,
-  { added }: Aftermath,
+  { added }: ChangedSnapshot,
 ): PlacementRow[] {
   const { moved } = result;
   return result.placements.map(({ pod, priority, outcome }) => {

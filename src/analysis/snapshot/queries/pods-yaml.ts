@@ -40,10 +40,10 @@ export function podsYaml(
   return writeYaml({ apiVersion: "v1", kind: "List", items });
 }
 
-/** Pod specs as they stood in the files: of the pod itself, or of the workload whose template it is made from. */
+/** The pod specs as written in the files: the pod's own, or the template of its workload. */
 class WrittenSpecs {
   readonly #specs = new Map<string, RawObject>();
-  /** ReplicaSets that a Deployment owns: their template is the Deployment's. */
+  /** The Deployment that owns each ReplicaSet and supplies its template. */
   readonly #deployments = new Map<string, string>();
 
   constructor(objects: readonly KubernetesObject[], files: readonly ReadObjects[]) {

@@ -1,20 +1,21 @@
-/** What a suggestion is worth to all pods that wait for the same, not only to the first of them. */
+/** Evaluates suggestions for a whole group of identical Pending pods, and not only for the first. */
 import { type Change, changePod, isPodChange, movedPod } from "./changes.js";
 import { keyOfInfo } from "./cluster.js";
 import type { Sandbox } from "./sandbox.js";
 import type { Suggestion } from "./suggestions.js";
 
-/** Pods tried at most, and node checks that one suggestion may cost. */
+/** The maximum number of pods to try. `CHECKS_MAX` is the budget of one suggestion, in node checks. */
 const PODS_MAX = 50;
 const CHECKS_MAX = 10_000;
-/** More further nodes than this are no longer a proposal. */
+/** No suggestion that adds more nodes than this is made. */
 const NODES_MAX = 20;
 
 /**
- * The suggestions with how many of the pods find a node under each, those that help most first. Where one more node is
- * too few for all, as many as it takes are proposed. `pods`: alike and pending, the one that the sandbox holds first.
+ * Adds to each suggestion how many of the pods it would schedule, and sorts the most helpful first. If one
+ * new node is not enough for all pods, it proposes as many as are needed. `pods` are identical Pending pods,
+ * starting with the sandbox's pod.
  */
-export function forAll(
+export function evaluateForGroup(
   sandbox: Sandbox,
   pods: readonly string[],
   suggestions: readonly Suggestion[],
@@ -22,25 +23,25 @@ export function forAll(
   const perPod = Math.max(1, sandbox.cluster.nodes.length);
   const tried = pods.slice(0, Math.min(PODS_MAX, Math.max(2, Math.floor(CHECKS_MAX / perPod))));
   if (tried.length < 2) return [...suggestions];
-  const judged = suggestions.map((suggestion) => {
+  const evaluated = suggestions.map((suggestion) => {
     const placed = placedWith(sandbox, tried, suggestion.changes);
     const more = placed < tried.length ? withMoreNodes(sandbox, tried, suggestion, placed) : undefined;
     return more ?? { ...suggestion, places: { pods: placed, of: tried.length } };
   });
-  return judged
+  return evaluated
     .filter(({ places }) => places.pods > 0)
     .sort((a, b) => b.places.pods - a.places.pods || a.changes.length - b.changes.length);
 }
 
-type Judged = Suggestion & { readonly places: { readonly pods: number; readonly of: number } };
+type EvaluatedSuggestion = Suggestion & { readonly places: { readonly pods: number; readonly of: number } };
 
-/** As many nodes of the proposed kind as all pods need, found by doubling and halving. */
+/** Finds the number of new nodes that all pods need, by doubling and then bisection. */
 function withMoreNodes(
   sandbox: Sandbox,
   pods: readonly string[],
   suggestion: Suggestion,
   placed: number,
-): Judged | undefined {
+): EvaluatedSuggestion | undefined {
   const [addition, ...others] = suggestion.changes;
   if (addition?.kind !== "addNode" || others.length > 0 || placed === 0) return undefined;
   const nodes = (count: number): Change[] =>
@@ -60,17 +61,19 @@ function withMoreNodes(
   return { ...suggestion, changes: nodes(high), places: { pods: pods.length, of: pods.length } };
 }
 
-/** How many of the pods find a node one after the other, each with the changes that are about the first. */
+/**
+ * Counts how many of the pods can be scheduled in turn if the changes to the first pod are applied to each.
+ */
 function placedWith(sandbox: Sandbox, pods: readonly string[], changes: readonly Change[]): number {
   const start = sandbox.mark();
   for (const change of changes) sandbox.apply(change);
-  const own = changes.filter(isPodChange);
+  const podChanges = changes.filter(isPodChange);
   const { cluster } = sandbox;
   const undo: (() => void)[] = [];
   let placed = 0;
   for (const [index, key] of pods.entries()) {
     const before = cluster.removePod(key).object;
-    const wanted = index === 0 ? before : own.reduce(changePod, before);
+    const wanted = index === 0 ? before : podChanges.reduce(changePod, before);
     let { info } = cluster.addPod(wanted);
     undo.push(() => {
       cluster.removePod(key);
@@ -92,6 +95,6 @@ function placedWith(sandbox: Sandbox, pods: readonly string[], changes: readonly
   }
   while (undo.length > 0) undo.pop()?.();
   sandbox.resume(pods[0] ?? "");
-  sandbox.back(start);
+  sandbox.rollBack(start);
   return placed;
 }

@@ -1,6 +1,6 @@
 /**
- * Too few nodes, seen without placing anything: what has to run asks for more than what is left of them has, wherever the
- * pods would go. Never wrong when it says so; that there is room enough says nothing.
+ * The total requests of the pods that must run, for rejecting node counts without a placement. If the demand
+ * exceeds the capacity, no placement can succeed. The converse does not hold.
  */
 import type { Node } from "../../kube/api/objects.js";
 import { compileNode } from "../../policies/framework/node.js";
@@ -10,15 +10,15 @@ import type { Loss } from "./survivals.js";
 
 export class Demand {
   readonly #resources: ResourceTable;
-  /** By resource id, in the scheduler's units. */
+  /** The total requests by resource id, in the scheduler's units. */
   readonly #amounts: number[] = [];
   #pods = 0;
 
-  /** `counts`: has the pod to run on a living node, whatever is lost? */
-  constructor(cluster: PlacementCluster, counts: (pod: PlacedPod) => boolean) {
+  /** `mustRun` returns whether a pod needs a healthy node after any loss. */
+  constructor(cluster: PlacementCluster, mustRun: (pod: PlacedPod) => boolean) {
     this.#resources = cluster.cache.resources;
     for (const pod of cluster.pods) {
-      if (!counts(pod)) continue;
+      if (!mustRun(pod)) continue;
       this.#pods++;
       for (const { resource, amount } of pod.info.shape.requests) {
         this.#amounts[resource] = (this.#amounts[resource] ?? 0) + amount;
@@ -26,7 +26,7 @@ export class Demand {
     }
   }
 
-  /** Is any loss, or none, more than the nodes can take? */
+  /** Whether the demand exceeds the capacity, either without a loss or after one of the losses. */
   exceeds(nodes: readonly Node[], losses: readonly Loss[]): boolean {
     const compiled = nodes.map((node) => {
       const { name, labels } = node.metadata;
@@ -34,14 +34,17 @@ export class Demand {
     });
     return [{ nodes: [] }, ...losses].some((loss) => {
       const lost = new Set(loss.nodes);
-      const room: number[] = [];
+      const capacity: number[] = [];
       let podsMax = 0;
       for (const { info, allocatable, podsMax: ofNode } of compiled) {
         if (lost.has(info.name)) continue;
         podsMax += ofNode;
-        for (const { resource, amount } of allocatable) room[resource] = (room[resource] ?? 0) + amount;
+        for (const { resource, amount } of allocatable)
+          capacity[resource] = (capacity[resource] ?? 0) + amount;
       }
-      return this.#pods > podsMax || this.#amounts.some((amount, resource) => amount > (room[resource] ?? 0));
+      return (
+        this.#pods > podsMax || this.#amounts.some((amount, resource) => amount > (capacity[resource] ?? 0))
+      );
     });
   }
 }

@@ -1,6 +1,7 @@
 /**
- * The estate of a scenario that stands still, with any number of nodes in its pools: everything placed at peak, and what
- * would be left pending with a part of it lost. The scheduler decides, no time passes.
+ * A static model of a scenario's cluster for any node counts. It schedules all pods at once, and finds the
+ * pods that would stay Pending after the loss of a node, rack, centre or site. It uses the real scheduler
+ * logic, but no time passes.
  */
 
 import { present } from "../../base/assert.js";
@@ -22,58 +23,70 @@ import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../snapsh
 import { isDaemonPod, isDrained, isTiedToNode } from "../snapshot/nodes.js";
 import { schedulePending } from "../snapshot/schedule.js";
 import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
-import { type Aftermath, abandoned, deadNode, recreated, whatIf } from "../snapshot/what-if.js";
-import { Demand } from "./room.js";
+import {
+  type ChangedSnapshot,
+  evictFromFailedNode,
+  recreated,
+  unreachableNode,
+  whatIf,
+} from "../snapshot/what-if.js";
+import { Demand } from "./demand.js";
 import { type Loss, lossesOf, type Survival } from "./survivals.js";
 
-/** Node counts by pool, `centre/pool`; pools that are not named keep the scenario's. */
+/** Node counts by `centre/pool`. A pool that is not listed keeps the scenario's count. */
 export type Counts = Readonly<Record<string, number>>;
 
-/** A pod that finds no node. */
-export interface Left {
+/** A pod that stays Pending. */
+export interface PendingPod {
   /** `namespace/name` */
   readonly pod: string;
   readonly message: string;
-  /** The same as data. It is not written to plan.json. */
+  /** The message as data. It is not written to plan.json. */
   readonly reasons?: PendingReasons | undefined;
 }
 
-type Refusal = Omit<Left, "pod">;
+type Refusal = Omit<PendingPod, "pod">;
 
-/** Whether everything runs, whatever is lost. */
-export interface Answer {
+/** Whether all pods are scheduled, both without a loss and after each loss. */
+export interface FitResult {
   readonly fits: boolean;
-  /** What was lost when pods were left; undefined: nothing, they find no node as it is. */
+  /** The loss that left pods Pending; undefined if they do not fit even without a loss. */
   readonly lost: string | undefined;
-  /** Pods left pending there, those that may wait left aside. */
-  readonly left: readonly Left[];
+  /** The Pending pods, except those that are allowed to wait. */
+  readonly left: readonly PendingPod[];
 }
 
-export interface EstateOptions extends ClusterOptions {
+export interface PlanClusterOptions extends ClusterOptions {
   readonly survive: readonly Survival[];
-  /** `namespace/name` of pods that may wait for room, with `*` for any characters; Jobs that end may wait anyhow. */
+  /**
+   * The pods that may stay Pending, as `namespace/name` with `*` as a wildcard. The pods of Jobs that have a
+   * duration always may.
+   */
   readonly mayWait?: readonly string[];
-  /** Nodes that are drained for maintenance when the loss comes: the largest of one centre, of each in turn. */
+  /**
+   * The number of nodes that are drained for maintenance at the time of the loss. The largest nodes of each
+   * centre are tried in turn.
+   */
   readonly drained?: number;
 }
 
-/** A scenario's annotation on a Job's pods: how long they run. */
+/** The annotation that gives the run time of a Job's pods. */
 const DURATION = "seatrial.dev/duration";
 
-export class PlanEstate {
+export class PlanCluster {
   readonly #topology: Topology;
   readonly #objects: readonly KubernetesObject[];
-  readonly #options: EstateOptions;
+  readonly #options: PlanClusterOptions;
   readonly #pools: ReadonlyMap<string, readonly TopologyNode[]>;
   readonly #mayWait: readonly RegExp[];
-  /** `Kind/namespace/name` */
+  /** The objects by `Kind/namespace/name`. */
   readonly #byKey: ReadonlyMap<string, KubernetesObject>;
   #placements = 0;
-  /** Of the first placement: what has to run does not follow from the number of nodes. */
+  /** Computed from the first placement, because the demand does not depend on the node counts. */
   #demand: Demand | undefined;
 
-  /** `model`: compiled with at least one node in each pool that is to be counted. */
-  constructor(model: Pick<Model, "topology" | "objects">, options: EstateOptions) {
+  /** `model` must be compiled with at least one node in each pool to be sized. */
+  constructor(model: Pick<Model, "topology" | "objects">, options: PlanClusterOptions) {
     this.#topology = model.topology;
     this.#objects = model.objects;
     this.#options = options;
@@ -93,7 +106,7 @@ export class PlanEstate {
     );
   }
 
-  /** Placements of the whole estate, or of what a loss sets free, so far. */
+  /** The number of scheduling passes so far, for the whole cluster or after a loss. */
   get placements(): number {
     return this.#placements;
   }
@@ -102,10 +115,12 @@ export class PlanEstate {
     return [...this.#pools.keys()];
   }
 
-  /** The same with other workloads or other losses. */
-  with(change: { readonly objects?: readonly KubernetesObject[] } & Partial<EstateOptions>): PlanEstate {
+  /** Returns a copy with other objects or options. */
+  with(
+    change: { readonly objects?: readonly KubernetesObject[] } & Partial<PlanClusterOptions>,
+  ): PlanCluster {
     const { objects = this.#objects, ...options } = change;
-    return new PlanEstate({ topology: this.#topology, objects }, { ...this.#options, ...options });
+    return new PlanCluster({ topology: this.#topology, objects }, { ...this.#options, ...options });
   }
 
   get objects(): readonly KubernetesObject[] {
@@ -116,15 +131,15 @@ export class PlanEstate {
     const { centres, racks, sites } = this.#topology;
     const nodes: Node[] = [];
     for (const centre of centres) {
-      const own = racks.filter((rack) => rack.centre === centre.id);
+      const centreRacks = racks.filter((rack) => rack.centre === centre.id);
       let machine = 0;
       for (const [name, templates] of this.#pools) {
         const [template] = templates;
         if (template?.centre !== centre.id) continue;
         const count = counts[name] ?? templates.length;
-        // As layOutTopology does it: round robin over the racks, whatever the pool.
+        // Like layOutTopology, this assigns racks round robin across all pools of the centre.
         for (let ordinal = 0; ordinal < count; ordinal++, machine++) {
-          const rack = own.length === 0 ? undefined : own[machine % own.length];
+          const rack = centreRacks.length === 0 ? undefined : centreRacks[machine % centreRacks.length];
           nodes.push(nodeOf(template, `${centre.name}-${template.pool}-${ordinal}`, rack?.name));
         }
       }
@@ -135,36 +150,44 @@ export class PlanEstate {
     return nodes;
   }
 
-  /** The objects with what controllers make of them: ReplicaSets and pods, none with a node. */
-  made(counts: Counts): Aftermath {
+  /**
+   * Returns the objects together with the ReplicaSets and unscheduled pods that their controllers would
+   * create.
+   */
+  expand(counts: Counts): ChangedSnapshot {
     const problems = new Problems();
-    const aftermath = whatIf(this.nodes(counts), { add: this.#objects }, problems);
+    const changed = whatIf(this.nodes(counts), { add: this.#objects }, problems);
     if (problems.hasErrors) throw new Error(problems.list().map(formatProblem).join("\n"));
-    return aftermath;
+    return changed;
   }
 
-  /** Everything placed on so many nodes. */
+  /** Schedules all pods on a cluster with these node counts. */
   place(counts: Counts): PlacementCluster {
     this.#placements++;
-    const aftermath = this.made(counts);
-    const cluster = PlacementCluster.of(aftermath.objects, { ...this.#options, volumes: aftermath.volumes });
-    scheduleAfterChanges(cluster, aftermath);
-    this.#demand ??= new Demand(cluster, (pod) => this.#hasToRun(pod));
+    const changed = this.expand(counts);
+    const cluster = PlacementCluster.of(changed.objects, { ...this.#options, volumes: changed.volumes });
+    scheduleAfterChanges(cluster, changed);
+    this.#demand ??= new Demand(cluster, (pod) => this.#mustRun(pod));
     return cluster;
   }
 
-  /** Are these nodes too few by what they have and what is asked for, wherever pods go? Costs next to nothing. */
-  isTooLittle(counts: Counts): boolean {
+  /**
+   * A cheap check of whether the total requests exceed the total capacity, so that no placement can succeed.
+   */
+  lacksTotalCapacity(counts: Counts): boolean {
     return this.#demand?.exceeds(this.nodes(counts), this.losses(counts)) === true;
   }
 
-  /** Is it made again when its node is lost, and may not wait? */
-  #hasToRun({ key, object, info }: PlacedPod): boolean {
-    if (info.terminating || isDaemonPod(object) || this.#waits(key, object)) return false;
-    return abandoned(object, (at) => this.#byKey.get(at)).again !== undefined;
+  /** Whether the pod is replaced when its node is lost, and is not allowed to stay Pending. */
+  #mustRun({ key, object, info }: PlacedPod): boolean {
+    if (info.terminating || isDaemonPod(object) || this.#mayStayPending(key, object)) return false;
+    return evictFromFailedNode(object, (at) => this.#byKey.get(at)).replacement !== undefined;
   }
 
-  /** A copy of the placed cluster in which the nodes have no power, with all that is made again placed where it fits. */
+  /**
+   * Returns a copy of the cluster in which the nodes have lost power and the replacement pods are scheduled
+   * where they fit.
+   */
   lose(
     placed: PlacementCluster,
     nodes: readonly string[],
@@ -180,36 +203,36 @@ export class PlanEstate {
       for (const { key, object } of cluster.podsOn(name)) {
         if (!isDrained(object)) continue;
         cluster.removePod(key);
-        const again = recreated(object);
-        if (again !== undefined) cluster.addPod(again);
+        const replacement = recreated(object);
+        if (replacement !== undefined) cluster.addPod(replacement);
       }
     }
     for (const name of nodes) {
       const node = cluster.node(name);
-      if (node !== undefined) cluster.replaceNode(deadNode(node));
+      if (node !== undefined) cluster.replaceNode(unreachableNode(node));
     }
     for (const name of nodes) {
       if (cluster.node(name) === undefined) continue;
       for (const { key, object } of cluster.podsOn(name)) {
         if (isTiedToNode(object)) continue;
-        const { listed, again } = abandoned(object, (at) => this.#byKey.get(at));
+        const { listed, replacement } = evictFromFailedNode(object, (at) => this.#byKey.get(at));
         if (listed === undefined) continue;
         cluster.relist(key, { ...listed, spec: { ...listed.spec, nodeName: name } });
-        if (again !== undefined) cluster.addPod(again);
+        if (replacement !== undefined) cluster.addPod(replacement);
       }
     }
     schedulePending(cluster);
     return cluster;
   }
 
-  /** `first`: a loss to try before the others, such as the last that was too much. */
-  answer(counts: Counts, first?: string): Answer {
+  /** `first` names a loss to try before the others, such as the last one that failed. */
+  answer(counts: Counts, first?: string): FitResult {
     const placed = this.place(counts);
     const now = this.left(placed);
     if (now.length > 0) return { fits: false, lost: undefined, left: now };
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     for (const loss of losses) {
-      for (const drained of this.#maintenance(placed, loss)) {
+      for (const drained of this.#drainSets(placed, loss)) {
         const left = this.left(this.lose(placed, loss.nodes, drained));
         const also = drained.length === 0 ? "" : ` (${drained.join(", ")} drained)`;
         if (left.length > 0) return { fits: false, lost: `${loss.name}${also}`, left };
@@ -218,8 +241,11 @@ export class PlanEstate {
     return { fits: true, lost: undefined, left: [] };
   }
 
-  /** The largest nodes of each centre that is not lost, by turns; one empty list where nothing is drained. */
-  #maintenance({ nodes }: PlacementCluster, loss: Loss): string[][] {
+  /**
+   * Returns the sets of nodes to drain: the largest surviving nodes of each centre. Without maintenance, it
+   * returns one empty set.
+   */
+  #drainSets({ nodes }: PlacementCluster, loss: Loss): string[][] {
     const { drained = 0 } = this.#options;
     if (drained === 0) return [[]];
     const cpuOf = (node: Node): number => Number(node.allocatable.cpu ?? 0n);
@@ -238,12 +264,13 @@ export class PlanEstate {
     return lossesOf(this.nodes(counts), this.#options.survive);
   }
 
-  /** Pods that wait for a node and may not. */
-  left(cluster: PlacementCluster): Left[] {
+  /** Returns the Pending pods that are not allowed to wait. */
+  left(cluster: PlacementCluster): PendingPod[] {
     const pods = [...cluster.pods].filter(
-      ({ key, object, info, node }) => node === undefined && !info.terminating && !this.#waits(key, object),
+      ({ key, object, info, node }) =>
+        node === undefined && !info.terminating && !this.#mayStayPending(key, object),
     );
-    // Alike pods are refused alike; only what each has of its own, its volumes, may differ.
+    // Pods of the same shape are rejected for the same reason, unless they have volumes.
     const known = new Map<number, Refusal>();
     return pods.map(({ key, object, info: { shape } }) => {
       const refusal = known.get(shape.id) ?? refusalOf(cluster, key, object);
@@ -252,7 +279,7 @@ export class PlanEstate {
     });
   }
 
-  #waits(key: string, { metadata }: Pod): boolean {
+  #mayStayPending(key: string, { metadata }: Pod): boolean {
     const ofJob = metadata.ownerReferences.some(
       ({ controller, kind }) => controller && workloadKindOf(kind)?.controller === "Job",
     );
@@ -262,8 +289,9 @@ export class PlanEstate {
 }
 
 /**
- * Why the pod finds no node. Where one that asks for nothing would find none either, its message: a node that is full is not asked
- * for more, so that a rule which no room would satisfy hides behind the lack of it.
+ * Returns why the pod is unschedulable. Filtering stops at a node's first rejection, so a full node can hide
+ * a constraint that more capacity would not fix. If a copy of the pod without requests is unschedulable too,
+ * its message is returned instead.
  */
 function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal {
   const attempt = ({ info }: PlacedPod): Refusal => {
@@ -273,17 +301,17 @@ function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal
       : { message: "" };
   };
   const refusal = attempt(cluster.pod(key));
-  // A twin of a pod with volumes would need claims of its own.
+  // A copy of a pod with volumes would need its own claims.
   if (object.spec.volumes.length > 0) return refusal;
   const { resources, ...spec } = object.spec;
   const nothing = { requests: {}, limits: {} };
-  const light = (containers: Pod["spec"]["containers"]) =>
+  const withoutRequests = (containers: Pod["spec"]["containers"]) =>
     containers.map((container) => ({ ...container, resources: nothing }));
   const metadata = { ...object.metadata, name: `${object.metadata.name} (asking for nothing)` };
-  const containers = light(spec.containers);
-  const initContainers = light(spec.initContainers);
-  const asking = { ...object, metadata, spec: { ...spec, containers, initContainers, overhead: {} } };
-  const pod = cluster.addPod(asking, { single: true });
+  const containers = withoutRequests(spec.containers);
+  const initContainers = withoutRequests(spec.initContainers);
+  const probe = { ...object, metadata, spec: { ...spec, containers, initContainers, overhead: {} } };
+  const pod = cluster.addPod(probe, { single: true });
   const other = attempt(pod);
   cluster.removePod(pod.key);
   return other.message === "" ? refusal : other;
