@@ -146,7 +146,7 @@ export interface Api {
    * Returns the pods created since the component's watch in this centre broke. The set is empty while the
    * watch works.
    */
-  unheardPods(component: string, centre: number): ReadonlySet<number>;
+  unobservedPods(component: string, centre: number): ReadonlySet<number>;
   /**
    * Reports that a process of the component has started in this centre. It lists all objects as soon as an
    * API server responds.

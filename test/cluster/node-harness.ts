@@ -318,7 +318,7 @@ export class NodeHarness {
       writable: (centre) => harness.#writable[centre] === true,
       keepsWrites: () => false,
       acceptsConnections: () => true,
-      unheardPods: () => new Set(),
+      unobservedPods: () => new Set(),
       clientStarted: () => undefined,
       attached: (centre) => (harness.#writable[centre] === true ? centre : -1),
       onDispatch: (listener) => harness.#dispatch.push(listener),

@@ -289,7 +289,7 @@ export class Harness implements ClusterCore {
       writable: () => this.apiUp,
       keepsWrites: () => false,
       acceptsConnections: () => true,
-      unheardPods: () => new Set(),
+      unobservedPods: () => new Set(),
       clientStarted: () => undefined,
       attached: () => (this.apiUp ? 0 : -1),
       onDispatch: (listener) => void this.#dispatch.push(listener),

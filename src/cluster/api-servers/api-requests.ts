@@ -21,7 +21,7 @@ export interface Request {
   /** How many times an API server has rejected the request with HTTP 429. */
   rejections: number;
   /** Set once the admission webhooks have been called for the request. */
-  asked?: true;
+  webhooksCalled?: true;
 }
 
 export class Client implements ApiClient {

@@ -108,8 +108,8 @@ export class ApiServers implements Api {
     return this.#ideal || this.#watches.acceptsConnections(centre);
   }
 
-  unheardPods(component: string, centre: number): ReadonlySet<number> {
-    return this.#watches.unheardPods(component, centre);
+  unobservedPods(component: string, centre: number): ReadonlySet<number> {
+    return this.#watches.unobservedPods(component, centre);
   }
 
   clientStarted(component: string, centre: number): void {

@@ -85,8 +85,8 @@ export class CentreWatches {
     return this.#watch(centre).server;
   }
 
-  unheardPods(component: string, centre: number): ReadonlySet<number> {
-    return this.#clients.unheardPods(component, centre);
+  unobservedPods(component: string, centre: number): ReadonlySet<number> {
+    return this.#clients.unobservedPods(component, centre);
   }
 
   clientStarted(component: string, centre: number): void {
@@ -229,8 +229,8 @@ export class CentreWatches {
       { nodes: poweredNodes.length, pods, services: store.services.length },
       readUs,
     );
-    const { refused, delayUs } = server.lists.add(sim.now, FIRST_RELIST_SPREAD_US, workUs);
-    if (delayUs > 0) server.rejections.add(Math.ceil(refused * requests));
+    const { rejectedFraction, delayUs } = server.lists.add(sim.now, FIRST_RELIST_SPREAD_US, workUs);
+    if (delayUs > 0) server.rejections.add(Math.ceil(rejectedFraction * requests));
     return delayUs;
   }
 

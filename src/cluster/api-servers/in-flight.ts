@@ -93,14 +93,14 @@ export class ListQueue {
     fromUs: Micros,
     withinUs: Micros,
     workUs: Micros,
-  ): { readonly refused: number; readonly delayUs: Micros } {
+  ): { readonly rejectedFraction: number; readonly delayUs: Micros } {
     const roundUs = this.#limit * withinUs;
     const queuedRounds = Math.max(0, Math.ceil((this.#fullUntilUs - fromUs) / RETRY_AFTER_US));
     const rounds = Math.max(0, Math.ceil(queuedRounds + workUs / roundUs) - 1);
-    if (rounds === 0) return { refused: 0, delayUs: 0 };
+    if (rounds === 0) return { rejectedFraction: 0, delayUs: 0 };
     this.#fullUntilUs = fromUs + withinUs + rounds * RETRY_AFTER_US;
     const rejectedFraction = queuedRounds > 0 ? 1 : 1 - roundUs / workUs;
-    return { refused: rejectedFraction, delayUs: rounds * RETRY_AFTER_US };
+    return { rejectedFraction: rejectedFraction, delayUs: rounds * RETRY_AFTER_US };
   }
 }
 

@@ -140,9 +140,9 @@ export class RoundTrips {
    */
   #waitsForWebhooks(request: Request, server: Server): boolean {
     const { webhooks, sim } = this.#core;
-    const { operation, asked } = request;
-    if (webhooks === undefined || operation.type !== "createPod" || asked === true) return false;
-    request.asked = true;
+    const { operation, webhooksCalled } = request;
+    if (webhooks === undefined || operation.type !== "createPod" || webhooksCalled === true) return false;
+    request.webhooksCalled = true;
     const { isRefused, afterUs } = webhooks.ask(operation.pod, server.centre);
     if (isRefused) request.outcome = "forbidden";
     if (afterUs === 0) return false;

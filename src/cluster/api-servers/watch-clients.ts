@@ -125,7 +125,7 @@ export class WatchClients {
   /**
    * Returns the pods created since the component's watch broke. The set is empty while the watch is healthy.
    */
-  unheardPods(name: string, centre: number): ReadonlySet<number> {
+  unobservedPods(name: string, centre: number): ReadonlySet<number> {
     const pods = new Set<number>();
     if (this.#gapCount === 0) return pods;
     const gap = this.#components.find((component) => component.name === name)?.gaps.get(centre);

@@ -175,7 +175,7 @@ function collectingClients(api: Api, clients: ApiClient[]): Api {
     keepsWrites: (centre) => api.keepsWrites(centre),
     attached: (centre) => api.attached(centre),
     acceptsConnections: (centre) => api.acceptsConnections(centre),
-    unheardPods: (component, centre) => api.unheardPods(component, centre),
+    unobservedPods: (component, centre) => api.unobservedPods(component, centre),
     clientStarted: (component, centre) => api.clientStarted(component, centre),
     onDispatch: (listener, component) => api.onDispatch(listener, component),
     onAvailability: (listener) => api.onAvailability(listener),

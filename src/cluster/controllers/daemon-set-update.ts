@@ -83,7 +83,7 @@ export function updateStep(
   set: DaemonSetRecord,
   nodes: Marks<UpdateMark>,
   podsOf: (id: number) => readonly PodRecord[],
-  { wanted, most: limit }: { readonly wanted: number; readonly most: number },
+  { wanted, limit: limit }: { readonly wanted: number; readonly limit: number },
 ): UpdateStep {
   const count = (mark: UpdateMark): number => nodes.with(mark).size;
   /** Returns the old pods of all nodes marked `all`, and of up to `more` nodes marked `some`. */

@@ -130,7 +130,7 @@ export class Scheduler {
     this.#view = new SchedulerView(
       this.#core,
       this.#setup,
-      this.#core.api.unheardPods("kube-scheduler", centre),
+      this.#core.api.unobservedPods("kube-scheduler", centre),
     );
     this.#wake();
   }

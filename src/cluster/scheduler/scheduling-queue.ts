@@ -40,7 +40,7 @@ export interface WaitingPod extends QueuedPod {
   /** The number of consecutive attempts that failed with an error (ConsecutiveErrorsCount). */
   errors: number;
   /** The plugins that rejected the pod in its last attempt. Empty if the attempt failed with an error. */
-  refusedBy: ReadonlySet<string>;
+  rejectedBy: ReadonlySet<string>;
   /**
    * The pod's preemption victims are being evicted, and it is not retried until that is done (PreEnqueue of
    * DefaultPreemption).
@@ -140,7 +140,7 @@ export class SchedulingQueue {
       stamp: 0,
       rejections: 0,
       errors: 0,
-      refusedBy: NO_PLUGINS,
+      rejectedBy: NO_PLUGINS,
       preempting: false,
       backoffUntilUs: 0,
     };
@@ -177,7 +177,7 @@ export class SchedulingQueue {
     if (pod === undefined && this.#limits.popFromBackoff) pod = this.#take(this.#backoff, "backoff");
     if (pod === undefined) return undefined;
     this.#moveTo(pod, "inFlight");
-    pod.refusedBy = NO_PLUGINS;
+    pod.rejectedBy = NO_PLUGINS;
     this.#sincePop.length = 0;
     return pod;
   }
@@ -194,7 +194,7 @@ export class SchedulingQueue {
     if (pod.place !== "inFlight") return;
     pod.rejections++;
     pod.errors = 0;
-    pod.refusedBy = plugins;
+    pod.rejectedBy = plugins;
     this.#restamp(pod, now);
     if (this.#sincePop.some((event) => this.#rules.mayRequeue(pod.pod, plugins, event))) {
       this.#requeue(pod, now);
@@ -217,9 +217,9 @@ export class SchedulingQueue {
     this.#sincePop.push(event);
     for (const group of [...this.#unschedulable.values()]) {
       const [first] = group;
-      if (first === undefined || !this.#rules.listens(first.pod, first.refusedBy, event.kind)) continue;
+      if (first === undefined || !this.#rules.listens(first.pod, first.rejectedBy, event.kind)) continue;
       for (const pod of [...group]) {
-        if (this.#rules.mayRequeue(pod.pod, pod.refusedBy, event)) this.#requeue(pod, now);
+        if (this.#rules.mayRequeue(pod.pod, pod.rejectedBy, event)) this.#requeue(pod, now);
       }
     }
   }
@@ -278,7 +278,7 @@ export class SchedulingQueue {
       this.#toActive(pod);
       return;
     }
-    const place = pod.refusedBy.size === 0 ? "errorBackoff" : "backoff";
+    const place = pod.rejectedBy.size === 0 ? "errorBackoff" : "backoff";
     this.#moveTo(pod, place);
     (place === "backoff" ? this.#backoff : this.#errorBackoff).push({ pod, stamp: pod.stamp });
   }
@@ -324,6 +324,6 @@ function isFresh({ pod, stamp }: Entry, place: Place): boolean {
 }
 
 /** Returns the key shared by the pods of one profile that the same plugins rejected. */
-function groupOf({ pod, refusedBy: rejectedBy }: WaitingPod): string {
+function groupOf({ pod, rejectedBy: rejectedBy }: WaitingPod): string {
   return `${pod.shape.schedulerName}:${[...rejectedBy].sort().join(",")}`;
 }

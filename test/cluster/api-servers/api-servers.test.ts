@@ -1,4 +1,7 @@
-/** API servers that go and come back, and links that heal, against what real ones were measured to do (docs/concepts/control-plane.md, sections 2 and 4). */
+/**
+ * API server restarts and healed network partitions, compared with measurements of real clusters
+ * (docs/concepts/control-plane.md).
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf, threeCentresStudy } from "../scenarios.js";
@@ -35,8 +38,8 @@ spec: { containers: [{ name: small, image: small, resources: { requests: { cpu: 
   );
 }
 
-describe("an API server that is killed and started again", () => {
-  it("takes writes once it runs: 5 s down, both leaders keep their lease; watches come later", () => {
+describe("an API server that is killed and restarted", () => {
+  it("accepts writes as soon as it runs, so both leaders keep their leases after 5 s of downtime, but watches resume later", () => {
     const study = oneServer(
       "    - { kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 5s }",
     );
@@ -49,25 +52,27 @@ describe("an API server that is killed and started again", () => {
     const { events } = cluster.recorder.finish("default", 0, "test", 0, []);
     const leaders = events.filter((event) => event.kind === "Leader" && event.atUs > 90 * SECOND);
     expect(leaders).toEqual([]);
-    // Measured: bound 16.3 s after the start, the scheduler's watch being in reflector back-off until then.
+    // Measured: the pod is bound 16.3 s after the restart, because the scheduler's watch is in reflector
+    // back-off until then.
     const pod = cluster.store.pods.find((one) => one.workload === "arrival/late");
     expect(pod?.createdUs).toBeLessThan(99 * SECOND);
     expect(pod?.boundUs).toBeGreaterThan(102 * SECOND);
     expect(pod?.boundUs).toBeLessThan(119 * SECOND);
   });
 
-  it("leaves no client waiting for an answer that its kernel has refused", () => {
+  it("resets its connections, so that no client waits for a timeout", () => {
     const study = oneServer(
       "    - { kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 1s }",
       Array.from({ length: 40 }, (_, i) => `${89_990 + i}ms`).join(", "),
     );
     const { cluster } = clusterOf(study);
     cluster.sim.run(96 * SECOND);
-    // Tried again each second, and served from about 92.4 s on; without the reset some would wait for 10 s.
+    // Creation is retried every second and succeeds from about 92.4 s on. Without the reset, some requests
+    // would wait for 10 s.
     expect(cluster.store.pods.filter((one) => one.workload === "arrival/late")).toHaveLength(40);
   });
 
-  it("stays down when it is killed again while it starts", () => {
+  it("stays down if it is killed again during start-up", () => {
     const study = oneServer(`
     - { name: first, kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 10s }
     - { name: second, kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 100500ms, for: 1m }`);
@@ -81,8 +86,8 @@ describe("an API server that is killed and started again", () => {
   });
 });
 
-describe("a link that heals after a long cut", () => {
-  it("carries again within half a minute, however long the cut was (measured: 9 to 16 s after 100 and 150 s)", () => {
+describe("a link that heals after a long partition", () => {
+  it("carries traffic again within 30 s, however long the partition lasted (measured: 9 to 16 s after 100 and 150 s)", () => {
     for (const minutes of [2, 20, 60]) {
       const study = threeCentresStudy(
         `    - { kind: isolate, scope: { centre: remote-dr }, at: 2m, for: ${minutes}m }`,
@@ -98,7 +103,7 @@ describe("a link that heals after a long cut", () => {
   });
 });
 
-describe("an API server whose etcd member has lost its leader alone", () => {
+describe("an API server whose etcd member is partitioned from the leader", () => {
   const failure = "    - { kind: cut, scope: { between: [production, local-dr] }, at: 3m, for: 5m }";
   const lostNodes = (etcdMembers: "all" | "ownCentre"): number => {
     const study = threeCentresStudy(failure, { horizon: "10m" });
@@ -116,11 +121,11 @@ describe("an API server whose etcd member has lost its leader alone", () => {
     return cluster.store.nodes.filter(({ ready }) => ready !== "True").length;
   };
 
-  it("asks a member that still has one after its request has failed, so that its nodes stay Ready", () => {
+  it("switches to a member that has a leader after its requests time out, so that its nodes stay Ready", () => {
     expect(lostNodes("all")).toBe(0);
   });
 
-  it("has no other to ask where it knows its own alone", () => {
+  it("cannot switch if it is configured with only its local member", () => {
     expect(lostNodes("ownCentre")).toBe(4);
   });
 });

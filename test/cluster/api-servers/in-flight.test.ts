@@ -1,4 +1,4 @@
-/** Requests that an API server refuses because it has as many in hand as it may. */
+/** Requests that an API server rejects because it has reached its in-flight limit. */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Variate } from "../../../src/base/units/variate.js";
@@ -12,8 +12,11 @@ import type { StudyModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
 
-/** When the last of `count` lists is answered that come evenly within `withinUs`, each tried again a second after a refusal. */
-function literally(limit: number, count: number, withinUs: number, listUs: number): number {
+/**
+ * A request-by-request reference implementation. Returns when the last of `count` lists completes, if they
+ * arrive evenly over `withinUs` and each is retried one second after a rejection.
+ */
+function referenceCompletionUs(limit: number, count: number, withinUs: number, listUs: number): number {
   const tries = Array.from({ length: count }, (_, nth) => (nth * withinUs) / count);
   const busy: number[] = [];
   let lastUs = 0;
@@ -29,22 +32,22 @@ function literally(limit: number, count: number, withinUs: number, listUs: numbe
   return lastUs;
 }
 
-describe("lists of clients that lost their watches", () => {
+describe("relists after broken watches", () => {
   it.each([
     [20, 400, 10],
     [20, 2_000, 20],
     [40, 4_000, 50],
-  ])("at a server that takes %i at a time, %i lists of %i ms each, are answered when a literal server has answered them", (limit, count, ms) => {
+  ])("with a limit of %i, %i lists of %i ms each complete when they do in the reference implementation", (limit, count, ms) => {
     const withinUs = 0.8 * SECOND;
     const queue = new ListQueue(limit);
-    const { delayUs, refused } = queue.add(0, withinUs, count * ms * MILLISECOND);
-    const literalUs = literally(limit, count, withinUs, ms * MILLISECOND);
-    expect(refused > 0).toBe(literalUs > withinUs + ms * MILLISECOND);
-    expect(Math.abs(withinUs + delayUs - literalUs)).toBeLessThanOrEqual(RETRY_AFTER_US);
-    expect(queue.isFull(withinUs)).toBe(refused > 0);
+    const { delayUs, rejectedFraction } = queue.add(0, withinUs, count * ms * MILLISECOND);
+    const referenceUs = referenceCompletionUs(limit, count, withinUs, ms * MILLISECOND);
+    expect(rejectedFraction > 0).toBe(referenceUs > withinUs + ms * MILLISECOND);
+    expect(Math.abs(withinUs + delayUs - referenceUs)).toBeLessThanOrEqual(RETRY_AFTER_US);
+    expect(queue.isFull(withinUs)).toBe(rejectedFraction > 0);
   });
 
-  it("are no storm for the default limit in a cluster of some hundred nodes, and one in a cluster of thousands", () => {
+  it("stay within the default limit with hundreds of nodes, but exceed it with thousands", () => {
     const lateUs = (nodes: number, services: number): number => {
       const { workUs } = relistCost({ nodes, pods: 30 * nodes, services }, MILLISECOND);
       return new ListQueue(400).add(0, 0.8 * SECOND, workUs).delayUs;
@@ -53,7 +56,7 @@ describe("lists of clients that lost their watches", () => {
     expect(lateUs(5_000, 5_000)).toBeGreaterThan(5 * SECOND);
   });
 
-  it("keep schedulers and controllers waiting, too", () => {
+  it("also delay the scheduler and the controllers", () => {
     const servers = ["production", "local-dr", "remote-dr"].map(
       (centre) => `{ apiServer: kube-apiserver-${centre}-0 }`,
     );
@@ -65,7 +68,7 @@ describe("lists of clients that lost their watches", () => {
       const apiServers = { ...controlPlane.apiServers, maxRequestsInflight, requestUs };
       return { ...study, model: { ...study.model, controlPlane: { ...controlPlane, apiServers } } };
     };
-    /** When a pod is bound that replaces one deleted after the servers are back. */
+    /** Deletes a pod after the servers are back, and returns when its replacement is bound. */
     const boundUs = (study: StudyModel): number => {
       const { cluster } = clusterOf(study);
       cluster.sim.run(3 * MINUTE + 22 * SECOND);
@@ -76,19 +79,19 @@ describe("lists of clients that lost their watches", () => {
       cluster.sim.run(8 * MINUTE);
       return cluster.store.pods.at(-1)?.boundUs ?? Number.NaN;
     };
-    const refusals = ({ model, policies: [policy] }: StudyModel): number => {
+    const overloads = ({ model, policies: [policy] }: StudyModel): number => {
       if (policy === undefined) throw new Error("a study has a policy");
       const { conditions = [] } = simulate(model, policy, 0);
       return conditions.filter(({ condition }) => condition === "tooManyRequests").length;
     };
     const [free, full] = [studyWith(400), studyWith(1)];
-    expect([refusals(free), refusals(full) > 0]).toEqual([0, true]);
+    expect([overloads(free), overloads(full) > 0]).toEqual([0, true]);
     expect(boundUs(full)).toBeGreaterThan(boundUs(free) + SECOND);
   });
 });
 
-describe("clients that write", () => {
-  it("have a place each, however much they have in hand", () => {
+describe("the in-flight limit for writes", () => {
+  it("counts each client once, however many writes it has in flight", () => {
     const writers = new Writers<string>(2);
     writers.begin("a");
     writers.begin("a");

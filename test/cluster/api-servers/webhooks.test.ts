@@ -1,4 +1,4 @@
-/** Admission webhooks whose pods are gone: who gets no new pods, and for how long. */
+/** Admission webhooks whose pods are unavailable: which workloads get no new pods, and for how long. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -10,7 +10,10 @@ interface Setup {
   readonly actors?: string;
 }
 
-/** A webhook of three pods that is asked about all pods, and a Deployment that is scaled from 1 to 2 at 6 min. */
+/**
+ * Builds a cluster with a single-pod webhook that intercepts all pods, and a Deployment that is scaled from 1
+ * to 2 at 6 min.
+ */
 function cluster({ policy = "Fail", more = "", failures = "", actors = "" }: Setup) {
   const deployment = (name: string, replicas: number) => `
 apiVersion: apps/v1
@@ -53,28 +56,28 @@ webhooks:
       ].join("\n---\n"),
     },
   );
-  const { cluster: own } = clusterOf(study);
+  const { cluster: simulated } = clusterOf(study);
   const ready = (minutes: number): readonly [guard: number, shop: number] => {
-    own.sim.run(minutes * MINUTE);
-    const pods = [...own.store.livePods].filter((pod) => pod.ready && pod.deletingUs < 0);
+    simulated.sim.run(minutes * MINUTE);
+    const pods = [...simulated.store.livePods].filter((pod) => pod.ready && pod.deletingUs < 0);
     const count = (name: string) => pods.filter(({ namespace }) => namespace === name).length;
     return [count("guard"), count("shop")];
   };
   const refused = () =>
-    (own.recorder.finish("", 0, "", 0, []).conditions ?? []).filter(
+    (simulated.recorder.finish("", 0, "", 0, []).conditions ?? []).filter(
       ({ condition }) => condition === "refused",
     );
   return { ready, refused };
 }
 
-const NOT_ITSELF =
+const EXCLUDE_OWN_NAMESPACE =
   "namespaceSelector: { matchExpressions: [{ key: kubernetes.io/metadata.name, operator: NotIn, values: [guard] }] }";
-const GONE =
+const DELETE_WEBHOOK_PODS =
   "    - { name: slip, at: 5m, do: [{ deletePods: { of: deployment/guard/guard, force: true } }] }";
 
 describe("an admission webhook", () => {
-  it("that is asked about its own pods keeps them from coming back, and with them everybody's", () => {
-    const { ready, refused } = cluster({ actors: GONE });
+  it("that intercepts its own pods blocks their replacement, and therefore all new pods", () => {
+    const { ready, refused } = cluster({ actors: DELETE_WEBHOOK_PODS });
     expect(ready(4.9)).toEqual([1, 1]);
     expect(ready(20)).toEqual([0, 1]);
     const rows = refused().map(({ of, untilUs, detail }) => [of, untilUs, detail]);
@@ -84,24 +87,25 @@ describe("an admission webhook", () => {
     ]);
   });
 
-  it("that leaves its own namespace out is back by itself, and others have their pods with their next try", () => {
-    const { ready, refused } = cluster({ more: NOT_ITSELF, actors: GONE });
+  it("that excludes its own namespace recovers, and other workloads get their pods on the next retry", () => {
+    const { ready, refused } = cluster({ more: EXCLUDE_OWN_NAMESPACE, actors: DELETE_WEBHOOK_PODS });
     expect(ready(4.9)).toEqual([1, 1]);
     expect(ready(10)).toEqual([1, 2]);
     expect(refused().every(({ untilUs }) => untilUs !== null)).toBe(true);
   });
 
-  it("with failurePolicy Ignore keeps nobody out", () => {
-    const { ready, refused } = cluster({ policy: "Ignore", actors: GONE });
+  it("with failurePolicy Ignore blocks no pods", () => {
+    const { ready, refused } = cluster({ policy: "Ignore", actors: DELETE_WEBHOOK_PODS });
     expect(ready(8)).toEqual([1, 2]);
     expect(refused()).toEqual([]);
   });
 
-  it("on a node that fell silent costs each try its time, until its endpoint is gone and a new pod answers", () => {
+  it("on an unresponsive node makes each attempt time out, until its endpoint is removed and a new pod responds", () => {
     const failures = "{ kind: power, scope: { nodeOf: deployment/guard/guard }, at: 355s }";
-    const { ready, refused } = cluster({ more: `timeoutSeconds: 5\n    ${NOT_ITSELF}`, failures });
+    const { ready, refused } = cluster({ more: `timeoutSeconds: 5\n    ${EXCLUDE_OWN_NAMESPACE}`, failures });
     expect(ready(14)).toEqual([1, 2]);
-    // 5 s for each try and a pause that doubles, over the 40 to 56 s in which the dead pod is an endpoint.
+    // Each attempt takes 5 s plus a doubling back-off, during the 40 to 56 s in which the dead pod is still
+    // an endpoint.
     const row = refused().find(({ of }) => of === "deployment/shop/shop");
     expect(row?.amount).toBeGreaterThan(5);
     expect(row?.amount).toBeLessThan(25);

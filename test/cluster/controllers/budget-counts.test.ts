@@ -1,4 +1,4 @@
-/** The pods under each disruption budget as they are counted, beside a walk over all pods. */
+/** Compares the incremental pod counts of each disruption budget with a scan of all pods. */
 import { expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { isTerminating } from "../../../src/cluster/controllers/pods.js";
@@ -24,7 +24,7 @@ function byOwner(pods: readonly PodRecord[], kind: "ReplicaSet" | "StatefulSet")
   return counts;
 }
 
-it.each([0, 1, 2])("life %i: whenever somebody asks, the counts are what a walk finds", (seed) => {
+it.each([0, 1, 2])("budget counts always equal those of a full scan (seed %i)", (seed) => {
   const budgets = SELECTORS.flatMap((selector, nth) =>
     [metadata("web").namespace, "other"].map(
       (namespace): KubernetesObject => ({
@@ -38,17 +38,17 @@ it.each([0, 1, 2])("life %i: whenever somebody asks, the counts are what a walk 
   const objects = [deployment("web", 7), deployment("api", 4), statefulSet("db", 3), ...budgets];
   const harness = new Harness({ objects }).start();
   const { store } = harness;
-  const chance = new RandomStreams(`budgets/${seed}`).stream("steps");
+  const random = new RandomStreams(`budgets/${seed}`).stream("steps");
   let healthy = 0;
   for (let step = 0; step < 150; step++) {
-    harness.runFor(chance.below(2 * SECOND));
-    const pod = [...store.livePods][chance.below(Math.max(1, store.livePods.size))]?.id ?? 0;
-    const what = chance.below(12);
-    if (what < 3) harness.write({ type: "podStatus", pod, ready: what === 0 });
-    else if (what < 6) harness.write({ type: "deletePod", pod, gracePeriodUs: (what - 3) * SECOND });
-    else if (what === 6) harness.write({ type: "podStatus", pod, phase: "Failed" });
-    else if (what === 7) harness.write({ type: "newRevision", kind: "Deployment", id: chance.below(2) });
-    if (chance.below(3) === 0) continue;
+    harness.runFor(random.below(2 * SECOND));
+    const pod = [...store.livePods][random.below(Math.max(1, store.livePods.size))]?.id ?? 0;
+    const choice = random.below(12);
+    if (choice < 3) harness.write({ type: "podStatus", pod, ready: choice === 0 });
+    else if (choice < 6) harness.write({ type: "deletePod", pod, gracePeriodUs: (choice - 3) * SECOND });
+    else if (choice === 6) harness.write({ type: "podStatus", pod, phase: "Failed" });
+    else if (choice === 7) harness.write({ type: "newRevision", kind: "Deployment", id: random.below(2) });
+    if (random.below(3) === 0) continue;
     for (const budget of store.budgetCounts.all()) {
       const matches = compileLabelSelector(budget.record.selector);
       const pods = [...store.livePods].filter(

@@ -11,7 +11,7 @@ function nodes(harness: Harness): number[] {
 }
 
 describe("the DaemonSet controller", () => {
-  it("puts one pod on each node that its selector and tolerations allow, cordoned nodes included", () => {
+  it("puts one pod on each node that its selector and tolerations allow, including cordoned nodes", () => {
     const nodeSpec = (name: string) => ({
       labels: { disk: name === "production-0" ? "hdd" : "ssd" },
       taints: name === "production-1" ? [taint("dedicated", "NoSchedule")] : [],
@@ -28,7 +28,7 @@ describe("the DaemonSet controller", () => {
     expect(harness.store.node(2).taints).toEqual([taint("node.kubernetes.io/unschedulable", "NoSchedule")]);
   });
 
-  it("keeps the pod of a node that is unreachable, and makes none on such a node", () => {
+  it("keeps the pod of an unreachable node, but creates none on such a node", () => {
     const harness = new Harness({ objects: [daemonSet("agent")], nodes: [2] }).start();
     harness.runFor(MINUTE);
     const add = [taint(UNREACHABLE, "NoSchedule"), taint(UNREACHABLE, "NoExecute")];
@@ -43,7 +43,7 @@ describe("the DaemonSet controller", () => {
     expect(nodes(harness)).toEqual([0, 1]);
   });
 
-  it("takes its pod off a node with a NoExecute taint that it does not tolerate", () => {
+  it("deletes its pod from a node with a NoExecute taint that it does not tolerate", () => {
     const harness = new Harness({ objects: [daemonSet("agent")], nodes: [2] }).start();
     harness.runFor(MINUTE);
     const add = [taint("node.kubernetes.io/out-of-service", "NoExecute")];
@@ -52,7 +52,7 @@ describe("the DaemonSet controller", () => {
     expect(nodes(harness)).toEqual([0]);
   });
 
-  it("replaces a failed pod at once: an ended pod that is deleted has nothing to wait for", () => {
+  it("replaces a failed pod immediately, because a terminated pod has no grace period", () => {
     const harness = new Harness({
       objects: [daemonSet("agent")],
       nodes: [1],
@@ -67,7 +67,7 @@ describe("the DaemonSet controller", () => {
     expect(harness.store.pods[1]).toMatchObject({ node: 0, ordinal: 0, incarnation: 1, ready: true });
   });
 
-  it("with maxSurge starts the new pods first, so many at a time, and takes the old ones down when they serve", () => {
+  it("with maxSurge starts that many new pods first, and deletes the old ones when the new ones are available", () => {
     const limits = { maxSurge: { absolute: 2 }, maxUnavailable: { absolute: 0 } };
     const harness = new Harness({ objects: [daemonSet("agent", limits)], nodes: [6] }).start();
     harness.runFor(MINUTE);
@@ -86,7 +86,7 @@ describe("the DaemonSet controller", () => {
     expect([readyMin, podsMax]).toEqual([6, 8]);
   });
 
-  it("counts a pod as available when it was Ready for minReadySeconds", () => {
+  it("counts a pod as available once it has been Ready for minReadySeconds", () => {
     const harness = new Harness({
       objects: [daemonSet("agent", { minReadySeconds: 60 })],
       nodes: [4],

@@ -1,4 +1,6 @@
-/** The condition Progressing: when a roll-out counts as failed, and what becomes of it when somebody undoes it. */
+/**
+ * The Progressing condition: when a rollout counts as failed, and what happens when an operator undoes it.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { progressAfter, type RolloutCounts } from "../../../src/cluster/controllers/deployment-progress.js";
@@ -16,26 +18,26 @@ describe("progressAfter", () => {
     ["a new pod", counts(1, 5, 4)],
     ["one old pod less", counts(0, 3, 3)],
     ["one more that is Ready", counts(0, 4, 5, 4)],
-  ])("lets the deadline begin anew with %s", (_, now) => {
+  ])("restarts the deadline after %s", (_, now) => {
     const after = progressAfter(begun, now, 4, DEADLINE, 90);
     expect(after).toMatchObject({ reason: "ReplicaSetUpdated", sinceUs: 90 });
   });
 
-  it("fails a roll-out later than its deadline after the last progress, and forgives it with the next", () => {
+  it("fails a rollout that makes no progress within its deadline, and recovers on the next progress", () => {
     expect(progressAfter(begun, counts(0, 4), 4, DEADLINE, 100).reason).toBe("ReplicaSetUpdated");
     const failed = progressAfter(begun, counts(0, 4), 4, DEADLINE, 101);
     expect(failed.reason).toBe("ProgressDeadlineExceeded");
     expect(progressAfter(failed, counts(1, 5), 4, DEADLINE, 500).reason).toBe("ReplicaSetUpdated");
   });
 
-  it("does not measure pods that are lost after the roll-out", () => {
+  it("ignores pods that are lost after the rollout has completed", () => {
     const done = progressAfter(begun, counts(4, 4), 4, DEADLINE, 50);
     expect(done.reason).toBe("NewReplicaSetAvailable");
     expect(progressAfter(done, counts(4, 4, 1), 4, DEADLINE, 5_000).reason).toBe("NewReplicaSetAvailable");
   });
 });
 
-/** Two nodes with room for the four pods that there are and for no fifth, which a new version needs first. */
+/** Builds two nodes that fit the four existing pods, but not the fifth that a rollout has to create first. */
 function stuck(actors: string) {
   const study = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
@@ -59,7 +61,7 @@ spec:
   actors: [${actors}]
 `);
   const { cluster } = clusterOf(study);
-  const look = (minutes: number) => {
+  const stateAt = (minutes: number) => {
     cluster.sim.run(minutes * MINUTE);
     const pods = [...cluster.store.livePods];
     return {
@@ -68,17 +70,17 @@ spec:
       ready: pods.filter(({ ready }) => ready).length,
     };
   };
-  return { cluster, look };
+  return { cluster, look: stateAt };
 }
 
-describe("a roll-out that finds no room", () => {
+describe("a rollout whose new pod does not fit", () => {
   it("is reported after progressDeadlineSeconds, and nothing else changes", () => {
-    const { cluster, look } = stuck("");
+    const { cluster, look: stateAt } = stuck("");
     const waiting = { revisions: [1, 1, 1, 1, 2], ready: 4 };
-    expect(look(4)).toEqual({ reason: "NewReplicaSetAvailable", revisions: [1, 1, 1, 1], ready: 4 });
-    expect(look(6.9)).toEqual({ reason: "ReplicaSetUpdated", ...waiting });
-    expect(look(7.2)).toEqual({ reason: "ProgressDeadlineExceeded", ...waiting });
-    expect(look(30)).toEqual({ reason: "ProgressDeadlineExceeded", ...waiting });
+    expect(stateAt(4)).toEqual({ reason: "NewReplicaSetAvailable", revisions: [1, 1, 1, 1], ready: 4 });
+    expect(stateAt(6.9)).toEqual({ reason: "ReplicaSetUpdated", ...waiting });
+    expect(stateAt(7.2)).toEqual({ reason: "ProgressDeadlineExceeded", ...waiting });
+    expect(stateAt(30)).toEqual({ reason: "ProgressDeadlineExceeded", ...waiting });
     const { conditions = [] } = cluster.recorder.finish("default", 0, "", 0, []);
     expect(conditions.find(({ condition }) => condition === "rollOutFailed")).toMatchObject({
       of: "deployment/default/web",
@@ -88,20 +90,20 @@ describe("a roll-out that finds no room", () => {
     });
   });
 
-  it("is undone by whoever sees that it failed: the old ReplicaSet is the new one again", () => {
-    const { cluster, look } = stuck(
+  it("is undone by an operator who sees it fail, which makes the old ReplicaSet the new one again", () => {
+    const { cluster, look: stateAt } = stuck(
       "{ name: on-call, when: { rolloutFailed: deployment/web }, after: 1m, do: [{ rolloutUndo: deployment/web }] }",
     );
-    expect(look(7.5).revisions).toHaveLength(5);
-    expect(look(10)).toEqual({ reason: "NewReplicaSetAvailable", revisions: [1, 1, 1, 1], ready: 4 });
+    expect(stateAt(7.5).revisions).toHaveLength(5);
+    expect(stateAt(10)).toEqual({ reason: "NewReplicaSetAvailable", revisions: [1, 1, 1, 1], ready: 4 });
     expect(cluster.store.deployment(0)).toMatchObject({ revision: 1, previousRevision: 2 });
-    look(30);
+    stateAt(30);
     const { conditions = [] } = cluster.recorder.finish("default", 0, "", 0, []);
     expect(conditions.find(({ condition }) => condition === "rollOut")?.cause).toBe("undone");
   });
 
-  it("cannot be undone where there was no version before", () => {
-    const { look } = stuck("{ name: early, at: 2m, do: [{ rolloutUndo: deployment/web }] }");
-    expect(look(4)).toMatchObject({ revisions: [1, 1, 1, 1], ready: 4 });
+  it("cannot be undone if there is no previous revision", () => {
+    const { look: stateAt } = stuck("{ name: early, at: 2m, do: [{ rolloutUndo: deployment/web }] }");
+    expect(stateAt(4)).toMatchObject({ revisions: [1, 1, 1, 1], ready: 4 });
   });
 });

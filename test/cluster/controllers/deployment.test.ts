@@ -46,10 +46,11 @@ function sized(revision: number, replicas: number, available: number, desired: n
   };
 }
 
-describe("a Deployment's sizes", () => {
-  it("grow in proportion when it is scaled in the middle of a roll-out (Kubernetes' documented example)", () => {
-    // kubernetes.io, Deployments, proportional scaling: 10 replicas, surge 3, unavailable 2; old 8, new 5; scaled to
-    // 15: of the 5 replicas to add 3 go to the old ReplicaSet and 2 to the new one.
+describe("a Deployment's ReplicaSet sizes", () => {
+  it("grow proportionally when it is scaled during a rollout (the example in the Kubernetes documentation)", () => {
+    // From "Proportional scaling" in the Deployments page of kubernetes.io: 10 replicas, maxSurge 3 and
+    // maxUnavailable 2, with 8 old and 5 new pods. After scaling to 15, 3 of the 5 added replicas go to the
+    // old ReplicaSet and 2 to the new one.
     const sizes = scaledSizes(record({ replicas: 15 }), sized(2, 5, 0, 10), [sized(1, 8, 8, 10)]);
     expect(sizes.map(({ replicaSet, replicas }) => [replicaSet.revision, replicas])).toEqual([
       [1, 11],
@@ -57,25 +58,27 @@ describe("a Deployment's sizes", () => {
     ]);
   });
 
-  it("go to the one active ReplicaSet where there is one", () => {
+  it("give all replicas to the active ReplicaSet if there is only one", () => {
     const sizes = scaledSizes(record({ replicas: 4 }), sized(2, 0, 0, 10), [sized(1, 10, 10, 10)]);
     expect(sizes.map(({ replicaSet, replicas }) => [replicaSet.revision, replicas])).toEqual([[1, 4]]);
   });
 
-  it("shrink the unhealthy old pods first, however few new ones are available", () => {
-    // 10 wanted, at least 8 available; old: 10, of which 4 are unhealthy; new: 3, none available yet.
+  it("drop unhealthy old pods first, however few new pods are available", () => {
+    // 10 replicas, of which at least 8 must be available. 4 of the 10 old pods are unhealthy, and none of the
+    // 3 new pods is available.
     const sizes = shrinkOld(record({}), sized(2, 3, 0, 10), [sized(1, 10, 6, 10)]);
-    // 10 + 3 − 8 − 3 = 2 may go, and both are unhealthy ones; 6 available are below 8, so nothing more.
+    // 10 + 3 − 8 − 3 = 2 unhealthy pods may be removed. No more are, because only 6 of the required 8 are
+    // available.
     expect(sizes === "stale" ? sizes : sizes.map(({ replicas }) => replicas)).toEqual([8]);
   });
 
-  it("wait while an old ReplicaSet reports more available pods than it should have", () => {
+  it("do not change while an old ReplicaSet reports more available pods than its size", () => {
     expect(shrinkOld(record({}), sized(2, 5, 5, 10), [sized(1, 5, 8, 10)])).toBe("stale");
   });
 });
 
 describe("a paused Deployment", () => {
-  it("has no pods where it was made so", () => {
+  it("has no pods if it was created paused", () => {
     const harness = new Harness({ objects: [deployment("web", 3, { paused: true })] }).start();
     harness.runFor(MINUTE);
     expect(harness.store.pods).toHaveLength(0);
@@ -97,7 +100,7 @@ describe("a paused Deployment", () => {
 });
 
 describe("the pods of a Deployment", () => {
-  it("are told apart by revision with the label that matchLabelKeys go by", () => {
+  it("carry their revision in the pod-template-hash label, which matchLabelKeys can use", () => {
     const harness = new Harness({ objects: [deployment("web", 1)] }).start();
     harness.runFor(MINUTE);
     harness.write({ type: "newRevision", kind: "Deployment", id: 0 });
@@ -125,8 +128,8 @@ describe("a Recreate Deployment", () => {
   });
 });
 
-describe("a Deployment of 4 with 25 %/25 % whose new pods never get ready", () => {
-  it("stops with two new pods (one of surge) and three old ones", () => {
+describe("a Deployment of 4 replicas with 25 % surge and unavailability whose new pods never become Ready", () => {
+  it("stops with two new pods (one of them surge) and three old ones", () => {
     const harness = new Harness({ objects: [deployment("web", 4)] }).start();
     harness.runFor(10 * SECOND);
     for (const { id } of harness.store.nodes) harness.silentNodes.add(id);
@@ -138,13 +141,13 @@ describe("a Deployment of 4 with 25 %/25 % whose new pods never get ready", () =
   });
 });
 
-describe("rolling updates of any size, one after another, with API errors and slow syncs", () => {
+describe("successive rolling updates of any size, with API errors and slow syncs", () => {
   const limit: fc.Arbitrary<IntOrPercent> = fc.oneof(
     fc.record({ absolute: fc.nat(4) }),
     fc.record({ percent: fc.nat(100) }),
   );
 
-  it("never want more than replicas + surge pods nor have fewer than replicas − unavailable ready ones", () => {
+  it("never exceed replicas + maxSurge pods, and never have fewer than replicas − maxUnavailable Ready pods", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 12 }),

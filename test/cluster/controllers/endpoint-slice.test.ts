@@ -7,7 +7,7 @@ import { deployment, Harness, metadata, service, statefulSet } from "../workload
 const OBJECTS = [service("web"), deployment("web", 3), deployment("other", 2)];
 
 describe("the EndpointSlice controller", () => {
-  it("writes the ready pods of a service, ascending, some milliseconds after they change", () => {
+  it("writes a Service's ready pods in ascending order, a few milliseconds after they change", () => {
     const harness = new Harness({ objects: OBJECTS }).start();
     harness.runFor(10 * SECOND);
     const pods = harness.store.pods.filter(({ template }) => template.labels.app === "web");
@@ -19,7 +19,7 @@ describe("the EndpointSlice controller", () => {
     expect(harness.store.service(0).endpoints).toEqual([pods[0]?.id, pods[2]?.id]);
   });
 
-  it("takes a pod out when its deletion begins", () => {
+  it("removes a pod when its deletion begins", () => {
     const harness = new Harness({ objects: OBJECTS, terminationUs: 20 * SECOND }).start();
     harness.runFor(10 * SECOND);
     const [first] = harness.store.service(0).endpoints;
@@ -29,7 +29,7 @@ describe("the EndpointSlice controller", () => {
     expect(harness.store.pod(first ?? -1).ready).toBe(true);
   });
 
-  it("comes 1 s late in the share of syncs that finds its cache behind", () => {
+  it("is 1 s late in the fraction of syncs that find its cache stale", () => {
     const latencies: number[] = [];
     for (let seed = 0; seed < 60; seed++) {
       const harness = new Harness({ objects: OBJECTS, endpointRetryShare: 0.1, seed: String(seed) }).start();
@@ -45,7 +45,7 @@ describe("the EndpointSlice controller", () => {
     const late = latencies.filter((latency) => latency > 0.5);
     expect(latencies).toHaveLength(60);
     expect(late.every((latency) => latency > 1 && latency < 1.1)).toBe(true);
-    // Binomial(60, 0.1): 1 to 14 covers all but two in a thousand.
+    // For Binomial(60, 0.1), the range 1 to 14 has a probability of 99.8 %.
     expect(late.length).toBeGreaterThanOrEqual(1);
     expect(late.length).toBeLessThanOrEqual(14);
   });
@@ -82,17 +82,17 @@ describe("disruption budgets", () => {
     return disruptionBudgets(harness.store)[0]?.disruptionsAllowed;
   }
 
-  it("allow what is healthy beyond minAvailable, or beyond the replicas less maxUnavailable", () => {
+  it("allow disruptions of the healthy pods above minAvailable, or above replicas minus maxUnavailable", () => {
     expect(allowed({ minAvailable: { absolute: 5 } }, 0)).toBe(2);
     expect(allowed({ minAvailable: { absolute: 5 } }, 1)).toBe(1);
     expect(allowed({ minAvailable: { absolute: 5 } }, 4)).toBe(0);
-    // Percentages of 7 replicas are rounded up: 50 % are 4.
+    // Percentages are rounded up, so 50 % of 7 replicas is 4.
     expect(allowed({ minAvailable: { percent: 50 } }, 0)).toBe(3);
     expect(allowed({ maxUnavailable: { percent: 50 } }, 0)).toBe(4);
     expect(allowed({ maxUnavailable: { absolute: 1 } }, 1)).toBe(0);
   });
 
-  it("select nothing without a selector, and everything of their namespace with an empty one", () => {
+  it("select no pods without a selector, and all pods of their namespace with an empty one", () => {
     expect(allowed({ selector: undefined, maxUnavailable: { absolute: 1 } }, 0)).toBe(0);
     const everything = { matchLabels: {}, matchExpressions: [] };
     expect(allowed({ selector: everything, minAvailable: { absolute: 5 } }, 0)).toBe(3);

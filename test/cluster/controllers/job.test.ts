@@ -5,7 +5,7 @@ import { Harness, job, podTemplate } from "../workload-harness.js";
 const ENDLESS = podTemplate("report", { restartPolicy: "Never" });
 
 describe("the Job controller", () => {
-  it("runs so many pods at once until enough have succeeded, then is Complete", () => {
+  it("runs up to parallelism pods at a time until enough have succeeded, and then marks the Job Complete", () => {
     const harness = new Harness({ objects: [job("report", { parallelism: 3, completions: 7 })] }).start();
     let runningMax = 0;
     harness.store.listen(() => {
@@ -18,7 +18,7 @@ describe("the Job controller", () => {
     expect(runningMax).toBe(3);
   });
 
-  it("has each number of an indexed Job done once, the lowest first, and a failed one by a new pod", () => {
+  it("completes each index of an indexed Job once, lowest first, and retries a failed index with a new pod", () => {
     const indexed = { completionMode: "Indexed", parallelism: 2, completions: 4 } as const;
     const status = { succeeded: 1, failed: 0, completedIndexes: [1] };
     const harness = new Harness({ objects: [job("report", { ...indexed, status })] }).start();
@@ -30,7 +30,7 @@ describe("the Job controller", () => {
     expect(harness.store.job(0)).toMatchObject({ succeeded: 4, failed: 1, finished: "Complete" });
   });
 
-  it("makes no pods while the Job is suspended, and none for one that has ended", () => {
+  it("creates no pods for a suspended or finished Job", () => {
     const done = { status: { finished: "Complete" as const, succeeded: 1, failed: 0 } };
     const objects = [job("held", { suspend: true }), job("done", done)];
     const harness = new Harness({ objects }).start();
@@ -39,7 +39,7 @@ describe("the Job controller", () => {
     expect(harness.store.job(1)).toMatchObject({ succeeded: 1, finished: "Complete" });
   });
 
-  it("goes on from what a snapshot's Job has already done", () => {
+  it("continues from the progress of a snapshot's Job", () => {
     const status = { succeeded: 3, failed: 0 };
     const harness = new Harness({ objects: [job("report", { completions: 5, status })] }).start();
     harness.runFor(10 * MINUTE);
@@ -47,7 +47,7 @@ describe("the Job controller", () => {
     expect(harness.store.job(0)).toMatchObject({ succeeded: 5, finished: "Complete" });
   });
 
-  it("stops its pods when activeDeadlineSeconds are over, under a new leader as well", () => {
+  it("deletes the pods after activeDeadlineSeconds, even across a change of leader", () => {
     const object = job("report", { template: ENDLESS, activeDeadlineSeconds: 60 });
     const harness = new Harness({ objects: [object] }).start();
     harness.runFor(40 * SECOND);
@@ -60,7 +60,7 @@ describe("the Job controller", () => {
     expect(harness.store.job(0).finished).toBe("Failed");
   });
 
-  it("counts restarts in place against backoffLimit with restartPolicy OnFailure", () => {
+  it("counts container restarts against backoffLimit with restartPolicy OnFailure", () => {
     const template = podTemplate("report", { restartPolicy: "OnFailure" });
     const harness = new Harness({ objects: [job("report", { backoffLimit: 2, template })] }).start();
     harness.runFor(10 * SECOND);
@@ -72,14 +72,14 @@ describe("the Job controller", () => {
     expect(harness.store.job(0).finished).toBe("Failed");
   });
 
-  it("is Complete as a work queue when one pod has succeeded and none runs any more", () => {
+  it("completes a work-queue Job when one pod has succeeded and none is running", () => {
     const { completions: _, ...queue } = job("report", { parallelism: 3 });
     const harness = new Harness({ objects: [queue] }).start();
     harness.runFor(5 * MINUTE);
     expect(harness.store.job(0)).toMatchObject({ succeeded: 3, finished: "Complete" });
   });
 
-  it("waits 10 s, 20 s, 40 s after each failure, and has Failed after backoffLimit + 1 of them", () => {
+  it("backs off for 10, 20 and 40 s after failures, and fails the Job after backoffLimit + 1 of them", () => {
     const harness = new Harness({ objects: [job("report", { backoffLimit: 3, template: ENDLESS })] }).start();
     const delays: number[] = [];
     for (let failure = 0; failure < 4; failure++) {
@@ -95,7 +95,7 @@ describe("the Job controller", () => {
     expect(harness.store.pods).toHaveLength(4);
   });
 
-  it("deletes what still runs when it fails, and says so when that is gone", () => {
+  it("deletes the running pods of a failing Job, and marks it Failed once they are gone", () => {
     const object = job("report", { parallelism: 2, completions: 2, backoffLimit: 0, template: ENDLESS });
     const harness = new Harness({ objects: [object], terminationUs: 5 * SECOND }).start();
     harness.runFor(MINUTE);
@@ -107,7 +107,10 @@ describe("the Job controller", () => {
     expect(harness.store.job(0).finished).toBe("Failed");
   });
 
-  /** As on a lost node: NotReady first, deleted 30 s later, never ended by a kubelet. */
+  /**
+   * Loses a pod as on a failed node: it becomes NotReady, is deleted 30 s later, and is never terminated by a
+   * kubelet.
+   */
   function lose(harness: Harness): number {
     harness.runFor(MINUTE);
     harness.silentNodes.add(harness.store.pod(0).node);
@@ -124,7 +127,7 @@ describe("the Job controller", () => {
     expect(((harness.store.pods[1]?.createdUs ?? 0) - deletedUs) / SECOND).toBeCloseTo(1, 0.7);
   });
 
-  it("replaces a pod 1.0 s after its terminal phase and not before, where only failed pods are replaced", () => {
+  it("replaces a pod only 1.0 s after its terminal phase with podReplacementPolicy Failed", () => {
     const object = job("report", { template: ENDLESS, podReplacementPolicy: "Failed" });
     const harness = new Harness({ objects: [object] }).start();
     lose(harness);

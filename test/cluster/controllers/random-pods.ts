@@ -1,4 +1,4 @@
-/** One workload's pods in a store, to which anything happens that the API allows, restores included. */
+/** Applies random operations that the API allows, including etcd restores, to the pods of one workload. */
 
 import { type Micros, SECOND } from "../../../src/base/units/time.js";
 import { StoreHistory } from "../../../src/cluster/store/history.js";
@@ -9,24 +9,24 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { Harness, podTemplate } from "../workload-harness.js";
 
-/** Nodes, and ordinals. */
-export const PLACES = 8;
+/** The number of nodes and of ordinals. */
+export const SLOTS = 8;
 
-/** Picks one, by the seed's stream. */
+/** Picks one of its arguments at random. */
 export type Pick = <T>(...of: readonly T[]) => T;
 
 export class RandomPods {
   readonly store: ClusterStore;
   now: Micros = 0;
-  readonly #chance;
+  readonly #random;
   readonly #history: StoreHistory;
   readonly #owner: PodController;
   #restores = 0;
 
   constructor(seed: number, kind: PodController["kind"], workload: (pick: Pick) => KubernetesObject) {
-    this.#chance = new RandomStreams(`pods/${seed}`).stream("steps");
+    this.#random = new RandomStreams(`pods/${seed}`).stream("steps");
     const gates = seed % 2 === 0 ? ({ maxUnavailableStatefulSet: true } as const) : {};
-    const { store, model } = new Harness({ objects: [workload(this.pick)], nodes: [PLACES], ...gates });
+    const { store, model } = new Harness({ objects: [workload(this.pick)], nodes: [SLOTS], ...gates });
     this.store = store;
     this.#history = new StoreHistory(model);
     this.#owner = { kind, id: 0 };
@@ -35,17 +35,17 @@ export class RandomPods {
   readonly pick: Pick = (...of) => of[this.below(of.length)] as (typeof of)[number];
 
   below(bound: number): number {
-    return this.#chance.below(bound);
+    return this.#random.below(bound);
   }
 
   write(write: ApiWrite): void {
     if (this.store.apply(write, this.now) === "ok") this.#history.add(write, this.now);
   }
 
-  create(place: number, revision: number): void {
-    const onlyNode = this.#owner.kind === "DaemonSet" ? place : -1;
-    const named = { namespace: "shop", name: `pod-${place}`, workload: "one", template: podTemplate("one") };
-    const placed = { owner: this.#owner, ordinal: place, incarnation: 0, revision, onlyNode };
+  create(slot: number, revision: number): void {
+    const onlyNode = this.#owner.kind === "DaemonSet" ? slot : -1;
+    const named = { namespace: "shop", name: `pod-${slot}`, workload: "one", template: podTemplate("one") };
+    const placed = { owner: this.#owner, ordinal: slot, incarnation: 0, revision, onlyNode };
     this.write({ type: "createPod", pod: { ...named, ...placed, durationUs: Number.POSITIVE_INFINITY } });
   }
 
@@ -53,8 +53,8 @@ export class RandomPods {
     this.write({ type: "deletePod", pod: id, gracePeriodUs: 30 * SECOND });
   }
 
-  /** etcd is restored to how it was so many writes ago. */
-  goBack(writes: number): void {
+  /** Restores etcd to its state `writes` writes ago. */
+  rollBack(writes: number): void {
     this.#history.rollBack(
       this.store,
       Math.max(0, this.#history.length - writes),
@@ -63,24 +63,27 @@ export class RandomPods {
     );
   }
 
-  /** Time passes, most pods get on as they should, and one thing happens. `revision`: the workload's. */
+  /**
+   * Advances time, lets most pods progress normally, and applies one random operation. `revision` is the
+   * workload's current revision.
+   */
   step(revision: number): void {
     this.now += this.pick(0, SECOND, 2 * SECOND);
-    for (const pod of [...this.store.livePods]) if (this.below(3) > 0) this.#getOn(pod);
+    for (const pod of [...this.store.livePods]) if (this.below(3) > 0) this.#progress(pod);
     const pod = this.pick(...this.store.livePods, undefined);
-    const what = this.below(40);
-    if (what < 2) this.create(this.below(PLACES), this.pick(revision, revision, 1));
-    else if (what === 2 && this.#restores++ % 2 === 1 && this.#restores < 5) this.goBack(this.below(30));
+    const choice = this.below(40);
+    if (choice < 2) this.create(this.below(SLOTS), this.pick(revision, revision, 1));
+    else if (choice === 2 && this.#restores++ % 2 === 1 && this.#restores < 5) this.rollBack(this.below(30));
     else if (pod === undefined) return;
-    else if (what < 5) this.delete(pod);
-    else if (what < 7)
+    else if (choice < 5) this.delete(pod);
+    else if (choice < 7)
       this.write({ type: "podStatus", pod: pod.id, phase: this.pick("Failed", "Succeeded") });
-    else if (what < 14) this.write({ type: "podStatus", pod: pod.id, ready: false });
+    else if (choice < 14) this.write({ type: "podStatus", pod: pod.id, ready: false });
   }
 
-  #getOn({ id, node, ordinal, deletingUs, ready }: PodRecord): void {
+  #progress({ id, node, ordinal, deletingUs, ready }: PodRecord): void {
     if (deletingUs >= 0) this.write({ type: "removePod", pod: id });
-    else if (node < 0) this.write({ type: "bindPod", pod: id, node: ordinal % PLACES });
+    else if (node < 0) this.write({ type: "bindPod", pod: id, node: ordinal % SLOTS });
     else if (!ready) this.write({ type: "podStatus", pod: id, phase: "Running", ready: true });
   }
 }

@@ -1,4 +1,7 @@
-/** What the controllers of a real control plane do with workloads, and what ours do. real/record.ts has the stories told anew. */
+/**
+ * Compares the simulated controllers with recordings of a real control plane. real/record.ts makes the
+ * recordings.
+ */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { disruptionBudgets, mayEvict } from "../../../src/cluster/controllers/pod-disruption-budget.js";
@@ -7,9 +10,16 @@ import { manifestOf } from "../../kube/api-server/cases.js";
 import { objectsOf } from "../../kube/helpers.js";
 import { Harness } from "../workload-harness.js";
 import { answerOf, readBudgetCases } from "./real/budgets.js";
-import { type PodChange, readStories, type Stage, type Step, type Story, tell } from "./real/stories.js";
+import {
+  type ControlPlane,
+  type PodChange,
+  readStories,
+  runStory,
+  type Step,
+  type Story,
+} from "./real/stories.js";
 
-class SimulatedStage implements Stage {
+class SimulatedControlPlane implements ControlPlane {
   readonly #harness: Harness;
   readonly #kind: Story["manifest"]["kind"];
 
@@ -65,18 +75,20 @@ class SimulatedStage implements Stage {
   }
 }
 
-/** A Deployment that goes back has its old ReplicaSet again, under a new revision. */
+/**
+ * Identifies a pod's template by its hash, because a rollback reuses the old ReplicaSet under a new revision.
+ */
 function versionOf({ template, revision }: Pick<PodRecord, "template" | "revision">): string {
   return template.labels["pod-template-hash"] ?? String(revision);
 }
 
-describe("Controllers make and delete pods in the rounds of the real ones", () => {
+describe("controllers create and delete pods in the same rounds as the real ones", () => {
   it.each(readStories())("$line", async (story) => {
-    expect(await tell(new SimulatedStage(story), story)).toEqual(story.told);
+    expect(await runStory(new SimulatedControlPlane(story), story)).toEqual(story.told);
   });
 });
 
-describe("A disruption budget allows what the real one allows", () => {
+describe("a disruption budget allows the same evictions as a real one", () => {
   it.each(readBudgetCases())("$line", ({ budget, pods, ready, answer }) => {
     const deployment = manifestOf(`Deployment {spec.replicas: ${pods}}`);
     const objects = [deployment, budget].flatMap((manifest) => objectsOf(JSON.stringify(manifest)));
@@ -85,11 +97,11 @@ describe("A disruption budget allows what the real one allows", () => {
     const { store } = harness;
     for (const pod of [...store.livePods].slice(0, pods - ready))
       harness.write({ type: "podStatus", pod: pod.id, ready: false });
-    const mayGo = (isReady: boolean): boolean | undefined => {
+    const isEvictable = (isReady: boolean): boolean | undefined => {
       const pod = [...store.livePods].find((one) => one.ready === isReady);
       return pod === undefined ? undefined : mayEvict(store, pod);
     };
     const allowed = disruptionBudgets(store)[0]?.disruptionsAllowed ?? 0;
-    expect(answerOf(allowed, mayGo(true), mayGo(false))).toBe(answer);
+    expect(answerOf(allowed, isEvictable(true), isEvictable(false))).toBe(answer);
   });
 });

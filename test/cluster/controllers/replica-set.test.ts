@@ -11,7 +11,7 @@ function active(harness: Harness): PodRecord[] {
 }
 
 describe("the ReplicaSet controller", () => {
-  it("makes the replacement as soon as a pod's deletion begins, while the old pod still terminates", () => {
+  it("creates the replacement as soon as a pod's deletion begins, while the old pod is still terminating", () => {
     const harness = new Harness({ objects: [replicaSet("web", 2)], terminationUs: 20 * SECOND }).start();
     harness.runFor(10 * SECOND);
     const deletedUs = harness.sim.now;
@@ -23,7 +23,7 @@ describe("the ReplicaSet controller", () => {
     expect(active(harness)).toHaveLength(2);
   });
 
-  it("replaces pods that failed and leaves the failed objects", () => {
+  it("replaces failed pods and keeps their objects", () => {
     const harness = new Harness({ objects: [replicaSet("web", 2)] }).start();
     harness.runFor(10 * SECOND);
     harness.write({ type: "podStatus", pod: 1, phase: "Failed" });
@@ -32,12 +32,12 @@ describe("the ReplicaSet controller", () => {
     expect(harness.store.replicaSet(0).pods.size).toBe(3);
   });
 
-  it("waits between the batches of a slow start: after an error the rest of the sync is left out", () => {
+  it("skips the remaining slow-start batches of a sync after an error", () => {
     const harness = new Harness({ objects: [replicaSet("web", 20)] }).start();
     harness.apiUp = false;
     harness.runFor(100 * MILLISECOND);
     const tries = harness.store.numberPod({ kind: "ReplicaSet", id: 0 });
-    // Each sync sent one creation only, and syncs are 5, 10, 20 ... ms apart.
+    // Each sync sent only one creation, and syncs are 5, 10, 20 ms and so on apart.
     expect(tries).toBeGreaterThan(1);
     expect(tries).toBeLessThan(8);
     harness.apiUp = true;
@@ -45,7 +45,7 @@ describe("the ReplicaSet controller", () => {
     expect(active(harness)).toHaveLength(20);
   });
 
-  it("reports how many pods are available only after minReadySeconds", () => {
+  it("reports pods as available only after minReadySeconds", () => {
     const harness = new Harness({ objects: [replicaSet("web", 3, { minReadySeconds: 10 })] }).start();
     harness.runFor(8 * SECOND);
     expect(harness.store.replicaSet(0).status).toMatchObject({ readyReplicas: 3, availableReplicas: 0 });
@@ -53,7 +53,7 @@ describe("the ReplicaSet controller", () => {
     expect(harness.store.replicaSet(0).status).toMatchObject({ readyReplicas: 3, availableReplicas: 3 });
   });
 
-  it("starts anew under a new leader, without what the old one had in flight", () => {
+  it("starts from scratch under a new leader, without the old leader's in-flight requests", () => {
     const harness = new Harness({ objects: [replicaSet("web", 60)] }).start();
     harness.runFor(500 * MILLISECOND);
     harness.lead(-1);
@@ -74,7 +74,7 @@ describe("the ranking of pods to delete", () => {
     return [...harness.store.replicaSet(0).pods];
   }
 
-  it("takes unassigned, pending, not ready, cheap, doubled-up pods, then the newest", () => {
+  it("takes unassigned, Pending, unready, low-cost and co-located pods first, then the newest", () => {
     const harness = new Harness().start();
     harness.runFor(2_000 * SECOND);
     const make = (id: number, change: Partial<PodRecord>): PodRecord => {
@@ -84,7 +84,7 @@ describe("the ranking of pods to delete", () => {
       return Object.assign(base, { readyChangedUs: 10 * SECOND, createdUs: 8 * SECOND }, change);
     };
     const cheap = podTemplate("web", {}, { "controller.kubernetes.io/pod-deletion-cost": "-5" });
-    const dear = podTemplate("web", {}, { "controller.kubernetes.io/pod-deletion-cost": "5" });
+    const costly = podTemplate("web", {}, { "controller.kubernetes.io/pod-deletion-cost": "5" });
     const ranked = [
       make(1, { node: -1, phase: "Pending", ready: false }),
       make(2, { phase: "Pending", ready: false }),
@@ -92,31 +92,31 @@ describe("the ranking of pods to delete", () => {
       make(8, { template: cheap, createdUs: 1 * SECOND }),
       make(4, { node: 20 }),
       make(5, { readyChangedUs: 1_900 * SECOND }),
-      // Ready at one moment: the one that was started again more often.
+      // Of two pods that became Ready at the same time, the one with more restarts goes first.
       make(9, { readyChangedUs: 8 * SECOND, restarts: 2 }),
       make(6, { readyChangedUs: 8 * SECOND }),
-      make(10, { template: dear, readyChangedUs: 1_950 * SECOND }),
+      make(10, { template: costly, readyChangedUs: 1_950 * SECOND }),
     ];
-    const twin = make(7, { node: 20 });
+    const neighbour = make(7, { node: 20 });
     const shuffled = [5, 2, 8, 0, 6, 4, 7, 1, 3].flatMap((index) => ranked[index] ?? []);
     for (let count = 1; count < ranked.length; count++) {
-      const chosen = replicaSetSurplus(harness, shuffled, [...shuffled, twin], count);
+      const chosen = replicaSetSurplus(harness, shuffled, [...shuffled, neighbour], count);
       expect(chosen.map(({ id }) => id)).toEqual(ranked.slice(0, count).map(({ id }) => id));
     }
   });
 
-  it("of a Job takes the newest, whatever they cost and wherever they run", () => {
+  it("takes the newest pods of a Job, regardless of deletion cost and node", () => {
     const harness = new Harness().start();
     const [first] = pods();
     if (first === undefined) throw new Error("a pod was made");
     const ready = { ...first, node: 1, phase: "Running" as const, ready: true };
-    const dear = podTemplate("web", {}, { "controller.kubernetes.io/pod-deletion-cost": "100" });
+    const costly = podTemplate("web", {}, { "controller.kubernetes.io/pod-deletion-cost": "100" });
     const old = { ...ready, id: 1, readyChangedUs: 10 * SECOND };
-    const young = { ...ready, id: 2, readyChangedUs: 11 * SECOND, template: dear, node: 2 };
+    const young = { ...ready, id: 2, readyChangedUs: 11 * SECOND, template: costly, node: 2 };
     expect(jobSurplus(harness, [old, { ...old, id: 3 }, young], 1)).toEqual([young]);
   });
 
-  it("takes pods of about the same age in an order that is no age's, but the same each time", () => {
+  it("takes pods of similar age in a reproducible order that is unrelated to their age", () => {
     const harness = new Harness({ objects: [replicaSet("web", 16)], nodes: [16] }).start();
     harness.runFor(60 * MINUTE);
     const all = active(harness);
@@ -136,7 +136,7 @@ describe("a ReplicaSet under random scaling, deletions, failures and API errors"
     fc.record({ kind: fc.constant("wait" as const), ms: fc.nat(5_000) }),
   );
 
-  it("converges to its replicas, all ready", () => {
+  it("converges to its replicas, all Ready", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 12 }), fc.nat(1_000), (steps, seed) => {
         const harness = new Harness({

@@ -1,10 +1,14 @@
-/** As measured of a real control plane (docs/concepts/control-plane.md §9): waves, the controllers' 20 requests a second, roll-outs of 30 replicas. */
+/**
+ * Compares timing with measurements of a real control plane (docs/concepts/control-plane.md): slow-start
+ * batches, the controllers' limit of 20 requests per second, and rollouts of 30 replicas.
+ */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";
 import { deployment, Harness, type HarnessOptions } from "../workload-harness.js";
 
-// About what was measured of single steps (10 to 35 ms a request in pairs; reactions of 20 to 50 ms).
+// These approximate the measured single steps: 10 to 35 ms for a pair of requests, and reaction times of 20
+// to 50 ms.
 const MEASURED: HarnessOptions = {
   nodes: [20],
   syncUs: { kind: "uniform", min: 10 * MILLISECOND, max: 30 * MILLISECOND },
@@ -25,7 +29,7 @@ describe("scaling a Deployment", () => {
     .slice(from)
     .map((at) => at - 10);
 
-  it("creates waves of 1, 2, 4, 8 and 16 pods, then 20 a second, as measured from 1 to 200", () => {
+  it("from 1 to 200 creates batches of 1, 2, 4, 8 and 16 pods, then 20 per second, as measured", () => {
     expect(created).toHaveLength(199);
     // Measured: 29 pods within 0.24 s, the 60th at 1.82 s, the last at 8.87 s.
     const burst = created.filter((at) => at < 0.6).length;
@@ -38,7 +42,7 @@ describe("scaling a Deployment", () => {
     expect(created.at(-1)).toBeLessThan(8.87 * 1.2);
   });
 
-  it("deletes 160 of 200 pods at 20 a second after the burst, in 6.6 s", () => {
+  it("from 200 to 40 deletes 20 pods per second after the burst, and takes 6.6 s", () => {
     const startUs = harness.sim.now;
     harness.write({ type: "scale", kind: "Deployment", id: 0, replicas: 40 });
     harness.runFor(20 * SECOND);
@@ -52,7 +56,7 @@ describe("scaling a Deployment", () => {
   });
 });
 
-describe("a rolling update of 30 replicas with 25 %/25 % and a start of 2 s", () => {
+describe("a rolling update of 30 replicas with 25 % surge and unavailability and a pod start time of 2 s", () => {
   function rollOut(seed: string) {
     const harness = new Harness({ ...MEASURED, seed, objects: [deployment("web", 30)] }).start();
     harness.runFor(20 * SECOND);
@@ -76,21 +80,21 @@ describe("a rolling update of 30 replicas with 25 %/25 % and a start of 2 s", ()
   }
   const runs = ["1", "2", "3", "4"].map(rollOut);
 
-  it("takes 6.3 to 6.8 s, give or take 20 %", () => {
+  it("takes 6.3 to 6.8 s, within 20 %", () => {
     for (const { seconds } of runs) {
       expect(seconds).toBeGreaterThan(6.3 * 0.8);
       expect(seconds).toBeLessThan(6.8 * 1.2);
     }
   });
 
-  it("goes never above 38 pods that are not terminating, never below 23 ready ones", () => {
+  it("never has more than 38 non-terminating pods or fewer than 23 Ready pods", () => {
     for (const { active, readyMin } of runs) {
       expect(active).toBeLessThanOrEqual(38);
       expect(readyMin).toBeGreaterThanOrEqual(23);
     }
   });
 
-  it("begins with 15 new pods: 8 of surge and 7 for the old ones deleted", () => {
+  it("starts with 15 new pods, 8 for the surge and 7 for the deleted old pods", () => {
     for (const { firstWave } of runs) expect(Math.abs(firstWave - 15)).toBeLessThanOrEqual(1);
   });
 });

@@ -8,7 +8,7 @@ function alive(harness: Harness) {
 }
 
 describe("the StatefulSet controller", () => {
-  it("starts pods one after another, each when the one before is Ready", () => {
+  it("starts each pod when the previous one is Ready", () => {
     const harness = new Harness({ objects: [statefulSet("db", 3)] }).start();
     harness.runFor(20 * SECOND);
     const [first, second, third] = harness.store.pods;
@@ -17,7 +17,7 @@ describe("the StatefulSet controller", () => {
     expect(third?.createdUs).toBeGreaterThan(second?.readyUs ?? Number.POSITIVE_INFINITY);
   });
 
-  it("starts them together where the set is Parallel", () => {
+  it("starts all pods together with podManagementPolicy Parallel", () => {
     const harness = new Harness({
       objects: [statefulSet("db", 3, { podManagementPolicy: "Parallel" })],
     }).start();
@@ -25,7 +25,7 @@ describe("the StatefulSet controller", () => {
     expect(alive(harness)).toHaveLength(3);
   });
 
-  it("leaves an ordinal empty while its old object is there, and fills it within 100 ms after that is gone", () => {
+  it("creates no replacement while the old pod object exists, and creates it within 100 ms after that is gone", () => {
     const harness = new Harness({ objects: [statefulSet("db", 2)] }).start();
     harness.runFor(20 * SECOND);
     const pod = harness.store.pod(1);
@@ -40,7 +40,7 @@ describe("the StatefulSet controller", () => {
     expect(harness.store.pods[2]?.createdUs).toBeLessThan(goneUs + 100 * MILLISECOND);
   });
 
-  it("updates the pods from its partition on, and brings the others back from the old template", () => {
+  it("updates the pods at or above the partition, and recreates the others from the old template", () => {
     const harness = new Harness({ objects: [statefulSet("db", 4, { partition: 2 })] }).start();
     harness.runFor(MINUTE);
     harness.write({ type: "newRevision", kind: "StatefulSet", id: 0 });
@@ -60,7 +60,7 @@ describe("the StatefulSet controller", () => {
   it.each([
     ["a RollingUpdate that says nothing more: from the old template", undefined, 1],
     ["a partition of 0, which is the default: from the new one", 0, 2],
-  ] as const)("replaces a pod that is lost before the update has reached it, with %s", (_, partition, revision) => {
+  ] as const)("recreates a pod that is lost before the update has reached it from %s", (_, partition, revision) => {
     const { partition: _without, ...object } = statefulSet("db", 3, { minReadySeconds: 30 });
     const given = partition === undefined ? object : { ...object, partition };
     const harness = new Harness({ objects: [given] }).start();
@@ -72,7 +72,7 @@ describe("the StatefulSet controller", () => {
     expect(alive(harness).at(-1)).toMatchObject({ ordinal: 0, incarnation: 1, revision });
   });
 
-  it("waits for each pod until it was Ready for minReadySeconds, at the start and in an update", () => {
+  it("waits until each pod has been Ready for minReadySeconds, both at creation and in an update", () => {
     const harness = new Harness({ objects: [statefulSet("db", 3, { minReadySeconds: 60 })] }).start();
     harness.runFor(10 * MINUTE);
     const startedUs = harness.store.pods.map(({ createdUs }) => createdUs);
@@ -83,7 +83,8 @@ describe("the StatefulSet controller", () => {
       expect(times).toHaveLength(3);
       for (const nth of [1, 2]) {
         const gap = ((times[nth] ?? 0) - (times[nth - 1] ?? 0)) / SECOND;
-        // 2 s to Ready and 60 s more; in the update the old pod needs a second to end.
+        // A pod takes 2 s to become Ready and 60 s more to become available. In the update, the old pod also
+        // takes 1 s to terminate.
         expect(gap).toBeGreaterThan(62);
         expect(gap).toBeLessThan(64);
       }
@@ -112,12 +113,12 @@ describe("the StatefulSet controller", () => {
     alive(harness).filter((pod) => pod.ready && pod.deletingUs < 0).length;
 
   it.each([
-    // 6 pods: 2 at a time; 50 % are 3; 10 % are none, which counts as 1.
+    // Of 6 pods, 50 % is 3, and 10 % rounds down to 0, which counts as 1.
     ["OrderedReady", { absolute: 2 }, 2, [5, 4, 3, 2, 1, 0]],
     ["OrderedReady", { percent: 50 }, 3, [5, 4, 3, 2, 1, 0]],
     ["OrderedReady", { percent: 10 }, 1, [5, 4, 3, 2, 1, 0]],
     ["Parallel", { absolute: 2 }, 2, [5, 4, 3, 2, 1, 0]],
-  ] as const)("takes up to maxUnavailable pods at a time with the feature gate: %s, %j", (podManagementPolicy, maxUnavailable, most, order) => {
+  ] as const)("updates up to maxUnavailable pods at a time with the feature gate: %s, %j", (podManagementPolicy, maxUnavailable, most, order) => {
     const object = statefulSet("db", 6, { podManagementPolicy, maxUnavailable });
     const harness = new Harness({ objects: [object], maxUnavailableStatefulSet: true }).start();
     harness.runFor(MINUTE);
@@ -134,7 +135,7 @@ describe("the StatefulSet controller", () => {
     expect(fewest).toBe(6 - most);
   });
 
-  it("counts a pod that is gone anyway, and leaves those below the partition", () => {
+  it("counts an already unavailable pod against maxUnavailable, and does not update pods below the partition", () => {
     const object = statefulSet("db", 5, {
       podManagementPolicy: "Parallel",
       maxUnavailable: { absolute: 2 },
@@ -146,7 +147,7 @@ describe("the StatefulSet controller", () => {
       maxUnavailableStatefulSet: true,
     }).start();
     harness.runFor(MINUTE);
-    // db-0 takes long to end, on a node that says nothing: one of the two is used up.
+    // db-0 is stuck terminating on an unresponsive node, which uses up one of the two allowed.
     harness.silentNodes.add(harness.store.pod(0).node);
     harness.write({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND });
     harness.runFor(SECOND);
@@ -161,7 +162,7 @@ describe("the StatefulSet controller", () => {
     expect(deleted).toEqual([4, 3, 2]);
   });
 
-  it("goes one by one without the feature gate, whatever maxUnavailable says", () => {
+  it("updates one pod at a time without the feature gate, regardless of maxUnavailable", () => {
     const harness = new Harness({ objects: [statefulSet("db", 4, { maxUnavailable: { absolute: 3 } })] });
     harness.start().runFor(MINUTE);
     let fewest = 4;
@@ -173,7 +174,7 @@ describe("the StatefulSet controller", () => {
     expect(fewest).toBe(3);
   });
 
-  it("waits for somebody to delete the pods where the update strategy is OnDelete", () => {
+  it("updates a pod only when it is deleted with the OnDelete strategy", () => {
     const harness = new Harness({ objects: [statefulSet("db", 2, { updateStrategy: "OnDelete" })] }).start();
     harness.runFor(20 * SECOND);
     harness.write({ type: "newRevision", kind: "StatefulSet", id: 0 });
@@ -186,7 +187,7 @@ describe("the StatefulSet controller", () => {
     );
   });
 
-  it("never has two pods of one ordinal, and fills every ordinal in the end, whatever happens", () => {
+  it("never has two pods of one ordinal and eventually fills every ordinal, under random operations", () => {
     const step = fc.record({
       kind: fc.constantFrom("scale", "delete", "fail", "update", "leader"),
       number: fc.nat(6),

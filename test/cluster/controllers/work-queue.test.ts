@@ -18,7 +18,7 @@ function queueIn(harness: Harness) {
 }
 
 describe("a work queue", () => {
-  it("syncs a key once for all events that come before its sync", () => {
+  it("syncs a key once for all additions before its sync", () => {
     const harness = new Harness({ syncUs: constant(10 * MILLISECOND) });
     const { queue, syncs } = queueIn(harness);
     queue.add(7);
@@ -31,7 +31,7 @@ describe("a work queue", () => {
     ]);
   });
 
-  it("gives a key to one worker at a time, and to the next one after the first is done", () => {
+  it("gives a key to only one worker at a time", () => {
     const harness = new Harness();
     const { queue, syncs } = queueIn(harness);
     queue.add(1);
@@ -44,7 +44,7 @@ describe("a work queue", () => {
     expect(syncs).toHaveLength(2);
   });
 
-  it("has five workers: a sixth key waits until one of them is done, first come first served", () => {
+  it("has five workers, and further keys wait for them in FIFO order", () => {
     const harness = new Harness();
     const { queue, syncs } = queueIn(harness);
     for (let key = 0; key < 8; key++) queue.add(key);
@@ -55,7 +55,7 @@ describe("a work queue", () => {
     expect(syncs.map(({ key }) => key)).toEqual([0, 1, 2, 3, 4, 5, 6]);
   });
 
-  it("tries a failed key again after 5 ms, doubling, at most 1000 s apart, and from 5 ms after a success", () => {
+  it("retries a failed key after 5 ms, doubling up to 1000 s, and resets the back-off after a success", () => {
     const harness = new Harness({ syncUs: constant(0) });
     const gaps: number[] = [];
     let last = 0;
@@ -78,7 +78,7 @@ describe("a work queue", () => {
     expect(gaps.slice(-2)).toEqual([0, 5_000]);
   });
 
-  it("forgets keys, timers and running syncs when its process dies", () => {
+  it("drops keys, timers and running syncs when its process ends", () => {
     const harness = new Harness();
     const { queue, syncs } = queueIn(harness);
     queue.add(1);
@@ -95,7 +95,7 @@ describe("a work queue", () => {
 });
 
 describe("expectations", () => {
-  it("hold an owner back until each creation and deletion was seen, or five minutes have gone by", () => {
+  it("are unsatisfied until each creation and deletion is observed, or five minutes have passed", () => {
     let now = 0;
     const expectations = new Expectations(() => now);
     expectations.expectCreations(1, 2);
@@ -117,7 +117,7 @@ describe("expectations", () => {
 });
 
 describe("an event recorder", () => {
-  it("sends one Event at a time, and 25 for one object", () => {
+  it("sends one Event at a time, and at most 25 per object", () => {
     const waiting: ((outcome: RequestOutcome) => void)[] = [];
     let sent = 0;
     const recorder = new EventRecorder({

@@ -1,4 +1,7 @@
-/** Every rule is broken on purpose: a running cluster's records are changed behind its back, and the next look must say so. */
+/**
+ * Violates each invariant on purpose, by changing a running cluster's records directly, and expects the next
+ * check to fail.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
@@ -10,21 +13,21 @@ import { clusterOf, studyOf } from "../scenarios.js";
 
 type Loose<Record> = { -readonly [Field in keyof Record]: Record[Field] };
 
-interface Bench {
+interface Fixture {
   readonly cluster: Cluster;
-  /** A pod of the workload. */
+  /** Returns a pod of the workload. */
   pod(workload: string): Loose<PodRecord>;
-  /** The store says that this has changed. */
-  tell(change: ApiChange): void;
+  /** Notifies the invariant checks of a change, as the store would. */
+  emit(change: ApiChange): void;
   later(us: Micros): void;
-  look(): void;
-  /** What the parts answer from now on. */
-  readonly lies: {
+  check(): void;
+  /** Values that the checks receive instead of the components' real answers. */
+  readonly overrides: {
     memberUp?: boolean;
     leaders?: number[];
     onNetwork?: boolean;
     serving?: boolean;
-    /** Of all pods; of all requests. */
+    /** `place` and `allocations` apply to all pods, and `share` applies to all Services. */
     place?: number;
     allocations?: number;
     connected?: (a: number, b: number) => boolean;
@@ -67,24 +70,27 @@ spec:
   },
 );
 
-function bench(): Bench {
+function fixture(): Fixture {
   const { cluster } = clusterOf(STUDY, 0, false);
   cluster.sim.run(2 * MINUTE);
   const { store, etcd, network, api, kubelets, traffic } = cluster;
   let now = cluster.sim.now;
   let revision = store.revision;
   const listeners: ((change: ApiChange) => void)[] = [];
-  const lies: Bench["lies"] = {};
-  // The real parts, but for what a test makes them say.
-  const over = <Thing extends object>(thing: Thing, own: Partial<Record<string, unknown>>): Thing =>
-    new Proxy(thing, {
+  const overrides: Fixture["overrides"] = {};
+  // Wraps a real component and overrides some of its members.
+  const overriding = <Component extends object>(
+    component: Component,
+    own: Partial<Record<string, unknown>>,
+  ): Component =>
+    new Proxy(component, {
       get: (target, key) => {
         if (typeof key === "string" && key in own) return own[key];
         const value: unknown = Reflect.get(target, key, target);
         return typeof value === "function" ? value.bind(target) : value;
       },
     });
-  const fakeStore = over(store, {
+  const fakeStore = overriding(store, {
     listen: (listener: (change: ApiChange) => void) => listeners.push(listener),
   });
   Object.defineProperty(fakeStore, "revision", { get: () => revision });
@@ -93,58 +99,58 @@ function bench(): Bench {
     store: new Proxy(fakeStore, {
       get: (target, key) => (key === "revision" ? revision : Reflect.get(target, key)),
     }),
-    // Raft's own rules need a look from the first event on; they are broken in test/raft.
-    etcd: over(etcd, {
-      memberUp: (member: number) => lies.memberUp ?? etcd.memberUp(member),
+    // Raft's invariants must observe every event from the start, so they are violated in test/raft instead.
+    etcd: overriding(etcd, {
+      memberUp: (member: number) => overrides.memberUp ?? etcd.memberUp(member),
       nodes: () => [],
     }),
     elections: [cluster.controllerElection, cluster.schedulerElection].map((election) =>
-      over(election, { leaders: () => lies.leaders ?? election.leaders() }),
+      overriding(election, { leaders: () => overrides.leaders ?? election.leaders() }),
     ),
     now: () => now,
     pods: {
-      addresses: over(kubelets.addresses, {
-        offsetOf: (pod: PodRecord) => lies.place ?? kubelets.addresses.offsetOf(pod),
-        allocationsOf: (pod: PodRecord) => lies.allocations ?? kubelets.addresses.allocationsOf(pod),
+      addresses: overriding(kubelets.addresses, {
+        offsetOf: (pod: PodRecord) => overrides.place ?? kubelets.addresses.offsetOf(pod),
+        allocationsOf: (pod: PodRecord) => overrides.allocations ?? kubelets.addresses.allocationsOf(pod),
       }),
-      routes: over(traffic.outcomes.routes, {
+      routes: overriding(traffic.outcomes.routes, {
         connected: (a: number, b: number) =>
-          lies.connected?.(a, b) ?? traffic.outcomes.routes.connected(a, b),
+          overrides.connected?.(a, b) ?? traffic.outcomes.routes.connected(a, b),
       }),
     },
     parts: {
-      traffic: over(traffic, {
-        successRate: (service: number) => lies.share ?? traffic.successRate(service),
-        entriesOf: (home: number) => lies.entries ?? traffic.entriesOf(home),
+      traffic: overriding(traffic, {
+        successRate: (service: number) => overrides.share ?? traffic.successRate(service),
+        entriesOf: (home: number) => overrides.entries ?? traffic.entriesOf(home),
       }),
-      network: over(network, {
-        nodeOnNetwork: (node: number) => lies.onNetwork ?? network.nodeOnNetwork(node),
+      network: overriding(network, {
+        nodeOnNetwork: (node: number) => overrides.onNetwork ?? network.nodeOnNetwork(node),
       }),
-      api: over(api, {
-        onDispatch: (listener: Bench["lies"]["dispatch"]) => {
-          if (listener !== undefined) lies.dispatch = listener;
+      api: overriding(api, {
+        onDispatch: (listener: Fixture["overrides"]["dispatch"]) => {
+          if (listener !== undefined) overrides.dispatch = listener;
         },
       }),
-      kubelets: { isServing: (pod) => lies.serving ?? kubelets.isServing(pod) },
+      kubelets: { isServing: (pod) => overrides.serving ?? kubelets.isServing(pod) },
     },
   });
   invariants.check();
   return {
     cluster,
-    lies,
+    overrides,
     pod: (workload) => {
       const found = [...store.livePods].find((pod) => pod.workload.endsWith(`/${workload}`));
       if (found === undefined) throw new Error(`${workload} has a pod`);
       return found;
     },
-    tell: (change) => {
+    emit: (change) => {
       revision++;
       for (const listener of listeners) listener(change);
     },
     later: (us) => {
       now += us;
     },
-    look: () => invariants.check(),
+    check: () => invariants.check(),
     skipRevision: () => {
       revision++;
     },
@@ -154,207 +160,207 @@ function bench(): Bench {
 const taint = (key: string) =>
   ({ key: `node.kubernetes.io/${key}`, value: "", effect: "NoExecute" }) as const;
 
-/** By the number of the rule in the list that the model is held to. */
-const BREAKS: readonly (readonly [rule: string, broken: (bench: Bench) => void, says: RegExp])[] = [
+/** Each case has a description, an action that violates an invariant, and the expected message. */
+const VIOLATIONS: readonly (readonly [rule: string, broken: (fixture: Fixture) => void, says: RegExp])[] = [
   [
     "1: a revision is left out",
-    ({ pod, tell, skipRevision }) => {
+    ({ pod, emit, skipRevision }) => {
       skipRevision();
-      tell({ type: "podStatus", pod: pod("web") });
+      emit({ type: "podStatus", pod: pod("web") });
     },
     /revisions grow by one/,
   ],
   [
     "3: a write without a majority",
-    ({ lies, look, later, pod, tell }) => {
-      lies.memberUp = false;
-      look();
+    ({ overrides, check, later, pod, emit }) => {
+      overrides.memberUp = false;
+      check();
       later(5 * SECOND);
-      tell({ type: "podStatus", pod: pod("web") });
+      emit({ type: "podStatus", pod: pod("web") });
     },
     /nothing is written while etcd has no majority/,
   ],
   [
     "4: two leaders",
-    ({ lies, look }) => {
-      lies.leaders = [0, 1];
-      look();
+    ({ overrides, check }) => {
+      overrides.leaders = [0, 1];
+      check();
     },
     /at most one active leader/,
   ],
   [
     "5: an identity twice",
-    ({ pod, tell }) => tell({ type: "podAdded", pod: pod("web") }),
+    ({ pod, emit }) => emit({ type: "podAdded", pod: pod("web") }),
     /identity is used once/,
   ],
   [
     "5: bound twice",
-    ({ pod, tell }) => tell({ type: "podBound", pod: { ...pod("web"), id: pod("web").id } }),
+    ({ pod, emit }) => emit({ type: "podBound", pod: { ...pod("web"), id: pod("web").id } }),
     /nodeName is set at most once|bound/,
   ],
   [
     "6: bound in spite of a taint",
-    ({ pod, tell, cluster, later }) => {
+    ({ pod, emit, cluster, later }) => {
       const own = pod("web");
       Object.assign(cluster.store.node(own.node), { taints: [{ ...taint("x"), effect: "NoSchedule" }] });
-      tell({ type: "nodeTaints", node: own.node });
+      emit({ type: "nodeTaints", node: own.node });
       later(MINUTE);
-      tell({ type: "podBound", pod: { ...own, id: 1_000 } });
+      emit({ type: "podBound", pod: { ...own, id: 1_000 } });
     },
     /whose taint node.kubernetes.io\/x it does not tolerate/,
   ],
   [
     "7: a host port twice",
-    ({ pod, tell }) => tell({ type: "podBound", pod: { ...pod("edge"), id: 1_000, name: "other" } }),
+    ({ pod, emit }) => emit({ type: "podBound", pod: { ...pod("edge"), id: 1_000, name: "other" } }),
     /have host port 80/,
   ],
   [
     "8: an ordinal runs twice",
-    ({ tell, cluster, lies }) => {
-      lies.serving = true;
+    ({ emit, cluster, overrides }) => {
+      overrides.serving = true;
       const [first, second] = cluster.store.pods.filter(({ owner }) => owner.kind === "StatefulSet");
       if (first === undefined || second === undefined) throw new Error("db has two pods");
       Object.assign(second, { ordinal: first.ordinal, node: (first.node + 1) % 3 });
       const now = cluster.sim.now;
-      tell({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: now }) });
+      emit({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: now }) });
     },
     /runs twice/,
   ],
   [
     "9: a volume on two nodes",
-    ({ tell, cluster, lies }) => {
-      lies.serving = true;
+    ({ emit, cluster, overrides }) => {
+      overrides.serving = true;
       const [first, second] = cluster.store.pods.filter(({ owner }) => owner.kind === "StatefulSet");
       if (first === undefined || second === undefined) throw new Error("db has two pods");
       Object.assign(second, { node: (first.node + 1) % 3 });
-      tell({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: cluster.sim.now }) });
+      emit({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: cluster.sim.now }) });
     },
     /is attached to two nodes/,
   ],
   [
     "10: an endpoint that is not Ready",
-    ({ pod, tell, later }) => {
+    ({ pod, emit, later }) => {
       const own = pod("web");
       Object.assign(own, { ready: false });
       later(MINUTE + 2 * MINUTE);
-      tell({ type: "endpoints", service: 0, pods: [own.id] });
+      emit({ type: "endpoints", service: 0, pods: [own.id] });
     },
     /has not been Ready for long/,
   ],
   [
     "11: both NoExecute taints",
-    ({ tell, cluster, later, look }) => {
+    ({ emit, cluster, later, check }) => {
       Object.assign(cluster.store.node(0), { taints: [taint("not-ready"), taint("unreachable")] });
-      tell({ type: "nodeTaints", node: 0 });
-      look();
+      emit({ type: "nodeTaints", node: 0 });
+      check();
       later(MINUTE);
-      look();
+      check();
     },
     /exclude each other/,
   ],
   [
     "12: nodes given up all at once",
-    ({ tell, cluster }) => {
+    ({ emit, cluster }) => {
       for (const node of [0, 1]) {
         Object.assign(cluster.store.node(node), { taints: [taint("unreachable")] });
-        tell({ type: "nodeTaints", node });
+        emit({ type: "nodeTaints", node });
       }
     },
     /given up one after the other/,
   ],
   [
     "13: evicted too early",
-    ({ pod, tell, cluster, later }) => {
+    ({ pod, emit, cluster, later }) => {
       const own = pod("web");
       Object.assign(cluster.store.node(own.node), { taints: [taint("unreachable")] });
-      tell({ type: "nodeTaints", node: own.node });
+      emit({ type: "nodeTaints", node: own.node });
       later(100 * SECOND);
-      tell({ type: "podDeleting", pod: Object.assign(own, { disruptionReason: "DeletionByTaintManager" }) });
+      emit({ type: "podDeleting", pod: Object.assign(own, { disruptionReason: "DeletionByTaintManager" }) });
     },
     /before its toleration has run out/,
   ],
   [
     "14: evicted against its budget",
-    ({ pod, tell, cluster }) => {
+    ({ pod, emit, cluster }) => {
       const gone = { deletingUs: cluster.sim.now, disruptionReason: "EvictionByEvictionAPI" };
-      tell({ type: "podDeleting", pod: Object.assign(pod("web"), gone) });
+      emit({ type: "podDeleting", pod: Object.assign(pod("web"), gone) });
     },
     /is evicted though web wants 2 and has 1/,
   ],
   [
     "15: more pods than size and surge",
-    ({ pod, tell, cluster, look, later }) => {
+    ({ pod, emit, cluster, check, later }) => {
       Object.assign(cluster.store.deployments[0] ?? {}, { replicas: 0 });
-      tell({ type: "podAdded", pod: { ...pod("web"), id: 1_000 } });
-      look();
+      emit({ type: "podAdded", pod: { ...pod("web"), id: 1_000 } });
+      check();
       later(3 * MINUTE);
-      look();
+      check();
     },
     /keeps more pods than its size and surge/,
   ],
   [
     "16: taken off while it runs",
-    ({ pod, tell }) => {
+    ({ pod, emit }) => {
       // With a deletion that gives it time, as every orderly one.
       Object.assign(pod("web"), { gracePeriodUs: 30 * SECOND });
-      tell({ type: "podRemoved", pod: pod("web") });
+      emit({ type: "podRemoved", pod: pod("web") });
     },
     /is taken off while its containers run/,
   ],
   [
     "17: restarts without a pause",
-    ({ pod, tell, later }) => {
+    ({ pod, emit, later }) => {
       for (const restarts of [5, 6]) {
         later(SECOND);
-        tell({ type: "podStatus", pod: Object.assign(pod("web"), { restarts }) });
+        emit({ type: "podStatus", pod: Object.assign(pod("web"), { restarts }) });
       }
     },
     /keeps to the back-off/,
   ],
   [
     "18: a phase that was for good",
-    ({ pod, tell }) => {
+    ({ pod, emit }) => {
       for (const phase of ["Failed", "Running"] as const)
-        tell({ type: "podStatus", pod: Object.assign(pod("web"), { phase, ready: false }) });
+        emit({ type: "podStatus", pod: Object.assign(pod("web"), { phase, ready: false }) });
     },
     /phase Failed is for good/,
   ],
   [
     "20: a Job that forgets",
-    ({ pod, tell, cluster }) => {
+    ({ pod, emit, cluster }) => {
       for (const succeeded of [2, 1]) {
         Object.assign(cluster.store.jobs[0] ?? {}, { succeeded });
-        tell({ type: "podStatus", pod: pod("sums") });
+        emit({ type: "podStatus", pod: pod("sums") });
       }
     },
     /stays counted/,
   ],
   [
     "21: a watcher hears of what never was",
-    ({ pod, lies }) => lies.dispatch?.(0, { type: "podStatus", pod: pod("web") }),
+    ({ pod, overrides }) => overrides.dispatch?.(0, { type: "podStatus", pod: pod("web") }),
     /hears what the store has done/,
   ],
   [
     "22: a node speaks across a cut",
-    ({ pod, tell, lies, look, later, cluster }) => {
-      lies.onNetwork = false;
-      look();
+    ({ pod, emit, overrides, check, later, cluster }) => {
+      overrides.onNetwork = false;
+      check();
       later(MINUTE);
       const atUs = cluster.sim.now + MINUTE;
-      tell({ type: "podStatus", pod: Object.assign(pod("web"), { readyChangedUs: atUs }) });
+      emit({ type: "podStatus", pod: Object.assign(pod("web"), { readyChangedUs: atUs }) });
     },
     /called Ready by a node that reaches nobody/,
   ],
 ];
 
-/** True, false, true, … */
+/** Returns a function that alternates between true and false. */
 function everyOther(): () => boolean {
   let asked = 0;
   return () => asked++ % 2 === 0;
 }
 
-/** Rules of the pods' network and of the users' way, each with a lie that breaks it. */
-const LIES: readonly (readonly [rule: string, lie: Bench["lies"], says: RegExp])[] = [
+/** Invariants of the pod network and the request path, each with an override that violates it. */
+const OVERRIDE_CASES: readonly (readonly [rule: string, lie: Fixture["overrides"], says: RegExp])[] = [
   ["an address for two pods", { place: 7 }, /every pod has an address of its own/],
   ["an address for a container", { allocations: 2 }, /addresses are given to pods, not to containers/],
   [
@@ -371,28 +377,28 @@ const LIES: readonly (readonly [rule: string, lie: Bench["lies"], says: RegExp])
   ],
 ];
 
-describe("a rule of the way of a request that is broken", () => {
-  it.each(LIES)("is caught: %s", (_, lie, says) => {
-    const own = bench();
-    Object.assign(own.lies, lie);
+describe("a violated network or traffic invariant", () => {
+  it.each(OVERRIDE_CASES)("is caught: %s", (_, override, message) => {
+    const own = fixture();
+    Object.assign(own.overrides, override);
     Object.assign(own.cluster.kubelets.addresses, { changes: -2 });
-    expect(() => own.look()).toThrow(says);
+    expect(() => own.check()).toThrow(message);
   });
 });
 
-it("two containers of a running pod on one port are caught", () => {
-  const own = bench();
+it("two containers of a running pod that use the same port are caught", () => {
+  const own = fixture();
   const pod = own.pod("web");
   const { template } = pod;
   const containers = template.spec.containers.flatMap((one) => [one, { ...one, name: "other" }]);
   Object.assign(pod, { template: { ...template, spec: { ...template.spec, containers } } });
   Object.assign(own.cluster.kubelets.addresses, { changes: -2 });
-  expect(() => own.look()).toThrow(/share one address and its ports/);
+  expect(() => own.check()).toThrow(/share one address and its ports/);
 });
 
-describe("an invariant that is broken", () => {
-  it.each(BREAKS)("is caught: %s", (_, broken, says) => {
-    const own = bench();
-    expect(() => broken(own)).toThrow(says);
+describe("a violated invariant", () => {
+  it.each(VIOLATIONS)("is caught: %s", (_, violate, message) => {
+    const own = fixture();
+    expect(() => violate(own)).toThrow(message);
   });
 });

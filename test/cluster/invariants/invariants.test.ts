@@ -1,4 +1,4 @@
-/** The invariants on runs that begin with pods, bound and overcommitted as a snapshot may bring them. */
+/** The invariants in runs that start with bound pods, which may overcommit their nodes as in a snapshot. */
 import { describe, expect, it } from "vitest";
 import { clusterOf, studyOf } from "../scenarios.js";
 
@@ -10,7 +10,7 @@ spec: { ${more}containers: [{ name: c, image: c, resources: { requests: { cpu: $
 `;
 
 describe("the invariants", () => {
-  it("hold from the first event of a run that begins with pods, even on a node that its pods overcommit", () => {
+  it("hold from the first event of a run that starts with pods, even on an overcommitted node", () => {
     const study = studyOf(
       `
 apiVersion: seatrial.dev/v1alpha1

@@ -1,4 +1,6 @@
-/** What probes make of an application's start, by hand from pkg/kubelet/prober. */
+/**
+ * Probe outcomes during an application's start. The expected values are worked out from pkg/kubelet/prober.
+ */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { podProbeOutcome } from "../../../src/cluster/kubelets/container-probes.js";
@@ -25,8 +27,11 @@ function container(probes: Probes): Container {
   };
 }
 
-/** Admitted at 0, started at 4 s, seen at 4.5 s; the application answers so many seconds after its start. */
-function verdict(containers: readonly Probes[], listening: number): readonly [ready: number, killed: number] {
+/**
+ * The pod is admitted at 0 s, started at 4 s and observed at 4.5 s. The application responds `listening`
+ * seconds after the start.
+ */
+function outcome(containers: readonly Probes[], listening: number): readonly [ready: number, killed: number] {
   const start = { admittedUs: 0, startedUs: 4 * SECOND, seenUs: 4.5 * SECOND };
   const { readyUs, killedUs } = podProbeOutcome(containers.map(container), {
     ...start,
@@ -37,7 +42,7 @@ function verdict(containers: readonly Probes[], listening: number): readonly [re
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-describe("a pod that starts", () => {
+describe("a starting pod", () => {
   it.each([
     ["without probes is Ready as soon as it is seen running, though nobody answers yet", [{}], 30, 4.5],
     [
@@ -73,22 +78,22 @@ describe("a pod that starts", () => {
       9,
     ],
   ] as const)("%s", (_, containers, listening, ready) => {
-    expect(verdict(containers, listening)).toEqual([ready, NEVER]);
+    expect(outcome(containers, listening)).toEqual([ready, NEVER]);
   });
 
-  it("is killed by a liveness probe that fails often enough before the application answers", () => {
+  it("is killed by a liveness probe that reaches its failure threshold before the application responds", () => {
     const hasty = { livenessProbe: { periodSeconds: 5, failureThreshold: 2 } };
-    // Asked at 5 and 10 s of the pod.
-    expect(verdict([hasty], 5.9)).toEqual([4.5, NEVER]);
-    expect(verdict([hasty], 6.1)).toEqual([4.5, 10]);
+    // The probe runs 5 s and 10 s after the pod's admission.
+    expect(outcome([hasty], 5.9)).toEqual([4.5, NEVER]);
+    expect(outcome([hasty], 6.1)).toEqual([4.5, 10]);
     const patient = { livenessProbe: { periodSeconds: 5, failureThreshold: 2, initialDelaySeconds: 20 } };
-    expect(verdict([patient], 20)).toEqual([4.5, NEVER]);
-    expect(verdict([patient], 26.5)).toEqual([4.5, 30]);
+    expect(outcome([patient], 20)).toEqual([4.5, NEVER]);
+    expect(outcome([patient], 26.5)).toEqual([4.5, 30]);
   });
 
-  it("is spared by the liveness probe while its startup probe waits, and killed when that gives up", () => {
+  it("is protected from its liveness probe by its startup probe, and killed if that reaches its failure threshold", () => {
     const slow = { startupProbe: { failureThreshold: 6 }, livenessProbe: { periodSeconds: 1 } };
-    expect(verdict([slow], 55)).toEqual([60, NEVER]);
-    expect(verdict([slow], 57)).toEqual([NEVER, 60]);
+    expect(outcome([slow], 55)).toEqual([60, NEVER]);
+    expect(outcome([slow], 57)).toEqual([NEVER, 60]);
   });
 });

@@ -1,4 +1,4 @@
-/** A registry that stands in a centre, and what nodes have of its images. */
+/** Image pulls from a registry that runs in one centre. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -40,32 +40,32 @@ spec: { replicas: 1, selector: { matchLabels: { app: web } }, template: { metada
   return { cluster, ready, rows };
 }
 
-describe("a registry in a centre of its own", () => {
-  it("is needed once by each node: while it is gone, pods start only where their image is", () => {
-    const { cluster: own, ready, rows } = cluster("shop/web:1.2");
+describe("a registry in its own centre", () => {
+  it("is needed once per node, so during an outage pods start only on nodes that have their image", () => {
+    const { cluster: simulated, ready, rows } = cluster("shop/web:1.2");
     expect(ready(4)).toBe(1);
-    const [first] = own.store.livePods;
-    // Spread over both nodes, so that half of them stand where the image is not.
+    const [first] = simulated.store.livePods;
+    // The pods are spread over both nodes, so half of them are on the node without the image.
     expect(ready(14)).toBe(2);
-    expect([...own.store.livePods].filter((pod) => pod.ready).every(({ node }) => node === first?.node)).toBe(
-      true,
-    );
+    expect(
+      [...simulated.store.livePods].filter((pod) => pod.ready).every(({ node }) => node === first?.node),
+    ).toBe(true);
     expect(ready(21)).toBe(4);
     expect(rows()).toMatchObject([
       { of: "deployment/default/web", amount: expect.any(Number), detail: "hub" },
     ]);
   });
 
-  it("is asked at every start for an image without a fixed tag", () => {
+  it("is contacted on every start for an image without a fixed tag", () => {
     const { ready } = cluster("shop/web");
     expect([ready(4), ready(14), ready(21)]).toEqual([1, 1, 4]);
   });
 
-  it("gives a node one image at a time, and the same image once", () => {
-    const { cluster: own, ready } = cluster("shop/web:1.2");
+  it("serves a node one image at a time, and each image only once", () => {
+    const { cluster: simulated, ready } = cluster("shop/web:1.2");
     ready(1);
-    const [pod] = own.store.livePods;
-    const startedUs = own.kubelets.startedUs(pod as NonNullable<typeof pod>);
+    const [pod] = simulated.store.livePods;
+    const startedUs = simulated.kubelets.startedUs(pod as NonNullable<typeof pod>);
     expect(startedUs).toBeGreaterThan(22_000_000);
     expect(startedUs).toBeLessThan(24_000_000);
   });

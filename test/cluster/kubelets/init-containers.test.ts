@@ -4,8 +4,9 @@ import { sidecarsTerminationUs } from "../../../src/cluster/kubelets/termination
 import type { Container, Probe } from "../../../src/kube/api/objects.js";
 import { NodeHarness } from "../node-harness.js";
 
-// In the harness sandbox, pull and each container's start take 0.5 s, an init container works 3 s, an application needs 0.5 s
-// until it answers and 1 s to end. A watch takes 3 ms, a status 8 ms more.
+// In the harness, the sandbox, the image pull and each container start take 0.5 s, and an init container runs
+// for 3 s. An application takes 0.5 s to respond and 1 s to terminate. A watch event takes 3 ms and a status
+// write another 8 ms.
 const container = (name: string, more: Partial<Container> = {}): Container => {
   return { name, image: name, resources: { requests: {}, limits: {} }, ports: [], ...more };
 };
@@ -18,16 +19,16 @@ const probe = (more: Partial<Probe>): Probe => {
 const web = [container("web")];
 
 describe("init containers", () => {
-  it("run one after the other before the pod's own, which are Pending meanwhile", () => {
+  it("run one after another before the regular containers, while the pod is Pending", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0, { initContainers: [container("fetch"), container("migrate")], containers: web });
     harness.run(20);
-    // 1 s of sandbox and pull, twice 3.5 s, and 0.5 s for the container.
+    // 1 s for the sandbox and the pull, 3.5 s for each init container, and 0.5 s for the regular container.
     expect(harness.when("podStatus p0")).toEqual([8.511]);
     expect(harness.when("podStatus p0 on 0 Running ready")).toEqual([8.511]);
   });
 
-  it("do not run again when a container is restarted, but in a new sandbox", () => {
+  it("run again in a new sandbox, but not when a container restarts", () => {
     const starts = (withSandbox: boolean): number[] => {
       const harness = new NodeHarness({ zones: [1] });
       const pod = harness.pod(0, { initContainers: [container("fetch")], containers: web });
@@ -38,11 +39,11 @@ describe("init containers", () => {
       return moments;
     };
     expect(starts(false)).toEqual([5.503, 11]);
-    // The container of before has its second to end, in its old sandbox.
+    // The old container first takes 1 s to terminate.
     expect(starts(true)).toEqual([5.503, 16.5]);
   });
 
-  it("have to end when their pod is deleted", () => {
+  it("are terminated when their pod is deleted", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0, { initContainers: [container("migrate")], containers: web });
     harness.at(3, () => harness.apply({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND }));
@@ -52,20 +53,21 @@ describe("init containers", () => {
 });
 
 describe("sidecars", () => {
-  it("hold up the next step until they have started, with a startup probe until that has succeeded", () => {
+  it("delay the next step until they have started, or until their startup probe has succeeded", () => {
     const running = (more: Partial<Container>): readonly number[] => {
       const harness = new NodeHarness({ zones: [1] });
       harness.pod(0, { initContainers: [sidecar("proxy", more), container("fetch")], containers: web });
       harness.run(40);
       return harness.when("podStatus p0 on 0 Running ready");
     };
-    // 1 s, 0.5 s for the sidecar, 3.5 s for the init container, 0.5 s.
+    // 1 s for the sandbox and the pull, 0.5 s for the sidecar, 3.5 s for the init container, and 0.5 s for
+    // the regular container.
     expect(running({})).toEqual([5.511]);
-    // It answers at 2.003 s and is asked at ticks of 10 s since 0.003 s.
+    // The sidecar responds from 2.003 s on, and is probed every 10 s counting from 0.003 s.
     expect(running({ startupProbe: probe({}) })).toEqual([14.011]);
   });
 
-  it("have to be ready for their pod to be", () => {
+  it("must be ready for their pod to be Ready", () => {
     const harness = new NodeHarness({ zones: [1] });
     const readinessProbe = probe({ initialDelaySeconds: 7 });
     harness.pod(0, { initContainers: [sidecar("proxy", { readinessProbe })], containers: web });
@@ -74,19 +76,19 @@ describe("sidecars", () => {
     expect(harness.when("Running ready")).toEqual([11.511]);
   });
 
-  it("are started again, ever later, while their startup probe gives up; the pod waits", () => {
+  it("are restarted with back-off while their startup probe fails, and the pod keeps waiting", () => {
     const harness = new NodeHarness({ zones: [1], readinessUs: 60 * SECOND });
     const startupProbe = probe({ periodSeconds: 1, failureThreshold: 5 });
     const pod = harness.pod(0, { initContainers: [sidecar("proxy", { startupProbe })], containers: web });
     harness.run(100);
     expect(harness.when("Running")).toEqual([]);
-    // Runs of about 5 s, a second to end, and waits of 0, 10, 20 and 40 s.
+    // Each run takes about 5 s plus 1 s to terminate, and the back-offs are 0, 10, 20 and 40 s.
     harness.at(101, () => harness.kubelets.evict(pod));
     harness.run(102);
     expect(pod).toMatchObject({ phase: "Failed", restarts: 4 });
   });
 
-  it("end after the containers: users are lost at once, the object goes when all have ended", () => {
+  it("terminate after the regular containers, so the pod stops serving first and is removed when all have exited", () => {
     const harness = new NodeHarness({ zones: [1] });
     const pod = harness.pod(0, { initContainers: [sidecar("proxy"), sidecar("log")], containers: web });
     const stops: number[] = [];
@@ -97,7 +99,7 @@ describe("sidecars", () => {
     expect(harness.when("podRemoved")).toEqual([13.019]);
   });
 
-  it("let a pod whose work is done succeed when they have ended, and it stays so when it is deleted meanwhile", () => {
+  it("terminate before a completed pod succeeds, which it does even if it is deleted meanwhile", () => {
     const harness = new NodeHarness({ zones: [1] });
     const spec = { initContainers: [sidecar("proxy")], containers: web, restartPolicy: "Never" } as const;
     harness.pod(0, spec, { name: "job", durationUs: 60 * SECOND });
@@ -109,7 +111,7 @@ describe("sidecars", () => {
     expect(harness.when("podRemoved")).toEqual([63.019]);
   });
 
-  it("get what is left of the grace period, at least two seconds, the last one first", () => {
+  it("terminate in reverse order, each with the rest of the grace period but at least 2 s", () => {
     const hook = { preStop: { type: "sleep", seconds: 4 } } as const;
     const ending = (sidecars: readonly Container[], graceSeconds: number, othersSeconds: number): number =>
       sidecarsTerminationUs(sidecars, graceSeconds * SECOND, othersSeconds * SECOND, () => 5 * SECOND) /
@@ -117,9 +119,10 @@ describe("sidecars", () => {
     expect(ending([], 30, 7)).toBe(7);
     expect(ending([sidecar("a")], 30, 7)).toBe(12);
     expect(ending([sidecar("a"), sidecar("b")], 30, 7)).toBe(17);
-    // 10 s in all: after 7 s there are 3 left, and for the other one the least.
+    // Of the 10 s, 3 s remain for the first sidecar after 7 s, and the second gets the minimum of 2 s.
     expect(ending([sidecar("a"), sidecar("b")], 10, 7)).toBe(12);
-    // Its hook ran while the containers ended; where they end sooner, it is waited for.
+    // The hook runs while the regular containers terminate. If they finish sooner, the sidecar waits for its
+    // hook.
     expect(ending([sidecar("a", hook)], 30, 7)).toBe(12);
     expect(ending([sidecar("a", hook)], 30, 1)).toBe(9);
   });

@@ -4,24 +4,24 @@ import { SECOND } from "../../../src/base/units/time.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import { NodeHarness } from "../node-harness.js";
 
-/** Times at which a pod began and ceased to serve. */
+/** Records the times at which pods start and stop serving. */
 function serving(harness: NodeHarness): (readonly [seconds: number, pod: string, serving: boolean])[] {
   const rows: (readonly [number, string, boolean])[] = [];
   harness.kubelets.onServing((pod, is) => rows.push([harness.sim.now / SECOND, pod.name, is]));
   return rows;
 }
 
-describe("a kubelet that is sent more than fits", () => {
+describe("a kubelet that gets more pods than fit", () => {
   const container = { name: "c", image: "i", resources: { requests: {}, limits: {} }, ports: [] };
 
-  it("lets pods in until its node is full, and fails the next one, until one of them has ended", () => {
+  it("admits pods until its node is full, and fails further pods until one has ended", () => {
     const harness = new NodeHarness({ zones: [1], allocatable: { cpu: fromWhole(2), pods: fromWhole(10) } });
-    const asks = {
+    const spec = {
       containers: [{ ...container, resources: { requests: { cpu: fromWhole(1) }, limits: {} } }],
     };
-    for (const name of ["first", "second", "third"]) harness.pod(0, asks, { name });
+    for (const name of ["first", "second", "third"]) harness.pod(0, spec, { name });
     harness.at(10, () => harness.apply({ type: "deletePod", pod: 0, gracePeriodUs: 0 }));
-    harness.at(11, () => harness.pod(0, asks, { name: "fourth" }));
+    harness.at(11, () => harness.pod(0, spec, { name: "fourth" }));
     harness.run(20);
     expect(harness.when("third on 0 Failed")).toHaveLength(1);
     expect(harness.store.pods.map(({ name, phase }) => `${name} ${phase}`).slice(1)).toEqual([
@@ -31,12 +31,12 @@ describe("a kubelet that is sent more than fits", () => {
     ]);
   });
 
-  it("fails a pod whose host port is taken, and one beyond the number of its pods", () => {
+  it("fails a pod whose host port is in use, and a pod above the node's pod limit", () => {
     const harness = new NodeHarness({ zones: [1], allocatable: { pods: fromWhole(2) } });
     const port = { name: "", containerPort: 80, hostPort: 80, hostIP: "", protocol: "TCP" };
-    const asks = { containers: [{ ...container, ports: [port] }] };
-    harness.pod(0, asks, { name: "one" });
-    harness.pod(0, asks, { name: "clash" });
+    const spec = { containers: [{ ...container, ports: [port] }] };
+    harness.pod(0, spec, { name: "one" });
+    harness.pod(0, spec, { name: "clash" });
     harness.pod(0, {}, { name: "two" });
     harness.pod(0, {}, { name: "surplus" });
     harness.run(10);
@@ -46,7 +46,7 @@ describe("a kubelet that is sent more than fits", () => {
 });
 
 describe("a pod bound to a node", () => {
-  it("passes through its stages and is Ready when it runs; without a readiness probe that is before it serves", () => {
+  it("is Ready as soon as it runs if it has no readiness probe, even before it serves", () => {
     const harness = new NodeHarness({ zones: [2] });
     const rows = serving(harness);
     let pod: PodRecord | undefined;
@@ -56,12 +56,13 @@ describe("a pod bound to a node", () => {
     harness.run(11.9);
     expect(pod && harness.kubelets.isServing(pod)).toBe(false);
     harness.run(20);
-    // 3 ms of watch, three stages of 0.5 s, then 8 ms for the status; the application needs 0.5 s more.
+    // 3 ms for the watch, three stages of 0.5 s, and 8 ms for the status write. The application needs another
+    // 0.5 s.
     expect(harness.when("podStatus p0 on 1 Running ready")).toEqual([11.511]);
     expect(rows).toEqual([[12.003, "p0", true]]);
   });
 
-  it("is Running when it is seen, and Ready when its readiness probe succeeds: at the first tick after the delay", () => {
+  it("is Running when the kubelet observes it, and Ready at the first readiness probe after the initial delay", () => {
     const harness = new NodeHarness({ zones: [1] });
     const thresholds = { successThreshold: 1, failureThreshold: 3 };
     const probe = { initialDelaySeconds: 7, periodSeconds: 10, timeoutSeconds: 1, ...thresholds };
@@ -72,7 +73,7 @@ describe("a pod bound to a node", () => {
     expect(harness.when("Running ready")).toEqual([11.511]);
   });
 
-  it("is stopped in its own time, or at the end of its grace period, and then its object goes", () => {
+  it("is removed after its containers have exited or its grace period has ended", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0, {}, { name: "patient" });
     harness.pod(0, { terminationGracePeriodSeconds: 0.5 }, { name: "hurried" });
@@ -86,7 +87,7 @@ describe("a pod bound to a node", () => {
     expect(harness.when("podRemoved hurried")).toEqual([10.519]);
   });
 
-  it("that is deleted before its containers run goes at once", () => {
+  it("is removed immediately if it is deleted before its containers run", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0);
     harness.at(0.5, () => harness.apply({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND }));
@@ -95,7 +96,7 @@ describe("a pod bound to a node", () => {
     expect(harness.when("ready")).toEqual([]);
   });
 
-  it("ends when its work is done: Succeeded, or started again where it must always run", () => {
+  it("succeeds when its containers exit, or restarts them with restartPolicy Always", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0, { restartPolicy: "Never" }, { name: "job", durationUs: 60 * SECOND });
     harness.pod(0, {}, { name: "loop", durationUs: 60 * SECOND });
@@ -103,18 +104,19 @@ describe("a pod bound to a node", () => {
     harness.run(300);
     expect(harness.when("podStatus job on 0 Succeeded")).toEqual([61.511]);
     const starts = rows.filter(([, pod, is]) => pod === "loop" && is).map(([at]) => at);
-    // Runs of 60 s; the first restart is at once, then 10 s and 20 s of CrashLoopBackOff; container and readiness 1 s.
+    // Each run takes 60 s. The first restart is immediate, followed by CrashLoopBackOff of 10 s and 20 s.
+    // Container start and readiness take 1 s.
     expect(starts).toEqual([2.003, 62.503, 133.003, 213.503]);
   });
 });
 
-describe("a pod that is told to stop", () => {
+describe("a terminating pod", () => {
   const hook = (seconds: number) => {
     const container = { name: "c", image: "i", resources: { requests: {}, limits: {} }, ports: [] };
     return { containers: [{ ...container, preStop: { type: "sleep" as const, seconds } }] };
   };
 
-  it("serves through its preStop hook, then ends in its own time", () => {
+  it("keeps serving during its preStop hook, and then exits", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0, hook(15));
     const rows = serving(harness);
@@ -123,19 +125,19 @@ describe("a pod that is told to stop", () => {
     expect(rows.at(-1)).toEqual([26.003, "p0", false]);
   });
 
-  it("has 2 s left after a hook that takes the whole grace period", () => {
+  it("gets another 2 s after a hook that takes the whole grace period", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0, hook(60));
     const rows = serving(harness);
     harness.at(10, () => harness.apply({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND }));
     harness.run(60);
-    // It ends within the second that its own end takes.
+    // The container needs only 1 s to exit.
     expect(rows.at(-1)).toEqual([41.003, "p0", false]);
   });
 });
 
 describe("a container that a liveness probe kills", () => {
-  it("never answers where it needs longer than the probe waits, and comes again in CrashLoopBackOff", () => {
+  it("never serves if it starts more slowly than the probe allows, and restarts in CrashLoopBackOff", () => {
     const harness = new NodeHarness({ zones: [1], readinessUs: 5 * SECOND });
     const rows = serving(harness);
     const livenessProbe = {
@@ -148,15 +150,16 @@ describe("a container that a liveness probe kills", () => {
     const container = { name: "c", image: "i", resources: { requests: {}, limits: {} }, ports: [] };
     const pod = harness.pod(0, { containers: [{ ...container, livenessProbe }] });
     harness.run(30);
-    // Runs from 1.5 s, asked in vain at 2 and 4 s, stopped within 1 s; the second wait is 10 s.
+    // The container runs from 1.5 s, fails probes at 2 s and 4 s, and stops within 1 s. The second back-off
+    // is 10 s.
     expect(harness.when("podStatus p0 on 0 Running ready")).toEqual([1.511, 5.511, 19.511]);
     expect(pod.restarts).toBe(3);
     expect(rows).toEqual([]);
   });
 });
 
-describe("a node without power", () => {
-  it("starts no container anew whose pod says restartPolicy Never: the pod has failed", () => {
+describe("a node that loses power", () => {
+  it("fails its pods with restartPolicy Never instead of restarting their containers", () => {
     const harness = new NodeHarness({ zones: [1] });
     const never = harness.pod(0, { restartPolicy: "Never" }, { durationUs: 600 * SECOND });
     const retried = harness.pod(0, { restartPolicy: "OnFailure" }, { durationUs: 600 * SECOND });
@@ -168,11 +171,11 @@ describe("a node without power", () => {
     harness.run(20);
     expect([never.phase, never.restarts]).toEqual(["Failed", 0]);
     expect([retried.phase, retried.restarts]).toEqual(["Running", 1]);
-    // Its containers had never been made.
+    // This pod's containers had not been created before the power loss.
     expect(harness.when("podStatus young on 0 Running ready")).toEqual([8.508]);
   });
 
-  it("serves nothing and says nothing; when it is back its pods start anew", () => {
+  it("stops serving without reporting it, and restarts its pods when power returns", () => {
     const harness = new NodeHarness({ zones: [2] });
     const pod = harness.pod(0);
     const rows = serving(harness);
@@ -189,7 +192,7 @@ describe("a node without power", () => {
     ]);
   });
 
-  it("finds pods deleted and bound meanwhile", () => {
+  it("handles the pods that were deleted or bound during the outage", () => {
     const harness = new NodeHarness({ zones: [2] });
     harness.pod(0, {}, { name: "old" });
     harness.at(30, () => harness.powerOff(0));
@@ -203,7 +206,7 @@ describe("a node without power", () => {
     expect(harness.when("podStatus new on 0 Running ready")[0]).toBeCloseTo(61.508, 3);
   });
 
-  it("renews its lease and posts its status as soon as it runs", () => {
+  it("renews its lease and posts its status as soon as its kubelet runs again", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.at(30, () => harness.powerOff(0));
     harness.at(40, () => harness.apply({ type: "nodeReady", node: 0, ready: "Unknown" }));
@@ -215,7 +218,7 @@ describe("a node without power", () => {
 });
 
 describe("an isolated node", () => {
-  it("goes on inside, and corrects its pods at the next comparison when it is back, the Node at its next status loop", () => {
+  it("keeps its pods running, and after reconnecting corrects them in the next status sync and its Node in the next status loop", () => {
     const harness = new NodeHarness({ zones: [2] });
     const pod = harness.pod(0);
     const rows = serving(harness);
@@ -235,7 +238,7 @@ describe("an isolated node", () => {
     expect(ready).toBeLessThan(90 + 10.42);
   });
 
-  it("runs a deleted pod until it hears of the deletion", () => {
+  it("runs a deleted pod until it observes the deletion", () => {
     const harness = new NodeHarness({ zones: [2] });
     const pod = harness.pod(0);
     harness.at(30, () => harness.isolate(0));
@@ -249,8 +252,8 @@ describe("an isolated node", () => {
   });
 });
 
-describe("writes while the API is away", () => {
-  it("are repeated until they succeed", () => {
+describe("status writes while the API is unavailable", () => {
+  it("are retried until they succeed", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0);
     harness.at(1, () => harness.setWritable(0, false));

@@ -1,10 +1,16 @@
-/** A node that is short of memory says so, gets no new pods, and is well again five minutes after it had enough. */
+/**
+ * A node under memory pressure reports it, gets no new pods, and recovers five minutes after the shortage has
+ * ended.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
-/** The kubelets' look, then their status loop, 10 s and 4 % apart, and the writes of kubelet and controller. */
-const LOOK_US = 10 * SECOND;
+/**
+ * The interval of the kubelets' memory check, and the time until the result is visible: a status loop (10 s
+ * plus 4 %) and the writes of the kubelet and the controller.
+ */
+const CHECK_US = 10 * SECOND;
 const REPORT_US = 10.4 * SECOND + SECOND;
 const TRANSITION_US = 5 * MINUTE;
 
@@ -13,7 +19,10 @@ const pod = (name: string, resources: string, more: string): string =>
 const deployment = (name: string, memory: string): string =>
   `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name} }, spec: { replicas: 1, selector: { matchLabels: { app: ${name} } }, template: { metadata: { labels: { app: ${name} } }, spec: { nodeSelector: { kubernetes.io/hostname: dc-w-0 }, containers: [{ name: c, image: c, resources: { requests: { memory: ${memory} } } }] } } } }`;
 
-/** Two pods on one node of 4 GiB want 50 MiB more than it has for them; nobody may go elsewhere. */
+/**
+ * Builds a 4 GiB node with two pods that use 50 MiB more than it has available for them, and that cannot run
+ * elsewhere.
+ */
 function shortNode({ plugins = "", failures = "" } = {}) {
   const gated = "schedulingGates: [{ name: wait }]";
   const study = studyOf(`
@@ -52,42 +61,42 @@ spec:
   return { cluster, seen };
 }
 
-/** Runs it to `untilUs`, and returns when these things happened. */
+/** Runs the cluster until `untilUs`, and returns a function that gives the times of each kind of event. */
 function timesOf({ cluster, seen }: ReturnType<typeof shortNode>, untilUs: Micros) {
   cluster.sim.run(untilUs);
   return (what: (typeof seen)[number]["what"]): Micros[] =>
     seen.flatMap((one) => (one.what === what ? [one.atUs] : []));
 }
 
-describe("a node short of memory", () => {
-  it("is tainted with its next status report, and free five minutes after it last was short", () => {
+describe("a node under memory pressure", () => {
+  it("is tainted with its next status report, and untainted five minutes after its last shortage", () => {
     const times = timesOf(shortNode(), 6 * MINUTE);
     const [taintedUs = Number.NaN, ...again] = times("tainted");
     const [freeUs = Number.NaN] = times("free");
-    const looks = times("evicted").map((atUs) => Math.floor(atUs / LOOK_US) * LOOK_US);
-    const firstUs = looks[0] ?? Number.NaN;
-    const lastUs = looks.findLast((atUs) => atUs < freeUs) ?? Number.NaN;
+    const checks = times("evicted").map((atUs) => Math.floor(atUs / CHECK_US) * CHECK_US);
+    const firstUs = checks[0] ?? Number.NaN;
+    const lastUs = checks.findLast((atUs) => atUs < freeUs) ?? Number.NaN;
     expect(taintedUs).toBeGreaterThan(firstUs);
     expect(taintedUs).toBeLessThanOrEqual(firstUs + REPORT_US);
     expect(freeUs).toBeGreaterThan(lastUs + TRANSITION_US);
     expect(freeUs).toBeLessThanOrEqual(lastUs + TRANSITION_US + REPORT_US);
-    // Nobody comes while it is tainted; then all of it begins again.
+    // No pod is bound while the node is tainted. After that, the cycle repeats.
     expect(times("bound").filter((atUs) => atUs > taintedUs && atUs < freeUs)).toEqual([]);
     expect(again).toHaveLength(1);
   });
 
-  it("gets the same pod again and again where the admission plugin lets it go there", () => {
+  it("evicts the same workload repeatedly if an admission plugin makes its pods tolerate the taint", () => {
     const times = timesOf(shortNode({ plugins: "PodTolerationRestriction" }), 5 * MINUTE);
     expect(times("tainted")).toHaveLength(1);
     expect(times("evicted").length).toBeGreaterThan(10);
     expect(times("free")).toEqual([]);
   });
 
-  it("turns away BestEffort pods that come all the same, but for critical and tolerant ones", () => {
+  it("rejects BestEffort pods that are bound to it anyway, unless they are critical or tolerate the taint", () => {
     const { cluster } = shortNode();
     const { store, sim, core } = cluster;
-    // Its kubelet knows at the first look, and the API some seconds later.
-    sim.run(LOOK_US + SECOND);
+    // The kubelet notices at its first check, and the API learns of it a few seconds later.
+    sim.run(CHECK_US + SECOND);
     const client = core.api.client("test", () => 0, 0, 0);
     const bare = store.pods.filter(({ owner }) => owner.kind === "None");
     for (const { id } of bare) client.submit({ type: "bindPod", pod: id, node: 0 });
@@ -100,7 +109,7 @@ describe("a node short of memory", () => {
     });
   });
 
-  it("is only called unreachable while nobody hears from it", () => {
+  it("has only the unreachable taint while it is isolated", () => {
     const failures = "{ kind: isolate, scope: { node: dc-w-0 }, at: 1m, for: 2m }";
     const { sim, store } = shortNode({ failures }).cluster;
     const keys = (): string[] =>

@@ -1,18 +1,18 @@
-/** People at work on a whole small cluster: each deed as kubectl does it. */
+/** Manual actions on a small cluster, which must behave as they do with kubectl. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
-interface Written {
+interface Setup {
   readonly actors?: readonly string[];
   readonly failures?: readonly string[];
   readonly minAvailable?: number;
   readonly replicas?: number;
 }
 
-/** Four nodes, a Deployment `web`, a StatefulSet `db` of four, a DaemonSet. */
-function cluster({ actors = [], failures = [], minAvailable = 0, replicas = 4 }: Written) {
+/** Builds four nodes with a Deployment `web`, a StatefulSet `db` of four replicas, and a DaemonSet. */
+function cluster({ actors = [], failures = [], minAvailable = 0, replicas = 4 }: Setup) {
   const template = (app: string) =>
     `template: { metadata: { labels: { app: ${app} } }, spec: { containers: [{ name: c, image: i }] } }`;
   const study = studyOf(
@@ -63,7 +63,7 @@ spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } }
 }
 
 describe("a drain", () => {
-  it("empties the node but for its DaemonSet's pod, and lets nothing back until it is uncordoned", () => {
+  it("evicts all pods except the DaemonSet's, and keeps the node unschedulable until it is uncordoned", () => {
     const { store, run, podsOn } = cluster({
       actors: [
         "{ name: a, at: 5m, do: [{ drain: { node: dc-w-1 } }, { wait: 5m }, { uncordon: { node: dc-w-1 } }] }",
@@ -78,7 +78,7 @@ describe("a drain", () => {
     expect(store.node(1)).toMatchObject({ unschedulable: false, taints: [] });
   });
 
-  it("never ends where a budget allows nothing, and respects it to the last pod", () => {
+  it("never finishes and evicts no protected pod if a budget allows no disruption", () => {
     const { run, podsOn, pods } = cluster({
       failures: ["{ kind: drain, scope: { centre: dc }, at: 5m }"],
       minAvailable: 4,
@@ -90,7 +90,7 @@ describe("a drain", () => {
     );
   });
 
-  it("takes one pod at a time where the budget can spare one, each when the one before is replaced", () => {
+  it("evicts one pod at a time if the budget allows one disruption, each after the previous one is replaced", () => {
     const { store, run, podsOn } = cluster({
       actors: [
         "{ name: a, at: 5m, do: [{ cordon: { node: dc-w-0 } }, { drain: { node: dc-w-1 } }, { drain: { node: dc-w-2 } }] }",
@@ -115,7 +115,7 @@ describe("a StatefulSet's pod on a dead node", () => {
   const dead = "{ kind: power, scope: { node: dc-w-0 }, at: 5m }";
   const onDead = (pods: readonly PodRecord[]): boolean => pods.some(({ node }) => node === 0);
 
-  it("stays there for ever, until somebody who sees it marks the node out of service", () => {
+  it("stays there until an operator marks the node out of service", () => {
     const alone = cluster({ failures: [dead] });
     alone.run(4.9);
     expect(onDead(alone.pods("statefulset"))).toBe(true);
@@ -131,7 +131,7 @@ describe("a StatefulSet's pod on a dead node", () => {
     expect(helped.pods("statefulset").every(({ node, ready }) => node !== 0 && ready)).toBe(true);
   });
 
-  it("comes back elsewhere when it is deleted by force", () => {
+  it("is recreated elsewhere when it is force-deleted", () => {
     const { run, pods } = cluster({
       failures: [dead],
       actors: ["{ name: a, at: 12m, do: [{ deletePods: { of: statefulset/default/db, force: true } }] }"],
@@ -143,8 +143,8 @@ describe("a StatefulSet's pod on a dead node", () => {
   });
 });
 
-describe("a node that is shut down in order", () => {
-  it("ends its pods first: they have Failed and are replaced at once, a StatefulSet's too", () => {
+describe("a graceful node shutdown", () => {
+  it("fails the node's pods first, so that they are replaced immediately, including a StatefulSet's", () => {
     const { run, pods, store } = cluster({
       failures: ["{ kind: shutdown, scope: { node: dc-w-0 }, at: 5m, for: 5m }"],
     });
@@ -159,8 +159,8 @@ describe("a node that is shut down in order", () => {
   });
 });
 
-describe("kubelets that alone lose the API", () => {
-  it("go on serving while their nodes turn Unknown and all endpoints go", () => {
+describe("kubelets that lose only their API connection", () => {
+  it("keep serving while their nodes become Unknown and all pods are marked not ready", () => {
     const { run, store, kubelets, pods } = cluster({
       failures: ["{ kind: loseApi, scope: { centre: dc }, at: 5m, for: 5m }"],
     });
@@ -176,7 +176,7 @@ describe("kubelets that alone lose the API", () => {
 });
 
 describe("an actor that scales", () => {
-  it("changes the size at its moment", () => {
+  it("changes the replica count at the given time", () => {
     const { run, pods } = cluster({
       actors: ["{ name: a, at: [5m, 8m], do: [{ scale: { of: deployment/default/web, replicas: 6 } }] }"],
     });

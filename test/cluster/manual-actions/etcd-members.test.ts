@@ -1,4 +1,7 @@
-/** Members of the cluster's etcd that follow without a vote, are promoted, removed, added, or go on alone. */
+/**
+ * Membership changes of the cluster's etcd: learners, promotion, removal, addition, forcing a new cluster and
+ * restoring a backup.
+ */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
@@ -28,97 +31,108 @@ metadata: { name: web }
 spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: web, image: web }] } } }`,
     },
   );
-  const cluster = isChecked ? clusterOf(study).cluster : withoutRaftsRules(study);
+  const cluster = isChecked ? clusterOf(study).cluster : withoutRaftInvariants(study);
   const names = study.model.controlPlane.etcd.members.map(({ name }) => name);
   const run = (minutes: number): void => void cluster.sim.run(minutes * MINUTE);
   const voters = (): string[] => cluster.etcd.voters().map((member) => names[member] ?? "");
   return { cluster, names, run, voters };
 }
 
-/** Raft's rules do not hold for a member whose log was cut, or whose disk is a new one; all others do. */
-function withoutRaftsRules(study: StudyModel): Cluster {
+/**
+ * Disables only Raft's invariants, which do not hold for a member whose log was truncated or whose disk was
+ * replaced.
+ */
+function withoutRaftInvariants(study: StudyModel): Cluster {
   vi.spyOn(RaftInvariants.prototype, "observe").mockReturnValue(undefined);
   return clusterOf(study).cluster;
 }
 afterEach(() => vi.restoreAllMocks());
 
-const dark = (centre: string, at: string) => `{ kind: power, scope: { centre: ${centre} }, at: ${at} }`;
+const powerLoss = (centre: string, at: string) => `{ kind: power, scope: { centre: ${centre} }, at: ${at} }`;
 const THREE = "members: { a: 1, b: 1, c: 1 }";
 
 describe("a learner", () => {
-  it("has no vote: two of three members may not be lost for it", () => {
+  it("has no vote, so the quorum is lost with two of the three voters", () => {
     const {
-      cluster: own,
+      cluster: simulated,
       names,
       run,
-    } = cluster(`${THREE}, learners: { a: 1 }`, [dark("b", "5m"), dark("c", "5m")].join(), "");
+    } = cluster(`${THREE}, learners: { a: 1 }`, [powerLoss("b", "5m"), powerLoss("c", "5m")].join(), "");
     expect(names).toEqual(["etcd-a-0", "etcd-b-0", "etcd-c-0", "etcd-a-1"]);
     run(4);
-    expect([own.etcd.leader(), own.api.writable(0)]).toEqual([0, true]);
+    expect([simulated.etcd.leader(), simulated.api.writable(0)]).toEqual([0, true]);
     run(8);
-    expect([own.etcd.leader(), own.api.writable(0)]).toEqual([-1, false]);
+    expect([simulated.etcd.leader(), simulated.api.writable(0)]).toEqual([-1, false]);
   });
 
-  it("takes the place of a member that was lost, so that another one may be lost", () => {
+  it("can replace a lost member, so that the cluster survives the loss of another one", () => {
     const runbook =
       "{ name: replace, when: { etcdMemberDownFor: 2m }, do: [{ removeMember: seen }, { promote: etcd-a-1 }] }";
-    const failures = [dark("c", "5m"), "{ kind: crash, scope: { etcdMember: etcd-b-0 }, at: 15m }"].join();
-    const { cluster: own, run, voters } = cluster(`${THREE}, learners: { a: 1 }`, failures, runbook);
+    const failures = [
+      powerLoss("c", "5m"),
+      "{ kind: crash, scope: { etcdMember: etcd-b-0 }, at: 15m }",
+    ].join();
+    const { cluster: simulated, run, voters } = cluster(`${THREE}, learners: { a: 1 }`, failures, runbook);
     run(14);
     expect(voters()).toEqual(["etcd-a-0", "etcd-b-0", "etcd-a-1"]);
     run(16);
-    expect([own.api.writable(0), own.api.writable(1)]).toEqual([true, true]);
+    expect([simulated.api.writable(0), simulated.api.writable(1)]).toEqual([true, true]);
   });
 });
 
-describe("a member that goes on alone", () => {
+describe("a member restarted with --force-new-cluster", () => {
   const runbook = (first: string) =>
     `{ name: rescue, when: { noEtcdLeaderFor: 3m }, after: 1m, do: [{ forceNewCluster: ${first} }, { wait: 1m }, { addMember: etcd-b-0 }] }`;
 
-  it("lets the API write again where the majority is lost, with all objects, and takes a member in that comes back", () => {
-    const failures = [`{ kind: power, scope: { centre: b }, at: 5m, for: 10m }`, dark("c", "5m")].join();
-    const { cluster: own, run, voters } = cluster(THREE, failures, runbook("etcd-a-0"), false);
+  it("makes the API writable again after the quorum is lost, keeps all objects, and accepts a returning member", () => {
+    const failures = [`{ kind: power, scope: { centre: b }, at: 5m, for: 10m }`, powerLoss("c", "5m")].join();
+    const { cluster: simulated, run, voters } = cluster(THREE, failures, runbook("etcd-a-0"), false);
     run(8.9);
-    expect(own.api.writable(0)).toBe(false);
-    const { revision } = own.store;
+    expect(simulated.api.writable(0)).toBe(false);
+    const { revision } = simulated.store;
     run(9.5);
-    expect([own.api.writable(0), voters()]).toEqual([true, ["etcd-a-0"]]);
-    expect(own.store.revision).toBeGreaterThanOrEqual(revision);
+    expect([simulated.api.writable(0), voters()]).toEqual([true, ["etcd-a-0"]]);
+    expect(simulated.store.revision).toBeGreaterThanOrEqual(revision);
     run(14.5);
-    expect(own.etcd.memberUp(1)).toBe(false);
+    expect(simulated.etcd.memberUp(1)).toBe(false);
     run(20);
-    expect([own.etcd.memberUp(1), own.etcd.memberUp(2), own.api.writable(1)]).toEqual([true, false, true]);
-    expect([...own.store.livePods].filter(({ ready }) => ready)).toHaveLength(2);
+    expect([simulated.etcd.memberUp(1), simulated.etcd.memberUp(2), simulated.api.writable(1)]).toEqual([
+      true,
+      false,
+      true,
+    ]);
+    expect([...simulated.store.livePods].filter(({ ready }) => ready)).toHaveLength(2);
   });
 
-  it("loses what it has not heard of: the API's objects go back, and everybody sees that", () => {
-    const cuts = ["a", "b"].map((from) => `{ kind: cut, scope: { between: [${from}, c] }, at: 290s }`);
+  it("loses the writes that it had not received, which rolls the API objects back for all components", () => {
+    const partitions = ["a", "b"].map((from) => `{ kind: cut, scope: { between: [${from}, c] }, at: 290s }`);
     const lost = `{ kind: power, scope: { all: [{ centre: a }, { centre: b }] }, at: 6m, for: 8m }`;
     const scale = "{ name: scale, at: 5m, do: [{ scale: { of: deployment/default/web, replicas: 4 } }] }";
     const actors = `${scale}, ${runbook("etcd-c-0")}`;
-    const { cluster: own, run, voters } = cluster(THREE, [...cuts, lost].join(), actors, false);
+    const { cluster: simulated, run, voters } = cluster(THREE, [...partitions, lost].join(), actors, false);
     run(5.9);
-    expect(readyPods(own)).toHaveLength(4);
+    expect(readyPods(simulated)).toHaveLength(4);
     run(12);
-    expect([voters(), own.store.deployments[0]?.replicas]).toEqual([["etcd-b-0", "etcd-c-0"], 2]);
+    expect([voters(), simulated.store.deployments[0]?.replicas]).toEqual([["etcd-b-0", "etcd-c-0"], 2]);
     run(30);
-    expect(readyPods(own)).toHaveLength(2);
-    const tables = own.results(0);
+    expect(readyPods(simulated)).toHaveLength(2);
+    const tables = simulated.results(0);
     const loss = tables.conditions?.find(({ cause }) => cause === "restored");
     expect(loss?.amount).toBeGreaterThanOrEqual(3);
-    // From the first write that it had not heard of, at 5 min, until the majority was lost at 6.
+    // The loss extends from the first write that the member missed, at 5 min, until the quorum was lost at 6
+    // min.
     expect(Number(loss?.detail)).toBeGreaterThan(55);
     expect(Number(loss?.detail)).toBeLessThan(63);
   });
 
-  it("is refused, in words, while others run out of its reach", () => {
-    const cuts = ["[a, b]", "[a, c]", "[b, c]"].map(
+  it("is refused with an explanation while other members are running but unreachable", () => {
+    const partitions = ["[a, b]", "[a, c]", "[b, c]"].map(
       (ends) => `{ kind: cut, scope: { between: ${ends} }, at: 5m, for: 10m }`,
     );
-    const { cluster: own, run, voters } = cluster(THREE, cuts.join(), runbook("etcd-a-0"));
+    const { cluster: simulated, run, voters } = cluster(THREE, partitions.join(), runbook("etcd-a-0"));
     run(12);
-    expect([own.api.writable(0), voters().length]).toEqual([false, 3]);
-    const { conditions = [] } = own.recorder.finish("", 0, "", 0, []);
+    expect([simulated.api.writable(0), voters().length]).toEqual([false, 3]);
+    const { conditions = [] } = simulated.recorder.finish("", 0, "", 0, []);
     expect(conditions.find(({ condition }) => condition === "notRecovered")?.detail).toBe(
       "etcd-a-0: etcd-b-0 runs out of reach, and could go on in a group of its own",
     );
@@ -129,44 +143,44 @@ describe("etcd restored from a backup", () => {
   const save = "{ name: nightly, at: 4m, do: [{ backup: etcd-a-0 }] }";
   const rescue =
     "{ name: rescue, when: { noEtcdLeaderFor: 3m }, after: 1m, do: [{ restore: [etcd-a-0] }, { wait: 1m }, { addMember: etcd-b-0 }] }";
-  const failures = [dark("b", "10m").replace(" }", " }, for: 5m"), dark("c", "10m")].join();
+  const failures = [powerLoss("b", "10m").replace(" }", " }, for: 5m"), powerLoss("c", "10m")].join();
 
-  it("undoes what was done since, and counts it", () => {
+  it("undoes the writes since the backup, and reports them as lost", () => {
     const scale = "{ name: scale, at: 5m, do: [{ scale: { of: deployment/default/web, replicas: 4 } }] }";
-    const { cluster: own, run, voters } = cluster(THREE, failures, [save, scale, rescue].join(), false);
+    const { cluster: simulated, run, voters } = cluster(THREE, failures, [save, scale, rescue].join(), false);
     run(9.9);
-    const before = readyPods(own);
+    const before = readyPods(simulated);
     expect(before).toHaveLength(4);
     run(13);
-    expect(own.api.writable(0)).toBe(false);
+    expect(simulated.api.writable(0)).toBe(false);
     run(30);
     expect(voters()).toEqual(["etcd-a-0", "etcd-b-0"]);
-    expect(own.store.deployments[0]?.replicas).toBe(2);
-    // The pods of before the backup were there all the time; those that came later are gone.
-    expect(readyPods(own)).toEqual(before.slice(0, 2));
-    const { metrics } = own.results(0);
-    const figure = (name: string) =>
+    expect(simulated.store.deployments[0]?.replicas).toBe(2);
+    // The pods from before the backup ran throughout. The later ones are gone.
+    expect(readyPods(simulated)).toEqual(before.slice(0, 2));
+    const { metrics } = simulated.results(0);
+    const metricValue = (name: string) =>
       metrics.find(({ metric, of }) => metric === name && of === "etcd/objects")?.value;
-    expect(figure("rpo")).toBeGreaterThan(6 * 60 - 1);
-    expect(figure("rpo")).toBeLessThan(6 * 60 + 5);
-    expect(figure("writesLost")).toBeGreaterThanOrEqual(3);
+    expect(metricValue("rpo")).toBeGreaterThan(6 * 60 - 1);
+    expect(metricValue("rpo")).toBeLessThan(6 * 60 + 5);
+    expect(metricValue("writesLost")).toBeGreaterThanOrEqual(3);
   });
 
-  it("has pods again that were deleted since: where their node runs they are started, else evicted later", () => {
+  it("brings back the pods that were deleted since the backup, and restarts them on their nodes", () => {
     const kill = "{ name: kill, at: 5m, do: [{ deletePods: { of: deployment/default/web } }] }";
-    const { cluster: own, run } = cluster(THREE, failures, [save, kill, rescue].join(), false);
+    const { cluster: simulated, run } = cluster(THREE, failures, [save, kill, rescue].join(), false);
     run(30);
-    const pods = readyPods(own);
+    const pods = readyPods(simulated);
     expect(pods).toHaveLength(2);
     expect(pods.every(({ createdUs }) => createdUs > 14 * MINUTE)).toBe(true);
-    expect(own.store.livePods.size).toBe(2);
+    expect(simulated.store.livePods.size).toBe(2);
   });
 
-  it("is refused where nobody took one", () => {
-    const { cluster: own, run } = cluster(THREE, failures, rescue, false);
+  it("is refused if no backup was taken", () => {
+    const { cluster: simulated, run } = cluster(THREE, failures, rescue, false);
     run(14.9);
-    expect(own.etcd.leader()).toBe(-1);
-    const { conditions = [] } = own.recorder.finish("", 0, "", 0, []);
+    expect(simulated.etcd.leader()).toBe(-1);
+    const { conditions = [] } = simulated.recorder.finish("", 0, "", 0, []);
     expect(conditions.find(({ condition }) => condition === "notRecovered")?.detail).toBe(
       "no backup was taken",
     );

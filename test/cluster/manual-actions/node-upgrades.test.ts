@@ -1,4 +1,4 @@
-/** A rolling upgrade of nodes by hand. */
+/** Manual rolling upgrades of nodes. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -44,8 +44,8 @@ spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } }
   return { readyMin, outMax, off, isBack, got, conditions: conditions.map(({ condition }) => condition) };
 }
 
-describe("an upgrade of nodes", () => {
-  it("takes one after the other, waits for its pods' budget, and blames nobody for nodes that are off", () => {
+describe("a node upgrade", () => {
+  it("takes one node at a time, respects disruption budgets, and does not report its nodes as failed", () => {
     const run = upgrade("takes: 1m", 3);
     expect(run).toMatchObject({
       readyMin: 3,
@@ -57,11 +57,11 @@ describe("an upgrade of nodes", () => {
     expect(run.conditions).not.toContain("notReady");
   });
 
-  it("takes as many at a time as it is told", () => {
+  it("takes as many nodes at a time as atOnce allows", () => {
     expect(upgrade("takes: 1m, atOnce: 2", 1)).toMatchObject({ outMax: 2, isBack: true });
   });
 
-  it("never ends where a budget allows nothing", () => {
+  it("never finishes if a budget allows no disruption", () => {
     expect(upgrade("takes: 1m", 4)).toMatchObject({
       readyMin: 4,
       outMax: 1,

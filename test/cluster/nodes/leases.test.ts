@@ -8,22 +8,28 @@ const RENEW_US = 10 * SECOND;
 
 type Switch = { readonly at: number; readonly what: "api" | "node" | "power"; readonly on: boolean };
 
-/** Random outages of one node's API, network and power; each kind alternates. */
+/**
+ * Returns random outages of one node's API access, network and power. Each of them alternates between off and
+ * on.
+ */
 function outages(seed: string): Switch[] {
-  const draws = new RandomStreams(seed).stream("outages");
+  const random = new RandomStreams(seed).stream("outages");
   const switches: Switch[] = [];
   for (const what of ["api", "node", "power"] as const) {
     let at = 0;
     for (let n = 0; n < 6; n++) {
-      at += draws.uniform() * (n % 2 === 0 ? 90 : 60);
+      at += random.uniform() * (n % 2 === 0 ? 90 : 60);
       switches.push({ at: Math.round(at * SECOND) / SECOND, what, on: n % 2 === 1 });
     }
   }
   return switches.sort((a, b) => a.at - b.at);
 }
 
-/** The same node, attempt by attempt, as a process that sleeps and tries. */
-function twin(seed: string, switches: readonly Switch[], end: number): number[] {
+/**
+ * The reference implementation, which simulates every renewal attempt of the node and returns the times of
+ * the successful ones.
+ */
+function referenceRenewals(seed: string, switches: readonly Switch[], end: number): number[] {
   const streams = new RandomStreams(seed);
   const phase = streams.counted("lease/phase");
   const jitter = streams.counted("lease/jitter");
@@ -45,7 +51,7 @@ function twin(seed: string, switches: readonly Switch[], end: number): number[] 
     } else if (state.api && state.node) {
       renewals.push(next);
       failures = 0;
-      // Two intervals in a row last 20.4 s: the second makes up for the first.
+      // Two consecutive intervals add up to 20.4 s.
       const first = Math.round(RENEW_US * (1 + 0.04 * jitter.uniform(0, beats >> 1)));
       next += beats++ % 2 === 0 ? first : 2.04 * RENEW_US - first;
     } else {
@@ -56,7 +62,7 @@ function twin(seed: string, switches: readonly Switch[], end: number): number[] 
 }
 
 describe("lease renewals", () => {
-  it("computed when looked at equal those tried one by one, over random outages of API, network and power", () => {
+  it("computed on demand equal those of the reference implementation, under random API, network and power outages", () => {
     for (let seed = 0; seed < 200; seed++) {
       const root = `lease/${seed}`;
       const switches = outages(root);
@@ -68,18 +74,18 @@ describe("lease renewals", () => {
           else on ? harness.powerOn(0) : harness.powerOff(0);
         });
       }
-      const expected = twin(root, switches, 400);
-      for (let look = 1; look <= 400; look += 1 + (seed % 7) * 9) {
-        harness.run(look);
-        const last = expected.filter((at) => at <= look * SECOND).at(-1);
+      const expected = referenceRenewals(root, switches, 400);
+      for (let second = 1; second <= 400; second += 1 + (seed % 7) * 9) {
+        harness.run(second);
+        const last = expected.filter((at) => at <= second * SECOND).at(-1);
         const found = harness.leases.lastLeaseRenewal(0, harness.sim.now);
-        if (last === undefined) expect(found, `seed ${seed} at ${look} s`).toBeLessThan(0);
-        else expect(found, `seed ${seed} at ${look} s`).toBe(last);
+        if (last === undefined) expect(found, `seed ${seed} at ${second} s`).toBeLessThan(0);
+        else expect(found, `seed ${seed} at ${second} s`).toBe(last);
       }
     }
   });
 
-  it("looked at often or once give the same answer", () => {
+  it("are the same whether they are queried often or once", () => {
     for (let seed = 0; seed < 20; seed++) {
       const often = new NodeHarness({ seed: `${seed}`, zones: [5] });
       const once = new NodeHarness({ seed: `${seed}`, zones: [5] });
@@ -100,7 +106,7 @@ describe("lease renewals", () => {
     }
   });
 
-  it("fall on a recorded moment when told to, and not again until the crash", () => {
+  it("follow a pinned time from a recording, and do not recur before the recorded crash", () => {
     for (let seed = 0; seed < 100; seed++) {
       const harness = new NodeHarness({ seed: `${seed}`, zones: [1] });
       harness.leases.pinLease(0, { atUs: 81_599_000, silentUntilUs: 91_651_000 });
@@ -118,7 +124,7 @@ describe("lease renewals", () => {
     }
   });
 
-  it("retry after 0.2 s doubling to 7 s", () => {
+  it("are retried after 0.2 s, doubling up to 7 s", () => {
     expect([1, 2, 3, 4, 5, 6, 7, 8, 1000].map((failures) => retryWaitUs(failures) / SECOND)).toEqual([
       0.2, 0.4, 0.8, 1.6, 3.2, 6.4, 7, 7, 7,
     ]);
@@ -126,7 +132,7 @@ describe("lease renewals", () => {
 });
 
 describe("status reports", () => {
-  it("come each five minutes to the status loop and count like a renewal", () => {
+  it("are sent by the first status loop after five minutes, and count as a renewal", () => {
     const harness = new NodeHarness({ zones: [50] });
     for (let node = 0; node < 50; node++) {
       harness.leases.pinLease(node, { atUs: 0, silentUntilUs: 3000 * SECOND });

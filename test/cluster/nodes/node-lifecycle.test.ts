@@ -9,7 +9,7 @@ function gaps(moments: readonly number[]): number[] {
   return moments.slice(1).map((at, i) => at - (moments[i] as number));
 }
 
-/** Moments at which each node first had a NoExecute taint, in order. */
+/** Returns when each node first got a NoExecute taint, in chronological order. */
 function tainted(harness: NodeHarness): { at: number; node: number }[] {
   const seen = new Set<string>();
   const found: { at: number; node: number }[] = [];
@@ -22,8 +22,8 @@ function tainted(harness: NodeHarness): { at: number; node: number }[] {
   return found;
 }
 
-describe("one node crashes", () => {
-  it("is Unknown at the tenth pass after the one that saw its last renewal, and tainted in the same pass", () => {
+describe("a single node", () => {
+  it("that crashes is Unknown and tainted in the tenth pass after the one that saw its last renewal", () => {
     for (let seed = 0; seed < 40; seed++) {
       const harness = new NodeHarness({ seed: `one/${seed}`, zones: [34, 33, 33] });
       const pod = harness.pod(7, { tolerations: tolerations(30) });
@@ -35,12 +35,14 @@ describe("one node crashes", () => {
       });
       harness.run(220);
       const unknown = harness.when("node 7 Unknown")[0] as number;
-      // 50 s of grace, ten drifting passes of 5.010 to 5.055 s, and up to one of them until the renewal is seen.
+      // The grace period of 50 s takes ten passes of 5.010 to 5.055 s, plus up to one more until the renewal
+      // is seen.
       expect(unknown - renewed, `seed ${seed}`).toBeGreaterThan(50.1);
       expect(unknown - renewed, `seed ${seed}`).toBeLessThan(55.7);
       const noSchedule = harness.when(UNREACHABLE_SCHEDULE)[0] as number;
       const noExecute = harness.when(UNREACHABLE_EXECUTE)[0] as number;
-      // Measured: 9 to 136 ms; a write that met the other taint's is tried again after 100 to 200 ms.
+      // Measured: 9 to 136 ms. A write that conflicts with that of the other taint is retried after 100 to
+      // 200 ms.
       expect(noSchedule - unknown).toBeLessThan(0.35);
       expect(noExecute - unknown).toBeGreaterThan(0);
       expect(noExecute - unknown).toBeLessThan(0.4);
@@ -49,12 +51,12 @@ describe("one node crashes", () => {
       const deleting = harness.when(`podDeleting ${pod.name}`)[0] as number;
       expect(deleting - noExecute).toBeGreaterThan(30);
       expect(deleting - noExecute).toBeLessThan(30.2);
-      // Nobody confirms that the containers have ended.
+      // No kubelet confirms that the containers have terminated.
       expect(harness.when(`podRemoved ${pod.name}`)).toEqual([]);
     }
   });
 
-  it("that returns before its grace is over has changed nothing", () => {
+  it("that returns within the grace period causes no changes", () => {
     const harness = new NodeHarness({ zones: [10] });
     harness.lead();
     harness.at(60, () => harness.powerOff(3));
@@ -63,7 +65,7 @@ describe("one node crashes", () => {
     expect(harness.rows).toEqual([]);
   });
 
-  it("that returns loses NoSchedule at once and NoExecute with the next pass, and evictions are called off", () => {
+  it("that returns loses its NoSchedule taint immediately and its NoExecute taint in the next pass, which cancels evictions", () => {
     const harness = new NodeHarness({ zones: [10] });
     const pod = harness.pod(3);
     harness.lead();
@@ -82,18 +84,19 @@ describe("one node crashes", () => {
     expect(pod.ready).toBe(true);
   });
 
-  it("whose NoSchedule taint fails to come off keeps it, though Ready, until its kubelet's next status report", () => {
+  it("keeps a NoSchedule taint whose removal failed until its kubelet's next status report, although it is Ready", () => {
     const harness = new NodeHarness({ zones: [3, 3] });
     const zone = [3, 4, 5];
     harness.lead();
     harness.at(60, () => {
       for (const node of zone) harness.isolate(node);
     });
-    // Back before the last of the NoExecute taints, which come one in ten seconds and whose removal would be an update.
+    // The nodes return before the last one gets its NoExecute taint (one per 10 s), whose removal would count
+    // as a Node update.
     harness.at(118, () => {
       for (const node of zone) harness.reconnect(node);
     });
-    // The controller's centre has no API just when its watch shows that a node is Ready again.
+    // The controller's centre loses the API just as its watch shows a node Ready again.
     harness.core.store.listen((change) => {
       if (change.type !== "nodeReady" || change.ready !== "True") return;
       harness.setWritable(0, false);
@@ -113,18 +116,19 @@ describe("one node crashes", () => {
     }
   });
 
-  it("whose clock was set back is Unknown about once a minute, until it has caught up", () => {
+  it("whose clock is set back becomes Unknown about once a minute until the clock has caught up", () => {
     const harness = new NodeHarness({ zones: [10] });
     harness.lead();
     harness.at(100, () => harness.leases.addClockFault(3, { byUs: -300 * SECOND, rate: 1 }));
     harness.run(900);
     const unknown = harness.when("node 3 Unknown");
     const ready = harness.when("node 3 True");
-    // The last renewal that counted came up to 10 s before; 50 s of grace, and a pass each 5 s.
+    // The last renewal that counted was up to 10 s earlier. The grace period is 50 s, and passes are 5 s
+    // apart.
     expect(unknown[0]).toBeGreaterThan(140);
     expect(unknown[0]).toBeLessThan(157);
     ready.forEach((at, nth) => {
-      // The kubelet's next loop sees it, and its report counts.
+      // The kubelet's next status loop notices and sends a report, which counts as a heartbeat.
       const silentUs = at - (unknown[nth] as number);
       expect(silentUs).toBeLessThan(10.5);
     });
@@ -137,7 +141,7 @@ describe("one node crashes", () => {
     expect(harness.core.store.node(3)).toMatchObject({ ready: "True", taints: [] });
   });
 
-  it("whose clock was set ahead, or put right, is Ready all the time", () => {
+  it("whose clock is set ahead, or corrected in time, stays Ready", () => {
     const harness = new NodeHarness({ zones: [10] });
     harness.lead();
     const isBack = { byUs: -300 * SECOND, rate: 1 };
@@ -148,7 +152,7 @@ describe("one node crashes", () => {
     expect(harness.rows).toEqual([]);
   });
 
-  it("with thirty pods obeys the client limit: marks at ten a second, the k-th deletion at (2n + k − 30)/20", () => {
+  it("with 30 pods is limited by the client rate: ten pods are marked per second, and the k-th is deleted after (2n + k − 30)/20 s", () => {
     const harness = new NodeHarness({ zones: [6, 6, 6] });
     const pods = Array.from({ length: 30 }, () => harness.pod(2, { tolerations: tolerations(30) }));
     harness.lead();
@@ -159,7 +163,7 @@ describe("one node crashes", () => {
       .filter(([at, what]) => at >= unknown && /^podStatus .* on 2 Running notReady/.test(what))
       .map(([at]) => at);
     expect(marks).toHaveLength(30);
-    // Measured: 1.2 to 1.8 s until the last of 25 to 31 pods.
+    // Measured: 1.2 to 1.8 s until the last of 25 to 31 pods is marked.
     expect((marks.at(-1) as number) - unknown).toBeGreaterThan(1.0);
     expect((marks.at(-1) as number) - unknown).toBeLessThan(2.0);
     const end = (harness.when(UNREACHABLE_EXECUTE)[0] as number) + 30;
@@ -172,8 +176,8 @@ describe("one node crashes", () => {
   });
 });
 
-describe("zones", () => {
-  it("wholly lost beside others is emptied at one node per ten seconds, in an order that each pass draws anew", () => {
+describe("zone disruption", () => {
+  it("taints one node every 10 s, in random order, when one of several zones is fully disrupted", () => {
     const harness = new NodeHarness({ seed: "full", zones: [20, 20, 20] });
     for (let node = 0; node < 40; node++) harness.pod(node % 20);
     harness.lead();
@@ -184,7 +188,7 @@ describe("zones", () => {
     const taints = tainted(harness);
     expect(taints).toHaveLength(20);
     const between = gaps(taints.map((taint) => taint.at));
-    // The second token is counted from the first, whose taint waited longer in the busy client.
+    // The first gap is shorter, because the first taint waited longer in the busy client.
     for (const gap of between.slice(1)) {
       expect(gap).toBeGreaterThan(9.9);
       expect(gap).toBeLessThan(10.2);
@@ -193,7 +197,7 @@ describe("zones", () => {
     expect(harness.lifecycle.zoneStates).toEqual(["FullDisruption", "Normal", "Normal"]);
   });
 
-  it("partly lost stops when small, goes on at 0.01 a second when large, and resumes ten seconds after it is Normal", () => {
+  it("stops tainting in a small partially disrupted zone, slows to 0.01 per second in a large one, and resumes 10 s after recovery", () => {
     const harness = new NodeHarness({ seed: "partial4", zones: [20, 60, 5] });
     harness.lead();
     harness.at(60, () => {
@@ -219,7 +223,7 @@ describe("zones", () => {
     for (const gap of slow.slice(1)) expect(Math.abs(gap - 100)).toBeLessThan(2);
   });
 
-  it("of which two of three are lost stays Normal", () => {
+  it("leaves a zone Normal when two of its three nodes are lost", () => {
     const harness = new NodeHarness({ zones: [3, 10] });
     harness.lead();
     harness.at(60, () => {
@@ -235,7 +239,7 @@ describe("zones", () => {
     ).toEqual([0, 1]);
   });
 
-  it("all lost: NoExecute is withdrawn everywhere, NoSchedule stays, nothing is deleted, and who returns has a fresh grace", () => {
+  it("of all zones removes all NoExecute taints, keeps NoSchedule, deletes no pods, and restarts the grace period on recovery", () => {
     const harness = new NodeHarness({ seed: "all", zones: [10, 10, 10] });
     for (let node = 0; node < 30; node++) harness.pod(node, { tolerations: tolerations(30) });
     harness.lead();
@@ -251,7 +255,8 @@ describe("zones", () => {
     expect(harness.store.nodes.map((node) => node.taints.map((taint) => taint.effect).join())).toEqual(
       Array(30).fill("NoSchedule"),
     );
-    // Each zone's first token is out before anybody knows; a second one where zones fill up in different passes.
+    // Each zone uses its first token before the disruption is detected, and a second one if the zones fail in
+    // different passes.
     const escaped = tainted(harness).length;
     expect(escaped).toBeGreaterThan(0);
     expect(escaped).toBeLessThanOrEqual(6);
@@ -265,7 +270,7 @@ describe("zones", () => {
 });
 
 describe("a new leader", () => {
-  it("gives every node a fresh grace", () => {
+  it("restarts the grace period of every node", () => {
     const harness = new NodeHarness({ zones: [10] });
     harness.lead();
     harness.at(100, () => harness.powerOff(3));
@@ -278,7 +283,7 @@ describe("a new leader", () => {
     expect((unknown[0] as number) - 137).toBeLessThan(55.2);
   });
 
-  it("withdraws the taints of a lost zone and begins the ramp anew, tolerations included", () => {
+  it("removes the taints of a lost zone and adds them again at the eviction rate, which restarts tolerations", () => {
     const harness = new NodeHarness({ seed: "kcm", zones: [12, 12, 12] });
     for (let node = 0; node < 12; node++) harness.pod(node, { tolerations: tolerations(60) });
     harness.lead();
@@ -291,7 +296,8 @@ describe("a new leader", () => {
     expect(had.length).toBeGreaterThanOrEqual(5);
     harness.at(192.5, () => harness.lead());
     harness.run(193.4);
-    // All gone within 51 ms (measured), then one by one again; the first token is there at once.
+    // All taints are removed within 51 ms (measured) and then added one by one. The first token is available
+    // immediately.
     expect(harness.store.nodes.filter((node) => node.taints.length === 2).length).toBeLessThanOrEqual(1);
     harness.run(400);
     const again = harness.rows
@@ -305,11 +311,11 @@ describe("a new leader", () => {
 });
 
 describe("a kubelet that reports Ready=False", () => {
-  it("gets not-ready:NoSchedule at once and NoExecute with the next pass; its pods stay ready", () => {
+  it("gets not-ready:NoSchedule immediately, while its pods stay Ready", () => {
     const harness = new NodeHarness({ zones: [10], requestUs: constant(5 * MILLISECOND) });
     const pod = harness.pod(4, { tolerations: tolerations(60) });
     harness.lead();
-    // Reported by somebody in the node's name; its kubelet would take it back at its next status loop.
+    // The test writes the condition on the node's behalf, so the kubelet reverts it in its next status loop.
     harness.run(30);
     harness.at(30.1, () => harness.apply({ type: "nodeReady", node: 4, ready: "False" }));
     harness.run(30.3);

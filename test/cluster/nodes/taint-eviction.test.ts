@@ -20,7 +20,7 @@ function taint(harness: NodeHarness, node: number, add: Taint[], remove: Taint[]
   harness.apply({ type: "nodeTaints", node, add, remove });
 }
 
-describe("how long a pod may stay", () => {
+describe("the time for which a pod tolerates its node's taints", () => {
   const a: Taint = { key: "a", value: "", effect: "NoExecute" };
   const b: Taint = { key: "b", value: "", effect: "NoExecute" };
 
@@ -36,12 +36,13 @@ describe("how long a pod may stay", () => {
     ],
     ["zero or less: not at all", [toleration("a", -5)], [a], 0],
     ["the first that matches is used", [toleration("a", 60), toleration("a", 5)], [a], 60 * SECOND],
-  ] as const)("%s", (_, own, taints, expected) => {
-    expect(toleratedUs(own, taints)).toBe(expected);
+  ] as const)("%s", (_, podTolerations, taints, expected) => {
+    expect(toleratedUs(podTolerations, taints)).toBe(expected);
   });
 });
 
-// Seconds from the taint a=v:NoExecute to the deletion by kube-controller-manager 1.34.3, rounded; never: not within 13 s.
+// Recorded with kube-controller-manager 1.34.3: the seconds from the taint a=v:NoExecute to the deletion,
+// rounded. NEVER means not within 13 s.
 describe("a real taint eviction controller", () => {
   const of = (key: string, tolerationSeconds?: number, more: Partial<Toleration> = {}): Toleration => ({
     key,
@@ -59,18 +60,18 @@ describe("a real taint eviction controller", () => {
     [0, [of("a", -5)]],
     [5, [of("a", 5)]],
     [3, [of("a", 3, { operator: "Equal", value: "v" })]],
-    // The first that fits counts, not the shortest.
+    // The first matching toleration counts, not the shortest.
     [10, [of("a", 10), of("a", 4)]],
     [6, [of("", 6), of("a")]],
     [NEVER, [of("a"), of("a", 4)]],
     [NEVER, [of("", undefined, { effect: "" })]],
-  ])("deletes after %d s a pod that tolerates %j", (after, own) => {
-    expect(toleratedUs(own, [{ key: "a", value: "v", effect: "NoExecute" }])).toBe(after * SECOND);
+  ])("deletes after %d s a pod that tolerates %j", (after, podTolerations) => {
+    expect(toleratedUs(podTolerations, [{ key: "a", value: "v", effect: "NoExecute" }])).toBe(after * SECOND);
   });
 });
 
 describe("the taint eviction controller", () => {
-  it("deletes what does not tolerate at once, the rest after its time, and says why first", () => {
+  it("deletes a pod without a toleration immediately and others when theirs expires, after setting DisruptionTarget", () => {
     const harness = new NodeHarness({ zones: [3] });
     const now = harness.pod(1, { tolerations: [] }, { name: "now" });
     harness.pod(1, { tolerations: [toleration("maintenance", 20)] }, { name: "later" });
@@ -84,7 +85,7 @@ describe("the taint eviction controller", () => {
     expect(stays.deletingUs).toBe(-1);
   });
 
-  it("calls evictions off when the taint goes, and begins anew when it comes back", () => {
+  it("cancels evictions when the taint is removed, and restarts the timer when it returns", () => {
     const harness = new NodeHarness({ zones: [3] });
     harness.pod(1, { tolerations: [toleration("maintenance", 20)] });
     harness.lead();
@@ -96,7 +97,7 @@ describe("the taint eviction controller", () => {
     expect(harness.when("podDeleting")[0]).toBeCloseTo(120.027, 3);
   });
 
-  it("keeps the time of an eviction that waits already when another taint joins", () => {
+  it("keeps the deadline of a pending eviction when another taint is added", () => {
     const harness = new NodeHarness({ zones: [3] });
     harness.pod(1, { tolerations: [toleration("maintenance", 40), toleration("other", 10)] });
     harness.lead();
@@ -106,7 +107,7 @@ describe("the taint eviction controller", () => {
     expect(harness.when("podDeleting")[0]).toBeCloseTo(50.027, 3);
   });
 
-  it("evicts a pod that is bound to a tainted node later", () => {
+  it("evicts a pod that is bound to an already tainted node", () => {
     const harness = new NodeHarness({ zones: [3], taints: [MAINTENANCE] });
     harness.lead();
     harness.at(10, () => harness.pod(2, { tolerations: [] }));
@@ -114,7 +115,7 @@ describe("the taint eviction controller", () => {
     expect(harness.when("podDeleting")[0]).toBeCloseTo(10.027, 3);
   });
 
-  it("starts tolerations anew under a new leader", () => {
+  it("restarts toleration timers under a new leader", () => {
     const harness = new NodeHarness({ zones: [3] });
     harness.pod(1, { tolerations: [toleration("maintenance", 30)] });
     harness.lead();
@@ -127,7 +128,7 @@ describe("the taint eviction controller", () => {
 });
 
 describe("the pod garbage collector", () => {
-  it("removes terminating pods of a node out of service within its round of 20 s, and no others", () => {
+  it("removes terminating pods within its 20 s period, but only from nodes that are out of service", () => {
     const harness = new NodeHarness({ zones: [4] });
     const stuck = harness.pod(1, { tolerations: tolerations(10) }, { name: "stuck" });
     const elsewhere = harness.pod(2, { tolerations: tolerations(10) }, { name: "elsewhere" });

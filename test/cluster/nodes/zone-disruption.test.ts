@@ -8,18 +8,18 @@ describe("the state of a zone", () => {
     [20, 0, "Normal"],
     [0, 20, "FullDisruption"],
     [0, 1, "FullDisruption"],
-    [9, 11, "PartialDisruption"], // 0.55 exactly
+    [9, 11, "PartialDisruption"], // Exactly 0.55.
     [10, 10, "Normal"],
-    [1, 2, "Normal"], // two are never too many
+    [1, 2, "Normal"], // Two unready nodes never count as a partial disruption.
     [2, 3, "PartialDisruption"],
     [1, 11, "PartialDisruption"],
     [0, 0, "Normal"],
-  ] as const)("with %i nodes ready and %i not is %s", (ready, notReady, expected) => {
+  ] as const)("with %i ready and %i unready nodes is %s", (ready, notReady, expected) => {
     expect(zoneState(ready, notReady, 0.55)).toBe(expected);
   });
 });
 
-describe("what the end of a pass changes", () => {
+describe("the disruption change at the end of a pass", () => {
   const N: ZoneState = "Normal";
   const P: ZoneState = "PartialDisruption";
   const F: ZoneState = "FullDisruption";
@@ -37,7 +37,7 @@ describe("what the end of a pass changes", () => {
 });
 
 describe("a zone's token bucket", () => {
-  it("gives its first token at once and the next after the rate's time, and saves up no more than one", () => {
+  it("gives its first token immediately and later ones at its rate, and stores at most one", () => {
     const bucket = new EvictionBucket(0.1);
     expect(bucket.tryAccept(0)).toBe(true);
     expect(bucket.tryAccept(10 * SECOND - 1)).toBe(false);
@@ -46,7 +46,7 @@ describe("a zone's token bucket", () => {
     expect(bucket.tryAccept(100 * SECOND)).toBe(false);
   });
 
-  it("starts empty at another rate if it was empty, and full if it was full", () => {
+  it("stays empty or full when its rate changes", () => {
     const empty = new EvictionBucket(0.1);
     empty.tryAccept(0);
     empty.swap(0.01, 4 * SECOND);
@@ -61,7 +61,7 @@ describe("a zone's token bucket", () => {
     expect(stopped.readyUs).toBe(1010 * SECOND);
   });
 
-  it("is not touched by a change to the rate it has", () => {
+  it("is unaffected by a change to the same rate", () => {
     const bucket = new EvictionBucket(0.1);
     bucket.tryAccept(0);
     bucket.swap(0.1, 5 * SECOND);
@@ -70,7 +70,7 @@ describe("a zone's token bucket", () => {
 });
 
 describe("a zone's queue", () => {
-  it("is first in, first out; a node queues again only after it was removed", () => {
+  it("is FIFO, and accepts a node again only after it was removed", () => {
     const queue = new EvictionQueue(0.1);
     expect([3, 1, 2].map((node) => queue.add(node))).toEqual([true, true, true]);
     expect(queue.add(1)).toBe(false);

@@ -1,16 +1,19 @@
-/** Policies that say who is next and who has to wait, in whole clusters with every invariant after every event. */
+/**
+ * Policies that change the queue order or make pods wait, tested in whole clusters with all invariants
+ * enabled.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
-interface PodWords {
+interface PodParameters {
   readonly name: string;
   readonly cpu: number;
   readonly minutes: number;
   readonly group?: string;
 }
 
-const podText = ({ name, cpu, minutes, group }: PodWords): string => `
+const podText = ({ name, cpu, minutes, group }: PodParameters): string => `
 apiVersion: v1
 kind: Pod
 metadata:
@@ -29,7 +32,7 @@ metadata: { name: ${name} }
 spec: { minMember: ${minMember}, scheduleTimeoutSeconds: 30 }
 `;
 
-/** A cluster of `nodes` nodes of so many cpu under one policy. */
+/** Builds a cluster of `nodes` nodes with `cpu` cores each, under one policy. */
 function clusterWith(policy: string, nodes: number, cpu: number, manifests: readonly string[]) {
   const study = studyOf(
     `
@@ -49,8 +52,9 @@ spec:
 }
 
 describe("EasyBackfill", () => {
-  // Ten cores; the second needs eight and is promised them for the end of the first, after four minutes.
-  const pods: readonly PodWords[] = [
+  // The node has ten cores. The second pod needs eight, which are reserved for it from when the first pod
+  // ends after four minutes.
+  const pods: readonly PodParameters[] = [
     { name: "a-runs", cpu: 6, minutes: 4 },
     { name: "b-waits", cpu: 8, minutes: 1 },
     { name: "c-too-long", cpu: 4, minutes: 6 },
@@ -65,13 +69,13 @@ describe("EasyBackfill", () => {
     );
   };
 
-  it("lets go first who ends in time or fits beside, and nobody else", () => {
+  it("backfills only pods that end in time or fit next to the reservation", () => {
     const started = startedAt("EasyBackfill");
     expect(started).toEqual({ "a-runs": 0, "b-waits": 4, "c-too-long": 5, "d-beside": 0, "e-short": 0 });
   });
 
-  it("is needed: by default whoever fits goes first, and the second waits for three of them", () => {
-    // a, c and e are gone after 4, 6 and 4 + 3 minutes.
+  it("differs from the default policy, under which any pod that fits goes first and the second pod waits for three others", () => {
+    // Pods a, c and e end after 4, 6 and 4 + 3 minutes.
     expect(startedAt("default")).toMatchObject({ "b-waits": 7, "c-too-long": 0, "e-short": 4 });
   });
 });
@@ -82,8 +86,11 @@ describe("Coscheduling", () => {
     ...[0, 1, 2].map((i) => podText({ name: `${group}-${i}`, cpu: 2, minutes: 3, group })),
   ];
 
-  /** Most pods of group `b` that had a node while fewer than all of them did, and when the last of each group started. */
-  const play = (policy: string) => {
+  /**
+   * Returns the most pods of group `b` that were bound while the group was incomplete, the time between its
+   * first and last binding, and the time of its first binding.
+   */
+  const run = (policy: string) => {
     const cluster = clusterWith(policy, 4, 2, [...gang("a"), ...gang("b")]);
     const of = (group: string) => cluster.store.pods.filter(({ name }) => name.startsWith(group));
     let partial = 0;
@@ -97,20 +104,20 @@ describe("Coscheduling", () => {
     return { partial, spreadUs: last("b") - first("b"), bUs: first("b") };
   };
 
-  it("starts all of a group at once when there is room for all", () => {
-    const { partial, spreadUs, bUs } = play("Coscheduling");
+  it("starts all pods of a group together when all of them fit", () => {
+    const { partial, spreadUs, bUs } = run("Coscheduling");
     expect(partial).toBe(0);
     expect(spreadUs).toBeLessThan(SECOND);
-    // The first group runs for three minutes; a refused one is tried again within ten seconds of back-off.
+    // The first group runs for three minutes. A rejected group is retried within 10 s of back-off.
     expect(bUs).toBeGreaterThan(3 * MINUTE);
     expect(bUs).toBeLessThan(3 * MINUTE + 30 * SECOND);
   });
 
-  it("is needed: by default one of three starts and waits for the others", () => {
-    expect(play("default").partial).toBe(1);
+  it("differs from the default policy, under which one of three pods starts and waits for the others", () => {
+    expect(run("default").partial).toBe(1);
   });
 
-  it("starts nobody of a group that lacks pods", () => {
+  it("starts no pod of a group that has fewer pods than minMember", () => {
     const pods = [
       groupText("a", 3),
       ...[0, 1].map((i) => podText({ name: `a-${i}`, cpu: 1, minutes: 3, group: "a" })),

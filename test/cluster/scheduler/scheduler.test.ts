@@ -1,4 +1,7 @@
-/** The scheduler under an API whose every answer the test gives: what it assumes must follow what really happened. */
+/**
+ * Runs the scheduler against an API whose responses the test controls. Its assumed pods must follow what
+ * actually happened.
+ */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import type { Api, ClusterCore, RequestOutcome } from "../../../src/cluster/core.js";
@@ -19,7 +22,10 @@ interface Sent {
   readonly answer: (outcome: RequestOutcome) => void;
 }
 
-/** A scheduler that leads over `nodes` nodes of 2 CPUs. Changes reach it when the test says `show()`. */
+/**
+ * Builds a leading scheduler for `nodes` nodes of 2 CPUs. It receives changes only when the test calls
+ * `show()`.
+ */
 function schedulerOver(nodes: number) {
   const { model, policies } = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
@@ -66,7 +72,7 @@ spec:
   scheduler.onStartedLeading(0);
 
   let shown = store.revision;
-  /** The watch catches up, and the scheduler has time to work. */
+  /** Delivers the pending watch events and lets the scheduler run. */
   const show = (seconds = 1): void => {
     while (shown < store.revision) dispatch(store.changes[shown++] as ApiChange);
     sim.run(sim.now + seconds * SECOND);
@@ -121,7 +127,7 @@ spec: { priorityClassName: some, containers: [{ name: c, image: c, resources: { 
     if (pod === undefined) throw new Error("the pod was made");
     return pod;
   };
-  /** Takes the next request; it must be a bind, whose node is returned with the means to answer. */
+  /** Takes the next request, which must be a bind. Returns its node, its pod and a function to respond. */
   const nextBind = () => {
     const next = sent.shift();
     if (next?.operation.type !== "bindPod") throw new Error(`a bind, not ${next?.operation.type}`);
@@ -130,13 +136,13 @@ spec: { priorityClassName: some, containers: [{ name: c, image: c, resources: { 
   return { sim, store, sent, attempts, show, create, nextBind };
 }
 
-describe("what the scheduler assumes", () => {
-  it("follows a bind that it had given up but that landed after all", () => {
+describe("the scheduler", () => {
+  it("accepts a bind that timed out but succeeded later", () => {
     const { store, sim, show, create, nextBind } = schedulerOver(2);
     const pod = create("first", "2");
     show();
     const given = nextBind();
-    // The node is closed, so that the second try goes elsewhere.
+    // Taint the node, so that the second attempt chooses the other one.
     const taint = { key: "closed", value: "", effect: "NoSchedule" } as const;
     store.apply({ type: "nodeTaints", node: given.node, add: [taint], remove: [] }, sim.now);
     show();
@@ -144,19 +150,19 @@ describe("what the scheduler assumes", () => {
     show(15);
     const again = nextBind();
     expect([again.pod, again.node]).toEqual([pod.id, 1 - given.node]);
-    // Now the first bind is committed, late, and the second comes too late.
+    // The first bind is committed late, so the second one conflicts.
     expect(store.apply({ type: "bindPod", pod: pod.id, node: given.node }, sim.now)).toBe("ok");
     show();
     again.answer("conflict");
     show();
-    // The node of the second try is empty: a pod that needs all of it gets it.
+    // The node of the second attempt is empty, so a pod that needs all of it fits there.
     const third = create("third", "2");
     show();
     const last = nextBind();
     expect([last.pod, last.node]).toEqual([third.id, again.node]);
   });
 
-  it("gives a forgotten pod's room to one that waits for it", () => {
+  it("gives the capacity of a forgotten pod to a waiting pod", () => {
     const { store, sim, sent, show, create, nextBind } = schedulerOver(1);
     const first = create("first", "2");
     show();
@@ -168,14 +174,15 @@ describe("what the scheduler assumes", () => {
     patch?.answer("ok");
     show(5);
     expect(sent).toEqual([]);
-    // The first pod goes away before its bind arrives: both know it within the back-off, not after five minutes.
+    // The first pod is deleted before its bind arrives. The second pod must be retried after its back-off,
+    // not after five minutes.
     store.apply({ type: "deletePod", pod: first.id, gracePeriodUs: 0 }, sim.now);
     bind.answer("notFound");
     show(12);
     expect(nextBind().pod).toBe(second.id);
   });
 
-  it("tries a refused pod again for a node's new taint and when it is uncordoned, not when it is cordoned", () => {
+  it("retries a rejected pod when a node gets a taint or is uncordoned, but not when it is cordoned", () => {
     const { store, sim, sent, attempts, show, create } = schedulerOver(1);
     create("large", "3");
     const attemptsAfter = (change: () => void): number => {
@@ -198,7 +205,7 @@ describe("what the scheduler assumes", () => {
     expect(attemptsAfter(cordon(false))).toBe(1);
   });
 
-  it("neither evicts nor keeps room for a pod that was deleted while it was looked at", () => {
+  it("neither preempts nor nominates a node for a pod that was deleted during its scheduling cycle", () => {
     const { store, sim, show, create, nextBind, sent } = schedulerOver(1);
     const low = create("low", "2");
     show();
@@ -207,11 +214,11 @@ describe("what the scheduler assumes", () => {
     bind.answer("ok");
     show();
     const high = create("high", "2", 1000);
-    show(0); // the cycle has begun; its cost has not passed
+    show(0); // The cycle has begun but not finished.
     store.apply({ type: "deletePod", pod: high.id, gracePeriodUs: 0 }, sim.now);
     show();
     expect(sent.map(({ operation }) => operation.type)).toEqual([]);
-    // Nothing is nominated: once the low pod ends, another one gets its place.
+    // No pod is nominated, so another pod gets the node once the low-priority pod is gone.
     store.apply({ type: "deletePod", pod: low.id, gracePeriodUs: 0 }, sim.now);
     show();
     const next = create("next", "2");

@@ -1,4 +1,7 @@
-/** The modelled cost of an attempt against the thresholds of kube-scheduler's performance tests, 5,000 nodes each. */
+/**
+ * Compares the modelled cost of an attempt with the thresholds of kube-scheduler's performance tests for
+ * 5,000 nodes.
+ */
 import { describe, expect, it } from "vitest";
 import { parseDuration } from "../../../src/base/units/time.js";
 import { attemptCostUs } from "../../../src/cluster/scheduler/scheduling-cost.js";
@@ -6,7 +9,7 @@ import type { Decision, PodShape } from "../../../src/policies/framework/types.j
 import { SCHEDULER_DEFAULTS } from "../../../src/scenario/defaults.js";
 
 const NODES = 5000;
-/** 50 − 5000/125 = 10 %. */
+/** The default percentageOfNodesToScore is 50 − 5000/125 = 10 %. */
 const SCORED = 500;
 const PLAIN = {
   nodeAffinity: undefined,
@@ -20,7 +23,10 @@ const PLAIN = {
 
 const costs = { cyclePerNodeUs: parseDuration(SCHEDULER_DEFAULTS.cyclePerNode) ?? Number.NaN };
 
-/** Mean of the log-normal default: median × e^(σ²/2), with σ from the 99th percentile (2.326 σ above the median). */
+/**
+ * Returns the mean of the log-normal default, median × e^(σ²/2). σ follows from the 99th percentile, which is
+ * 2.326 σ above the median.
+ */
 function meanCycleUs(): number {
   const { median, p99 } = SCHEDULER_DEFAULTS.cycle.logNormal;
   const [m = Number.NaN, high = Number.NaN] = [median, p99].map((text) => parseDuration(text));
@@ -33,7 +39,7 @@ function scheduled(shape: PodShape, feasible = SCORED): number {
   return attemptCostUs(costs, meanCycleUs(), shape, decision, NODES);
 }
 
-function refused(shape: PodShape): number {
+function rejected(shape: PodShape): number {
   const decision = { kind: "unschedulable", evaluated: NODES } as Decision;
   return attemptCostUs(costs, meanCycleUs(), shape, decision, NODES);
 }
@@ -42,7 +48,7 @@ const spread = (whenUnsatisfiable: string): PodShape =>
   ({ ...PLAIN, spreadConstraints: [{ whenUnsatisfiable }] }) as unknown as PodShape;
 const with1 = (field: keyof PodShape): PodShape => ({ ...PLAIN, [field]: [{}] }) as unknown as PodShape;
 
-describe("scheduler_perf's thresholds, pods a second", () => {
+describe("the thresholds of scheduler_perf, in pods per second", () => {
   it.each([
     ["basic", 680, () => scheduled(PLAIN)],
     ["spread, required", 460, () => scheduled(spread("DoNotSchedule"))],
@@ -50,13 +56,13 @@ describe("scheduler_perf's thresholds, pods a second", () => {
     ["pod anti-affinity", 60, () => scheduled(with1("requiredAntiAffinity"))],
     ["pod affinity", 35, () => scheduled(with1("requiredAffinity"))],
     ["node affinity", 220, () => scheduled({ ...PLAIN, nodeAffinity: () => true })],
-    // No node has room; then the nominated one alone is looked at.
-    ["preemption", 570, () => refused(PLAIN) + scheduled(PLAIN, 1)],
+    // The first attempt finds no node, and the second evaluates only the nominated node.
+    ["preemption", 570, () => rejected(PLAIN) + scheduled(PLAIN, 1)],
   ])("%s: %d, within 10 per cent", (_, threshold, costUs) => {
     expect(Math.abs(1e6 / costUs() / threshold - 1)).toBeLessThan(0.1);
   });
 
-  it("a pod that gets default spreading costs what preferred spreading does", () => {
+  it("default spreading costs the same as preferred spreading", () => {
     const defaulted = { ...PLAIN, defaultSpreadSelector: () => true };
     expect(scheduled(defaulted)).toBe(scheduled(spread("ScheduleAnyway")));
   });

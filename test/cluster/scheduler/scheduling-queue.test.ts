@@ -1,4 +1,6 @@
-/** The scheduling queue: its constants one by one, and beside a slow, literal twin under random scripts. */
+/**
+ * Tests the scheduling queue's rules one by one, and against a reference implementation under random scripts.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
@@ -17,16 +19,19 @@ const LIMITS = {
   popFromBackoff: true,
 };
 
-/** Plugin `Fit` hopes for deleted pods, `Taint` for changed taints; pod 13 is never helped by either. */
-const HOPES: Readonly<Record<string, ClusterEvent>> = { Fit: "AssignedPodDelete", Taint: "NodeTaintUpdate" };
-const HOPELESS = 13;
+/** The event that each plugin registers for. No event ever helps pod 13. */
+const REGISTERED_EVENTS: Readonly<Record<string, ClusterEvent>> = {
+  Fit: "AssignedPodDelete",
+  Taint: "NodeTaintUpdate",
+};
+const NEVER_HELPED = 13;
 
 const RULES: QueueRules = {
   compare: (a, b) =>
     b.pod.shape.priority - a.pod.shape.priority || a.timestampUs - b.timestampUs || a.sequence - b.sequence,
-  listens: (_, refusedBy, kind) => [...refusedBy].some((plugin) => HOPES[plugin] === kind),
-  mayRequeue: (pod, refusedBy, { kind }) =>
-    pod.id !== HOPELESS && [...refusedBy].some((plugin) => HOPES[plugin] === kind),
+  listens: (_, rejectedBy, kind) => [...rejectedBy].some((plugin) => REGISTERED_EVENTS[plugin] === kind),
+  mayRequeue: (pod, rejectedBy, { kind }) =>
+    pod.id !== NEVER_HELPED && [...rejectedBy].some((plugin) => REGISTERED_EVENTS[plugin] === kind),
 };
 
 function podOf(id: number, priority = 0): { record: PodRecord; info: PodInfo } {
@@ -47,18 +52,18 @@ function queueWith(limits: Partial<typeof LIMITS> = {}) {
     queue.add(record, info, now, gated);
   };
   const popped = (): number => queue.pop()?.record.id ?? -1;
-  /** Pops a pod and refuses it. */
-  const refuse = (now: number, plugins: ReadonlySet<string> = FIT): WaitingPod => {
+  /** Pops a pod and rejects it. */
+  const reject = (now: number, plugins: ReadonlySet<string> = FIT): WaitingPod => {
     const pod = queue.pop();
     if (pod === undefined) throw new Error("there is a pod to refuse");
     queue.rejected(pod, plugins, now);
     return pod;
   };
-  return { queue, add, popped, refuse };
+  return { queue, add, popped, refuse: reject };
 }
 
-describe("the queue", () => {
-  it("gives the highest priority first, then who came first", () => {
+describe("the scheduling queue", () => {
+  it("pops by priority, then by arrival", () => {
     const { add, popped } = queueWith();
     add(1, 5);
     add(2, 3, 10);
@@ -66,25 +71,25 @@ describe("the queue", () => {
     expect([popped(), popped(), popped(), popped()]).toEqual([2, 3, 1, -1]);
   });
 
-  it("keeps a refused pod until an event that one of its plugins hopes for", () => {
-    const { queue, add, popped, refuse } = queueWith();
+  it("keeps a rejected pod until an event that one of its plugins has registered for", () => {
+    const { queue, add, popped, refuse: reject } = queueWith();
     add(1, 0);
-    refuse(10);
+    reject(10);
     queue.moveOn(RETAINTED, 20);
     expect([queue.unschedulableCount, popped()]).toEqual([1, -1]);
     queue.moveOn(DELETED, 30);
     expect([queue.unschedulableCount, queue.backoffCount]).toEqual([0, 1]);
   });
 
-  it("asks about the very pod, not only about the kind of event", () => {
-    const { queue, add, refuse } = queueWith();
-    add(HOPELESS, 0);
-    refuse(10);
+  it("checks whether an event helps the particular pod, not only the kind of event", () => {
+    const { queue, add, refuse: reject } = queueWith();
+    add(NEVER_HELPED, 0);
+    reject(10);
     queue.moveOn(DELETED, 20);
     expect(queue.unschedulableCount).toBe(1);
   });
 
-  it("replays the events of a cycle when the pod is refused, and those of no earlier cycle", () => {
+  it("replays the events of the current cycle, but not of earlier ones, when a pod is rejected", () => {
     const { queue, add } = queueWith();
     add(1, 0);
     add(2, 0);
@@ -104,43 +109,43 @@ describe("the queue", () => {
     [4, 8],
     [5, 10],
     [9, 10],
-  ])("backs off after %d refusals for %d s, cut to whole seconds", (refusals, seconds) => {
-    const { queue, add, refuse } = queueWith();
+  ])("backs off after %d rejections for %d s, rounded down to whole seconds", (rejections, seconds) => {
+    const { queue, add, refuse: reject } = queueWith();
     add(1, 0);
     let now = 0;
-    for (let n = 1; n < refusals; n++) {
-      refuse(now);
+    for (let n = 1; n < rejections; n++) {
+      reject(now);
       now += MINUTE;
-      queue.moveOn(DELETED, now); // its back-off is long over
+      queue.moveOn(DELETED, now); // Its back-off ended long ago.
     }
     now += 300 * MILLISECOND;
-    const pod = refuse(now);
+    const pod = reject(now);
     queue.moveOn(DELETED, now);
     expect(pod.place).toBe("backoff");
     expect(pod.backoffUntilUs).toBe(now + seconds * SECOND - 300 * MILLISECOND);
-    // The second in which it ends still counts (isPodBackingoff).
+    // The back-off lasts until the end of the second in which it expires (isPodBackingoff).
     queue.flushBackoff(pod.backoffUntilUs);
     expect(pod.place).toBe("backoff");
     queue.flushBackoff(pod.backoffUntilUs + SECOND);
     expect(pod.place).toBe("active");
   });
 
-  it("takes from back-off while nothing is active, in order of whole seconds, then of priority", () => {
-    const { queue, add, popped, refuse } = queueWith();
+  it("pops from the back-off queue while no pod is active, ordered by whole seconds and then by priority", () => {
+    const { queue, add, popped, refuse: reject } = queueWith();
     add(1, 0);
     add(2, 1);
     add(3, 2, 5);
-    for (const now of [100, 900, 1200]) refuse(now * MILLISECOND);
-    // Pod 3 was refused first (highest priority), then 1, then 2: ends 1 s, 1 s and 2 s.
+    for (const now of [100, 900, 1200]) reject(now * MILLISECOND);
+    // Pod 3 is rejected first (highest priority), then 1, then 2. Their back-offs end at 1 s, 1 s and 2 s.
     queue.moveOn(DELETED, 1300 * MILLISECOND);
     add(4, 1400 * MILLISECOND);
     expect([popped(), popped(), popped(), popped(), popped()]).toEqual([4, 3, 1, 2, -1]);
   });
 
-  it("does not, where the gate is off: back-off is neither cut nor left early", () => {
-    const { queue, add, popped, refuse } = queueWith({ popFromBackoff: false });
+  it("neither rounds the back-off nor pops from it early without SchedulerPopFromBackoffQ", () => {
+    const { queue, add, popped, refuse: reject } = queueWith({ popFromBackoff: false });
     add(1, 0);
-    const pod = refuse(300 * MILLISECOND);
+    const pod = reject(300 * MILLISECOND);
     queue.moveOn(DELETED, 400 * MILLISECOND);
     expect(popped()).toBe(-1);
     expect(pod.backoffUntilUs).toBe(1300 * MILLISECOND);
@@ -150,11 +155,11 @@ describe("the queue", () => {
     expect(popped()).toBe(1);
   });
 
-  it("counts errors apart from refusals, and lets nobody out of that back-off early", () => {
-    const { queue, add, popped, refuse } = queueWith();
+  it("counts errors separately from rejections, and never pops a pod early after an error", () => {
+    const { queue, add, popped, refuse: reject } = queueWith();
     add(1, 0);
     for (let n = 0; n < 3; n++) {
-      refuse(n * MINUTE);
+      reject(n * MINUTE);
       queue.moveOn(DELETED, (n + 1) * MINUTE);
     }
     const pod = queue.pop() as WaitingPod;
@@ -163,28 +168,28 @@ describe("the queue", () => {
     expect(popped()).toBe(-1);
     queue.flushBackoff(4 * MINUTE + 2 * SECOND);
     expect(popped()).toBe(1);
-    // Refused after that, it is at its fourth refusal.
+    // This is the pod's fourth rejection.
     queue.rejected(pod, FIT, 5 * MINUTE);
     expect([pod.errors, pod.backoffUntilUs]).toEqual([0, 5 * MINUTE + 8 * SECOND]);
   });
 
-  it("treats a pod that no plugin refused (there are no nodes) as failed", () => {
-    const { add, refuse } = queueWith();
+  it("treats an attempt that no plugin rejected (because there are no nodes) as an error", () => {
+    const { add, refuse: reject } = queueWith();
     add(1, 0);
-    expect(refuse(0, new Set()).place).toBe("errorBackoff");
+    expect(reject(0, new Set()).place).toBe("errorBackoff");
   });
 
-  it("moves a pod that was unschedulable for more than five minutes", () => {
-    const { queue, add, refuse } = queueWith();
+  it("activates a pod that has been unschedulable for more than five minutes", () => {
+    const { queue, add, refuse: reject } = queueWith();
     add(1, 0);
-    const pod = refuse(SECOND);
+    const pod = reject(SECOND);
     queue.flushUnschedulable(5 * MINUTE + SECOND);
     expect(pod.place).toBe("unschedulable");
     queue.flushUnschedulable(5 * MINUTE + SECOND + 1);
     expect(pod.place).toBe("active");
   });
 
-  it("keeps gated pods until their gates go, whatever happens, at the place of their arrival", () => {
+  it("holds gated pods until their gates are removed, and keeps their position by arrival", () => {
     const { queue, add, popped } = queueWith();
     add(1, 0, 0, true);
     add(2, 10);
@@ -195,7 +200,7 @@ describe("the queue", () => {
     expect([popped(), popped()]).toEqual([1, 2]);
   });
 
-  it("holds a preemptor back while its victims are told", () => {
+  it("holds a preemptor back while its victims are being evicted", () => {
     const { queue, add, popped } = queueWith();
     add(1, 0);
     const pod = queue.pop() as WaitingPod;
@@ -209,15 +214,15 @@ describe("the queue", () => {
     expect(popped()).toBe(1);
   });
 
-  it("forgets a pod wherever it is, and a late word about it changes nothing", () => {
-    const { queue, add, popped, refuse } = queueWith();
+  it("deletes a pod from any sub-queue, and ignores later results for it", () => {
+    const { queue, add, popped, refuse: reject } = queueWith();
     add(1, 0);
     const pod = queue.pop() as WaitingPod;
     queue.delete(1);
     queue.rejected(pod, FIT, 5);
     queue.failed(pod, 6);
     add(2, 7);
-    refuse(8);
+    reject(8);
     queue.delete(2);
     add(3, 9);
     queue.delete(3);
@@ -227,7 +232,7 @@ describe("the queue", () => {
   });
 });
 
-/** One step of a random life; times between steps in ms. */
+/** One step of a random script. */
 type Step =
   | { readonly do: "add"; readonly id: number; readonly priority: number; readonly gated: boolean }
   | { readonly do: "pop" }
@@ -269,23 +274,23 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ do: fc.constantFrom("delete", "ungate", "told"), id }) },
 );
 
-/** A pod as the twin remembers it: every fact in plain words. */
-interface Twin {
+/** A pod in the reference implementation. */
+interface ReferencePod {
   readonly id: number;
   readonly priority: number;
   readonly order: number;
   place: string;
   since: number;
-  refusals: number;
+  rejections: number;
   errors: number;
   refusedBy: string;
   preempting: boolean;
 }
 
-/** The same rules with lists that are searched and sorted each time. */
-class SlowQueue {
-  pods: Twin[] = [];
-  inFlight: Twin | undefined;
+/** The reference implementation, which applies the same rules by searching and sorting a list each time. */
+class ReferenceQueue {
+  pods: ReferencePod[] = [];
+  inFlight: ReferencePod | undefined;
   #events: QueueEvent[] = [];
   #orders = 0;
 
@@ -297,14 +302,14 @@ class SlowQueue {
       order: this.#orders++,
       place: gated ? "gated" : "active",
       since: now,
-      refusals: 0,
+      rejections: 0,
       errors: 0,
       refusedBy: "",
       preempting: false,
     });
   }
 
-  pop(): Twin | undefined {
+  pop(): ReferencePod | undefined {
     const active = this.pods.filter(({ place }) => place === "active").sort(byPriority);
     const backoff = this.pods
       .filter(({ place }) => place === "backoff")
@@ -316,12 +321,12 @@ class SlowQueue {
     return pod;
   }
 
-  refuse(pod: Twin, plugin: string, now: number): void {
+  reject(pod: ReferencePod, plugin: string, now: number): void {
     if (plugin === "") {
       this.fail(pod, now);
       return;
     }
-    pod.refusals++;
+    pod.rejections++;
     pod.errors = 0;
     pod.refusedBy = plugin;
     pod.since = now;
@@ -329,7 +334,7 @@ class SlowQueue {
     if (this.#events.some((event) => helps(pod, event))) this.#move(pod, now);
   }
 
-  fail(pod: Twin, now: number): void {
+  fail(pod: ReferencePod, now: number): void {
     pod.errors++;
     pod.refusedBy = "";
     pod.since = now;
@@ -348,53 +353,53 @@ class SlowQueue {
     }
   }
 
-  lookThrough(now: number): void {
+  flushUnschedulable(now: number): void {
     for (const pod of this.pods) {
       if (pod.place === "unschedulable" && now - pod.since > 5 * MINUTE) this.#move(pod, now);
     }
   }
 
-  #move(pod: Twin, now: number): void {
+  #move(pod: ReferencePod, now: number): void {
     if (pod.preempting) return;
     if (endOf(pod) < wholeSecond(now)) pod.place = "active";
     else pod.place = pod.refusedBy === "" ? "errorBackoff" : "backoff";
   }
 }
 
-function helps(pod: Twin, event: QueueEvent): boolean {
-  return pod.id !== HOPELESS && HOPES[pod.refusedBy] === event.kind;
+function helps(pod: ReferencePod, event: QueueEvent): boolean {
+  return pod.id !== NEVER_HELPED && REGISTERED_EVENTS[pod.refusedBy] === event.kind;
 }
 
 function wholeSecond(at: number): number {
   return Math.floor(at / SECOND) * SECOND;
 }
 
-function endOf({ errors, refusals, since }: Twin): number {
-  const failures = errors > 0 ? errors : refusals;
+function endOf({ errors, rejections, since }: ReferencePod): number {
+  const failures = errors > 0 ? errors : rejections;
   let seconds = 1;
   for (let n = 1; n < failures; n++) seconds = Math.min(10, 2 * seconds);
   return wholeSecond(since + seconds * SECOND);
 }
 
-function byPriority(a: Twin, b: Twin): number {
+function byPriority(a: ReferencePod, b: ReferencePod): number {
   return b.priority - a.priority || a.since - b.since || a.order - b.order;
 }
 
-describe("the queue and its slow twin", () => {
-  it("agree on where every pod is, after every step of a random script", () => {
+describe("the scheduling queue and its reference implementation", () => {
+  it("agree on the sub-queue of every pod after every step of a random script", () => {
     const timed = fc.tuple(fc.constantFrom(0, 0, 1, 150, 700, 1000, 2000, 200_000), step);
     fc.assert(
       fc.property(fc.array(timed, { maxLength: 120 }), (script) => {
         const queue = new SchedulingQueue(LIMITS, RULES);
-        const slow = new SlowQueue();
+        const reference = new ReferenceQueue();
         let inFlight: WaitingPod | undefined;
         let now = 0;
         for (const [waitMs, action] of script) {
           now += waitMs * MILLISECOND;
-          inFlight = play(queue, slow, inFlight, action, now);
-          const places = slow.pods.map((pod) => [pod.id, pod.place]);
-          expect(slow.pods.map((pod) => [pod.id, queue.find(pod.id)?.place])).toEqual(places);
-          const count = (place: string): number => slow.pods.filter((pod) => pod.place === place).length;
+          inFlight = applyStep(queue, reference, inFlight, action, now);
+          const places = reference.pods.map((pod) => [pod.id, pod.place]);
+          expect(reference.pods.map((pod) => [pod.id, queue.find(pod.id)?.place])).toEqual(places);
+          const count = (place: string): number => reference.pods.filter((pod) => pod.place === place).length;
           expect([queue.activeCount, queue.backoffCount, queue.unschedulableCount, queue.gatedCount]).toEqual(
             [
               count("active"),
@@ -410,65 +415,67 @@ describe("the queue and its slow twin", () => {
   });
 });
 
-/** One step for both; returns the pod in flight afterwards. */
-function play(
+/** Applies one step to both queues, and returns the pod that is in flight afterwards. */
+function applyStep(
   queue: SchedulingQueue,
-  slow: SlowQueue,
+  reference: ReferenceQueue,
   inFlight: WaitingPod | undefined,
   action: Step,
   now: number,
 ): WaitingPod | undefined {
-  const twin = slow.pods.find((pod) => pod.id === inFlight?.record.id && pod.place === "inFlight");
+  const referencePod = reference.pods.find(
+    (pod) => pod.id === inFlight?.record.id && pod.place === "inFlight",
+  );
   switch (action.do) {
     case "add": {
       const { record, info } = podOf(action.id, action.priority);
       queue.add(record, info, now, action.gated);
-      slow.add(action.id, action.priority, action.gated, now);
+      reference.add(action.id, action.priority, action.gated, now);
       return inFlight;
     }
     case "pop": {
       if (inFlight !== undefined) return inFlight;
       const popped = queue.pop();
-      expect(popped?.record.id).toBe(slow.pop()?.id);
+      expect(popped?.record.id).toBe(reference.pop()?.id);
       return popped;
     }
     case "refuse":
       if (inFlight === undefined) return undefined;
       inFlight.preempting = action.preempting;
-      if (twin !== undefined) twin.preempting = action.preempting;
+      if (referencePod !== undefined) referencePod.preempting = action.preempting;
       queue.rejected(inFlight, action.plugin === "" ? new Set() : new Set([action.plugin]), now);
-      if (twin !== undefined) slow.refuse(twin, action.plugin, now);
+      if (referencePod !== undefined) reference.reject(referencePod, action.plugin, now);
       return undefined;
     case "fail":
       if (inFlight === undefined) return undefined;
       queue.failed(inFlight, now);
-      if (twin !== undefined) slow.fail(twin, now);
+      if (referencePod !== undefined) reference.fail(referencePod, now);
       return undefined;
     case "event":
       queue.moveOn(action.event, now);
-      slow.event(action.event, now);
+      reference.event(action.event, now);
       return inFlight;
     case "flush":
       queue.flushBackoff(now);
-      slow.flush(now);
+      reference.flush(now);
       return inFlight;
     case "lookThrough":
       queue.flushUnschedulable(now);
-      slow.lookThrough(now);
+      reference.flushUnschedulable(now);
       return inFlight;
     case "delete":
       queue.delete(action.id);
-      slow.pods = slow.pods.filter((pod) => pod.id !== action.id);
+      reference.pods = reference.pods.filter((pod) => pod.id !== action.id);
       return inFlight;
     case "ungate": {
-      const gated = slow.pods.find((pod) => pod.id === action.id && pod.place === "gated");
+      const gated = reference.pods.find((pod) => pod.id === action.id && pod.place === "gated");
       queue.ungate(action.id, podOf(action.id, gated?.priority).info);
       if (gated !== undefined) gated.place = "active";
       return inFlight;
     }
     case "told": {
       const waiting = queue.find(action.id);
-      const pod = slow.pods.find((one) => one.id === action.id);
+      const pod = reference.pods.find((one) => one.id === action.id);
       if (waiting !== undefined && pod !== undefined) {
         waiting.preempting = false;
         pod.preempting = false;

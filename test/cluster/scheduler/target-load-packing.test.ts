@@ -1,4 +1,4 @@
-/** Packing by what pods really use, in a whole cluster with a metrics-server. */
+/** Packing by actual usage, tested in a whole cluster with a metrics-server. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -15,7 +15,7 @@ spec:
     spec: { containers: [{ name: c, image: c, resources: { requests: { cpu: "${cpu}" } } }] }
 `;
 
-/** Whether a pod that comes later stands beside one that asks for 4 of 8 cores and uses one. */
+/** Returns whether a later pod lands on the same node as a pod that requests 4 of 8 cores and uses one. */
 function together(policy: string, load: string): boolean {
   const text = `
 apiVersion: seatrial.dev/v1alpha1
@@ -47,16 +47,17 @@ spec: { selector: { app: web }, ports: [{ port: 80 }] }
 }
 
 describe("TargetLoadPacking", () => {
-  // The later pod is predicted to use 1.5 cores: 19 % of an empty node, 31 % beside one measured core.
+  // The later pod is predicted to use 1.5 cores. That makes 19 % on an empty node, and 31 % together with one
+  // measured core.
   const measured = "load: [{ of: deployment/default/web, cpu: 10ms, concurrency: 8 }]";
 
-  it("fills a node that is promised to others and hardly used", () => {
+  it("fills a node whose capacity is requested but hardly used", () => {
     expect(together("TargetLoadPacking", measured)).toBe(true);
     expect(together("default", measured)).toBe(false);
   });
 
-  it("goes by 1.5 times the request where nobody measures", () => {
-    // 6 and 1.5 of 8 cores are 94 %.
+  it("assumes 1.5 times the request if there are no metrics", () => {
+    // 6 + 1.5 of 8 cores is 94 %.
     expect(together("TargetLoadPacking", "")).toBe(false);
   });
 });

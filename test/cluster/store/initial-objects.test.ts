@@ -32,7 +32,7 @@ function pod(name: string, owner: object, nodeName?: string, phase: PodPhase = "
 }
 
 describe("initial objects", () => {
-  it("become records under the names that results use, whatever their order in the files", () => {
+  it("become records with the names that results use, regardless of their order in the files", () => {
     const harness = new Harness({
       objects: [
         pod("lone", {}),
@@ -51,16 +51,16 @@ describe("initial objects", () => {
     expect(store.nodes).toHaveLength(4);
   });
 
-  it("give DaemonSet pods the tolerations of their controller, also in place of their own for a while: no failed node evicts them", () => {
+  it("give DaemonSet pods the controller's unlimited tolerations, replacing their own, so that node failures do not evict them", () => {
     const key = "node.kubernetes.io/unreachable";
-    const forAWhile = {
+    const limited = {
       key,
       operator: "Exists",
       value: "",
       effect: "NoExecute",
       tolerationSeconds: 30,
     } as const;
-    const template = podTemplate("agent", { tolerations: [forAWhile] });
+    const template = podTemplate("agent", { tolerations: [limited] });
     const harness = new Harness({ objects: [daemonSet("agent", { template })] });
     const tolerations = harness.store.daemonSets[0]?.template.spec.tolerations ?? [];
     const unreachable = tolerations.filter(({ key }) => key === "node.kubernetes.io/unreachable");
@@ -69,7 +69,7 @@ describe("initial objects", () => {
     ]);
   });
 
-  it("of a snapshot stay where they are: nothing is created, deleted or moved", () => {
+  it("from a snapshot stay on their nodes, and are neither recreated nor deleted", () => {
     const objects = [
       pod("web-a", owned("ReplicaSet", "web-2"), "production-0"),
       pod("web-b", owned("ReplicaSet", "web-2"), "production-1"),
@@ -90,9 +90,10 @@ describe("initial objects", () => {
     const { store } = harness;
     expect(store.service(0).endpoints).toEqual([0, 1]);
     harness.runFor(MINUTE);
-    const born = store.pods.slice(6);
-    // The harness has a third node, without its daemon; production-2 does not exist, so db-0 waits for a node.
-    expect(born.map(({ workload, node }) => [workload, node])).toEqual([["daemonset/shop/agent", 2]]);
+    const created = store.pods.slice(6);
+    // The only new pod is the daemon of the third node. db-0 stays Pending, because production-2 does not
+    // exist.
+    expect(created.map(({ workload, node }) => [workload, node])).toEqual([["daemonset/shop/agent", 2]]);
     expect(store.pods.slice(0, 6).every((one) => !one.removed && one.deletingUs < 0)).toBe(true);
     expect(store.pods.slice(0, 2).map(({ owner, node }) => [owner.kind, node])).toEqual([
       ["ReplicaSet", 0],
@@ -102,7 +103,7 @@ describe("initial objects", () => {
     expect(store.replicaSets.find(({ revision }) => revision === 2)?.name).toBe("web-2");
   });
 
-  it("of a snapshot that ended stay ended, and count for their Job", () => {
+  it("from a snapshot keep their terminal phase and count towards their Job", () => {
     const ended = [
       pod("report-a", owned("Job", "report"), "production-0", "Succeeded"),
       pod("report-b", owned("Job", "report"), "production-0", "Failed"),
@@ -135,7 +136,7 @@ describe("arrivals", () => {
     ],
   };
 
-  it("are bare pods made at their times, with their durations", () => {
+  it("are bare pods that are created at their times, with their durations", () => {
     const harness = new Harness({ arrivals: [batch] });
     const arrivals = new Arrivals(harness);
     harness.start([arrivals.handlers]);
@@ -152,7 +153,7 @@ describe("arrivals", () => {
     expect(pods.filter(isActive).map(({ template }) => template.labels.app)).toContain("long");
   });
 
-  it("come later, none lost and none twice, when the API does not answer", () => {
+  it("are delayed, but neither lost nor duplicated, while the API is unavailable", () => {
     const harness = new Harness({ arrivals: [batch], errorShare: 0.6 });
     const arrivals = new Arrivals(harness);
     harness.start([arrivals.handlers]);
@@ -166,17 +167,17 @@ describe("arrivals", () => {
   });
 });
 
-describe("roll-outs", () => {
-  it("scale and renew workloads at their times, once each, also when an answer is lost", () => {
+describe("rollouts", () => {
+  it("scale and update workloads at their times, exactly once even if a response is lost", () => {
     for (let seed = 0; seed < 20; seed++) {
-      const place = { namespace: "shop", name: "web" };
+      const target = { namespace: "shop", name: "web" };
       const harness = new Harness({
         objects: [deployment("web", 2)],
         seed: String(seed),
         errorShare: 0.3,
         rollouts: [
-          { atUs: 20 * SECOND, kind: "Deployment", ...place, change: { kind: "template" } },
-          { atUs: 80 * SECOND, kind: "Deployment", ...place, change: { kind: "scale", replicas: 5 } },
+          { atUs: 20 * SECOND, kind: "Deployment", ...target, change: { kind: "template" } },
+          { atUs: 80 * SECOND, kind: "Deployment", ...target, change: { kind: "scale", replicas: 5 } },
         ],
       });
       const rollouts = new Rollouts(harness);

@@ -1,4 +1,7 @@
-/** A moment of a run as a snapshot: what `explain` says of it is what the run's own scheduler found. */
+/**
+ * Snapshots of a running simulation. `explain` must give the same result for one as the run's own scheduler
+ * did.
+ */
 import { describe, expect, it } from "vitest";
 import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
 import { Explainer } from "../../../src/analysis/snapshot/explain.js";
@@ -7,7 +10,7 @@ import { objectsAt } from "../../../src/cluster/store/objects-at.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
-/** Two of five nodes are lost, and the others are too small for all pods; a claim finds no volume. */
+/** Two of five nodes are lost, the rest are too small for all pods, and one claim has no volume. */
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: full }
@@ -46,7 +49,7 @@ spec:
       - { apiVersion: apps/v1, kind: DaemonSet, metadata: { name: agent }, spec: { selector: { matchLabels: { app: agent } }, template: { metadata: { labels: { app: agent } }, spec: { containers: [{ name: agent, image: agent }] } } } }
 `;
 
-describe("a moment of a run", () => {
+describe("a snapshot of a run", () => {
   const from = withTexts(NO_FILES, "", [{ path: "s.yaml", text: SCENARIO }]);
   const { study, problems } = loadScenario("s.yaml", from);
   const [policy] = study?.policies ?? [];
@@ -54,7 +57,7 @@ describe("a moment of a run", () => {
   const { profiles } = policy;
   const run = simulate(study.model, policy, 0);
 
-  it("has every pod where the run's table has it", () => {
+  it("has every pod on the node that the run's pod table shows", () => {
     for (const atUs of [60e6, 200e6, 700e6]) {
       const objects = objectsAt(study.model, policy, 0, atUs);
       const pods = objects.flatMap((object) =>
@@ -72,16 +75,16 @@ describe("a moment of a run", () => {
     }
   });
 
-  it("gives the scheduler's own complaint about each pod that waits", () => {
+  it("gives the scheduler's own message for each Pending pod", () => {
     const objects = objectsAt(study.model, policy, 0, study.model.horizonUs);
     const explained = new Explainer(
       PlacementCluster.of(objects, { profiles, volumes: true }),
     ).explainPending();
-    const told = explained.flatMap(({ pods, message }) => pods.map((pod) => [pod, message]));
+    const messages = explained.flatMap(({ pods, message }) => pods.map((pod) => [pod, message]));
     const waiting = run.pods.filter(({ scheduledUs, endedUs }) => scheduledUs === null && endedUs === null);
     expect(waiting.map(({ pod }) => pod)).toContain("default/db-0");
     expect(waiting.length).toBeGreaterThan(2);
-    expect(Object.fromEntries(told)).toEqual(
+    expect(Object.fromEntries(messages)).toEqual(
       Object.fromEntries(waiting.map(({ pod, message }) => [pod, message])),
     );
   });

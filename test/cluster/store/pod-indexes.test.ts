@@ -1,4 +1,6 @@
-/** What is counted by each change of a pod, beside a walk over all pods, in a cluster to which things happen. */
+/**
+ * Compares the incrementally updated pod indexes with a scan of all pods, in a cluster with node failures.
+ */
 import { describe, expect, it } from "vitest";
 import { EndpointIndex } from "../../../src/cluster/controllers/endpoint-index.js";
 import { isActive, isTerminating } from "../../../src/cluster/controllers/pods.js";
@@ -11,7 +13,7 @@ const FAILURES = `
     - { name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 8m } }, for: 2m }
 `;
 
-function endpointsByWalk(store: ClusterStore, service: number): { ready: number[]; all: string } {
+function endpointsByScan(store: ClusterStore, service: number): { ready: number[]; all: string } {
   const pods = [...store.livePods].filter(
     (pod) => pod.services.includes(service) && pod.node >= 0 && !isTerminal(pod) && pod.phase !== "Pending",
   );
@@ -20,8 +22,8 @@ function endpointsByWalk(store: ClusterStore, service: number): { ready: number[
   return { ready, all };
 }
 
-describe("indexes over pods", () => {
-  it("say at every moment what a walk over all pods finds", () => {
+describe("the pod indexes", () => {
+  it("equal a scan of all pods after every change", () => {
     const { cluster } = clusterOf(
       threeCentresStudy(FAILURES, { nodes: 3, replicas: 7, tolerationSeconds: 5 }),
       0,
@@ -35,9 +37,9 @@ describe("indexes over pods", () => {
     cluster.sim.observe(() => {
       if (store.revision === revision) return;
       revision = store.revision;
-      const { ready, all } = endpointsByWalk(store, 0);
+      const { ready, all } = endpointsByScan(store, 0);
       expect(endpoints.ready(0)).toEqual(ready);
-      // Terminating pods are one kind of endpoint, whether Ready or not.
+      // Terminating pods have the same condition whether or not they are Ready.
       const known = all.replaceAll("true true", "false true");
       expect(fingerprints.get(known) ?? endpoints.fingerprint(0)).toBe(endpoints.fingerprint(0));
       fingerprints.set(known, endpoints.fingerprint(0));

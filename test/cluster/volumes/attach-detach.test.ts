@@ -1,4 +1,7 @@
-/** Block volumes that follow their pods, by hand from pkg/controller/volume/attachdetach. Attaching takes 2 s, detaching 1 s. */
+/**
+ * Block volumes that follow their pods. The expected values are worked out from
+ * pkg/controller/volume/attachdetach. Attaching takes 2 s and detaching 1 s.
+ */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { AttachableVolumes } from "../../../src/cluster/volumes/attachable.js";
@@ -38,49 +41,55 @@ function storageClass(provisioner: string): KubernetesObject {
 const OBJECTS = [storageClass("ebs.csi.aws.com"), claim("ReadWriteOnce", "block")];
 const DATA: Partial<PodSpec> = { volumes: [{ name: "data", claimName: "data" }] };
 
-/** Pod `old` runs on node 0; at 100 s `new` is bound to node 1, and `old` is told to go. */
+/** Pod `old` runs on node 0. At 100 s it is deleted, and `new` is bound to node 1. */
 function harness(): NodeHarness {
-  const made = new NodeHarness({ zones: [2], objects: OBJECTS });
-  made.at(0, () => made.lead());
-  made.at(1, () => made.pod(0, DATA, { name: "old" }));
-  made.at(100, () => {
-    made.apply({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND });
-    made.pod(1, DATA, { name: "new" });
+  const nodes = new NodeHarness({ zones: [2], objects: OBJECTS });
+  nodes.at(0, () => nodes.lead());
+  nodes.at(1, () => nodes.pod(0, DATA, { name: "old" }));
+  nodes.at(100, () => {
+    nodes.apply({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND });
+    nodes.pod(1, DATA, { name: "new" });
   });
-  return made;
+  return nodes;
 }
 
 describe("a block volume", () => {
-  it("is attached before its pod starts, and follows it when the old node has let it go", () => {
+  it("is attached before its pod starts, and moves to the next pod's node once the old node has unmounted it", () => {
     const { run, when } = bound(harness());
     run(130);
-    // Attached 2 s after the binding, then three stages of 0.5 s.
+    // The volume is attached 2 s after the binding, followed by three stages of 0.5 s.
     expect(when("podStatus old on 0 Running ready")[0]).toBeCloseTo(4.5, 1);
-    // Ends after 1 s; its node says so within 10 s; 1 s and 2 s to detach and attach, 1.5 s to start.
+    // The old pod exits after 1 s, and its node reports the unmount within 10 s. Detaching takes 1 s,
+    // attaching 2 s and starting 1.5 s.
     const [ready] = when("podStatus new on 1 Running ready");
     expect(ready).toBeGreaterThan(105.5);
     expect(ready).toBeLessThan(115.6);
   });
 
-  it("stays for six minutes with a node that says nothing, and is then taken from it by force", () => {
-    const made = harness();
-    const { run, when } = bound(made);
-    made.at(50, () => made.powerOff(0));
-    made.at(95, () => made.apply({ type: "nodeReady", node: 0, ready: "Unknown" }));
+  it("stays on an unreachable node for six minutes, and is then force-detached", () => {
+    const nodes = harness();
+    const { run, when } = bound(nodes);
+    nodes.at(50, () => nodes.powerOff(0));
+    nodes.at(95, () => nodes.apply({ type: "nodeReady", node: 0, ready: "Unknown" }));
     run(459);
     expect(when("new on 1 Running")).toEqual([]);
     run(470);
     expect(when("podStatus new on 1 Running ready")[0]).toBeCloseTo(464.5, 1);
   });
 
-  it("is free as soon as its node is marked out of service and the old pod's object is gone", () => {
-    const made = harness();
-    const { run, when } = bound(made);
+  it("is detached as soon as its node is marked out of service and the old pod is removed", () => {
+    const nodes = harness();
+    const { run, when } = bound(nodes);
     const key = "node.kubernetes.io/out-of-service";
-    made.at(50, () => made.powerOff(0));
-    made.at(95, () => made.apply({ type: "nodeReady", node: 0, ready: "Unknown" }));
-    made.at(150, () =>
-      made.apply({ type: "nodeTaints", node: 0, add: [{ key, value: "", effect: "NoExecute" }], remove: [] }),
+    nodes.at(50, () => nodes.powerOff(0));
+    nodes.at(95, () => nodes.apply({ type: "nodeReady", node: 0, ready: "Unknown" }));
+    nodes.at(150, () =>
+      nodes.apply({
+        type: "nodeTaints",
+        node: 0,
+        add: [{ key, value: "", effect: "NoExecute" }],
+        remove: [],
+      }),
     );
     run(200);
     const [gone] = when("podRemoved old");
@@ -89,7 +98,7 @@ describe("a block volume", () => {
   });
 });
 
-describe("volumes that are attached to one node at a time", () => {
+describe("whether a volume attaches to one node at a time", () => {
   it.each([
     ["a block device", "ReadWriteOnce", "ebs.csi.aws.com", true],
     ["a share that many may write", "ReadWriteMany", "ebs.csi.aws.com", false],
@@ -103,6 +112,6 @@ describe("volumes that are attached to one node at a time", () => {
   });
 });
 
-function bound(made: NodeHarness) {
-  return { run: (seconds: number) => made.run(seconds), when: (text: string) => made.when(text) };
+function bound(nodes: NodeHarness) {
+  return { run: (seconds: number) => nodes.run(seconds), when: (text: string) => nodes.when(text) };
 }

@@ -1,4 +1,7 @@
-/** Cases of budgets.txt: a disruption budget over the pods of a Deployment, some of which are not ready. */
+/**
+ * Reads and writes budgets.txt. Each case is a disruption budget over the pods of a Deployment, some of which
+ * are not Ready.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
 
@@ -9,7 +12,7 @@ export interface BudgetCase {
   readonly budget: Manifest;
   readonly pods: number;
   readonly ready: number;
-  /** What was recorded, in the words of {@link answerOf}. */
+  /** The recorded result, in the format of {@link answerOf}. */
   readonly answer: string;
 }
 
@@ -25,17 +28,22 @@ export function readBudgetCases(): BudgetCase[] {
   });
 }
 
-/** Whether a pod of each kind may be evicted; undefined: there is none. */
+/**
+ * Formats a result. `ready` and `unready` say whether a pod of that kind may be evicted, and are undefined if
+ * there is no such pod.
+ */
 export function answerOf(allowed: number, ready: boolean | undefined, unready: boolean | undefined): string {
-  const told = (may: boolean | undefined, which: string): string[] =>
+  const describePod = (may: boolean | undefined, which: string): string[] =>
     may === undefined ? [] : [`a pod that is ${which} ${may ? "may go" : "stays"}`];
-  return [`allows ${allowed}`, ...told(ready, "ready"), ...told(unready, "not ready")].join(", ");
+  return [`allows ${allowed}`, ...describePod(ready, "ready"), ...describePod(unready, "not ready")].join(
+    ", ",
+  );
 }
 
 export function writeBudgetAnswers(answers: ReadonlyMap<string, string>): void {
-  const anew = readFileSync(FILE, "utf8")
+  const lines = readFileSync(FILE, "utf8")
     .split("\n")
     .filter((line) => !line.startsWith("  "))
     .flatMap((line) => (answers.has(line) ? [line, `  ${answers.get(line)}`] : [line]));
-  writeFileSync(FILE, anew.join("\n"));
+  writeFileSync(FILE, lines.join("\n"));
 }

@@ -1,17 +1,19 @@
-/** A disruption budget on a real control plane, and whom its eviction API would let go. */
+/**
+ * Creates a disruption budget on a real control plane and asks its eviction API which pods may be evicted.
+ */
 import { manifestOf } from "../../../kube/api-server/cases.js";
 import { answerOf, type BudgetCase } from "./budgets.js";
-import { type Nodes, send } from "./player.js";
+import { type FakeKubelets, send } from "./fake-kubelets.js";
 
-/** Until pods are Ready; until the disruption controller has looked. */
+/** The time for pods to become Ready, and for the disruption controller to sync. */
 const START_MS = 6_000;
-const LOOK_MS = 2_000;
+const SYNC_MS = 2_000;
 
 const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
 
-export async function askAboutBudget(
+export async function recordBudget(
   server: string,
-  nodes: Nodes,
+  nodes: FakeKubelets,
   namespace: string,
   one: BudgetCase,
 ): Promise<string> {
@@ -22,12 +24,12 @@ export async function askAboutBudget(
   await wait(START_MS);
   await nodes.loseReadiness(namespace, one.pods - one.ready);
   await send(budgets, "POST", one.budget);
-  await wait(LOOK_MS);
+  await wait(SYNC_MS);
   const { status } = (await send(`${budgets}/web`, "GET")) as {
     readonly status: { readonly disruptionsAllowed: number };
   };
   const [unready, ready] = [nodes.podsOf(namespace, false)[0], nodes.podsOf(namespace, true)[0]];
-  const mayGo = async (name: string | undefined): Promise<boolean | undefined> => {
+  const isEvictable = async (name: string | undefined): Promise<boolean | undefined> => {
     if (name === undefined) return undefined;
     const eviction = {
       apiVersion: "policy/v1",
@@ -38,7 +40,7 @@ export async function askAboutBudget(
     const url = `${server}/api/v1/namespaces/${namespace}/pods/${name}/eviction`;
     return ((await send(url, "POST", eviction)) as { readonly status?: string }).status === "Success";
   };
-  const answer = answerOf(status.disruptionsAllowed, await mayGo(ready), await mayGo(unready));
+  const answer = answerOf(status.disruptionsAllowed, await isEvictable(ready), await isEvictable(unready));
   await send(`${server}/api/v1/namespaces/${namespace}`, "DELETE");
   return answer;
 }

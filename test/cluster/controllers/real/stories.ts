@@ -1,26 +1,29 @@
-/** Stories of workloads: what is done to them, and the rounds in which their controllers make and delete pods. */
+/**
+ * A story is a workload, a sequence of operations on it, and the rounds in which its controller creates and
+ * deletes pods in response.
+ */
 import { readFileSync } from "node:fs";
 import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
 
 export const STORIES = new URL("stories.txt", import.meta.url);
 
 export interface Story {
-  /** As it stands in the file. */
+  /** The story's line in the file. */
   readonly line: string;
   readonly manifest: Manifest;
   readonly steps: readonly Step[];
-  /** What was recorded, a line a step. */
+  /** The recorded result, with one line per step. */
   readonly told: readonly string[];
 }
 
 export interface Step {
-  /** Since the step before; undefined: once that has come to rest. */
+  /** The delay since the previous step, or undefined to wait until that step has settled. */
   readonly afterMs: number | undefined;
   readonly what: "create" | "roll out" | "undo" | "scale" | "fail" | "evict";
   readonly amount: number;
 }
 
-/** A pod that was created or deleted. `version`: whatever its template's versions are told apart by. */
+/** The creation or deletion of a pod. `version` is any string that identifies its template. */
 export interface PodChange {
   readonly atMs: number;
   readonly isNew: boolean;
@@ -28,20 +31,23 @@ export interface PodChange {
   readonly version: string;
 }
 
-/** A control plane, real or not, with one workload on it. */
-export interface Stage {
+/** A real or simulated control plane with one workload. */
+export interface ControlPlane {
   apply(step: Step): Promise<void>;
   changes(): readonly PodChange[];
   now(): number;
   wait(ms: number): Promise<void>;
-  /** How a Job ended. */
+  /** Returns the final condition of a Job. */
   outcome(): Promise<string>;
 }
 
-/** Changes that are further apart are rounds of their own. */
+/** Changes that are further apart than this belong to different rounds. */
 const ROUND_MS = 1_250;
-/** Longer than anything takes that is waited for; a Job waits 10 s after a failure. */
-const REST_MS = { Job: 13_000, other: 8_500 };
+/**
+ * A step has settled after this long without changes. It exceeds every wait of a controller, including a
+ * Job's 10 s back-off.
+ */
+const SETTLE_MS = { Job: 13_000, other: 8_500 };
 
 export function readStories(): Story[] {
   const stories: { line: string; told: string[] }[] = [];
@@ -68,36 +74,37 @@ function stepOf(text: string): Step {
   };
 }
 
-/** Plays the story; the rounds of each step, in words. */
-export async function tell(stage: Stage, { manifest, steps }: Story): Promise<string[]> {
+/** Runs the story and returns a description of the rounds of each step. */
+export async function runStory(controlPlane: ControlPlane, { manifest, steps }: Story): Promise<string[]> {
   const isJob = manifest.kind === "Job";
   const starts: number[] = [];
   for (const step of steps) {
-    if (step.afterMs !== undefined) await stage.wait((starts.at(-1) ?? 0) + step.afterMs - stage.now());
-    else if (starts.length > 0) await rest(stage, isJob);
-    starts.push(stage.now());
-    await stage.apply(step);
+    if (step.afterMs !== undefined)
+      await controlPlane.wait((starts.at(-1) ?? 0) + step.afterMs - controlPlane.now());
+    else if (starts.length > 0) await waitUntilSettled(controlPlane, isJob);
+    starts.push(controlPlane.now());
+    await controlPlane.apply(step);
   }
-  await rest(stage, isJob);
-  const versions = [...new Set(stage.changes().map(({ version }) => version))];
+  await waitUntilSettled(controlPlane, isJob);
+  const versions = [...new Set(controlPlane.changes().map(({ version }) => version))];
   const told = starts.map((start, nth) => {
     const end = starts[nth + 1] ?? Number.POSITIVE_INFINITY;
-    const own = stage.changes().filter(({ atMs }) => atMs >= start && atMs < end);
-    const rounds = roundsOf(own).map((round) =>
+    const stepChanges = controlPlane.changes().filter(({ atMs }) => atMs >= start && atMs < end);
+    const rounds = roundsOf(stepChanges).map((round) =>
       manifest.kind === "StatefulSet" ? byOrdinal(round) : byVersion(round, versions),
     );
     return rounds.length === 0 ? "nothing" : rounds.join(", then ");
   });
-  return isJob ? [...told, await stage.outcome()] : told;
+  return isJob ? [...told, await controlPlane.outcome()] : told;
 }
 
-async function rest(stage: Stage, isJob: boolean): Promise<void> {
-  const restMs = isJob ? REST_MS.Job : REST_MS.other;
-  const since = stage.now();
+async function waitUntilSettled(controlPlane: ControlPlane, isJob: boolean): Promise<void> {
+  const settleMs = isJob ? SETTLE_MS.Job : SETTLE_MS.other;
+  const since = controlPlane.now();
   for (;;) {
-    const quietMs = stage.now() - Math.max(since, stage.changes().at(-1)?.atMs ?? 0);
-    if (quietMs >= restMs) return;
-    await stage.wait(restMs - quietMs);
+    const idleMs = controlPlane.now() - Math.max(since, controlPlane.changes().at(-1)?.atMs ?? 0);
+    if (idleMs >= settleMs) return;
+    await controlPlane.wait(settleMs - idleMs);
   }
 }
 
@@ -112,7 +119,7 @@ function roundsOf(changes: readonly PodChange[]): PodChange[][] {
   return rounds;
 }
 
-/** `+3 of v2 -2 of v1`. */
+/** Formats a round like `+3 of v2 -2 of v1`. */
 function byVersion(round: readonly PodChange[], versions: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const { isNew, version } of round) {
@@ -126,7 +133,7 @@ function byVersion(round: readonly PodChange[], versions: readonly string[]): st
     .join(" ");
 }
 
-/** `-db-2 +db-2`; several at once by their numbers. */
+/** Formats a round like `+db-2 -db-2`, in sorted order. */
 function byOrdinal(round: readonly PodChange[]): string {
   return round
     .map(({ isNew, name }) => `${isNew ? "+" : "-"}${name}`)

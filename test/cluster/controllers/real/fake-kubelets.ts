@@ -1,6 +1,7 @@
 /**
- * Plays the nodes of a real control plane, behind `kubectl proxy`: pods are Ready about 3 s after they are bound, those of one time
- * together, gone 1.5 s after they are deleted, and succeed after their annotation's duration; and tells what was done to pods.
+ * Fake kubelets for a real control plane that is reached through `kubectl proxy`. Pods become Ready about 3 s
+ * after they are bound, are removed 1.5 s after they are deleted, and succeed after the duration in their
+ * annotation. All pod creations and deletions are recorded.
  */
 
 export interface PodEvent {
@@ -25,7 +26,10 @@ interface Pod {
 }
 
 const START_MS = 3_000;
-/** Pods of a namespace that are bound so soon after one another are Ready together: a busy machine must not pull them apart. */
+/**
+ * Pods of a namespace that are bound within this time become Ready together, so that a busy machine does not
+ * split them into separate rounds.
+ */
 const TOGETHER_MS = 1_000;
 const TERMINATION_MS = 1_500;
 const LEASE_MS = 10_000;
@@ -36,15 +40,15 @@ export async function send(
   body?: object,
   type = "application/json",
 ): Promise<unknown> {
-  const answer = await fetch(url, {
+  const response = await fetch(url, {
     method,
     headers: { "content-type": type },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
-  return answer.json();
+  return response.json();
 }
 
-export class Nodes {
+export class FakeKubelets {
   readonly events: PodEvent[] = [];
   readonly #server: string;
   readonly #count: number;
@@ -52,7 +56,7 @@ export class Nodes {
   readonly #ending = new Set<string>();
   readonly #created = new Set<string>();
   readonly #running = new Map<string, Pod>();
-  /** By namespace: when the pods that were bound last will be Ready. */
+  /** For each namespace, when its most recently bound pods become Ready. */
   readonly #readyMs = new Map<string, number>();
   readonly #unready = new Set<string>();
   readonly #watch = new AbortController();
@@ -69,7 +73,7 @@ export class Nodes {
       const conditions = [
         { type: "Ready", status: "True", reason: "KubeletReady", lastHeartbeatTime: now() },
       ];
-      // One that was left behind has been given up by now.
+      // A Node left over from an earlier recording would be NotReady by now.
       await send(`${this.#server}/api/v1/nodes/node-${nth}`, "DELETE");
       const node = {
         metadata: { name: `node-${nth}` },
@@ -89,32 +93,32 @@ export class Nodes {
       await send(`${this.#server}/api/v1/nodes/node-${nth}`, "DELETE");
   }
 
-  /** The oldest running pods of the namespace end with an error. */
+  /** Fails the oldest running pods of the namespace. */
   async fail(namespace: string, count: number): Promise<void> {
-    const own = [...this.#running.values()].filter(({ metadata }) => metadata.namespace === namespace);
-    await Promise.all(own.slice(0, count).map((pod) => this.#report(pod, "Failed")));
+    const pods = [...this.#running.values()].filter(({ metadata }) => metadata.namespace === namespace);
+    await Promise.all(pods.slice(0, count).map((pod) => this.#report(pod, "Failed")));
   }
 
-  /** The oldest running pods of the namespace are evicted. */
+  /** Evicts the oldest running pods of the namespace. */
   async evict(namespace: string, count: number): Promise<void> {
-    const own = [...this.#running.values()].filter(({ metadata }) => metadata.namespace === namespace);
-    for (const pod of own.slice(0, count)) {
+    const pods = [...this.#running.values()].filter(({ metadata }) => metadata.namespace === namespace);
+    for (const pod of pods.slice(0, count)) {
       const { name } = pod.metadata;
       const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
       await send(`${this.#urlOf(pod)}/eviction`, "POST", eviction);
     }
   }
 
-  /** The oldest pods of the namespace run on without being Ready. */
+  /** Makes the oldest running pods of the namespace lose readiness. */
   async loseReadiness(namespace: string, count: number): Promise<void> {
-    const own = [...this.#running.values()].filter(({ metadata }) => metadata.namespace === namespace);
-    for (const pod of own.slice(0, count)) {
+    const pods = [...this.#running.values()].filter(({ metadata }) => metadata.namespace === namespace);
+    for (const pod of pods.slice(0, count)) {
       this.#unready.add(pod.metadata.uid);
       await this.#report(pod, "Running", false);
     }
   }
 
-  /** Names of the namespace's running pods that are Ready, or not. */
+  /** Returns the names of the namespace's running pods whose readiness equals `ready`. */
   podsOf(namespace: string, ready: boolean): string[] {
     return [...this.#running.values()]
       .filter(({ metadata }) => metadata.namespace === namespace && this.#unready.has(metadata.uid) !== ready)
@@ -141,7 +145,7 @@ export class Nodes {
     }
   }
 
-  /** A server ends a watch when it likes; the next one begins with all that there is. */
+  /** Watches pods. The server may end a watch at any time, and the next one starts with all existing pods. */
   async #listen(): Promise<void> {
     while (!this.#watch.signal.aborted) {
       try {
@@ -153,31 +157,31 @@ export class Nodes {
   }
 
   async #follow(): Promise<void> {
-    const answer = await fetch(`${this.#server}/api/v1/pods?watch=1`, { signal: this.#watch.signal });
+    const response = await fetch(`${this.#server}/api/v1/pods?watch=1`, { signal: this.#watch.signal });
     const decoder = new TextDecoder();
     let text = "";
-    for await (const part of answer.body ?? []) {
+    for await (const part of response.body ?? []) {
       text += decoder.decode(part, { stream: true });
       const lines = text.split("\n");
       text = lines.pop() ?? "";
       for (const line of lines) {
         const event = JSON.parse(line);
         if (event.type === "ERROR") return;
-        this.#see(event);
+        this.#onWatchEvent(event);
       }
     }
   }
 
-  #see({ type, object: pod }: { readonly type: string; readonly object: Pod }): void {
+  #onWatchEvent({ type, object: pod }: { readonly type: string; readonly object: Pod }): void {
     const { uid, deletionTimestamp } = pod.metadata;
-    if (!this.#created.has(uid)) this.#tell("created", pod, this.#created);
+    if (!this.#created.has(uid)) this.#record("created", pod, this.#created);
     if (type === "DELETED") {
-      // A pod without a node goes at once.
-      if (!this.#ending.has(uid)) this.#tell("deleted", pod, this.#ending);
+      // An unbound pod is removed immediately.
+      if (!this.#ending.has(uid)) this.#record("deleted", pod, this.#ending);
       this.#running.delete(uid);
     } else if (deletionTimestamp !== undefined) {
       if (this.#ending.has(uid)) return;
-      this.#tell("deleted", pod, this.#ending);
+      this.#record("deleted", pod, this.#ending);
       setTimeout(() => void this.#end(pod), TERMINATION_MS);
     } else if (pod.spec.nodeName !== undefined && !this.#bound.has(uid)) {
       this.#bound.add(uid);
@@ -190,7 +194,7 @@ export class Nodes {
     }
   }
 
-  #tell(what: PodEvent["what"], { metadata }: Pod, seen: Set<string>): void {
+  #record(what: PodEvent["what"], { metadata }: Pod, seen: Set<string>): void {
     const { uid, namespace, name, labels = {} } = metadata;
     seen.add(uid);
     this.events.push({ atMs: Date.now(), namespace, what, name, labels });
@@ -208,7 +212,9 @@ export class Nodes {
     if (seconds > 0) setTimeout(succeed, seconds * 1000);
   }
 
-  /** What a kubelet says last of pods that may end: that they failed. */
+  /**
+   * Finishes a deletion as a kubelet does, which first reports a pod that is not always restarted as Failed.
+   */
   async #end(pod: Pod): Promise<void> {
     if (pod.spec.restartPolicy !== "Always") await this.#report(pod, "Failed");
     this.#running.delete(pod.metadata.uid);
@@ -234,7 +240,7 @@ export class Nodes {
   }
 }
 
-/** As the API writes times. */
+/** Returns the current time in the API's format. */
 function now(): string {
   return new Date().toISOString().replace(/\.\d+Z/, "Z");
 }

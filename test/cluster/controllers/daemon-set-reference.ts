@@ -1,4 +1,7 @@
-/** A DaemonSet's sync as upstream writes it, by a walk over all nodes and pods: the twin of `DaemonSetNodes`. */
+/**
+ * The reference implementation for `DaemonSetNodes`: a DaemonSet's sync that scans all nodes and pods, as
+ * upstream does.
+ */
 
 import type { Micros } from "../../../src/base/units/time.js";
 import {
@@ -13,11 +16,15 @@ import { resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.js";
 import { isTerminal } from "../../../src/kube/api/pods.js";
 import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.js";
 
-/** In the order of their oldest pods. */
+/** The nodes are in the order of their oldest pods. */
 type PodsByNode = ReadonlyMap<number, readonly PodRecord[]>;
 
-/** All that a sync could do. `nodes`: by id. */
-export function daemonSetByWalk(set: DaemonSetRecord, nodes: readonly DaemonEligibility[], now: Micros) {
+/** Returns everything that a sync could do, without a burst limit. `nodes` is indexed by node id. */
+export function referenceDaemonSetSync(
+  set: DaemonSetRecord,
+  nodes: readonly DaemonEligibility[],
+  now: Micros,
+) {
   const byNode = new Map<number, PodRecord[]>();
   for (const pod of set.pods) byNode.set(pod.onlyNode, [...(byNode.get(pod.onlyNode) ?? []), pod]);
   const missing = nodes.flatMap(({ run }, node) => (run && !byNode.has(node) ? [node] : []));
@@ -37,7 +44,10 @@ export function daemonSetByWalk(set: DaemonSetRecord, nodes: readonly DaemonElig
   return { missing, surplus, ...step };
 }
 
-/** Old pods that are out of service, and so many more that no more than `unavailable` nodes are without. */
+/**
+ * Returns all unavailable old pods, and as many available ones as keep the number of unavailable nodes within
+ * `unavailable`.
+ */
 function replaced(set: DaemonSetRecord, byNode: PodsByNode, unavailable: number, now: Micros): PodRecord[] {
   const broken: PodRecord[] = [];
   const candidates: PodRecord[] = [];
@@ -65,7 +75,7 @@ function surgeStep(
 ): UpdateStep {
   const available = (pod: PodRecord): boolean => isAvailable(pod, set.minReadySeconds, now);
   const remove: PodRecord[] = [];
-  /** Old pods where none should be: they stay until the others make up for them. */
+  /** Old pods on nodes that should have none. They stay until enough other pods are available. */
   const misplaced: PodRecord[] = [];
   const create: number[] = [];
   const candidates: number[] = [];

@@ -1,4 +1,7 @@
-/** A StatefulSet's sync as upstream writes it, by a walk over all ordinals: the twin of `StatefulSetOrdinals`. */
+/**
+ * The reference implementation for `StatefulSetOrdinals`: a StatefulSet's sync that scans all ordinals, as
+ * upstream does.
+ */
 
 import type { Micros } from "../../../src/base/units/time.js";
 import { isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
@@ -10,14 +13,17 @@ import { isTerminal } from "../../../src/kube/api/pods.js";
 
 const WAIT: Action = { kind: "wait" };
 
-/** What updateStatefulSet does next. OrderedReady takes one step at a time and waits for the pod before. */
-export function statefulSetByWalk(set: StatefulSetRecord, now: Micros): Action {
+/**
+ * Returns the next action of updateStatefulSet. With OrderedReady, it affects one pod at a time and waits for
+ * the preceding pods.
+ */
+export function referenceStatefulSetSync(set: StatefulSetRecord, now: Micros): Action {
   const byOrdinal = new Map<number, PodRecord>();
   for (const pod of set.pods) byOrdinal.set(pod.ordinal, pod);
   return fill(set, byOrdinal, now) ?? condemn(set, byOrdinal, now) ?? update(set, byOrdinal, now) ?? WAIT;
 }
 
-/** From ordinal 0: replace ended pods, create missing ones. */
+/** Creates missing pods and deletes terminated ones, starting at ordinal 0. */
 function fill(
   set: StatefulSetRecord,
   byOrdinal: ReadonlyMap<number, PodRecord>,
@@ -41,7 +47,7 @@ function fill(
   return ended.length > 0 ? { kind: "delete", pods: ended } : undefined;
 }
 
-/** From the highest ordinal down: pods beyond `replicas` go. */
+/** Deletes the pods beyond `replicas`, from the highest ordinal down. */
 function condemn(
   set: StatefulSetRecord,
   byOrdinal: ReadonlyMap<number, PodRecord>,
@@ -57,13 +63,16 @@ function condemn(
   const [highest] = condemned;
   if (highest === undefined) return undefined;
   if (isTerminating(highest)) return WAIT;
-  // An unhealthy pod is waited for, unless it is the first unhealthy one of all.
+  // The controller waits for an unavailable pod, unless it is the first unhealthy one.
   const unhealthyBelow = condemned.some((pod) => pod.ordinal < highest.ordinal && !isHealthy(pod));
   const firstUnhealthy = !isHealthy(highest) && !unhealthyBelow;
   return isServing(set, highest, now) || firstUnhealthy ? { kind: "delete", pods: [highest] } : WAIT;
 }
 
-/** Rolling update from the highest ordinal down to the partition, one pod at a time, Parallel sets included. */
+/**
+ * Performs a rolling update from the highest ordinal down to the partition, one pod at a time, also for
+ * Parallel StatefulSets.
+ */
 function update(
   set: StatefulSetRecord,
   byOrdinal: ReadonlyMap<number, PodRecord>,
@@ -81,9 +90,9 @@ function update(
 }
 
 /**
- * With the feature gate MaxUnavailableStatefulSet, from the highest ordinal down to the partition: as many as may still be
- * missed. Whoever is unavailable counts, below the partition and of the old template too (updateStatefulSetAfterInvariantEstablished
- * of 1.36).
+ * With the MaxUnavailableStatefulSet feature gate, deletes as many old pods as `maxUnavailable` still allows,
+ * from the highest ordinal down to the partition. Every unavailable ordinal counts, including those below the
+ * partition and those with an old pod (updateStatefulSetAfterInvariantEstablished in 1.36).
  */
 function updateSeveral(
   set: StatefulSetRecord,
@@ -103,12 +112,12 @@ function updateSeveral(
   return pods.length > 0 ? { kind: "delete", pods } : undefined;
 }
 
-/** Running, Ready and not terminating. */
+/** Returns whether the pod is Running, Ready and not terminating. */
 function isHealthy(pod: PodRecord): boolean {
   return pod.phase === "Running" && pod.ready && !isTerminating(pod);
 }
 
-/** Healthy for at least minReadySeconds (isRunningAndAvailable). */
+/** Returns whether the pod has been healthy for at least `minReadySeconds` (isRunningAndAvailable). */
 function isServing(set: StatefulSetRecord, pod: PodRecord, now: Micros): boolean {
   return isHealthy(pod) && isAvailable(pod, set.minReadySeconds, now);
 }

@@ -1,43 +1,43 @@
-/** A workload on a real control plane. */
+/** Runs a workload on a real control plane. */
 import type { Manifest } from "../../../kube/api-server/cases.js";
-import { type Nodes, send } from "./player.js";
-import type { PodChange, Stage, Step } from "./stories.js";
+import { type FakeKubelets, send } from "./fake-kubelets.js";
+import type { ControlPlane, PodChange, Step } from "./stories.js";
 
 const GROUPS: Readonly<Record<string, string>> = { Job: "jobs" };
 const VERSION_LABELS = ["pod-template-hash", "controller-revision-hash"];
 const MERGE = "application/merge-patch+json";
 
-export class RealStage implements Stage {
+export class RealControlPlane implements ControlPlane {
   readonly #server: string;
-  readonly #nodes: Nodes;
+  readonly #nodes: FakeKubelets;
   readonly #namespace: string;
   readonly #manifest: Manifest;
   readonly #url: string;
-  readonly #itself: string;
+  readonly #objectUrl: string;
   #version = 1;
 
-  constructor(server: string, nodes: Nodes, namespace: string, manifest: Manifest) {
+  constructor(server: string, nodes: FakeKubelets, namespace: string, manifest: Manifest) {
     this.#server = server;
     this.#nodes = nodes;
     this.#namespace = namespace;
     this.#manifest = manifest;
     const { apiVersion, kind = "", metadata } = manifest;
     this.#url = `${server}/apis/${apiVersion}/namespaces/${namespace}/${GROUPS[kind] ?? `${kind.toLowerCase()}s`}`;
-    this.#itself = `${this.#url}/${metadata?.name}`;
+    this.#objectUrl = `${this.#url}/${metadata?.name}`;
   }
 
   async apply({ what, amount }: Step): Promise<void> {
     if (what === "create") {
       await send(`${this.#server}/api/v1/namespaces`, "POST", { metadata: { name: this.#namespace } });
       await send(this.#url, "POST", this.#manifest);
-    } else if (what === "scale") await send(this.#itself, "PATCH", { spec: { replicas: amount } }, MERGE);
+    } else if (what === "scale") await send(this.#objectUrl, "PATCH", { spec: { replicas: amount } }, MERGE);
     else if (what === "fail") await this.#nodes.fail(this.#namespace, amount);
     else if (what === "evict") await this.#nodes.evict(this.#namespace, amount);
     else {
       this.#version += what === "undo" ? -1 : 1;
-      // The first template has none.
+      // The first template has no version annotation.
       const annotations = { version: this.#version === 1 ? null : String(this.#version) };
-      await send(this.#itself, "PATCH", { spec: { template: { metadata: { annotations } } } }, MERGE);
+      await send(this.#objectUrl, "PATCH", { spec: { template: { metadata: { annotations } } } }, MERGE);
     }
   }
 
@@ -61,7 +61,7 @@ export class RealStage implements Stage {
   }
 
   async outcome(): Promise<string> {
-    const job = (await send(this.#itself, "GET")) as {
+    const job = (await send(this.#objectUrl, "GET")) as {
       readonly status: {
         readonly conditions?: readonly { readonly type: string; readonly status: string }[];
       };
