@@ -12,7 +12,7 @@ import { runScenario } from "../src/analysis/runner/experiment.js";
 import { planRuns } from "../src/analysis/runner/runs.js";
 import { meanInterval } from "../src/analysis/statistics/statistics.js";
 import { packageFile } from "../src/base/package-files.js";
-import type { StudyModel } from "../src/cluster/model.js";
+import type { ScenarioModel } from "../src/cluster/model.js";
 import { fileSource } from "../src/kube/read/files.js";
 import { loadScenario } from "../src/scenario/compile/compile.js";
 import { formatNumber, median } from "./measure.js";
@@ -51,7 +51,7 @@ try {
 }
 await betweenCells(flagship);
 
-function byPolicies({ policies }: StudyModel): Contest {
+function byPolicies({ policies }: ScenarioModel): Contest {
   const whole = ["compare", SCENARIO];
   const words = policies.map(({ name }) => `--policy=${name}`);
   return {
@@ -133,7 +133,7 @@ async function wallUs(
   return tookUs;
 }
 
-async function betweenCells(study: StudyModel): Promise<void> {
+async function betweenCells(study: ScenarioModel): Promise<void> {
   const task = packageFile("bench/timed-cell.mjs").href;
   const outcomes = await runScenario(study, planRuns(study.policies.length, REPLICATIONS), {
     workers: 2,

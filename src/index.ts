@@ -113,7 +113,7 @@ export type {
   StageName,
 } from "./base/metrics/replication.js";
 export { STAGES } from "./base/metrics/replication.js";
-export type { Model, PolicyModel, RunOptions, StudyModel as ScenarioModel } from "./cluster/model.js";
+export type { Model, PolicyModel, RunOptions, ScenarioModel as ScenarioModel } from "./cluster/model.js";
 export { simulate } from "./cluster/simulate.js";
 export type { EtcdStudyModel, EtcdVariant } from "./etcd/standalone/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
@@ -178,7 +178,7 @@ export type {
 } from "./analysis/statistics/statistics.js";
 export type {
   /** @deprecated Use `ScenarioModel`. */
-  StudyModel,
+  ScenarioModel as StudyModel,
 } from "./cluster/model.js";
 export type {
   /** @deprecated Use `EtcdVariant`. */

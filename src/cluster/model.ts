@@ -517,7 +517,7 @@ export interface RunOptions {
 }
 
 /** Everything that a worker needs to simulate any policy and replication of one model. */
-export interface StudyModel {
+export interface ScenarioModel {
   readonly model: Model;
   readonly policies: readonly PolicyModel[];
   readonly replications: number;

@@ -1,4 +1,4 @@
-/** `spec.network.addresses`: the ranges of pods, Services and nodes, as written, checked and as a plan. */
+/** The schema and compiler of `spec.network.addresses`: the CIDR ranges of pods, Services and nodes. */
 import { z } from "zod";
 import {
   type AddressPlan,
@@ -45,25 +45,28 @@ export const addresses = z.strictObject({
   ),
 });
 
-export type AddressesWritten = z.infer<typeof addresses>;
+export type AddressesInput = z.infer<typeof addresses>;
 
-/** The plan as written; what is wrong with it goes to `problems`. `place` is that of the section. */
-export function compileAddresses(written: AddressesWritten, place: Place, problems: Problems): AddressPlan {
-  const found: UsedRange[] = [];
-  const read = (
+/**
+ * Parses and checks the address plan, and adds its errors to `problems`. `place` points to
+ * `spec.network.addresses`.
+ */
+export function compileAddresses(input: AddressesInput, place: Place, problems: Problems): AddressPlan {
+  const usedRanges: UsedRange[] = [];
+  const addRanges = (
     texts: string | readonly string[] | undefined,
     used: Omit<UsedRange, "range" | "at">,
     ...at: (string | number)[]
   ) => {
     for (const [index, text] of (typeof texts === "string" ? [texts] : (texts ?? [])).entries()) {
-      const here = typeof texts === "string" ? at : [...at, index];
+      const path = typeof texts === "string" ? at : [...at, index];
       const result = readRange(text.trim());
-      if ("range" in result) found.push({ ...used, range: result.range, at: here });
+      if ("range" in result) usedRanges.push({ ...used, range: result.range, at: path });
       else {
         const { problem: message, suggestion } = result;
         addProblem(
           place,
-          here,
+          path,
           { message, value: text, ...(suggestion === undefined ? {} : { suggestion }) },
           problems,
         );
@@ -71,19 +74,19 @@ export function compileAddresses(written: AddressesWritten, place: Place, proble
     }
   };
   for (const use of ["pods", "services", "nodes", "virtual"] as const) {
-    read(written[use], { use, name: use === "virtual" ? "virtual addresses" : use }, use);
+    addRanges(input[use], { use, name: use === "virtual" ? "virtual addresses" : use }, use);
   }
-  for (const [index, peer] of (written.peers ?? []).entries()) {
+  for (const [index, peer] of (input.peers ?? []).entries()) {
     const used = { use: "peer", name: `peer ${peer.name}`, routed: peer.routed ?? true } as const;
-    read(peer.ranges, used, "peers", index, "ranges");
+    addRanges(peer.ranges, used, "peers", index, "ranges");
   }
   const nodeMask: Record<Family, number> = {
-    IPv4: written.nodeMask ?? NODE_MASK_DEFAULT.IPv4,
-    IPv6: written.nodeMaskIPv6 ?? NODE_MASK_DEFAULT.IPv6,
+    IPv4: input.nodeMask ?? NODE_MASK_DEFAULT.IPv4,
+    IPv6: input.nodeMaskIPv6 ?? NODE_MASK_DEFAULT.IPv6,
   };
-  const plan = { ranges: found, nodeMask };
+  const plan = { ranges: usedRanges, nodeMask };
   for (const { at, message, severity } of checkPlan(plan)) {
-    const value = found.find((used) => used.at === at)?.range.text;
+    const value = usedRanges.find((used) => used.at === at)?.range.text;
     addProblem(place, [...at], { message, severity, ...(value === undefined ? {} : { value }) }, problems);
   }
   return plan;

@@ -93,7 +93,7 @@ export function suggestedKeys(schemas: Schemas): string[] {
   );
 }
 
-/** The same for a misspelled value. */
+/** Values to suggest for a misspelled value: every spelling but the deprecated ones. */
 export function suggestedValues(stored: readonly string[]): string[] {
   return stored.flatMap((value) =>
     documentedValue(value) === value ? valueSpellings(value) : documentedValue(value),

@@ -1,17 +1,20 @@
-/** What a scenario file must hold beyond its shape and can be judged by the file alone. */
+/**
+ * Validation rules that go beyond the schema but need only the scenario file itself. Checks that need the
+ * manifests are in compile/.
+ */
 
 import { DISK_SCOPES, FAILURE_KIND_NAMES, FAILURE_KINDS, hasTrait } from "../base/failures/failure-kinds.js";
 import { SECOND } from "../base/units/time.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
-import { ETCD_DEFAULTS, STUDY_DEFAULTS } from "./defaults.js";
+import { ETCD_DEFAULTS, SCENARIO_DEFAULTS } from "./defaults.js";
 import { PARAMETER_GROUPS } from "./failure-parameters.js";
 import { keysGiven } from "./fields.js";
 import { checkIsolation } from "./isolation-checks.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { checkObjectiveFields } from "./objectives.js";
 import { durationUs } from "./scalars.js";
-import type { FailureWritten, ScopeWritten } from "./schema/failures.js";
+import type { FailureInput, ScopeInput } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
 import { addProblem } from "./shape.js";
 import { documentedKey, documentedValue } from "./spellings.js";
@@ -19,26 +22,26 @@ import { documentedKey, documentedValue } from "./spellings.js";
 type Report = (
   path: YamlPath,
   message: string,
-  more?: { value?: unknown; suggestion?: string | undefined; severity?: "warning" },
+  details?: { value?: unknown; suggestion?: string | undefined; severity?: "warning" },
 ) => void;
 
-/** Adds what is wrong with the scenario's own statements to `problems`. */
+/** Adds an error or a warning to `problems` for each rule that the scenario breaks. */
 export function checkScenario(
   { document, scenario }: { document: YamlDocument; scenario: Scenario },
   problems: Problems,
 ): void {
   const { spec } = scenario;
-  const report: Report = (path, message, more = {}) =>
-    addProblem({ document, at: ["spec"] }, path, { message, ...more }, problems);
+  const report: Report = (path, message, details = {}) =>
+    addProblem({ document, at: ["spec"] }, path, { message, ...details }, problems);
   checkNames(spec, report);
   checkTimes(spec, report);
   checkEtcd(spec, report);
   checkLeaderElection(spec, report);
-  checkIdeal(spec, report);
+  checkIdealMode(spec, report);
   for (const [index, failure] of (spec.failures ?? []).entries()) checkFailure(failure, index, spec, report);
   checkObjectiveFields(spec.objectives ?? [], report);
-  checkIsolation(spec.isolation ?? [], (path, message, more) =>
-    report(["isolation", ...path], message, more),
+  checkIsolation(spec.isolation ?? [], (path, message, details) =>
+    report(["isolation", ...path], message, details),
   );
   checkPolicies(spec, report);
   const { plan } = spec;
@@ -51,24 +54,24 @@ function checkNames(spec: ScenarioSpec, report: Report): void {
   const centres = sites.flatMap((site, s) =>
     site.centres.map((centre, c) => ({ ...centre, path: ["topology", "sites", s, "centres", c] })),
   );
-  unique(
+  checkUnique(
     sites.map(({ name }, s) => ({ name, path: ["topology", "sites", s, "name"] })),
     "site",
     report,
   );
-  unique(
+  checkUnique(
     centres.map(({ name, path }) => ({ name, path: [...path, "name"] })),
     "centre",
     report,
   );
   for (const { nodePools = [], path } of centres) {
-    unique(
+    checkUnique(
       nodePools.map(({ name }, p) => ({ name, path: [...path, "nodePools", p, "name"] })),
       "pool",
       report,
     );
   }
-  const named = (
+  const checkUniqueIn = (
     list: readonly { readonly name?: string | undefined }[],
     path: YamlPath,
     what: string,
@@ -76,19 +79,19 @@ function checkNames(spec: ScenarioSpec, report: Report): void {
     const given = list.flatMap(({ name }, index) =>
       name === undefined ? [] : [{ name, path: [...path, index, "name"] }],
     );
-    unique(given, what, report);
+    checkUnique(given, what, report);
   };
-  named(spec.workload?.arrivals ?? [], ["workload", "arrivals"], "arrival stream");
-  named(spec.failures ?? [], ["failures"], "failure");
+  checkUniqueIn(spec.workload?.arrivals ?? [], ["workload", "arrivals"], "arrival stream");
+  checkUniqueIn(spec.failures ?? [], ["failures"], "failure");
   const policies = (spec.policies ?? []).map((policy, index) =>
     typeof policy === "string"
       ? { name: policy, path: ["policies", index] }
       : { name: policy.name, path: ["policies", index, "name"] },
   );
-  unique(policies, "policy", report);
+  checkUnique(policies, "policy", report);
 }
 
-function unique(
+function checkUnique(
   items: readonly { readonly name: string; readonly path: YamlPath }[],
   what: string,
   report: Report,
@@ -102,38 +105,38 @@ function unique(
 
 function checkTimes(spec: ScenarioSpec, report: Report): void {
   const horizonUs = durationUs(spec.horizon);
-  const warmUp = spec.warmUp ?? STUDY_DEFAULTS.warmUp;
+  const warmUp = spec.warmUp ?? SCENARIO_DEFAULTS.warmUp;
   if (durationUs(warmUp) >= horizonUs)
     report(["warmUp"], `expected warmUp to be below the horizon of ${spec.horizon}`, { value: warmUp });
-  const late = (path: YamlPath, written: string | undefined, what: string): void => {
-    if (written === undefined || durationUs(written) < horizonUs) return;
+  const warnIfLate = (path: YamlPath, input: string | undefined, what: string): void => {
+    if (input === undefined || durationUs(input) < horizonUs) return;
     report(path, `${what} not before the horizon of ${spec.horizon}: it has no effect`, {
-      value: written,
+      value: input,
       severity: "warning",
     });
   };
   for (const [index, arrival] of (spec.workload?.arrivals ?? []).entries()) {
     const path = ["workload", "arrivals", index];
-    late([...path, "start"], arrival.start, "starts");
+    warnIfLate([...path, "start"], arrival.start, "starts");
     const startUs = durationUs(arrival.start ?? "0");
     if (arrival.end !== undefined && durationUs(arrival.end) <= startUs) {
       report([...path, "end"], "expected end to be after start", { value: arrival.end });
     }
   }
   for (const [index, rollout] of (spec.workload?.rollouts ?? []).entries()) {
-    late(["workload", "rollouts", index, "at"], rollout.at, "happens");
+    warnIfLate(["workload", "rollouts", index, "at"], rollout.at, "happens");
   }
   for (const [index, failure] of (spec.failures ?? []).entries()) {
     const { at, start, every } = failure;
-    if (typeof at === "string") late(["failures", index, "at"], at, "strikes");
+    if (typeof at === "string") warnIfLate(["failures", index, "at"], at, "strikes");
     else
-      for (const [i, moment] of (at ?? []).entries()) late(["failures", index, "at", i], moment, "strikes");
-    if (start !== undefined) late(["failures", index, "start"], start, "strikes");
-    else late(["failures", index, "every"], every, "strikes");
+      for (const [i, time] of (at ?? []).entries()) warnIfLate(["failures", index, "at", i], time, "strikes");
+    if (start !== undefined) warnIfLate(["failures", index, "start"], start, "strikes");
+    else warnIfLate(["failures", index, "every"], every, "strikes");
   }
 }
 
-/** etcd's own limits (server/embed/config.go). */
+/** The limits that etcd enforces (server/embed/config.go). */
 const ELECTION_TICKS_MIN = 5;
 const ELECTION_TIMEOUT_MAX_US = 50 * SECOND;
 
@@ -163,13 +166,13 @@ function checkEtcd(spec: ScenarioSpec, report: Report): void {
 }
 
 function checkLeaderElection(spec: ScenarioSpec, report: Report): void {
-  const written = spec.controlPlane?.controllerManager?.leaderElection;
-  for (const { field, message, value } of leaderElectionProblems(written ?? {})) {
+  const input = spec.controlPlane?.controllerManager?.leaderElection;
+  for (const { field, message, value } of leaderElectionProblems(input ?? {})) {
     report(["controlPlane", "controllerManager", "leaderElection", field], message, { value });
   }
 }
 
-function checkIdeal(spec: ScenarioSpec, report: Report): void {
+function checkIdealMode(spec: ScenarioSpec, report: Report): void {
   if (spec.controlPlane?.mode !== "ideal") return;
   if ((spec.failures ?? []).length > 0)
     report(["failures"], "expected no failures with controlPlane.mode: ideal");
@@ -181,38 +184,49 @@ function checkIdeal(spec: ScenarioSpec, report: Report): void {
   }
 }
 
-/** Scopes of which it is known how often they fail. */
-const PUBLISHED = ["node", "eachNode", "rack", "eachRack", "centre", "eachCentre", "between", "eachLink"];
+/** The scopes for which published failure rates exist. */
+const SCOPES_WITH_PUBLISHED_RATES = [
+  "node",
+  "eachNode",
+  "rack",
+  "eachRack",
+  "centre",
+  "eachCentre",
+  "between",
+  "eachLink",
+];
 
-function checkFailure(failure: FailureWritten, index: number, spec: ScenarioSpec, report: Report): void {
+function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, report: Report): void {
   const { kind, loss, timeToFailure } = failure;
   checkFailureParameters(failure, index, report);
-  const [thing = ""] = keysGiven(failure.scope);
-  if (timeToFailure === "published" && !PUBLISHED.includes(thing)) {
-    const message = `expected a distribution: "published" is known of ${PUBLISHED.join(", ")}`;
+  const [scopeKey = ""] = keysGiven(failure.scope);
+  if (timeToFailure === "published" && !SCOPES_WITH_PUBLISHED_RATES.includes(scopeKey)) {
+    const message = `expected a distribution: "published" is known of ${SCOPES_WITH_PUBLISHED_RATES.join(", ")}`;
     report(["failures", index, "timeToFailure"], message, { value: timeToFailure });
   }
-  const struck = failure.scope.all ?? [failure.scope];
-  const isDisk = struck.every((one) => DISK_SCOPES.some((scope) => keysGiven(one).includes(scope)));
+  const scopes = failure.scope.all ?? [failure.scope];
+  const isDisk = scopes.every((one) => DISK_SCOPES.some((scope) => keysGiven(one).includes(scope)));
   if (hasTrait(kind, "slowsDisks") && isDisk && loss !== undefined)
     report(["failures", index, "loss"], "expected latency alone: a slow disk loses nothing", { value: loss });
-  const able: readonly (keyof ScopeWritten)[] = FAILURE_KINDS[kind].scopes;
-  for (const [nth, one] of struck.entries()) {
+  const allowedScopes: readonly (keyof ScopeInput)[] = FAILURE_KINDS[kind].scopes;
+  for (const [nth, one] of scopes.entries()) {
     const [scope] = keysGiven(one);
-    if (scope === undefined || able.some((key) => key === scope)) continue;
+    if (scope === undefined || allowedScopes.some((key) => key === scope)) continue;
     const path = ["failures", index, "scope", ...(failure.scope.all === undefined ? [] : ["all", nth])];
-    const message = `expected a scope that ${documentedValue(kind)} can affect: one of ${able.map(documentedKey).join(", ")}`;
+    const message = `expected a scope that ${documentedValue(kind)} can affect: one of ${allowedScopes.map(documentedKey).join(", ")}`;
     report(path, message, { value: scope });
   }
   const last =
-    failure.every === undefined ? undefined : lastStrikeUs(failure.every, failure.count ?? 1, failure.start);
+    failure.every === undefined
+      ? undefined
+      : lastOccurrenceUs(failure.every, failure.count ?? 1, failure.start);
   if (last !== undefined && last >= durationUs(spec.horizon)) {
     const message = `the last of ${failure.count} strikes is not before the horizon of ${spec.horizon}`;
     report(["failures", index, "count"], message, { value: failure.count, severity: "warning" });
   }
 }
 
-function checkFailureParameters(failure: FailureWritten, index: number, report: Report): void {
+function checkFailureParameters(failure: FailureInput, index: number, report: Report): void {
   for (const [group, { fields, missing }] of Object.entries(PARAMETER_GROUPS)) {
     const kinds = FAILURE_KIND_NAMES.filter((kind) => FAILURE_KINDS[kind].parameters === group);
     const given = fields.filter((field) => failure[field] !== undefined);
@@ -227,7 +241,7 @@ function checkFailureParameters(failure: FailureWritten, index: number, report: 
   }
 }
 
-function lastStrikeUs(every: string, count: number, start: string | undefined): number {
+function lastOccurrenceUs(every: string, count: number, start: string | undefined): number {
   return durationUs(start ?? every) + (count - 1) * durationUs(every);
 }
 

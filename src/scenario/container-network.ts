@@ -1,4 +1,7 @@
-/** `spec.network.container`: a container network of the shelf or of a file, checked and compiled. */
+/**
+ * The schema and compiler of `spec.network.container`, which selects a built-in container network (CNI
+ * plugin) or one described in a file.
+ */
 import { z } from "zod";
 import { MILLISECOND } from "../base/units/time.js";
 import { CONTAINER_NETWORKS } from "../cluster/container-network/rules/cni/registry.js";
@@ -16,16 +19,16 @@ import { pathBeside } from "./paths.js";
 import {
   duration,
   durationUs,
+  fraction,
+  fractionOf,
   name,
   path,
   positiveDuration,
-  share,
-  shareOf,
   wholeNumber,
 } from "./scalars.js";
 import { addProblem, addUnknown, checkShape, type Place } from "./shape.js";
 
-/** What most networks take: Ethernet's payload. */
+/** The standard Ethernet MTU. */
 const ETHERNET_MTU = 1500;
 
 export const container = withExactlyOneOf(
@@ -42,7 +45,7 @@ export const container = withExactlyOneOf(
   ["plugin", "file"],
 );
 
-const own = z.strictObject({
+const networkFile = z.strictObject({
   name: name.describe("Its name in messages."),
   says: optional(z.string(), "One line about it.", ""),
   ipam: optional(
@@ -62,7 +65,7 @@ const own = z.strictObject({
         overhead: optional(wholeNumber(0, 500), "Bytes around each packet.", 0),
         hop: optional(duration, "Added to each way between nodes.", "5us"),
         encrypts: optional(flag, "Packets are encrypted.", false),
-        stream: optional(share, "Throughput of one stream, of the bare machine's."),
+        stream: optional(fraction, "Throughput of one stream, of the bare machine's."),
         convergence: optional(
           exactlyOne({
             bgp: z
@@ -77,19 +80,21 @@ const own = z.strictObject({
     .describe("The first is the default."),
 });
 
-export type ContainerWritten = z.infer<typeof container>;
+export type ContainerInput = z.infer<typeof container>;
 
 export function compileContainer(
-  written: ContainerWritten,
+  input: ContainerInput,
   topology: Topology,
   place: Place,
   context: ObjectContext,
 ): ContainerModel | undefined {
   const { problems } = context;
   const network =
-    written.file === undefined ? shelved(written, place, context) : read(written.file, place, context);
+    input.file === undefined
+      ? builtInNetwork(input, place, context)
+      : readNetworkFile(input.file, place, context);
   if (network === undefined) return undefined;
-  const modeName = written.mode ?? network.defaultMode;
+  const modeName = input.mode ?? network.defaultMode;
   const mode = network.modes[modeName];
   if (mode === undefined) {
     const known = Object.keys(network.modes);
@@ -98,11 +103,11 @@ export function compileContainer(
   }
   const warn = (below: string[], message: string): void =>
     addProblem(place, below, { message, severity: "warning" }, problems);
-  const fits = (written.mtu ?? ETHERNET_MTU) - mode.overheadBytes;
-  if (written.podMtu !== undefined && written.podMtu > fits) {
+  const podMtuMax = (input.mtu ?? ETHERNET_MTU) - mode.overheadBytes;
+  if (input.podMtu !== undefined && input.podMtu > podMtuMax) {
     warn(
       ["podMtu"],
-      `${network.name} puts ${mode.overheadBytes} bytes around each packet: those of pods above ${fits} are lost, so that small answers come and large ones hang`,
+      `${network.name} puts ${mode.overheadBytes} bytes around each packet: those of pods above ${podMtuMax} are lost, so that small answers come and large ones hang`,
     );
   }
   const nodes = topology.nodes.length;
@@ -115,7 +120,7 @@ export function compileContainer(
   return { network, modeName, mode };
 }
 
-function shelved({ plugin = "" }: ContainerWritten, place: Place, { problems }: ObjectContext) {
+function builtInNetwork({ plugin = "" }: ContainerInput, place: Place, { problems }: ObjectContext) {
   const found = CONTAINER_NETWORKS.find((one) => one.name === plugin);
   if (found !== undefined) return found;
   const known = CONTAINER_NETWORKS.map((one) => one.name);
@@ -123,20 +128,20 @@ function shelved({ plugin = "" }: ContainerWritten, place: Place, { problems }: 
   return undefined;
 }
 
-function read(
-  written: string,
+function readNetworkFile(
+  input: string,
   place: Place,
   { file, from, problems }: ObjectContext,
 ): ContainerNetwork | undefined {
-  const from_ = pathBeside(file, written);
-  const text = from.readFile(from_);
+  const filePath = pathBeside(file, input);
+  const text = from.readFile(filePath);
   if (text === undefined) {
-    addProblem(place, ["file"], { message: "expected a file that can be read", value: written }, problems);
+    addProblem(place, ["file"], { message: "expected a file that can be read", value: input }, problems);
     return undefined;
   }
-  const [document] = readYaml(text, from_, problems);
+  const [document] = readYaml(text, filePath, problems);
   if (document === undefined) return undefined;
-  const data = checkShape(own, document.data, { document, at: [] }, problems);
+  const data = checkShape(networkFile, document.data, { document, at: [] }, problems);
   if (data === undefined) return undefined;
   const modes = Object.fromEntries(Object.entries(data.modes).map(([key, mode]) => [key, modeOf(mode)]));
   const [defaultMode] = Object.keys(modes);
@@ -162,24 +167,24 @@ function modeOf({
   encrypts = false,
   stream,
   convergence,
-}: z.infer<typeof own>["modes"][string]): PathMode {
+}: z.infer<typeof networkFile>["modes"][string]): PathMode {
   return {
     overheadBytes: overhead,
     hopUs: durationUs(hop),
     encrypts,
-    ...(stream === undefined ? {} : { streamShare: shareOf(stream) }),
+    ...(stream === undefined ? {} : { streamShare: fractionOf(stream) }),
     convergence: convergenceOf(convergence),
   };
 }
 
-function convergenceOf(written: z.infer<typeof own>["modes"][string]["convergence"]): Convergence {
+function convergenceOf(input: z.infer<typeof networkFile>["modes"][string]["convergence"]): Convergence {
   const ms = (text: string): number => durationUs(text) / MILLISECOND;
-  if (written?.bgp !== undefined) {
-    const { hold, errorWait, retry } = written.bgp;
+  if (input?.bgp !== undefined) {
+    const { hold, errorWait, retry } = input.bgp;
     return { kind: "bgp", holdMs: ms(hold), errorWaitMs: ms(errorWait), retryMs: ms(retry) };
   }
-  if (written?.mesh !== undefined) {
-    return { kind: "mesh", heartbeatMs: ms(written.mesh.heartbeat), missed: written.mesh.missed };
+  if (input?.mesh !== undefined) {
+    return { kind: "mesh", heartbeatMs: ms(input.mesh.heartbeat), missed: input.mesh.missed };
   }
   return { kind: "static" };
 }

@@ -1,4 +1,7 @@
-/** `workload.calls`, `network.dns` and Services that come later: as written, checked and compiled. */
+/**
+ * The schemas and compiler of service discovery: `workload.calls`, `network.dns` and Services that are
+ * created during the run.
+ */
 import { z } from "zod";
 import { hostVariable } from "../cluster/discovery/rules/environment.js";
 import type { CallModel, DiscoveryModel } from "../cluster/discovery/rules/model.js";
@@ -10,7 +13,7 @@ import type { ScenarioObjects } from "./compile/objects.js";
 import { DNS_DEFAULTS } from "./defaults.js";
 import { flag, oneOf, optional } from "./fields.js";
 import { deniedFlows, flowsOf } from "./network-policies.js";
-import { duration, durationUs, namespacedName, share, shareOf, wholeNumber } from "./scalars.js";
+import { duration, durationUs, fraction, fractionOf, namespacedName, wholeNumber } from "./scalars.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 import type { ServiceUsers } from "./traffic.js";
@@ -18,7 +21,7 @@ import type { ServiceUsers } from "./traffic.js";
 export const call = z.strictObject({
   from: z.string().min(1).describe("The workload whose pods ask, such as deployment/shop/frontend."),
   to: namespacedName.describe("namespace/name of the Service that they ask."),
-  share: optional(share, "Share of their requests that need it.", 1),
+  share: optional(fraction, "Share of their requests that need it.", 1),
   by: optional(
     oneOf(["dns", "environment", "address"]),
     "How they find it: by name; by the variables that the kubelet gives a container when it makes it, and never again; or by a fixed cluster IP.",
@@ -39,20 +42,23 @@ export const dns = z.strictObject({
     "How long answers are kept, by CoreDNS and by a node's cache.",
     DNS_DEFAULTS.cache,
   ),
-  lookups: optional(share, "Share of the calls that look the name up: those on a new connection.", 1),
+  lookups: optional(fraction, "Share of the calls that look the name up: those on a new connection.", 1),
 });
 
-/** undefined: no pod asks another one, and all Services are there from the start. */
+/**
+ * Returns undefined if the scenario has no calls, DNS settings, denied flows or Services that are created
+ * later.
+ */
 export function compileDiscovery(
   spec: ScenarioSpec,
-  read: ScenarioObjects,
+  loaded: ScenarioObjects,
   place: Place,
   problems: Problems,
   users: readonly ServiceUsers[],
   container?: ContainerModel,
 ): DiscoveryModel | undefined {
   const { calls = [], rollouts = [] } = spec.workload ?? {};
-  const written = spec.network?.dns ?? {};
+  const input = spec.network?.dns ?? {};
   const later = rollouts.flatMap(({ at, service, networkPolicy, change }, index) => {
     const here = placeBelow(place, "workload", "rollouts", index);
     if ((service === undefined && networkPolicy === undefined) === (change === "create")) {
@@ -64,31 +70,32 @@ export function compileDiscovery(
       );
     }
     if (service === undefined) return [];
-    const found = serviceNamed(service, read, placeBelow(here, "service"), problems);
+    const found = serviceNamed(service, loaded, placeBelow(here, "service"), problems);
     return found === undefined ? [] : [{ ...found, atUs: durationUs(at) }];
   });
   const compiled = calls.flatMap((one, index): CallModel[] => {
     const here = placeBelow(place, "workload", "calls", index);
-    const found = serviceNamed(one.to, read, placeBelow(here, "to"), problems);
-    if (!checkWorkload(one.from, read, here, problems) || found === undefined) return [];
-    const { share: asked = 1, by = "dns", retries = 0 } = one;
-    const made = later.find(
+    const found = serviceNamed(one.to, loaded, placeBelow(here, "to"), problems);
+    if (!checkWorkload(one.from, loaded, here, problems) || found === undefined) return [];
+    const { share: callFraction = 1, by = "dns", retries = 0 } = one;
+    const createdLater = later.find(
       ({ namespace, service }) => namespace === found.namespace && service === found.service,
     );
-    if (by === "environment") checkVariables(one.from, found, made !== undefined, read, here, problems);
-    return [{ from: one.from, ...found, share: shareOf(asked), by, retries }];
+    if (by === "environment")
+      checkEnvironmentVariables(one.from, found, createdLater !== undefined, loaded, here, problems);
+    return [{ from: one.from, ...found, share: fractionOf(callFraction), by, retries }];
   });
-  checkCircles(compiled, read, placeBelow(place, "workload", "calls"), problems);
+  checkCycles(compiled, loaded, placeBelow(place, "workload", "calls"), problems);
   const server =
-    written.service === undefined
-      ? servicesOf(read).find((one) => `${one.namespace}/${one.service}` === DNS_DEFAULTS.service)
-      : serviceNamed(written.service, read, placeBelow(place, "network", "dns", "service"), problems);
+    input.service === undefined
+      ? servicesOf(loaded).find((one) => `${one.namespace}/${one.service}` === DNS_DEFAULTS.service)
+      : serviceNamed(input.service, loaded, placeBelow(place, "network", "dns", "service"), problems);
   const dnsServer = server && `${server.namespace}/${server.service}`;
   const usersFrom = spec.network?.doors?.findLast(({ kind }) => kind === "ingress")?.workload ?? "";
   const flows = flowsOf(users, compiled, dnsServer, usersFrom, place);
-  const denied = deniedFlows(spec, read, flows, container, place, problems);
-  const isSilent = compiled.length === 0 && later.length === 0 && denied.length === 0;
-  if (isSilent && spec.network?.dns === undefined) return undefined;
+  const denied = deniedFlows(spec, loaded, flows, container, place, problems);
+  const isUnused = compiled.length === 0 && later.length === 0 && denied.length === 0;
+  if (isUnused && spec.network?.dns === undefined) return undefined;
   return {
     calls: compiled,
     denied,
@@ -96,9 +103,9 @@ export function compileDiscovery(
     later,
     dns: {
       ...(server === undefined ? {} : { server }),
-      nodeLocal: written.nodeLocal ?? false,
-      cacheUs: durationUs(written.cache ?? DNS_DEFAULTS.cache),
-      lookups: shareOf(written.lookups ?? 1),
+      nodeLocal: input.nodeLocal ?? false,
+      cacheUs: durationUs(input.cache ?? DNS_DEFAULTS.cache),
+      lookups: fractionOf(input.lookups ?? 1),
     },
   };
 }
@@ -115,35 +122,35 @@ function servicesOf({ objects }: ScenarioObjects): ServiceName[] {
 }
 
 function serviceNamed(
-  written: string,
-  read: ScenarioObjects,
+  input: string,
+  loaded: ScenarioObjects,
   place: Place,
   problems: Problems,
 ): ServiceName | undefined {
-  const name = written.includes("/") ? written : `default/${written}`;
-  const all = servicesOf(read);
+  const name = input.includes("/") ? input : `default/${input}`;
+  const all = servicesOf(loaded);
   const found = all.find(({ namespace, service }) => `${namespace}/${service}` === name);
-  if (found === undefined && read.complete) {
+  if (found === undefined && loaded.complete) {
     const known = all.map(({ namespace, service }) => `${namespace}/${service}`);
-    addUnknown(place, [], { what: "a Service of the manifests", value: written, known }, problems);
+    addUnknown(place, [], { what: "a Service of the manifests", value: input, known }, problems);
   }
   return found;
 }
 
 function checkWorkload(
-  written: string,
+  input: string,
   { objects, complete }: ScenarioObjects,
   place: Place,
   problems: Problems,
 ) {
   const known = objects.filter(isWorkload).map(subjectOf);
-  if (known.includes(written)) return true;
+  if (known.includes(input)) return true;
   if (complete)
-    addUnknown(place, ["from"], { what: "a workload of the manifests", value: written, known }, problems);
+    addUnknown(place, ["from"], { what: "a workload of the manifests", value: input, known }, problems);
   return false;
 }
 
-function checkVariables(
+function checkEnvironmentVariables(
   from: string,
   { namespace, service }: ServiceName,
   isLater: boolean,
@@ -171,8 +178,8 @@ function checkVariables(
   }
 }
 
-/** A request that comes round to where it began never ends. */
-function checkCircles(
+/** Reports the first cycle in the call graph, because a request in a cycle would never finish. */
+function checkCycles(
   calls: readonly CallModel[],
   { objects }: ScenarioObjects,
   place: Place,

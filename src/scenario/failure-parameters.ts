@@ -1,21 +1,21 @@
-/** How a scenario file writes each group of settings that only some failure kinds have. */
+/** The fields and compilers of the failure settings that only some failure kinds have. */
 import type { FailureParameters } from "../base/failures/fault-injector.js";
-import { durationUs, shareOf } from "./scalars.js";
-import type { FailureWritten } from "./schema/failures.js";
+import { durationUs, fractionOf } from "./scalars.js";
+import type { FailureInput } from "./schema/failures.js";
 
 interface ParameterGroup<Group extends keyof FailureParameters> {
   /** A kind that uses the group needs at least one of these fields. */
-  readonly fields: readonly (keyof FailureWritten)[];
+  readonly fields: readonly (keyof FailureInput)[];
   /** The validation error for a failure that has none of them. */
   readonly missing: string;
-  compile(failure: FailureWritten): Required<Pick<FailureParameters, Group>>;
+  compile(failure: FailureInput): Required<Pick<FailureParameters, Group>>;
 }
 
 export const PARAMETER_GROUPS: { readonly [Group in keyof FailureParameters]-?: ParameterGroup<Group> } = {
   slow: {
     fields: ["latency", "loss"],
     missing: "expected latency, loss or both: how slow it gets",
-    compile: ({ latency = 1, loss = 0 }) => ({ slow: { latency, loss: shareOf(loss) } }),
+    compile: ({ latency = 1, loss = 0 }) => ({ slow: { latency, loss: fractionOf(loss) } }),
   },
   clock: {
     fields: ["back", "rate"],

@@ -1,9 +1,15 @@
-/** Building blocks of the scenario's schemas: optional fields with their defaults, alternatives, words. */
+/**
+ * Building blocks for the schemas: optional fields with defaults, enumerations, and mutually exclusive
+ * fields.
+ */
 
 import { z } from "zod";
 import { documentedKey, documentedValue } from "./spellings.js";
 
-/** A field that may be left out: what it is, and what then holds. */
+/**
+ * An optional field with its description and default. The default is only documented here; the compiler
+ * applies it.
+ */
 export function optional<Schema extends z.ZodType>(schema: Schema, description: string, fallback?: unknown) {
   return schema.meta({ description, ...(fallback === undefined ? {} : { default: fallback }) }).optional();
 }
@@ -24,7 +30,10 @@ export const stringMap = z.record(
   z.string({ error: "expected text (quote numbers and booleans)" }),
 );
 
-/** An object of which exactly one field is given; editors learn it from minProperties and maxProperties. */
+/**
+ * An object that must have exactly one field. The JSON Schema expresses this with minProperties and
+ * maxProperties.
+ */
 export function exactlyOne<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   const keys = Object.keys(shape).map(documentedKey);
   return z
@@ -33,14 +42,14 @@ export function exactlyOne<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
     .meta({ minProperties: 1, maxProperties: 1 });
 }
 
-/** Names of the fields that are there. */
+/** Returns the names of the fields that are not undefined. */
 export function keysGiven(value: object): string[] {
   return Object.entries(value)
     .filter(([, given]) => given !== undefined)
     .map(([key]) => key);
 }
 
-/** The schema with exactly one of `keys` given besides its other fields. */
+/** Requires exactly one of `keys`. The schema's other fields are not affected. */
 export function withExactlyOneOf<Schema extends z.ZodObject>(
   schema: Schema,
   keys: readonly string[],
@@ -53,12 +62,12 @@ export function withExactlyOneOf<Schema extends z.ZodObject>(
     .meta({ oneOf: keys.map((key) => ({ required: [key] })) });
 }
 
-/** The written fields, and the defaults of those that were left out. */
+/** Returns the given fields, with defaults for those that are missing or undefined. */
 export function withDefaults<Defaults extends object, Written extends { [Key in keyof Defaults]?: unknown }>(
   defaults: Defaults,
-  written: Written,
+  input: Written,
 ): { [Key in keyof Defaults]: Defaults[Key] | Exclude<Written[Key], undefined> } {
-  const given = Object.entries(written).filter(([, value]) => value !== undefined);
+  const given = Object.entries(input).filter(([, value]) => value !== undefined);
   return { ...defaults, ...Object.fromEntries(given) } as {
     [Key in keyof Defaults]: Defaults[Key] | Exclude<Written[Key], undefined>;
   };

@@ -1,11 +1,11 @@
-/** What the rules of `spec.isolation` must hold beyond their shape, by the file alone. */
+/** Validation rules for `spec.isolation` that go beyond the schema but need only the scenario file itself. */
 import type { YamlPath } from "../kube/read/yaml-document.js";
-import type { IsolationRuleWritten } from "./schema/isolation.js";
+import type { IsolationRuleInput } from "./schema/isolation.js";
 
 type Report = (path: YamlPath, message: string, more?: { readonly value?: unknown }) => void;
 
-/** `report` takes paths from the beginning of the list on. */
-export function checkIsolation(rules: readonly IsolationRuleWritten[], report: Report): void {
+/** The paths that are passed to `report` are relative to the list of rules. */
+export function checkIsolation(rules: readonly IsolationRuleInput[], report: Report): void {
   const seen = new Set<string>();
   rules.forEach((rule, index) => {
     const { name, over, skew, survivors, apartFrom, level = "required", weight } = rule;

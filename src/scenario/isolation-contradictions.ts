@@ -1,4 +1,4 @@
-/** Rules that no cluster of this shape can keep: named before anything runs, with the numbers that speak against them. */
+/** Finds, before the run, the isolation rules that the topology cannot satisfy. */
 
 import { type Domain, TOPOLOGY_KEYS } from "../cluster/isolation/rules/dimensions.js";
 import { collides, fieldsOf, isSame } from "../cluster/isolation/rules/fields.js";
@@ -15,17 +15,20 @@ import { isTolerated } from "../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.js";
 import type { TopologyNode } from "../topology/topology.js";
 
-/** What speaks against a rule on a workload: sentences without a full stop. `enforced` is the workload with all rules on it. */
+/**
+ * Returns an error message for each reason why the workload cannot satisfy the rule. `enforced` is the
+ * workload with all rules applied.
+ */
 export function contradictions(
   rule: IsolationRule,
-  written: Workload,
+  original: Workload,
   enforced: Workload,
   nodes: readonly TopologyNode[],
-  coreManager: boolean,
+  hasStaticCpuManager: boolean,
 ): string[] {
   if (rule.level === "preferred") return [];
   const { demand } = rule;
-  const { key, replicas = 0 } = written;
+  const { key, replicas = 0 } = original;
   const allowed = nodesFor(enforced, nodes);
   if (allowed.length === 0) {
     return [
@@ -35,54 +38,62 @@ export function contradictions(
   const pods = `${replicas} ${replicas === 1 ? "pod" : "pods"} of ${key}`;
   switch (demand.kind) {
     case "apart": {
-      const domains = domainsOf(allowed, demand.in);
-      // On nodes without the label any number of pods stands apart, as far as Kubernetes knows.
+      const domains = countDomains(allowed, demand.in);
+      // Kubernetes does not apply anti-affinity on nodes that lack the topology label, so these can hold any
+      // number of pods.
       const unlabelled = allowed.some(({ labels }) => labels[TOPOLOGY_KEYS[demand.in]] === undefined);
       if (replicas <= domains || (unlabelled && domains > 0)) return [];
-      return [`${pods} cannot stand apart in ${counted(domains, demand.in)}`];
+      return [`${pods} cannot stand apart in ${formatCount(domains, demand.in)}`];
     }
     case "survivors": {
-      // A node counts only if it has the labels of all constraints that insist.
+      // A node counts only if it has the topology keys of all DoNotSchedule constraints.
       const keys = enforced.spec.topologySpreadConstraints
         .filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule")
         .map(({ topologyKey }) => topologyKey);
-      const counting = allowed.filter(({ labels }) => keys.every((name) => labels[name] !== undefined));
-      const domains = domainsOf(counting, demand.over);
+      const eligible = allowed.filter(({ labels }) => keys.every((name) => labels[name] !== undefined));
+      const domains = countDomains(eligible, demand.over);
       const needed = fewestDomains(demand.least, replicas);
       const least = minSurvivors(demand.least, replicas);
       if (replicas === 0) return [];
       if (needed === undefined)
         return [`${pods}: ${least} cannot be left when one ${demand.over} with some is lost`];
-      if (needed <= domains) return collisions(rule, written);
-      const left = domains === 0 ? 0 : replicas - Math.ceil(replicas / domains);
+      if (needed <= domains) return collisions(rule, original);
+      const survivors = domains === 0 ? 0 : replicas - Math.ceil(replicas / domains);
       return [
-        `${pods} over ${counted(domains, demand.over)}: the loss of one leaves ${left}, and ${least} are asked for`,
+        `${pods} over ${formatCount(domains, demand.over)}: the loss of one leaves ${survivors}, and ${least} are asked for`,
       ];
     }
     case "spread":
-      if (domainsOf(allowed, demand.over) === 0) return [`there is no ${demand.over} that ${key} may use`];
-      return collisions(rule, written);
+      if (countDomains(allowed, demand.over) === 0) return [`there is no ${demand.over} that ${key} may use`];
+      return collisions(rule, original);
     case "compute":
-      return computeProblems(demand.promise, enforced, coreManager);
+      return computeProblems(demand.promise, enforced, hasStaticCpuManager);
     case "security": {
-      const because = securityViolation(enforced.spec, demand.least);
-      return because === undefined ? [] : [`the pods of ${key} are not ${demand.least}: ${because}`];
+      const reason = securityViolation(enforced.spec, demand.least);
+      return reason === undefined ? [] : [`the pods of ${key} are not ${demand.least}: ${reason}`];
     }
     default:
       return [];
   }
 }
 
-function computeProblems(promise: ComputeGuarantee, { key, spec }: Workload, coreManager: boolean): string[] {
+function computeProblems(
+  promise: ComputeGuarantee,
+  { key, spec }: Workload,
+  hasStaticCpuManager: boolean,
+): string[] {
   if (!isGuaranteed(spec)) return [`${key} has a container without requests of cpu and memory`];
   if (promise === "guaranteed") return [];
   if (!hasExclusiveCores(spec))
     return [`${key} has a container without whole cores: a part of one is shared`];
-  if (coreManager) return [];
+  if (hasStaticCpuManager) return [];
   return ["no kubelet gives pods cores of their own: expected spec.kubelet.cpuManagerPolicy: static"];
 }
 
-/** The API server takes one spread constraint for each key: one that counts other pods is in the way. */
+/**
+ * The API server accepts only one spread constraint per topology key and `whenUnsatisfiable`. An existing
+ * constraint that selects other pods therefore conflicts with the rule's.
+ */
 function collisions(rule: IsolationRule, workload: Workload): string[] {
   const own = workload.spec.topologySpreadConstraints;
   return (fieldsOf(rule, workload).spread ?? []).flatMap((added) => {
@@ -105,11 +116,11 @@ function nodesFor({ spec }: Workload, nodes: readonly TopologyNode[]): readonly 
   );
 }
 
-function domainsOf(nodes: readonly TopologyNode[], domain: Domain): number {
+function countDomains(nodes: readonly TopologyNode[], domain: Domain): number {
   const names = nodes.map(({ labels }) => labels[TOPOLOGY_KEYS[domain]]).filter((name) => name !== undefined);
   return new Set(names).size;
 }
 
-function counted(count: number, domain: Domain): string {
+function formatCount(count: number, domain: Domain): string {
   return `${count} ${domain}${count === 1 ? "" : "s"}`;
 }

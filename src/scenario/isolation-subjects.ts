@@ -1,4 +1,7 @@
-/** Who a rule means: patterns over the workloads of the manifests and the pods that arrive. */
+/**
+ * Finds the workloads that an isolation rule applies to, among those in the manifests and the arrival
+ * streams.
+ */
 
 import { namePattern } from "../base/name-pattern.js";
 import type { PodSelection } from "../cluster/isolation/rules/rules.js";
@@ -6,7 +9,7 @@ import type { Workload } from "../cluster/isolation/rules/workloads.js";
 import type { RuntimeClass } from "../kube/api/objects.js";
 import type { Problems } from "../kube/read/problems.js";
 import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
-import type { SubjectsWritten } from "./schema/isolation.js";
+import type { SubjectsInput } from "./schema/isolation.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
 const NAMESPACE = "namespace/";
@@ -15,7 +18,9 @@ export class Subjects {
   readonly runtimeClasses: readonly RuntimeClass[];
   readonly #workloads: readonly Workload[];
   readonly #namespaces: readonly string[];
-  /** False where a file could not be read, so that what is missing may have stood there. */
+  /**
+   * False if a file could not be read. A workload that seems to be missing may then be defined in that file.
+   */
   readonly #complete: boolean;
   readonly #problems: Problems;
 
@@ -32,38 +37,38 @@ export class Subjects {
     this.#problems = problems;
   }
 
-  /** The workloads that are meant; agents, of which each node has one, only where they are named. */
-  find(written: SubjectsWritten, place: Place): Workload[] {
-    if (typeof written === "object" && !Array.isArray(written)) return this.#labelled(written, place);
-    const patterns = typeof written === "string" ? [written] : written;
+  /** Returns the matching workloads. A DaemonSet matches only a pattern that names its kind. */
+  find(input: SubjectsInput, place: Place): Workload[] {
+    if (typeof input === "object" && !Array.isArray(input)) return this.#labelled(input, place);
+    const patterns = typeof input === "string" ? [input] : input;
     const found = patterns.flatMap((pattern, index) =>
-      this.#matching(pattern, typeof written === "string" ? place : placeBelow(place, index)),
+      this.#matching(pattern, typeof input === "string" ? place : placeBelow(place, index)),
     );
     return [...new Set(found)];
   }
 
-  /** The same as pods that others are to keep away from. */
-  others(written: SubjectsWritten, place: Place): PodSelection[] {
-    const found = this.find(written, place);
-    const patterns = typeof written === "string" ? [written] : Array.isArray(written) ? written : [];
-    const whole = this.#namespaces.filter((namespace) =>
+  /** Returns the matching workloads as selectors, for use in pod anti-affinity. */
+  others(input: SubjectsInput, place: Place): PodSelection[] {
+    const found = this.find(input, place);
+    const patterns = typeof input === "string" ? [input] : Array.isArray(input) ? input : [];
+    const wholeNamespaces = this.#namespaces.filter((namespace) =>
       patterns.some((pattern) => namePattern(pattern).test(`${NAMESPACE}${namespace}`)),
     );
-    const everybody = whole.map((namespace): PodSelection => {
+    const namespaceSelectors = wholeNamespaces.map((namespace): PodSelection => {
       return { namespaces: [namespace], selector: { matchLabels: {}, matchExpressions: [] } };
     });
-    const single = found
-      .filter(({ namespace }) => !whole.includes(namespace))
+    const workloadSelectors = found
+      .filter(({ namespace }) => !wholeNamespaces.includes(namespace))
       .flatMap(({ key, namespace, selector }): PodSelection[] => {
         if (selector !== undefined) return [{ namespaces: [namespace], selector }];
         const message = `the pods of ${key} have no labels: nothing tells them from others`;
         addProblem(place, [], { message }, this.#problems);
         return [];
       });
-    return [...everybody, ...single];
+    return [...namespaceSelectors, ...workloadSelectors];
   }
 
-  #labelled({ labels, namespace }: Extract<SubjectsWritten, { labels: unknown }>, place: Place): Workload[] {
+  #labelled({ labels, namespace }: Extract<SubjectsInput, { labels: unknown }>, place: Place): Workload[] {
     const found = this.#workloads.filter(
       (workload) =>
         workloadKindOfSubject(workload.key)?.size !== "nodes" &&
@@ -77,11 +82,11 @@ export class Subjects {
   }
 
   #matching(pattern: string, place: Place): Workload[] {
-    const shape = namePattern(pattern);
+    const regExp = namePattern(pattern);
     const found = this.#workloads.filter(({ key, aliases, namespace }) => {
       if (workloadKindOfSubject(key)?.size === "nodes" && workloadKindOfSubject(pattern)?.size !== "nodes")
         return false;
-      return [key, ...aliases, `${NAMESPACE}${namespace}`].some((name) => shape.test(name));
+      return [key, ...aliases, `${NAMESPACE}${namespace}`].some((name) => regExp.test(name));
     });
     if (found.length === 0 && this.#complete) {
       const known = pattern.startsWith(NAMESPACE)

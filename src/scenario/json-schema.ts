@@ -1,4 +1,4 @@
-/** The formats as JSON Schemas, for editors and `seatrial schema`. */
+/** Generates the JSON Schemas of the file formats, for editors and `seatrial schema`. */
 
 import { z } from "zod";
 import { etcdStudySchema } from "./etcd-study/schema.js";
@@ -6,22 +6,25 @@ import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-sch
 import { SCENARIO_API_VERSION, scenarioSchema } from "./schema/scenario.js";
 import { studySchema } from "./schema/study.js";
 
-/** A JSON Schema (draft 2020-12) of plain data; holds everything that one place of a file can get wrong by itself. */
+/**
+ * Returns the JSON Schema (draft 2020-12) of a Scenario. It checks individual fields, but not references
+ * between them.
+ */
 export function scenarioJsonSchema(): Readonly<Record<string, unknown>> {
   return jsonSchemaOf(scenarioSchema, "scenario", "Seatrial scenario");
 }
 
-/** The same of the format of studies. */
+/** Returns the JSON Schema of a Study. */
 export function studyJsonSchema(): Readonly<Record<string, unknown>> {
   return jsonSchemaOf(studySchema, "study", "Seatrial study");
 }
 
-/** The same of the format of studies of etcd. */
+/** Returns the JSON Schema of an EtcdStudy. */
 export function etcdStudyJsonSchema(): Readonly<Record<string, unknown>> {
   return jsonSchemaOf(etcdStudySchema, "etcd-study", "Seatrial study of etcd");
 }
 
-/** A format with only its documented names, for the field reference. */
+/** Returns a JSON Schema with only the documented names, for the field reference. */
 export function documentedJsonSchema(format: z.ZodType): JsonSchema {
   return documentedSchema(generated(format));
 }

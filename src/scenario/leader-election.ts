@@ -1,11 +1,11 @@
-/** The timers of a leader election that client-go takes (tools/leaderelection, NewLeaderElector). */
+/** Validates leader election timers as client-go does (NewLeaderElector in tools/leaderelection). */
 import { LEADER_ELECTION_DEFAULTS } from "./defaults.js";
 import { durationUs } from "./scalars.js";
 
 const JITTER_FACTOR = 1.2;
 
-/** Timers as written; what is left out has its default. */
-export interface LeaderElectionWritten {
+/** The timers as they appear in the file. A missing one has its default value. */
+export interface LeaderElectionInput {
   readonly leaseDuration?: string | undefined;
   readonly renewDeadline?: string | undefined;
   readonly retryPeriod?: string | undefined;
@@ -17,11 +17,11 @@ export interface LeaderElectionProblem {
   readonly value: string;
 }
 
-/** What client-go would refuse. */
-export function leaderElectionProblems(written: LeaderElectionWritten): LeaderElectionProblem[] {
-  const leaseDuration = written.leaseDuration ?? LEADER_ELECTION_DEFAULTS.leaseDuration;
-  const renewDeadline = written.renewDeadline ?? LEADER_ELECTION_DEFAULTS.renewDeadline;
-  const retryPeriod = written.retryPeriod ?? LEADER_ELECTION_DEFAULTS.retryPeriod;
+/** Returns the errors for which client-go would reject the timers. */
+export function leaderElectionProblems(input: LeaderElectionInput): LeaderElectionProblem[] {
+  const leaseDuration = input.leaseDuration ?? LEADER_ELECTION_DEFAULTS.leaseDuration;
+  const renewDeadline = input.renewDeadline ?? LEADER_ELECTION_DEFAULTS.renewDeadline;
+  const retryPeriod = input.retryPeriod ?? LEADER_ELECTION_DEFAULTS.retryPeriod;
   const problems: LeaderElectionProblem[] = [];
   if (durationUs(leaseDuration) <= durationUs(renewDeadline)) {
     const message = `expected leaseDuration to be above renewDeadline (${renewDeadline})`;

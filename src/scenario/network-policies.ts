@@ -1,4 +1,4 @@
-/** What NetworkPolicies of the manifests do to the flows that a scenario declares. */
+/** Works out which of a scenario's traffic flows the NetworkPolicies in the manifests deny, and when. */
 
 import { MILLISECOND, type Micros } from "../base/units/time.js";
 import {
@@ -25,7 +25,9 @@ import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 import type { ServiceUsers } from "./traffic.js";
 
-/** A declared flow: who asks which Service, and where the author wrote it. */
+/**
+ * Requests from a workload, or from external clients, to a Service. `at` is where the scenario declares them.
+ */
 export interface Flow {
   readonly from: string;
   readonly service: string;
@@ -45,13 +47,13 @@ export function deniedFlows(
   if (policies.length === 0) return [];
   const warn = (at: Place, message: string): void =>
     addProblem(at, [], { message, severity: "warning" }, problems);
-  const many = policies.length === 1 ? "the NetworkPolicy" : `the ${policies.length} NetworkPolicies`;
+  const policiesText = policies.length === 1 ? "the NetworkPolicy" : `the ${policies.length} NetworkPolicies`;
   if (container?.network.policies === undefined) {
     const who =
       container === undefined
         ? "no container network is named (spec.network.container)"
         : `${container.network.name} has no NetworkPolicy`;
-    warn(place, `${who}: ${many} of the manifests forbid nothing`);
+    warn(place, `${who}: ${policiesText} of the manifests forbid nothing`);
     return [];
   }
   const delayUs = container.network.policies.delayMs * MILLISECOND;
@@ -64,7 +66,7 @@ export function deniedFlows(
     );
     const peer = peerOf(flow.from, objects);
     if (service === undefined || peer === undefined) continue;
-    for (const owner of ownersBehind(service, objects)) {
+    for (const owner of backendWorkloads(service, objects)) {
       const to = podOf(owner, objects);
       const spans = epochs.flatMap((fromUs, nth) => {
         const inForce = policies.filter((policy) => (later.get(policy) ?? -delayUs) + delayUs <= fromUs);
@@ -82,7 +84,7 @@ export function deniedFlows(
   return denied;
 }
 
-/** Policies that are made while the run goes on, with their moments. */
+/** Returns the NetworkPolicies that are created during the run, with their creation times. */
 function laterPolicies(
   rollouts: NonNullable<NonNullable<ScenarioSpec["workload"]>["rollouts"]>,
   policies: readonly NetworkPolicy[],
@@ -110,7 +112,10 @@ function laterPolicies(
   return found;
 }
 
-/** `usersFrom`: as in the model of discovery. `place` is the scenario's document at `spec`. */
+/**
+ * `usersFrom` is the ingress workload that forwards external requests, or "" if there is none. `place` points
+ * to `spec`.
+ */
 export function flowsOf(
   users: readonly ServiceUsers[],
   calls: readonly CallModel[],
@@ -128,7 +133,7 @@ export function flowsOf(
     ...calls.flatMap(({ from, namespace, service, by }, index) => {
       const here = placeBelow(at, "calls", index);
       const call = { from, service: `${namespace}/${service}`, at: here };
-      // A policy that forgets DNS is the usual reason why nothing works any more.
+      // The DNS lookup is a flow too, because egress policies often block it by accident.
       return by === "dns" && dnsServer !== undefined
         ? [call, { from, service: dnsServer, at: here }]
         : [call];
@@ -136,7 +141,7 @@ export function flowsOf(
   ];
 }
 
-/** Undefined where one of the ports is open. */
+/** Returns the names of the policies that deny the flow, or undefined if any of the ports is allowed. */
 function deniedBy(
   policies: readonly NetworkPolicy[],
   from: PolicyPeer,
@@ -154,7 +159,7 @@ function peerOf(workload: string, objects: readonly KubernetesObject[]): PolicyP
   return owner !== undefined && isWorkload(owner) ? podOf(owner, objects) : undefined;
 }
 
-function ownersBehind(
+function backendWorkloads(
   { metadata, selector }: Service,
   objects: readonly KubernetesObject[],
 ): WorkloadObject[] {
@@ -183,7 +188,7 @@ function podOf({ metadata, template }: WorkloadObject, objects: readonly Kuberne
   };
 }
 
-/** The pods' ports behind a Service's. */
+/** Returns the Service's target ports, with named ports resolved to numbers. */
 function portsOf({ ports }: Service, { namedPorts }: PolicyPod): TargetPort[] {
   return ports.map(({ port, protocol, targetPort = port }) => ({
     protocol,

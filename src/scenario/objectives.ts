@@ -7,12 +7,12 @@ import { DOMAINS } from "../cluster/isolation/rules/dimensions.js";
 import { closestOf } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import { workloadPrefixes } from "../kube/rules/workload-kinds.js";
-import type { ObjectiveWritten } from "./schema/scenario.js";
+import type { ObjectiveInput } from "./schema/scenario.js";
 
 /** A bound on the mean of a metric. Exactly one bound is given, in the metric's unit. */
 export interface Objective {
   readonly metric: string;
-  /** `cluster`, `service/shop/frontend`, `deployment/shop/*`. */
+  /** The subject, such as `cluster`, `service/shop/frontend` or `deployment/shop/*`. */
   readonly of: string;
   readonly atLeast?: number;
   readonly atMost?: number;
@@ -27,10 +27,10 @@ type Report = (
 
 /** Converts the bounds to their metrics' units. Leaves out the objectives that {@link checkObjectiveFields} rejects. */
 export function compileObjectives(
-  written: readonly ObjectiveWritten[],
+  input: readonly ObjectiveInput[],
   metrics: MetricTable = METRICS.Scenario,
 ): Objective[] {
-  return written.flatMap(({ metric, of = "cluster", atLeast, atMost }) => {
+  return input.flatMap(({ metric, of = "cluster", atLeast, atMost }) => {
     const unit = metrics.find(metric)?.unit;
     const bound = atLeast ?? atMost;
     const value = unit === undefined || bound === undefined ? undefined : BOUND_FORMATS[unit].parse(bound);
@@ -41,11 +41,11 @@ export function compileObjectives(
 
 /** Reports unknown metrics, bounds in the wrong unit, and subjects of a kind that the metric is not measured on. */
 export function checkObjectiveFields(
-  written: readonly ObjectiveWritten[],
+  input: readonly ObjectiveInput[],
   report: Report,
   metrics: MetricTable = METRICS.Scenario,
 ): void {
-  for (const [index, objective] of written.entries()) {
+  for (const [index, objective] of input.entries()) {
     const path = ["objectives", index];
     const metric = metrics.find(objective.metric);
     if (metric === undefined) {
@@ -110,12 +110,12 @@ interface BoundFormat {
   /** Completes "expected ..." in a validation error. */
   readonly expected: string;
   /** Returns the bound in the metric's unit, or undefined if it is not valid. */
-  parse(written: number | string): number | undefined;
+  parse(input: number | string): number | undefined;
 }
 
 const NUMBER: BoundFormat = {
   expected: "a number of at least 0",
-  parse: (written) => (typeof written === "number" && written >= 0 ? written : undefined),
+  parse: (input) => (typeof input === "number" && input >= 0 ? input : undefined),
 };
 
 export const BOUND_FORMATS: Readonly<Record<MetricUnit, BoundFormat>> = {
@@ -136,18 +136,17 @@ export const BOUND_FORMATS: Readonly<Record<MetricUnit, BoundFormat>> = {
   money: NUMBER,
 };
 
-function parseFraction(written: number | string): number | undefined {
-  const percent = typeof written === "string" ? /^([0-9]+(?:\.[0-9]+)?)%$/.exec(written) : null;
-  const value =
-    typeof written === "number" ? written : percent === null ? Number.NaN : Number(percent[1]) / 100;
+function parseFraction(input: number | string): number | undefined {
+  const percent = typeof input === "string" ? /^([0-9]+(?:\.[0-9]+)?)%$/.exec(input) : null;
+  const value = typeof input === "number" ? input : percent === null ? Number.NaN : Number(percent[1]) / 100;
   return value >= 0 && value <= 1 ? value : undefined;
 }
 
 function durationFormat(example: string, unitUs: Micros): BoundFormat {
   return {
     expected: `a duration such as "${example}"`,
-    parse(written) {
-      const durationUs = typeof written === "string" ? parseDuration(written) : undefined;
+    parse(input) {
+      const durationUs = typeof input === "string" ? parseDuration(input) : undefined;
       return durationUs === undefined || durationUs < 0 ? undefined : durationUs / unitUs;
     },
   };
@@ -156,8 +155,8 @@ function durationFormat(example: string, unitUs: Micros): BoundFormat {
 function quantityFormat(example: string, inUnit: (quantity: Quantity) => number): BoundFormat {
   return {
     expected: `a quantity such as "${example}"`,
-    parse(written) {
-      const quantity = parseQuantity(String(written));
+    parse(input) {
+      const quantity = parseQuantity(String(input));
       return quantity === undefined || quantity < 0n ? undefined : inUnit(quantity);
     },
   };

@@ -1,25 +1,28 @@
-/** Paths in a scenario are relative to its file; "/" separates on every system, and what Windows completes is understood. */
+/**
+ * Resolves the paths in a scenario, which are relative to its file. "/" is a separator on every system, and
+ * Windows paths are accepted too.
+ */
 
 import { posix, win32 } from "node:path";
 import { z } from "zod";
 import { FILE_PATH_TITLE } from "./scalars.js";
 import { mapData } from "./schema-walk.js";
 
-/** The path as seen from where `file` was named. */
+/** Resolves `path` against the folder that contains `file`. */
 export function pathBeside(file: string, path: string): string {
-  if (posix.isAbsolute(path) || ON_A_DRIVE.test(path)) return path;
+  if (posix.isAbsolute(path) || WINDOWS_ABSOLUTE_PATH.test(path)) return path;
   const { dirname, join } = lastSeparator(file) === "\\" ? win32 : posix;
   return join(dirname(file), path);
 }
 
-/** `C:\…`, `\\server\…` */
-const ON_A_DRIVE = /^(?:[A-Za-z]:[\\/]|\\\\)/;
+/** Matches an absolute Windows path, such as `C:\…` or `\\server\…`. */
+const WINDOWS_ABSOLUTE_PATH = /^(?:[A-Za-z]:[\\/]|\\\\)/;
 
 function lastSeparator(path: string): string | undefined {
   return /[\\/](?=[^\\/]*$)/.exec(path)?.[0];
 }
 
-/** The same file name in another folder. */
+/** Returns the path of a file with the same name in another folder. */
 export function pathInFolder(folder: string, path: string): string {
   return posix.join(folder, win32.basename(path));
 }

@@ -1,7 +1,6 @@
 /**
- * Plugin arguments of a KubeSchedulerConfiguration: validated and defaulted as kube-scheduler does
- * (pkg/scheduler/apis/config/v1/defaults.go and validation/validation_pluginargs.go, v1.34), as the types of
- * policies/args.ts.
+ * Validates the plugin arguments in a KubeSchedulerConfiguration and applies defaults, as kube-scheduler
+ * v1.34 does (pkg/scheduler/apis/config/v1/defaults.go and validation/validation_pluginargs.go).
  */
 import type { z } from "zod";
 import { readAffinity } from "../kube/read/kinds/affinity.js";
@@ -24,8 +23,8 @@ import { inTreePlugin } from "./plugin-points.js";
 import { ARGS_SCHEMAS } from "./schema/scheduler.js";
 import { addProblem, checkShape, type Place, placeBelow, readBelow } from "./shape.js";
 
-/** The plugin's arguments; undefined where there is nothing to hand over or something is wrong. */
-export function pluginArgs(plugin: string, written: object, place: Place, problems: Problems): unknown {
+/** Returns the plugin's arguments, or undefined if they are invalid or the simulated plugin uses none. */
+export function pluginArgs(plugin: string, input: object, place: Place, problems: Problems): unknown {
   switch (plugin) {
     case "NodeResourcesFit":
       return checked(ARGS_SCHEMAS.NodeResourcesFit, nodeResourcesFit);
@@ -46,60 +45,63 @@ export function pluginArgs(plugin: string, written: object, place: Place, proble
     case "DynamicResources":
       return checked(ARGS_SCHEMAS.DynamicResources, () => undefined);
     default:
-      return others(plugin, written, place, problems);
+      return otherPluginArgs(plugin, input, place, problems);
   }
 
   function checked<Schema extends z.ZodType>(
     schema: Schema,
     make: (args: z.infer<Schema>) => unknown,
   ): unknown {
-    const args = checkShape(schema, written, place, problems);
+    const args = checkShape(schema, input, place, problems);
     return args === undefined ? undefined : make(args);
   }
 }
 
-/** Kubernetes' other plugins take no arguments; those of others are handed over as they are. */
-function others(plugin: string, written: object, place: Place, problems: Problems): unknown {
-  if (inTreePlugin(plugin) === undefined) return written;
-  const first = Object.keys(written)[0];
+/**
+ * The remaining in-tree plugins take no arguments. The arguments of out-of-tree plugins are passed on
+ * unchecked.
+ */
+function otherPluginArgs(plugin: string, input: object, place: Place, problems: Problems): unknown {
+  if (inTreePlugin(plugin) === undefined) return input;
+  const first = Object.keys(input)[0];
   if (first !== undefined) {
     addProblem(place, [first], { message: `expected no arguments: ${plugin} takes none` }, problems);
   }
   return undefined;
 }
 
-type Written<Plugin extends keyof typeof ARGS_SCHEMAS> = z.infer<(typeof ARGS_SCHEMAS)[Plugin]>;
+type ArgsInput<Plugin extends keyof typeof ARGS_SCHEMAS> = z.infer<(typeof ARGS_SCHEMAS)[Plugin]>;
 
 function resourceSpecs(
-  written: readonly { readonly name: string; readonly weight?: number | undefined }[] | undefined,
+  input: readonly { readonly name: string; readonly weight?: number | undefined }[] | undefined,
 ): readonly ResourceSpec[] {
-  if (written === undefined || written.length === 0) return DEFAULT_RESOURCES;
-  return written.map(({ name, weight }) => ({ name, weight: weight || 1 }));
+  if (input === undefined || input.length === 0) return DEFAULT_RESOURCES;
+  return input.map(({ name, weight }) => ({ name, weight: weight || 1 }));
 }
 
-function nodeResourcesFit(written: Written<"NodeResourcesFit">): NodeResourcesFitArgs {
-  const { type = "LeastAllocated", resources, requestedToCapacityRatio } = written.scoringStrategy ?? {};
+function nodeResourcesFit(input: ArgsInput<"NodeResourcesFit">): NodeResourcesFitArgs {
+  const { type = "LeastAllocated", resources, requestedToCapacityRatio } = input.scoringStrategy ?? {};
   const specs = resourceSpecs(resources);
   const scoringStrategy: ScoringStrategy =
     type === "RequestedToCapacityRatio"
       ? { type, resources: specs, shape: requestedToCapacityRatio?.shape ?? [] }
       : { type, resources: specs };
   return {
-    ignoredResources: written.ignoredResources ?? [],
-    ignoredResourceGroups: written.ignoredResourceGroups ?? [],
+    ignoredResources: input.ignoredResources ?? [],
+    ignoredResourceGroups: input.ignoredResourceGroups ?? [],
     scoringStrategy,
   };
 }
 
 function balancedAllocation(
-  written: Written<"NodeResourcesBalancedAllocation">,
+  input: ArgsInput<"NodeResourcesBalancedAllocation">,
 ): NodeResourcesBalancedAllocationArgs {
-  if (written.resources === undefined) return DEFAULT_BALANCED_ALLOCATION_ARGS;
-  return { resources: resourceSpecs(written.resources) };
+  if (input.resources === undefined) return DEFAULT_BALANCED_ALLOCATION_ARGS;
+  return { resources: resourceSpecs(input.resources) };
 }
 
-function podTopologySpread(written: Written<"PodTopologySpread">): PodTopologySpreadArgs {
-  const defaultConstraints = (written.defaultConstraints ?? []).map(
+function podTopologySpread(input: ArgsInput<"PodTopologySpread">): PodTopologySpreadArgs {
+  const defaultConstraints = (input.defaultConstraints ?? []).map(
     ({ maxSkew, topologyKey, whenUnsatisfiable, minDomains, nodeAffinityPolicy, nodeTaintsPolicy }) => ({
       maxSkew,
       topologyKey,
@@ -110,29 +112,29 @@ function podTopologySpread(written: Written<"PodTopologySpread">): PodTopologySp
       matchLabelKeys: [],
     }),
   );
-  return { defaultConstraints, defaultingType: written.defaultingType ?? "System" };
+  return { defaultConstraints, defaultingType: input.defaultingType ?? "System" };
 }
 
-function interPodAffinity(written: Written<"InterPodAffinity">): InterPodAffinityArgs {
+function interPodAffinity(input: ArgsInput<"InterPodAffinity">): InterPodAffinityArgs {
   const defaults = DEFAULT_INTER_POD_AFFINITY_ARGS;
   return {
-    hardPodAffinityWeight: written.hardPodAffinityWeight ?? defaults.hardPodAffinityWeight,
+    hardPodAffinityWeight: input.hardPodAffinityWeight ?? defaults.hardPodAffinityWeight,
     ignorePreferredTermsOfExistingPods:
-      written.ignorePreferredTermsOfExistingPods ?? defaults.ignorePreferredTermsOfExistingPods,
+      input.ignorePreferredTermsOfExistingPods ?? defaults.ignorePreferredTermsOfExistingPods,
   };
 }
 
-function defaultPreemption(written: Written<"DefaultPreemption">): DefaultPreemptionArgs {
+function defaultPreemption(input: ArgsInput<"DefaultPreemption">): DefaultPreemptionArgs {
   const defaults = DEFAULT_PREEMPTION_ARGS;
   return {
-    minCandidateNodesPercentage: written.minCandidateNodesPercentage ?? defaults.minCandidateNodesPercentage,
-    minCandidateNodesAbsolute: written.minCandidateNodesAbsolute ?? defaults.minCandidateNodesAbsolute,
+    minCandidateNodesPercentage: input.minCandidateNodesPercentage ?? defaults.minCandidateNodesPercentage,
+    minCandidateNodesAbsolute: input.minCandidateNodesAbsolute ?? defaults.minCandidateNodesAbsolute,
   };
 }
 
-/** Undefined affinity where something is wrong with it, which `problems` then says. */
-function nodeAffinity(written: Written<"NodeAffinity">, place: Place, problems: Problems): NodeAffinityArgs {
-  const { addedAffinity } = written;
+/** If `addedAffinity` is invalid, this reports the errors to `problems`. */
+function nodeAffinity(input: ArgsInput<"NodeAffinity">, place: Place, problems: Problems): NodeAffinityArgs {
+  const { addedAffinity } = input;
   if (addedAffinity === undefined) return {};
   const affinity = readBelow({ nodeAffinity: addedAffinity }, place, 1, problems, readAffinity)?.nodeAffinity;
   return affinity === undefined ? {} : { addedAffinity: affinity };

@@ -1,6 +1,6 @@
 /**
- * Kubernetes' in-tree scheduling plugins: MultiPoint order and extension points of the default profile, v1.34
- * (pkg/scheduler/apis/config/v1/default_plugins.go and the plugins' own interfaces).
+ * The in-tree scheduler plugins of Kubernetes v1.34, with their MultiPoint order and extension points. The
+ * sources are pkg/scheduler/apis/config/v1/default_plugins.go and the interfaces that each plugin implements.
  */
 import { DEFAULT_PLUGINS } from "../policies/profiles.js";
 import { POLICY_REGISTRY } from "../policies/registry.js";
@@ -8,7 +8,7 @@ import type { ExtensionPoint } from "./schema/scheduler.js";
 
 export interface InTreePlugin {
   readonly name: string;
-  /** Weight in the default profile; 0: no score. */
+  /** The weight in the default profile, or 0 if the plugin does not score. */
   readonly scoreWeight: number;
   readonly points: readonly ExtensionPoint[];
 }
@@ -45,7 +45,10 @@ const WEIGHTS: ReadonlyMap<string, number> = new Map(
   DEFAULT_PLUGINS.map(({ name, scoreWeight }) => [name, scoreWeight]),
 );
 
-/** In MultiPoint order. The weights are the default profile's; what is not modelled has none. */
+/**
+ * The plugins in MultiPoint order, with the default profile's weights. A plugin that is not simulated has the
+ * weight 0.
+ */
 export const IN_TREE_PLUGINS: readonly InTreePlugin[] = POINTS.map((plugin) => ({
   ...plugin,
   scoreWeight: WEIGHTS.get(plugin.name) ?? 0,
@@ -55,23 +58,26 @@ const BY_NAME: ReadonlyMap<string, InTreePlugin> = new Map(
   IN_TREE_PLUGINS.map((plugin) => [plugin.name, plugin]),
 );
 
-/** Undefined for a plugin that Kubernetes does not ship. */
+/** Returns undefined for a plugin that is not part of Kubernetes. */
 export function inTreePlugin(name: string): InTreePlugin | undefined {
   return BY_NAME.get(name);
 }
 
-const ORDER_QUEUES: ReadonlySet<string> = new Set(
+const QUEUE_SORT_PLUGINS: ReadonlySet<string> = new Set(
   POLICY_REGISTRY.flatMap(({ name, ordersQueue }) => (ordersQueue === true ? [name] : [])),
 );
 
-/** Does the plugin act at the point? Others' plugins are taken to filter, score and reserve. */
-export function actsAt(name: string, point: ExtensionPoint): boolean {
+/**
+ * Returns true if the plugin implements the extension point. An out-of-tree plugin is assumed to filter,
+ * score and reserve, unless it sorts the queue.
+ */
+export function implementsPoint(name: string, point: ExtensionPoint): boolean {
   const plugin = BY_NAME.get(name);
   if (plugin !== undefined) return plugin.points.includes(point);
-  return (ORDER_QUEUES.has(name) ? QUEUE_POINTS : OTHERS_POINTS).includes(point);
+  return (QUEUE_SORT_PLUGINS.has(name) ? QUEUE_POINTS : OUT_OF_TREE_POINTS).includes(point);
 }
 
-const OTHERS_POINTS: readonly ExtensionPoint[] = ["preFilter", "filter", "preScore", "score", "reserve"];
+const OUT_OF_TREE_POINTS: readonly ExtensionPoint[] = ["preFilter", "filter", "preScore", "score", "reserve"];
 const QUEUE_POINTS: readonly ExtensionPoint[] = [
   "preEnqueue",
   "queueSort",

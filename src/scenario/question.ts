@@ -1,6 +1,6 @@
-/** The question that a scenario opens with: its first comment, up to an empty line. */
+/** Extracts the question that a scenario answers from the first paragraph of its opening comment. */
 
-/** The question as one line; "" where the file opens with none. */
+/** Returns the question as one line, or "" if the file does not begin with one. */
 export function questionOf(text: string): string {
   const lines = text.replace(/^\uFEFF/, "").split(/\r?\n/);
   const first = lines.findIndex((line) => line.trim() !== "" && line.trim() !== "---");

@@ -1,6 +1,6 @@
 /**
- * The scenario's scalars and distributions: how they are written (schemas), and what they mean (readers). Written
- * as Kubernetes writes them; read into whole µs, requests a second, shares of 1 and exact quantities.
+ * The schemas and parsers of the scalar values and distributions in a scenario. Values are written as in
+ * Kubernetes. They are parsed to whole microseconds, rates per second, fractions and exact quantities.
  */
 import { z } from "zod";
 import { assert, present } from "../base/assert.js";
@@ -19,50 +19,48 @@ const QUANTITY_PATTERN = /^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)(Ki|Mi|Gi|Ti|Pi|Ei|[eE
 const NAME_PATTERN = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 const REFERENCE_PATTERN = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
-const SHARE_EXPECTED = 'expected a share between 0 and 1, or a percentage such as "99.5%"';
+const FRACTION_EXPECTED = 'expected a share between 0 and 1, or a percentage such as "99.5%"';
 const NAME_EXPECTED = 'expected a name of lower-case letters, digits, "-" and "."';
 
-/** A string that matches, with one message for everything that does not. */
+/** A string that must match `pattern`. Any other value gets the same error message. */
 function text(pattern: RegExp, error: string) {
   return z.string({ error }).regex(pattern, { error, abort: true });
 }
 
-/** The clock counts µs in a double: exact for 285 years. */
-function onTheClock(written: string): boolean {
-  return parseDuration(written) !== undefined;
+/** Simulated time is a number of microseconds in a double, which is exact for 285 years. */
+function isRepresentable(input: string): boolean {
+  return parseDuration(input) !== undefined;
 }
 const TOO_LONG = { error: "expected a duration of at most 285 years (2501999h)", abort: true };
 
-/** A span of time of at least 0. */
+/** A duration of at least 0. */
 export const duration = text(DURATION_PATTERN, `expected ${DURATION_EXPECTED}`)
-  .refine(onTheClock, TOO_LONG)
+  .refine(isRepresentable, TOO_LONG)
   .meta({ title: "duration" });
 
-/** A span of time above 0 (of at least one µs). */
+/** A duration of at least one microsecond. */
 export const positiveDuration = text(POSITIVE_DURATION_PATTERN, `expected ${DURATION_EXPECTED}, above 0`)
-  .refine(onTheClock, TOO_LONG)
-  .refine((written) => durationUs(written) > 0, { error: "expected a duration of at least 1us" })
+  .refine(isRepresentable, TOO_LONG)
+  .refine((input) => durationUs(input) > 0, { error: "expected a duration of at least 1us" })
   .meta({ title: "duration above 0" });
 
-/** Things per time. */
 export const rate = text(RATE_PATTERN, 'expected a rate such as "300/s", "6/min" or "20/h"').meta({
   title: "rate",
 });
 
-/** Things per time, above 0. */
 export const positiveRate = text(
   POSITIVE_RATE_PATTERN,
   'expected a rate above 0 such as "300/s", "6/min" or "20/h"',
 ).meta({ title: "rate above 0" });
 
-/** A share of 1, as a number or a percentage. */
-export const share = z
+/** A fraction from 0 to 1, written as a number or a percentage. */
+export const fraction = z
   .union(
     [
-      z.number().min(0, { error: SHARE_EXPECTED }).max(1, { error: SHARE_EXPECTED }),
-      text(PERCENT_PATTERN, SHARE_EXPECTED),
+      z.number().min(0, { error: FRACTION_EXPECTED }).max(1, { error: FRACTION_EXPECTED }),
+      text(PERCENT_PATTERN, FRACTION_EXPECTED),
     ],
-    { error: SHARE_EXPECTED },
+    { error: FRACTION_EXPECTED },
   )
   .meta({ title: "share" });
 
@@ -77,16 +75,16 @@ export const quantity = z
   )
   .meta({ title: "quantity" });
 
-/** A Kubernetes-style name: lower case, digits, "-" and ".". */
+/** A Kubernetes-style name of lower-case letters, digits, "-" and ".". */
 export const name = text(NAME_PATTERN, NAME_EXPECTED).meta({ title: "name" });
 
-/** A policy's name: with capitals too, since it often is that of its plugin. */
+/** A policy's name may contain capital letters, because it is often the name of a plugin. */
 export const policyName = text(
   /^[A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?$/,
   'expected a name of letters, digits, "-" and "."',
 ).meta({ title: "name" });
 
-/** The path of a request, without its query. */
+/** The path of a request, without the query string. */
 export const urlPath = text(/^\/[^?#\s]*$/, 'expected a path that begins with "/"').meta({
   title: "URL path",
 });
@@ -96,16 +94,18 @@ export const namespacedName = text(REFERENCE_PATTERN, 'expected "namespace/name"
   title: "namespace/name",
 });
 
-/** `kind/namespace/name` as results name workloads, or `kind/name` in the namespace `default`. */
+/**
+ * `kind/namespace/name`, as workloads are named in the results, or `kind/name` in the namespace `default`.
+ */
 export const workloadReference = text(
   /^[a-z]+\/([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/,
   'expected "kind/namespace/name", such as "deployment/shop/web"',
 ).meta({ title: "kind/namespace/name" });
 
-/** The reference with its namespace. */
-export function fullReference(written: string): string {
-  const [kind = "", ...rest] = written.split("/");
-  return rest.length > 1 ? written : `${kind}/default/${rest[0]}`;
+/** Adds the namespace `default` to a workload reference that has none. */
+export function fullReference(input: string): string {
+  const [kind = "", ...rest] = input.split("/");
+  return rest.length > 1 ? input : `${kind}/default/${rest[0]}`;
 }
 
 /** Marks the fields that name files, so that `mapPaths` finds them. */
@@ -156,8 +156,8 @@ function highPercentileUs(value: {
   readonly p90?: string | undefined;
   readonly p99?: string | undefined;
 }): number {
-  const written = value.p99 ?? value.p90;
-  return written === undefined ? Number.POSITIVE_INFINITY : durationUs(written);
+  const input = value.p99 ?? value.p90;
+  return input === undefined ? Number.POSITIVE_INFINITY : durationUs(input);
 }
 
 const pareto = z
@@ -200,33 +200,33 @@ export const distribution = z
 
 export type DistributionSpec = z.infer<typeof distribution>;
 
-/** Whole µs of a duration that the schema has accepted. */
-export function durationUs(written: string): Micros {
-  return present(parseDuration(written), `the schema accepted ${written} as a duration`);
+/** Converts a validated duration to whole microseconds. */
+export function durationUs(input: string): Micros {
+  return present(parseDuration(input), `the schema accepted ${input} as a duration`);
 }
 
 const SECONDS_PER: Readonly<Record<string, number>> = { s: 1, m: 60, min: 60, h: 3_600, d: 86_400 };
 
-/** Things a second, of a rate that the schema has accepted. */
-export function ratePerSecond(written: string): number {
-  const found = present(RATE_PATTERN.exec(written), `the schema accepted ${written} as a rate`);
+/** Converts a validated rate to events per second. */
+export function ratePerSecond(input: string): number {
+  const found = present(RATE_PATTERN.exec(input), `the schema accepted ${input} as a rate`);
   return Number(found[1]) / present(SECONDS_PER[found[2] ?? ""], "a rate's unit is known");
 }
 
-/** A share of 1. */
-export function shareOf(written: number | string): number {
-  return typeof written === "number" ? written : Number(written.slice(0, -1)) / 100;
+/** Converts a validated number or percentage to a fraction from 0 to 1. */
+export function fractionOf(input: number | string): number {
+  return typeof input === "number" ? input : Number(input.slice(0, -1)) / 100;
 }
 
-/** An exact quantity in nano-units. */
-export function quantityOf(written: number | string): Quantity {
-  return present(parseQuantity(String(written)), `the schema accepted ${written} as a quantity`);
+/** Converts a validated quantity to an exact number of nano-units. */
+export function quantityOf(input: number | string): Quantity {
+  return present(parseQuantity(String(input)), `the schema accepted ${input} as a quantity`);
 }
 
-/** The variate, in µs, of a duration or distribution that the schema has accepted. */
-export function variateUs(written: DistributionSpec): Variate {
-  if (typeof written === "string") return { kind: "constant", value: durationUs(written) };
-  const { uniform, exponential, logNormal, weibull, pareto, gamma, empirical } = written;
+/** Converts a validated duration or distribution to a random variate in microseconds. */
+export function variateUs(input: DistributionSpec): Variate {
+  if (typeof input === "string") return { kind: "constant", value: durationUs(input) };
+  const { uniform, exponential, logNormal, weibull, pareto, gamma, empirical } = input;
   if (uniform !== undefined)
     return { kind: "uniform", min: durationUs(uniform.min), max: durationUs(uniform.max) };
   if (exponential !== undefined) return { kind: "exponential", mean: durationUs(exponential.mean) };
@@ -250,8 +250,8 @@ export function variateUs(written: DistributionSpec): Variate {
   return { kind: "empirical", values: empirical.map(durationUs).sort((a, b) => a - b) };
 }
 
-function logNormalUs(facts: z.infer<typeof logNormal>): Variate {
-  const { median, p90, p99, sigma, mean, sd } = facts;
+function logNormalUs(parameters: z.infer<typeof logNormal>): Variate {
+  const { median, p90, p99, sigma, mean, sd } = parameters;
   if (mean !== undefined) return logNormalOf({ mean: durationUs(mean), sd: durationUs(sd ?? "0") });
   const medianUs = durationUs(median ?? "0");
   if (sigma !== undefined) return { kind: "logNormal", mu: Math.log(medianUs), sigma };

@@ -1,6 +1,6 @@
 /**
- * From a scenario file to a checked {@link Scenario}: all mistakes at once, each with file, line, column, path, value,
- * expectation and, where one is near, what was probably meant.
+ * Parses a scenario file into a validated {@link Scenario}. All errors are reported at once, each with its
+ * position, the value, what was expected and, for a likely typo, a suggestion.
  */
 import type { FileSource } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
@@ -10,25 +10,26 @@ import { checkScenario } from "./checks.js";
 import { type Scenario, scenarioSchema } from "./schema/scenario.js";
 import { checkShape } from "./shape.js";
 
-/** A scenario and where it stands; paths in it are relative to the file's folder. */
+/** A scenario and its file. Paths in the scenario are relative to the file's folder. */
 export interface ScenarioFile {
-  /** As the user named it. */
+  /** The path as the user gave it. */
   readonly file: string;
   readonly document: YamlDocument;
   readonly scenario: Scenario;
 }
 
 export interface ParsedScenario {
-  /** Undefined where the file cannot be used. */
+  /** Undefined if the file has errors. */
   readonly scenario?: ScenarioFile;
   readonly problems: Problems;
-  /** The one document of the file, where there is one, though it may be no scenario. */
+  /** The file's first YAML document, even if it is not a valid scenario. */
   readonly document?: YamlDocument;
 }
 
 /**
- * Reads one scenario file: its shape, then what can be judged by the file alone (names given twice, spans that
- * contradict each other). References to centres, services, plugins and other files are checked by `compile`.
+ * Reads a scenario file and checks it against the schema. It then applies the rules that need only this file,
+ * such as unique names and consistent durations. `compile` checks the references to centres, Services,
+ * plugins and other files.
  */
 export function parseScenario(file: string, from: FileSource): ParsedScenario {
   const problems = new Problems();

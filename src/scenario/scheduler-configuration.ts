@@ -1,10 +1,12 @@
 /**
- * Reads a KubeSchedulerConfiguration as kube-scheduler reads it: the default profile merged with what the file enables
- * and disables, MultiPoint expanded over the extension points, weights and arguments defaulted and validated.
+ * Reads a KubeSchedulerConfiguration as kube-scheduler does. It merges the enabled and disabled plugins with
+ * the default profile, expands MultiPoint to the extension points, and validates and defaults the weights and
+ * arguments.
  *
- * Rules: pkg/scheduler/apis/config/v1/default_plugins.go (mergePluginSet), pkg/scheduler/framework/runtime
- * (expandMultiPointPlugins, getScoreWeights), pkg/scheduler/apis/config/validation, v1.34. One simplification: a
- * profile has one plugin order, so a plugin enabled at MultiPoint and again at one point keeps its MultiPoint place.
+ * The rules are those of v1.34: mergePluginSet in pkg/scheduler/apis/config/v1/default_plugins.go,
+ * expandMultiPointPlugins and getScoreWeights in pkg/scheduler/framework/runtime, and
+ * pkg/scheduler/apis/config/validation. There is one simplification. A profile has a single plugin order, so
+ * a plugin that is enabled both at MultiPoint and at an extension point keeps its MultiPoint position.
  */
 
 import type { Micros } from "../base/units/time.js";
@@ -15,19 +17,19 @@ import { DEFAULT_SCHEDULER_NAME, UNMODELLED_PLUGINS } from "../policies/profiles
 import { LEADER_ELECTION_DEFAULTS, SCHEDULER_DEFAULTS } from "./defaults.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { pluginArgs } from "./plugin-args.js";
-import { actsAt, IN_TREE_PLUGINS, inTreePlugin } from "./plugin-points.js";
+import { IN_TREE_PLUGINS, implementsPoint, inTreePlugin } from "./plugin-points.js";
 import { durationUs } from "./scalars.js";
 import {
   EXTENSION_POINTS,
   type ExtensionPoint,
-  type PluginSetWritten,
-  type ProfileWritten,
-  type SchedulerConfigurationWritten,
+  type PluginSetInput,
+  type ProfileInput,
+  type SchedulerConfigurationInput,
   schedulerConfigurationSchema,
 } from "./schema/scheduler.js";
 import { addProblem, checkShape, type Place, placeBelow } from "./shape.js";
 
-/** What a configuration says, with Kubernetes' defaults. */
+/** A configuration with Kubernetes' defaults applied. */
 export interface SchedulerConfiguration {
   readonly profiles: readonly ProfileSpec[];
   readonly leaderElection: {
@@ -42,60 +44,60 @@ export interface SchedulerConfiguration {
 
 export interface ReadConfigurationOptions {
   /**
-   * What becomes of parts that Seatrial does not simulate (extenders, plugins of neither Kubernetes nor the shelf):
-   * named in a warning, the default, or refused.
+   * The severity with which parts that are not simulated, such as extenders and unknown out-of-tree plugins,
+   * are reported. The default is "warning".
    */
   readonly unmodelled?: Severity;
 }
 
 /**
- * Reads the configuration that stands at `place`; `shelf` names all plugins there are. Undefined, with everything
- * wrong added to `problems`, where it cannot be used.
+ * Reads the configuration at `place`. `pluginNames` lists all registered plugins. If the configuration is
+ * invalid, this adds all errors to `problems` and returns undefined.
  */
 export function readSchedulerConfiguration(
   data: unknown,
   place: Place,
-  shelf: ReadonlySet<string>,
+  pluginNames: ReadonlySet<string>,
   problems: Problems,
   { unmodelled = "warning" }: ReadConfigurationOptions = {},
 ): SchedulerConfiguration | undefined {
-  const written = checkShape(schedulerConfigurationSchema, data, place, problems);
-  if (written === undefined) return undefined;
+  const input = checkShape(schedulerConfigurationSchema, data, place, problems);
+  if (input === undefined) return undefined;
   const before = problems.errorCount;
-  const { profiles: given = [] } = written;
-  // No profiles, an empty list too, are the default one (SetDefaults_KubeSchedulerConfiguration).
-  const profilesWritten = given.length === 0 ? [{}] : given;
-  const profiles = profilesWritten.map((profile, index) =>
-    readProfile(profile, written, placeBelow(place, "profiles", index), { shelf, problems, unmodelled }),
+  const { profiles: given = [] } = input;
+  // A missing or empty list of profiles means the default profile (SetDefaults_KubeSchedulerConfiguration).
+  const profileInputs = given.length === 0 ? [{}] : given;
+  const profiles = profileInputs.map((profile, index) =>
+    readProfile(profile, input, placeBelow(place, "profiles", index), { pluginNames, problems, unmodelled }),
   );
-  checkSchedulerNames(profilesWritten, place, problems);
-  if ((written.extenders ?? []).length > 0) {
+  checkSchedulerNames(profileInputs, place, problems);
+  if ((input.extenders ?? []).length > 0) {
     const message = "extenders are called over the network and are not simulated; this has no effect";
     addProblem(place, ["extenders"], { message, severity: unmodelled }, problems);
   }
-  for (const { field, message, value } of leaderElectionProblems(written.leaderElection ?? {})) {
+  for (const { field, message, value } of leaderElectionProblems(input.leaderElection ?? {})) {
     addProblem(place, ["leaderElection", field], { message, value }, problems);
   }
-  const configuration = { profiles, ...timing(written) };
+  const configuration = { profiles, ...timing(input) };
   if (configuration.podMaxBackoffUs < configuration.podInitialBackoffUs) {
     const message = "expected podMaxBackoffSeconds to be at least podInitialBackoffSeconds";
-    addProblem(place, ["podMaxBackoffSeconds"], { message, value: written.podMaxBackoffSeconds }, problems);
+    addProblem(place, ["podMaxBackoffSeconds"], { message, value: input.podMaxBackoffSeconds }, problems);
   }
   return problems.errorCount > before ? undefined : configuration;
 }
 
-/** kube-scheduler without a configuration file. */
+/** Returns the configuration of a kube-scheduler that has no configuration file. */
 export function defaultSchedulerConfiguration(profile: ProfileSpec): SchedulerConfiguration {
   return { profiles: [profile], ...timing({}) };
 }
 
-type TimingWritten = Pick<
-  SchedulerConfigurationWritten,
+type TimingInput = Pick<
+  SchedulerConfigurationInput,
   "leaderElection" | "clientConnection" | "podInitialBackoffSeconds" | "podMaxBackoffSeconds"
 >;
 
-function timing(written: TimingWritten): Omit<SchedulerConfiguration, "profiles"> {
-  const { leaderElection = {}, clientConnection = {} } = written;
+function timing(input: TimingInput): Omit<SchedulerConfiguration, "profiles"> {
+  const { leaderElection = {}, clientConnection = {} } = input;
   return {
     leaderElection: {
       leaseDurationUs: durationUs(leaderElection.leaseDuration ?? LEADER_ELECTION_DEFAULTS.leaseDuration),
@@ -103,18 +105,18 @@ function timing(written: TimingWritten): Omit<SchedulerConfiguration, "profiles"
       retryPeriodUs: durationUs(leaderElection.retryPeriod ?? LEADER_ELECTION_DEFAULTS.retryPeriod),
     },
     clientConnection: {
-      // 0 stands for the default (SetDefaults_KubeSchedulerConfiguration).
+      // A value of 0 selects the default (SetDefaults_KubeSchedulerConfiguration).
       qps: clientConnection.qps || SCHEDULER_DEFAULTS.qps,
       burst: clientConnection.burst || SCHEDULER_DEFAULTS.burst,
     },
     podInitialBackoffUs:
-      (written.podInitialBackoffSeconds ?? SCHEDULER_DEFAULTS.podInitialBackoffSeconds) * SECOND,
-    podMaxBackoffUs: (written.podMaxBackoffSeconds ?? SCHEDULER_DEFAULTS.podMaxBackoffSeconds) * SECOND,
+      (input.podInitialBackoffSeconds ?? SCHEDULER_DEFAULTS.podInitialBackoffSeconds) * SECOND,
+    podMaxBackoffUs: (input.podMaxBackoffSeconds ?? SCHEDULER_DEFAULTS.podMaxBackoffSeconds) * SECOND,
   };
 }
 
-/** Only a profile that is the only one gets the default name. */
-function checkSchedulerNames(profiles: readonly ProfileWritten[], place: Place, problems: Problems): void {
+/** Scheduler names must be unique, and a profile may omit its name only if it is the only profile. */
+function checkSchedulerNames(profiles: readonly ProfileInput[], place: Place, problems: Problems): void {
   const seen = new Set<string>();
   for (const [index, { schedulerName }] of profiles.entries()) {
     if (schedulerName === undefined && profiles.length > 1) {
@@ -130,22 +132,21 @@ function checkSchedulerNames(profiles: readonly ProfileWritten[], place: Place, 
   }
 }
 
-/** What all parts of a profile are read with. */
-interface Reading {
-  readonly shelf: ReadonlySet<string>;
+interface ReadContext {
+  readonly pluginNames: ReadonlySet<string>;
   readonly problems: Problems;
   readonly unmodelled: Severity;
 }
 
 function readProfile(
-  written: ProfileWritten,
-  whole: SchedulerConfigurationWritten,
+  input: ProfileInput,
+  configuration: SchedulerConfigurationInput,
   place: Place,
-  reading: Reading,
+  context: ReadContext,
 ): ProfileSpec {
-  const { shelf, problems } = reading;
-  const sets = written.plugins ?? {};
-  checkPluginNames(sets, place, reading);
+  const { pluginNames, problems } = context;
+  const sets = input.plugins ?? {};
+  checkPluginNames(sets, place, context);
   const enabled = expandMultiPoint(sets);
   if (enabled.at.queueSort.length !== 1) {
     const message = "expected exactly one queueSort plugin; PrioritySort is the one there is";
@@ -157,31 +158,34 @@ function readProfile(
   const plugins = enabled.order.map((name) => ({
     name,
     scoreWeight: enabled.at.score.includes(name) ? (enabled.weights.get(name) ?? 1) : 0,
-    // What a plugin has not got cannot be switched off.
-    filter: enabled.at.filter.includes(name) || !actsAt(name, "filter"),
-    postFilter: enabled.at.postFilter.includes(name) || !actsAt(name, "postFilter"),
+    // An extension point that the plugin does not implement cannot be disabled.
+    filter: enabled.at.filter.includes(name) || !implementsPoint(name, "filter"),
+    postFilter: enabled.at.postFilter.includes(name) || !implementsPoint(name, "postFilter"),
   }));
   return {
-    schedulerName: written.schedulerName ?? DEFAULT_SCHEDULER_NAME,
-    plugins: plugins.filter(({ name }) => shelf.has(name)),
-    args: readArgs(written, place, reading),
-    percentageOfNodesToScore: written.percentageOfNodesToScore ?? whole.percentageOfNodesToScore ?? 0,
+    schedulerName: input.schedulerName ?? DEFAULT_SCHEDULER_NAME,
+    plugins: plugins.filter(({ name }) => pluginNames.has(name)),
+    args: readArgs(input, place, context),
+    percentageOfNodesToScore: input.percentageOfNodesToScore ?? configuration.percentageOfNodesToScore ?? 0,
     tieBreak: "random",
   };
 }
 
-type Sets = NonNullable<ProfileWritten["plugins"]>;
+type PluginSets = NonNullable<ProfileInput["plugins"]>;
 
-/** Unknown plugins, and plugins enabled at a point at which they do nothing. */
-function checkPluginNames(sets: Sets, place: Place, reading: Reading): void {
-  const { shelf, problems } = reading;
+/**
+ * Reports unknown and duplicate plugins, and plugins that are enabled at an extension point that they do not
+ * implement.
+ */
+function checkPluginNames(sets: PluginSets, place: Place, context: ReadContext): void {
+  const { pluginNames, problems } = context;
   for (const point of ["multiPoint", ...EXTENSION_POINTS] as const) {
     const set = sets[point];
     const seen = new Set<string>();
     for (const [index, { name }] of (set?.enabled ?? []).entries()) {
       const below = ["plugins", point, "enabled", index, "name"] as const;
-      if (!isKnown(name, shelf)) addUnknownPlugin(place, below, name, reading);
-      else if (point !== "multiPoint" && !actsAt(name, point)) {
+      if (!isKnown(name, pluginNames)) addUnknownPlugin(place, below, name, context);
+      else if (point !== "multiPoint" && !implementsPoint(name, point)) {
         addProblem(
           place,
           below,
@@ -194,24 +198,27 @@ function checkPluginNames(sets: Sets, place: Place, reading: Reading): void {
       seen.add(name);
     }
     for (const [index, { name }] of (set?.disabled ?? []).entries()) {
-      if (name === "*" || isKnown(name, shelf)) continue;
-      addUnknownPlugin(place, ["plugins", point, "disabled", index, "name"], name, reading);
+      if (name === "*" || isKnown(name, pluginNames)) continue;
+      addUnknownPlugin(place, ["plugins", point, "disabled", index, "name"], name, context);
     }
   }
 }
 
-function isKnown(name: string, shelf: ReadonlySet<string>): boolean {
-  return shelf.has(name) || inTreePlugin(name) !== undefined;
+function isKnown(name: string, pluginNames: ReadonlySet<string>): boolean {
+  return pluginNames.has(name) || inTreePlugin(name) !== undefined;
 }
 
-/** A name that is near to a known one is a slip of the pen; any other is a plugin of somebody's own scheduler. */
+/**
+ * A name that is close to a known one is reported as a typo. Any other name is assumed to be a plugin of a
+ * custom scheduler.
+ */
 function addUnknownPlugin(
   place: Place,
   below: readonly (string | number)[],
   value: string,
-  { shelf, problems, unmodelled }: Reading,
+  { pluginNames, problems, unmodelled }: ReadContext,
 ): void {
-  const known = [...shelf, ...IN_TREE_PLUGINS.map(({ name }) => name)];
+  const known = [...pluginNames, ...IN_TREE_PLUGINS.map(({ name }) => name)];
   const suggestion = closestOf(value, known);
   if (suggestion !== undefined) {
     addProblem(place, below, { message: "unknown plugin", value, suggestion }, problems);
@@ -222,41 +229,49 @@ function addUnknownPlugin(
 }
 
 interface EnabledPlugins {
-  /** MultiPoint order, then those of single points. */
+  /**
+   * The MultiPoint plugins in order, followed by those that are enabled only at individual extension points.
+   */
   readonly order: readonly string[];
   readonly at: Readonly<Record<ExtensionPoint, readonly string[]>>;
   readonly weights: ReadonlyMap<string, number>;
 }
 
-function expandMultiPoint(sets: Sets): EnabledPlugins {
+function expandMultiPoint(sets: PluginSets): EnabledPlugins {
   const multiPoint = mergeWithDefaults(sets.multiPoint);
   const at = Object.fromEntries(
     EXTENSION_POINTS.map((point) => {
       const set = sets[point];
-      const own = (set?.enabled ?? []).map(({ name }) => name);
+      const given = (set?.enabled ?? []).map(({ name }) => name);
       const disabled = new Set((set?.disabled ?? []).map(({ name }) => name));
       const inherited = multiPoint
         .map(({ name }) => name)
         .filter(
-          (name) => actsAt(name, point) && !own.includes(name) && !disabled.has("*") && !disabled.has(name),
+          (name) =>
+            implementsPoint(name, point) &&
+            !given.includes(name) &&
+            !disabled.has("*") &&
+            !disabled.has(name),
         );
-      return [point, [...inherited, ...own]];
+      return [point, [...inherited, ...given]];
     }),
   ) as Record<ExtensionPoint, string[]>;
-  // kube-scheduler wants PrioritySort disabled beside another; here who enables one is taken to mean it.
-  const orders = at.queueSort.filter((name) => name !== "PrioritySort");
-  if (sets.queueSort === undefined && orders.length > 0) at.queueSort = orders;
+  // kube-scheduler requires PrioritySort to be disabled if another queue sort plugin is enabled. Here,
+  // enabling another one replaces it.
+  const otherSorters = at.queueSort.filter((name) => name !== "PrioritySort");
+  if (sets.queueSort === undefined && otherSorters.length > 0) at.queueSort = otherSorters;
   const weights = new Map<string, number>();
-  // What stands at score wins over MultiPoint, its missing weight too; 0 or none is 1 (getScoreWeights).
+  // An entry at `score` overrides the one at MultiPoint, even if it has no weight. A weight that is 0 or
+  // missing counts as 1 (getScoreWeights).
   for (const { name, weight } of [...(sets.score?.enabled ?? []), ...multiPoint]) {
     if (!weights.has(name)) weights.set(name, weight || 1);
   }
-  const acting = new Set(EXTENSION_POINTS.flatMap((point) => at[point]));
+  const active = new Set(EXTENSION_POINTS.flatMap((point) => at[point]));
   const everything = [
     ...multiPoint.map(({ name }) => name),
     ...EXTENSION_POINTS.flatMap((point) => at[point]),
   ];
-  return { order: [...new Set(everything)].filter((name) => acting.has(name)), at, weights };
+  return { order: [...new Set(everything)].filter((name) => active.has(name)), at, weights };
 }
 
 interface Enabled {
@@ -264,31 +279,34 @@ interface Enabled {
   readonly weight?: number | undefined;
 }
 
-/** mergePluginSet: what the file enables replaces a default of the same name in its place, or comes after all. */
-function mergeWithDefaults(set: PluginSetWritten | undefined): Enabled[] {
-  const own = set?.enabled ?? [];
+/**
+ * An enabled plugin replaces the default plugin of the same name in its position. Other plugins are appended
+ * (mergePluginSet).
+ */
+function mergeWithDefaults(set: PluginSetInput | undefined): Enabled[] {
+  const given = set?.enabled ?? [];
   const disabled = new Set((set?.disabled ?? []).map(({ name }) => name));
   const replaced = new Set<string>();
   const merged: Enabled[] = [];
   if (!disabled.has("*")) {
     for (const plugin of IN_TREE_PLUGINS) {
       if (disabled.has(plugin.name)) continue;
-      const custom = own.find(({ name }) => name === plugin.name);
+      const custom = given.find(({ name }) => name === plugin.name);
       if (custom !== undefined) replaced.add(plugin.name);
       merged.push(custom ?? { name: plugin.name, weight: plugin.scoreWeight });
     }
   }
-  return [...merged, ...own.filter(({ name }) => !replaced.has(name))];
+  return [...merged, ...given.filter(({ name }) => !replaced.has(name))];
 }
 
-function readArgs(written: ProfileWritten, place: Place, reading: Reading): Record<string, unknown> {
-  const { shelf, problems, unmodelled } = reading;
+function readArgs(input: ProfileInput, place: Place, context: ReadContext): Record<string, unknown> {
+  const { pluginNames, problems, unmodelled } = context;
   const args: Record<string, unknown> = {};
   const seen = new Set<string>();
-  for (const [index, { name, args: own }] of (written.pluginConfig ?? []).entries()) {
+  for (const [index, { name, args: given }] of (input.pluginConfig ?? []).entries()) {
     const at = placeBelow(place, "pluginConfig", index);
-    if (!isKnown(name, shelf)) {
-      addUnknownPlugin(at, ["name"], name, reading);
+    if (!isKnown(name, pluginNames)) {
+      addUnknownPlugin(at, ["name"], name, context);
       continue;
     }
     if (seen.has(name)) {
@@ -304,7 +322,7 @@ function readArgs(written: ProfileWritten, place: Place, reading: Reading): Reco
       const message = `${name} is not simulated; its arguments have no effect`;
       addProblem(at, [], { message, severity: unmodelled }, problems);
     }
-    const read = pluginArgs(name, own ?? {}, placeBelow(at, "args"), problems);
+    const read = pluginArgs(name, given ?? {}, placeBelow(at, "args"), problems);
     if (read !== undefined) args[name] = read;
   }
   return args;

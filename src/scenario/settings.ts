@@ -1,33 +1,41 @@
-/** Fields of a document set by path: what a sweep or a study does to the file that it starts from. */
+/**
+ * Overrides fields of a document by path. A study uses this to derive its variants from the base document.
+ */
 import type { z } from "zod";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import { pathInData } from "./aliases.js";
 import { isSameStep } from "./spellings.js";
 
-/** One field set. */
+/** A new value for one field. */
 export interface Setting {
-  /** Below spec. */
+  /** The path of the field in the data that is changed. */
   readonly path: YamlPath;
   readonly value: unknown;
-  /** Where it is written, from the document's root. */
+  /** The path, from the document's root, at which the user wrote the value. */
   readonly writtenAt: YamlPath;
 }
 
-/** The data with fields set; a setting that finds no list or mapping on its way sets nothing and is told of. */
+/**
+ * Returns a copy of the data with the settings applied. If a setting's path does not fit the data, the
+ * setting is skipped and passed to `onInvalidPath`.
+ */
 export function withSettings(
   schema: z.ZodType,
   spec: unknown,
   settings: readonly Setting[],
-  missed: (setting: Setting) => void,
+  onInvalidPath: (setting: Setting) => void,
 ): unknown {
   return settings.reduce((data, setting) => {
     const changed = withValue(data, pathInData(schema, data, setting.path), setting.value);
-    if (changed === undefined) missed(setting);
+    if (changed === undefined) onInvalidPath(setting);
     return changed ?? data;
   }, spec);
 }
 
-/** Where the author wrote what stands at a path of a cell's document: the last setting that holds it, or the path itself. */
+/**
+ * Returns a function that maps a path in a variant to where the user wrote that value. This is inside the
+ * last setting that covers the path, or the path itself if there is none.
+ */
 export function writtenAt(settings: readonly Setting[]): (path: YamlPath) => YamlPath {
   return (path) => {
     const setting = settings.findLast(({ path: set }) =>
@@ -37,7 +45,7 @@ export function writtenAt(settings: readonly Setting[]): (path: YamlPath) => Yam
   };
 }
 
-/** Steps of a path such as `network.links[0].oneWay`; undefined where it is none. */
+/** Splits a path such as `network.links[0].oneWay` into steps. Returns undefined if the syntax is invalid. */
 export function parsePath(text: string): YamlPath | undefined {
   const step = /(?:^|\.)([A-Za-z_][\w-]*)|\[([0-9]+)\]|\["([^"]*)"\]/y;
   const path: (string | number)[] = [];
@@ -49,7 +57,10 @@ export function parsePath(text: string): YamlPath | undefined {
   return path.length === 0 ? undefined : path;
 }
 
-/** A copy with the value at the path; mappings that are missed on the way are made, items of lists are not. */
+/**
+ * Returns a copy with `value` at `path`. Missing mappings are created. Returns undefined if the path leads
+ * through a missing list item or a value of the wrong type.
+ */
 function withValue(data: unknown, path: YamlPath, value: unknown): unknown {
   const [step, ...rest] = path;
   if (step === undefined) return value;

@@ -1,6 +1,6 @@
 /**
- * Holds a document to a schema and says what is wrong in the author's terms: one problem for each mistake, with its
- * place, what was expected, and what was probably meant.
+ * Validates a document against a zod schema, and translates zod's issues into errors for the user. Each error
+ * has a position, says what was expected, and suggests a correction for a likely typo.
  */
 
 import type { z } from "zod";
@@ -11,40 +11,43 @@ import { suggestedKeys, suggestedValues, withStoredNames } from "./aliases.js";
 import { schemasAt } from "./schema-walk.js";
 import { documentedValue, isSameStep, pathAsWritten } from "./spellings.js";
 
-/** A part of a document, for messages: `at` is its path from the document's root. */
+/** A position in a YAML document, for error messages. `at` is the path from the document's root. */
 export interface Place {
   readonly document: Pick<YamlDocument, "file" | "positionOf"> & Partial<Pick<YamlDocument, "data">>;
   readonly at: YamlPath;
-  /** Where the author wrote what is now at a path (from the root), where that is another place of the document. */
+  /**
+   * Maps a path from the root to where the user wrote that value, if a study has overridden it from
+   * elsewhere.
+   */
   readonly writtenAt?: ((path: YamlPath) => YamlPath) | undefined;
 }
 
 /**
- * The data as the schema's type, or undefined with every mistake added to `problems`. Fields whose value is null count
- * as left out, as in Kubernetes. Keys and values may have any spelling of `spellings.ts`.
+ * Returns the validated data, or adds all errors to `problems` and returns undefined. A field whose value is
+ * null counts as missing, as in Kubernetes. Keys and values may use any spelling from `spellings.ts`.
  */
 export function checkShape<Schema extends z.ZodType>(
   schema: Schema,
-  written: unknown,
+  input: unknown,
   place: Place,
   problems: Problems,
 ): z.infer<Schema> | undefined {
   let hasDuplicates = false;
-  const data = withStoredNames(schema, withoutNulls(written), ({ path, first }) => {
+  const data = withStoredNames(schema, withoutNulls(input), ({ path, first }) => {
     hasDuplicates = true;
     const message = `expected only one of ${first} and ${path.at(-1)}: they are the same field`;
     addProblem(place, path, { message }, problems);
   });
-  const result = schema.safeParse(data, { error: plainMessage });
+  const result = schema.safeParse(data, { error: defaultMessage });
   if (result.success) return hasDuplicates ? undefined : result.data;
-  const mistakes = result.error.issues.flatMap((issue) => mistakesOf(issue, schema, data, []));
-  for (const mistake of mistakes.filter((candidate) => !followsFromSlip(candidate, mistakes))) {
+  const errors = result.error.issues.flatMap((issue) => errorsOf(issue, schema, data, []));
+  for (const mistake of errors.filter((candidate) => !isCausedByTypo(candidate, errors))) {
     addProblem(place, mistake.path, mistake, problems);
   }
   return undefined;
 }
 
-/** Records a mistake at a path below `place`. */
+/** Reports an error or a warning at a path below `place`. */
 export function addProblem(
   place: Place,
   below: YamlPath,
@@ -69,7 +72,7 @@ export function addProblem(
   });
 }
 
-/** Records a name that means nothing here, with the names that would where they are few. */
+/** Reports an unknown name. The message lists the valid names if there are only a few. */
 export function addUnknown(
   place: Place,
   below: YamlPath,
@@ -77,21 +80,22 @@ export function addUnknown(
   problems: Problems,
 ): void {
   const { what, value, known } = unknown;
-  const few = known.length > 0 && known.length <= KNOWN_SHOWN_MAX ? ` (${known.join(", ")})` : "";
-  const message = known.length === 0 ? `expected ${what}, but there is none` : `expected ${what}${few}`;
+  const choices = known.length > 0 && known.length <= KNOWN_SHOWN_MAX ? ` (${known.join(", ")})` : "";
+  const message = known.length === 0 ? `expected ${what}, but there is none` : `expected ${what}${choices}`;
   addProblem(place, below, { message, value, suggestion: closestOf(value, known) }, problems);
 }
 
 const KNOWN_SHOWN_MAX = 6;
 
-/** The place that many steps further down. */
+/** Returns the position that is `steps` further down in the document. */
 export function placeBelow(place: Place, ...steps: YamlPath): Place {
   return { ...place, at: [...place.at, ...steps] };
 }
 
 /**
- * Lets a reader of Kubernetes objects read data that stands inside a document: its problems get the places of the whole
- * document. `wrapped` says how many steps the data has above what stands at `place`.
+ * Runs a reader of Kubernetes objects on data that is embedded in a document, and reports its problems at
+ * their positions in that document. `wrapped` is the number of levels that the caller has added around the
+ * data at `place`.
  */
 export function readBelow<Read>(
   data: unknown,
@@ -101,14 +105,14 @@ export function readBelow<Read>(
   read: (field: Field) => Read,
 ): Read {
   const { document, at } = place;
-  const own = new Problems();
+  const localProblems = new Problems();
   const positionOf = (path: YamlPath) => document.positionOf([...at, ...path.slice(wrapped)]);
-  const result = read(Field.root({ file: document.file, data, positionOf }, own));
+  const result = read(Field.root({ file: document.file, data, positionOf }, localProblems));
   const above = formatPath(at);
-  for (const problem of own.list()) {
+  for (const problem of localProblems.list()) {
     const path = wrapped === 0 ? problem.path : problem.path.split(".").slice(wrapped).join(".");
-    const joint = path === "" || path.startsWith("[") ? "" : ".";
-    problems.add({ ...problem, path: `${above}${joint}${path}` });
+    const separator = path === "" || path.startsWith("[") ? "" : ".";
+    problems.add({ ...problem, path: `${above}${separator}${path}` });
   }
   return result;
 }
@@ -134,8 +138,8 @@ const EXPECTED_WORDS: Readonly<Record<string, string>> = {
   tuple: "a list of two",
 };
 
-/** Messages for what no schema words itself. */
-function plainMessage(issue: z.core.$ZodRawIssue): string {
+/** The fallback message for a schema that has none of its own. */
+function defaultMessage(issue: z.core.$ZodRawIssue): string {
   switch (issue.code) {
     case "invalid_type":
       return `expected ${EXPECTED_WORDS[issue.expected] ?? issue.expected}`;
@@ -158,21 +162,26 @@ function plainMessage(issue: z.core.$ZodRawIssue): string {
   }
 }
 
-interface Mistake {
+interface ShapeError {
   readonly path: YamlPath;
   readonly message: string;
   readonly value?: unknown;
   readonly suggestion?: string | undefined;
 }
 
-/** A field that is missed only because its name was written wrongly: the wrong name says enough. */
-function followsFromSlip({ path, message }: Mistake, mistakes: readonly Mistake[]): boolean {
-  return mistakes.some((slip) => {
-    if (slip.message !== UNKNOWN_FIELD || slip.suggestion === undefined) return false;
-    const meant = [...slip.path.slice(0, -1), slip.suggestion];
-    if (message.endsWith(MISSING)) return samePath(path, meant);
+/**
+ * Returns true if a field is reported as missing only because its name is misspelled. The error about the
+ * typo is then enough.
+ */
+function isCausedByTypo({ path, message }: ShapeError, errors: readonly ShapeError[]): boolean {
+  return errors.some((typo) => {
+    if (typo.message !== UNKNOWN_FIELD || typo.suggestion === undefined) return false;
+    const intendedPath = [...typo.path.slice(0, -1), typo.suggestion];
+    if (message.endsWith(MISSING)) return samePath(path, intendedPath);
     const needed = /^expected exactly one of (.*)$/.exec(message)?.[1]?.split(/, | and /) ?? [];
-    return samePath(path, meant.slice(0, -1)) && needed.some((key) => isSameStep(key, slip.suggestion));
+    return (
+      samePath(path, intendedPath.slice(0, -1)) && needed.some((key) => isSameStep(key, typo.suggestion))
+    );
   });
 }
 
@@ -183,8 +192,11 @@ function samePath(a: YamlPath, b: YamlPath): boolean {
 const UNKNOWN_FIELD = "unknown field";
 const MISSING = ", but it is missing";
 
-/** One zod issue as the author's mistakes; a union's are those of the alternative that fits best. */
-function mistakesOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, above: YamlPath): Mistake[] {
+/**
+ * Converts one zod issue to validation errors. For a union, these are the errors of the alternative that fits
+ * best.
+ */
+function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, above: YamlPath): ShapeError[] {
   const path = [...above, ...issue.path.filter((step) => typeof step !== "symbol")];
   const value = valueAt(data, path);
   switch (issue.code) {
@@ -199,7 +211,7 @@ function mistakesOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, a
     case "invalid_union": {
       const fitting = fittingBranch(issue);
       if (fitting === undefined) return [mistake(path, issue.message, value)];
-      return fitting.flatMap((inner) => mistakesOf(inner, schema, data, path));
+      return fitting.flatMap((inner) => errorsOf(inner, schema, data, path));
     }
     case "invalid_key":
       return [{ path, message: issue.issues[0]?.message ?? issue.message, value: path.at(-1) }];
@@ -209,7 +221,7 @@ function mistakesOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, a
       return [{ ...mistake(path, issue.message, value), suggestion }];
     }
     case "invalid_type": {
-      // A number may be meant as one, where text such as "5s" is expected.
+      // YAML reads an unquoted word such as `no` as a boolean, so the message suggests quotes.
       const hint = issue.expected === "string" && typeof value === "boolean" ? unquotedHint(value) : "";
       return [mistake(path, `${issue.message}${hint}`, value)];
     }
@@ -218,14 +230,20 @@ function mistakesOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, a
   }
 }
 
-/** Nothing there: it is the field that is missed. A collection's content says nothing, so it is not shown. */
-function mistake(path: YamlPath, message: string, value: unknown, custom = false): Mistake {
+/**
+ * An undefined value is reported as missing. If a rule about a whole mapping or list fails, the value is not
+ * shown, because it would not help.
+ */
+function mistake(path: YamlPath, message: string, value: unknown, custom = false): ShapeError {
   if (value === undefined) return { path, message: `${message}${MISSING}` };
   if (typeof value === "object" && custom) return { path, message };
   return { path, message, value };
 }
 
-/** The issues of the alternative whose type the value has; undefined where none has it. */
+/**
+ * Returns the issues of the alternative that has the value's type and the fewest issues, or undefined if no
+ * alternative has that type.
+ */
 function fittingBranch(issue: z.core.$ZodIssueInvalidUnion): readonly z.core.$ZodIssue[] | undefined {
   const ofRightType = issue.errors.filter(
     (issues) => !issues.some((inner) => inner.code === "invalid_type" && inner.path.length === 0),
@@ -242,15 +260,18 @@ function valueAt(data: unknown, path: YamlPath): unknown {
   return value;
 }
 
-/** Whether the schema has a place for `path`; if not, how far it has, and what could stand there next. */
-export function findPlace(
+/**
+ * Checks whether the schema has a field at `path`. If not, `depth` is the number of valid steps, and `known`
+ * lists the keys that could come next.
+ */
+export function findField(
   schema: z.ZodType,
   path: YamlPath,
-): { readonly isThere: boolean; readonly depth: number; readonly known: readonly string[] } {
+): { readonly exists: boolean; readonly depth: number; readonly known: readonly string[] } {
   for (const [depth] of path.entries()) {
     if (schemasAt(schema, path.slice(0, depth + 1)).length > 0) continue;
     const known = suggestedKeys(schemasAt(schema, path.slice(0, depth)));
-    return { isThere: false, depth, known };
+    return { exists: false, depth, known };
   }
-  return { isThere: true, depth: path.length, known: [] };
+  return { exists: true, depth: path.length, known: [] };
 }

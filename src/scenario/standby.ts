@@ -1,18 +1,18 @@
-/** `spec.network.standby`: centres in which a second cluster stands ready. */
+/** Compiles and checks `spec.network.standby`, the centres that host a second, standby cluster. */
 import type { ControlPlaneModel } from "../cluster/model.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { Topology } from "../topology/topology.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
-/** Ids of the centres. `place` is that of the list. */
+/** Returns the ids of the centres. `place` points to the list. */
 export function compileStandby(
-  written: readonly string[],
+  input: readonly string[],
   { centres, nodes }: Topology,
   place: Place,
   problems: Problems,
 ): number[] {
   const known = centres.map(({ name }) => name);
-  const ids = written.flatMap((name, index) => {
+  const ids = input.flatMap((name, index) => {
     const id = known.indexOf(name);
     if (id < 0) addUnknown(place, [index], { what: "a centre", value: name, known }, problems);
     else if (nodes.some(({ centre }) => centre === id)) {
@@ -26,7 +26,10 @@ export function compileStandby(
   return ids;
 }
 
-/** The control plane of this cluster is not in another one's centre. `place` is the scenario's document at `spec`. */
+/**
+ * Checks that no control plane component of the simulated cluster is in a standby centre. `place` points to
+ * `spec`.
+ */
 export function checkStandby(
   standby: readonly number[],
   { centres }: Topology,

@@ -1,4 +1,7 @@
-/** `workload.traffic`: users of a Service by its name, or of a host and a path that the proxies' rules lead to Services. */
+/**
+ * Resolves the entries of `workload.traffic` to Services. An entry either names a Service, or gives a host
+ * and path that Ingress and HTTPRoute rules route to Services.
+ */
 
 import {
   backendFractions,
@@ -11,32 +14,35 @@ import type { RouteObject, Service } from "../kube/api/objects.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { ScenarioObjects } from "./compile/objects.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
-import type { WorkloadWritten } from "./schema/workload.js";
+import type { WorkloadInput } from "./schema/workload.js";
 import { addProblem, type Place, placeBelow } from "./shape.js";
 
-/** Users of one Service, as one entry of the scenario has them. */
+/** The clients that one traffic entry sends to one Service. */
 export interface ServiceUsers {
-  /** namespace/name */
+  /** The Service, as namespace/name. */
   readonly service: string;
-  readonly written: NonNullable<WorkloadWritten["traffic"]>[number];
-  /** In `spec.workload.traffic`. */
+  readonly written: NonNullable<WorkloadInput["traffic"]>[number];
+  /** The index of the entry in `spec.workload.traffic`. */
   readonly index: number;
-  /** Of the requests that are written. */
+  /** The fraction of the entry's requests that go to this Service. */
   readonly share: number;
 }
 
-/** Whether they change over the run, or have a patience of their own. */
-export function saysMore({ written }: ServiceUsers): boolean {
+/** Returns true if the entry sets a traffic shape, a timeout or retries. */
+export function hasLoadSettings({ written }: ServiceUsers): boolean {
   return written.shape !== undefined || written.timeout !== undefined || written.retries !== undefined;
 }
 
-/** `missing`: Services without pods that stand for what the proxies refuse, so that it is counted. */
+/**
+ * `missing` holds placeholder Services without pods. They receive the requests that the proxies reject, so
+ * that those count as failed.
+ */
 export interface CompiledUsers {
   readonly users: readonly ServiceUsers[];
   readonly missing: readonly Service[];
 }
 
-/** `place` is the scenario's document at `spec`. */
+/** `place` points to `spec`. */
 export function usersOfServices(
   spec: ScenarioSpec,
   { objects, complete }: ScenarioObjects,
@@ -55,7 +61,7 @@ export function usersOfServices(
   const missing = new Map<string, Service>();
   const users = (spec.workload?.traffic ?? []).flatMap((written, index): ServiceUsers[] => {
     const at = placeBelow(place, "workload", "traffic", index);
-    const refuse = (key: string, message: string, value?: unknown): ServiceUsers[] => {
+    const reject = (key: string, message: string, value?: unknown): ServiceUsers[] => {
       if (complete) addProblem(at, [key], { message, value }, problems);
       return [];
     };
@@ -67,57 +73,61 @@ export function usersOfServices(
       }
       const service = written.service.includes("/") ? written.service : `default/${written.service}`;
       const refusal =
-        hasProxies && routes.length > 0 && services.has(service) ? refusalOf(service, routes, services) : "";
+        hasProxies && routes.length > 0 && services.has(service)
+          ? routingError(service, routes, services)
+          : "";
       return refusal === ""
         ? [{ service, written, index, share: 1 }]
-        : refuse("service", refusal, written.service);
+        : reject("service", refusal, written.service);
     }
     const { host = "", path = "/", method, headers, query } = written;
-    const asked = { host, path, method, headers, query };
+    const request = { host, path, method, headers, query };
     if (!hasProxies)
-      return refuse("host", "expected a front door of kind ingress: only proxies know hosts", host);
-    const met = ruleFor(routes, asked);
-    const shares = met === undefined ? [] : backendFractions(met, (name) => services.get(name));
-    if (met === undefined || shares.length === 0) {
-      const status = met === undefined ? 404 : 500;
-      const wanted = `an Ingress or HTTPRoute that leads ${path} of this host to a Service`;
-      const other = met === undefined ? nearMissFor(routes, asked) : undefined;
-      const taken =
+      return reject("host", "expected a front door of kind ingress: only proxies know hosts", host);
+    const match = ruleFor(routes, request);
+    const backendShares = match === undefined ? [] : backendFractions(match, (name) => services.get(name));
+    if (match === undefined || backendShares.length === 0) {
+      const status = match === undefined ? 404 : 500;
+      const expected = `an Ingress or HTTPRoute that leads ${path} of this host to a Service`;
+      const other = match === undefined ? nearMissFor(routes, request) : undefined;
+      const hint =
         other === undefined
           ? ""
           : `; ${other.route.kind} ${other.route.metadata.namespace}/${other.route.metadata.name} takes those with ${describeConditions(other.rule)}`;
-      return refuse("host", `expected ${wanted}: the proxies answer ${status}${taken}`, host);
+      return reject("host", `expected ${expected}: the proxies answer ${status}${hint}`, host);
     }
-    return shares.map(({ backend, fraction: share, refusal }) => {
+    return backendShares.map(({ backend, fraction: share, refusal }) => {
       if (refusal === undefined) return { service: backend.service, written, index, share };
       const [namespace = "", name = ""] = backend.service.split("/");
       const known = refusal.missing === "port" ? `${name}:${backend.port}` : name;
       const service = `${namespace}/${known}`;
-      missing.set(service, nobody(namespace, known, met.route));
-      if (complete) addProblem(at, ["host"], warningOf(met.route, backend, share, refusal), problems);
+      missing.set(service, placeholderService(namespace, known, match.route));
+      if (complete) addProblem(at, ["host"], warningOf(match.route, backend, share, refusal), problems);
       return { service, written, index, share };
     });
   });
   return { users, missing: [...missing.values()] };
 }
 
-/** Why the proxies pass nothing on to a Service that is there; "": they do. */
-function refusalOf(
+/**
+ * Returns the reason why the proxies route no requests to an existing Service, or "" if they do route to it.
+ */
+function routingError(
   service: string,
   routes: readonly RouteObject[],
   services: ReadonlyMap<string, Service>,
 ): string {
-  const leading = routes.flatMap((route) =>
+  const backends = routes.flatMap((route) =>
     route.rules.flatMap((rule) =>
       backendFractions({ route, rule }, (name) => services.get(name)).filter(
         ({ backend }) => backend.service === service,
       ),
     ),
   );
-  if (leading.length === 0)
+  if (backends.length === 0)
     return "expected an Ingress or HTTPRoute that leads to this Service: the proxies answer 404";
-  if (leading.some(({ refusal }) => refusal === undefined)) return "";
-  const [first] = leading;
+  if (backends.some(({ refusal }) => refusal === undefined)) return "";
+  const [first] = backends;
   return `expected an Ingress or HTTPRoute with a port that this Service has, not ${first?.backend.port}: the proxies answer ${first?.refusal?.status}`;
 }
 
@@ -127,14 +137,14 @@ function warningOf(
   share: number,
   { status, missing }: NonNullable<RoutedFraction["refusal"]>,
 ): { readonly message: string; readonly severity: "warning" } {
-  const who = `${kind} ${metadata.namespace}/${metadata.name}`;
+  const route = `${kind} ${metadata.namespace}/${metadata.name}`;
   const what = missing === "Service" ? `Service ${service}` : `port ${port} of Service ${service}`;
-  const part = share === 1 ? "these requests" : `${Math.round(1000 * share) / 10} % of these requests`;
-  const message = `${who} leads ${part} to ${what}, which is not there: the proxies answer ${status}`;
+  const affected = share === 1 ? "these requests" : `${Math.round(1000 * share) / 10} % of these requests`;
+  const message = `${route} leads ${affected} to ${what}, which is not there: the proxies answer ${status}`;
   return { message, severity: "warning" };
 }
 
-function nobody(namespace: string, name: string, { metadata }: RouteObject): Service {
+function placeholderService(namespace: string, name: string, { metadata }: RouteObject): Service {
   return {
     kind: "Service",
     metadata: { ...metadata, namespace, name, uid: "", labels: {}, annotations: {}, ownerReferences: [] },

@@ -1,4 +1,4 @@
-/** Hands the pods that usually come to the policies that ask for them (Fgd). */
+/** Derives the typical pods that the Fgd plugin needs from the scenario's arrival streams. */
 
 import type { ArrivalModel, PolicyModel } from "../cluster/model.js";
 import type { PodTemplate } from "../kube/api/objects.js";
@@ -8,13 +8,16 @@ import { gpuDemandOf } from "../policies/research/gpu-cards/demand.js";
 import { fgd } from "../policies/research/gpu-cards/fgd.js";
 import { type CountedPod, typicalPodsOf } from "../policies/research/gpu-cards/fragmentation.js";
 
-/** The policies, with the kinds of pods that arrive as an argument of Fgd where it was given none. */
+/**
+ * Returns the policies with a `typicalPods` argument added to every profile that uses Fgd and does not set
+ * one.
+ */
 export function withTypicalPods(
   policies: readonly PolicyModel[],
   arrivals: readonly ArrivalModel[],
 ): readonly PolicyModel[] {
-  const asks = policies.some(({ profiles }) => profiles.some(({ plugins }) => plugins.some(isFgd)));
-  if (!asks) return policies;
+  const usesFgd = policies.some(({ profiles }) => profiles.some(({ plugins }) => plugins.some(isFgd)));
+  if (!usesFgd) return policies;
   const typicalPods = typicalPodsOf(arrivals.flatMap(({ classes }) => classes.map(kindOf)));
   return policies.map((policy) => ({
     ...policy,
@@ -49,7 +52,7 @@ function kindOf({
   return { ...demand, models: modelsOf(template), count: weight };
 }
 
-/** GPU models that the pod's node affinity allows, as written; empty: any. */
+/** Returns the GPU models that the pod's node affinity allows. An empty list allows any model. */
 function modelsOf({ spec }: PodTemplate): readonly string[] {
   const terms = spec.affinity?.nodeAffinity?.required ?? [];
   return terms.flatMap(({ matchExpressions }) =>

@@ -3,9 +3,9 @@ import type { z } from "zod";
 import { formatPath } from "../kube/read/field.js";
 import { closestOf, type Problems, showValue } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
-import type { AxisWritten } from "./schema/vary.js";
+import type { AxisInput } from "./schema/vary.js";
 import type { Setting } from "./settings.js";
-import { addProblem, findPlace, type Place } from "./shape.js";
+import { addProblem, findField, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
 
 /** More variants than this are almost certainly an error in the file. */
@@ -51,7 +51,7 @@ export interface VariedDocument {
 
 /** `place` is the root of the document that holds `vary`. Validation errors are added to `problems`. */
 export function readAxes(
-  vary: Readonly<Record<string, AxisWritten>>,
+  vary: Readonly<Record<string, AxisInput>>,
   varied: VariedDocument,
   place: Place,
   problems: Problems,
@@ -153,7 +153,7 @@ export function valueIndices(sizes: readonly number[], design: StudyDesign): num
   );
 }
 
-function hasPath(axis: AxisWritten): axis is Extract<AxisWritten, { path: string }> {
+function hasPath(axis: AxisInput): axis is Extract<AxisInput, { path: string }> {
   return "path" in axis && typeof axis.path === "string";
 }
 
@@ -172,14 +172,14 @@ function fieldPath(
   const path = resolvePath(text, data, examplePath);
   if (typeof path === "string") return refuse(path);
   if (path[0] !== "spec" || path.length < 2) {
-    const { isThere } = findPlace(schema, ["spec", ...path]);
-    return refuse("expected the path of a field below spec", isThere ? `spec.${text}` : undefined);
+    const { exists } = findField(schema, ["spec", ...path]);
+    return refuse("expected the path of a field below spec", exists ? `spec.${text}` : undefined);
   }
   if (path.length === 2 && fixedFields.includes(String(path[1]))) {
     return refuse(`expected a field of the simulated system: the study has its own ${path[1]}`);
   }
-  const { isThere, depth, known } = findPlace(schema, path);
-  if (isThere) return path;
+  const { exists, depth, known } = findField(schema, path);
+  if (exists) return path;
   const nearest = closestOf(String(path[depth]), known);
   const meant = nearest === undefined ? undefined : formatPath(path.with(depth, nearest));
   return refuse(`expected the path of a field of the ${noun}`, meant);

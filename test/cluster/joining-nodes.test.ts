@@ -1,13 +1,13 @@
 /** Nodes that join while the run goes on, and pods whose gates go: the whole cluster, invariants after every event. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { Model, StudyModel } from "../../src/cluster/model.js";
+import type { Model, ScenarioModel } from "../../src/cluster/model.js";
 import { clusterOf, studyOf } from "./scenarios.js";
 
 const JOINS_US = 2 * MINUTE;
 
 /** Three nodes of 2 CPUs, of which the last joins after two minutes; a DaemonSet, a pod for each of two nodes, a gated one. */
-function study(failures = "[]"): StudyModel {
+function study(failures = "[]"): ScenarioModel {
   const found = studyOf(
     `
 apiVersion: seatrial.dev/v1alpha1

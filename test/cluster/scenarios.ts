@@ -1,7 +1,7 @@
 /** Small scenarios, written as a user writes them, for tests that run the whole cluster. */
 import { Cluster } from "../../src/cluster/cluster.js";
 import { Invariants } from "../../src/cluster/invariants/invariants.js";
-import type { StudyModel } from "../../src/cluster/model.js";
+import type { ScenarioModel } from "../../src/cluster/model.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { registryWith } from "../../src/policies/registry.js";
@@ -9,7 +9,7 @@ import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 
 /** Compiles a scenario text; `files` are the other files it names. Throws with every problem. */
-export function studyOf(text: string, files: Readonly<Record<string, string>> = {}): StudyModel {
+export function studyOf(text: string, files: Readonly<Record<string, string>> = {}): ScenarioModel {
   const all: Readonly<Record<string, string>> = { ...files, "scenario.yaml": text };
   const from = { readFile: (path: string) => all[path], list: () => undefined };
   const parsed = parseScenario("scenario.yaml", from);
@@ -26,7 +26,7 @@ export function studyOf(text: string, files: Readonly<Record<string, string>> = 
 
 /** A started cluster with every invariant checked after every event, unless `check` is false. */
 export function clusterOf(
-  study: StudyModel,
+  study: ScenarioModel,
   replication = 0,
   check = true,
 ): { cluster: Cluster; invariants: Invariants } {
@@ -115,7 +115,7 @@ spec: { selector: { app: web }, ports: [{ port: 80 }] }
 export function threeCentresStudy(
   failures: string,
   options: Parameters<typeof threeCentres>[1] = {},
-): StudyModel {
+): ScenarioModel {
   const [scenario = "", manifests = ""] = threeCentres(failures, options).split("---FILE---\n");
   return studyOf(scenario, { "web.yaml": manifests });
 }

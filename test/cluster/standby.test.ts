@@ -2,11 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { MINUTE } from "../../src/base/units/time.js";
-import type { StudyModel } from "../../src/cluster/model.js";
+import type { ScenarioModel } from "../../src/cluster/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { clusterOf, studyOf } from "./scenarios.js";
 
-function studyWith(failures: string, more = ""): StudyModel {
+function studyWith(failures: string, more = ""): ScenarioModel {
   return studyOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

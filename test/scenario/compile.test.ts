@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { formatQuantity } from "../../src/base/units/quantity.js";
 import { MILLISECOND, MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { Model, StudyModel } from "../../src/cluster/model.js";
+import type { Model, ScenarioModel } from "../../src/cluster/model.js";
 import { fileSource } from "../../src/kube/read/files.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
@@ -14,7 +14,7 @@ function study(
   to: string,
   files: Readonly<Record<string, string>> = {},
   overrides: CompileOverrides = {},
-): StudyModel {
+): ScenarioModel {
   const compiled = edited(from, to, files, overrides);
   if (compiled.study === undefined) throw new Error(messages(compiled).join("\n"));
   return compiled.study;
@@ -27,7 +27,7 @@ function model(...args: Parameters<typeof study>): Model {
 const UNCHANGED = ["horizon: 10m", "horizon: 10m"] as const;
 
 describe("a compiled scenario", () => {
-  it("has Kubernetes' and etcd's defaults where nothing is said", () => {
+  it("uses the defaults of Kubernetes and etcd for omitted fields", () => {
     const { controlPlane, kubelet, metrics } = model(...UNCHANGED);
     expect(controlPlane).toMatchObject({
       mode: "full",
@@ -70,7 +70,7 @@ describe("a compiled scenario", () => {
     });
   });
 
-  it("takes seed, replications, horizon, warm-up and a pool's node count from the command", () => {
+  it("applies overrides of the seed, replications, horizon, warm-up and a pool's node count", () => {
     const compiled = study(
       ...UNCHANGED,
       {},
@@ -90,11 +90,11 @@ describe("a compiled scenario", () => {
     expect(compiled.model.topology.nodes.filter(({ centre }) => centre === 1)).toHaveLength(2);
   });
 
-  it("keeps a seed that looks like a number as it was written", () => {
+  it("converts a numeric seed to the same text", () => {
     expect(model("horizon: 10m", "seed: 2026\n  horizon: 10m").seed).toBe("2026");
   });
 
-  it("gives each node the labels that every kubelet sets, where the pool does not say otherwise", () => {
+  it("gives each node the kubelet's standard labels, unless the pool overrides them", () => {
     const labelsWith = (labels: string) =>
       model("count: 3\n", `count: 3\n                labels: ${labels}\n`).topology.nodes[0]?.labels;
     expect(labelsWith("{}")).toMatchObject({
@@ -110,7 +110,7 @@ describe("a compiled scenario", () => {
     });
   });
 
-  it("lays nodes out by centre, pool and rack, with room for 110 pods each", () => {
+  it("arranges nodes by centre, pool and rack, with a capacity of 110 pods each", () => {
     const { nodes } = model(...UNCHANGED).topology;
     expect(
       nodes.map(({ name, labels }) => `${name} ${labels[LABEL_RACK] ?? "-"} ${labels[LABEL_REGION]}`),
@@ -150,12 +150,12 @@ describe("a compiled scenario", () => {
     expect(constants).toEqual(latencies);
   });
 
-  it("splits a site's traffic evenly over its centres and adds a centre's own", () => {
+  it("splits a site's traffic evenly among its centres and adds each centre's own traffic", () => {
     const { traffic } = model("from: { metro: 10/s }", "from: { metro: 10/s, local-dr: 120/min }");
     expect(traffic).toEqual([{ namespace: "default", service: "web", ratePerSecond: [5, 7] }]);
   });
 
-  it("says what it leaves out of Services whose clients ask DNS", () => {
+  it("warns that publishNotReadyAddresses is not simulated", () => {
     const headless = WEB_MANIFEST.replace(
       /(kind: Service[\s\S]*?spec:\n)/,
       "$1  clusterIP: None\n  publishNotReadyAddresses: true\n",
@@ -169,7 +169,7 @@ describe("a compiled scenario", () => {
     [1, ["etcd-a-0", "etcd-a-1", "etcd-a-2"]],
     [2, ["etcd-a-0", "etcd-a-1", "etcd-b-0"]],
     [4, ["etcd-a-0", "etcd-b-0", "etcd-c-0"]],
-  ])("spreads three etcd members over %d centres, an API server beside each", (count, members) => {
+  ])("spreads three etcd members over %d centres, with an API server in each centre that has one", (count, members) => {
     const centres = ["a", "b", "c", "d"]
       .slice(0, count)
       .map((name) => `{ name: ${name}, nodePools: [{ name: p, count: 1, allocatable: { cpu: 1 } }] }`);
@@ -187,7 +187,7 @@ spec: { horizon: 1m, topology: { sites: [{ name: s, centres: [${centres.join(", 
     expect(scheduler?.instances).toEqual(centresWithServers);
   });
 
-  it("takes centres, sites and racks from the labels of nodes where it has no topology of its own", () => {
+  it("derives centres, sites and racks from node labels if it has no topology", () => {
     const node = (name: string, zone: string, rack: string) => `apiVersion: v1
 kind: Node
 metadata:
@@ -216,7 +216,7 @@ status: { allocatable: { cpu: "8", memory: 32Gi, pods: 250 } }
 });
 
 describe("a compiled workload", () => {
-  it("holds manifests and inline objects, through admission, in order", () => {
+  it("contains the manifests and inline objects in order, after admission", () => {
     const inline = `manifests: [web.yaml]
     objects:
       - { apiVersion: v1, kind: Namespace, metadata: { name: extra } }`;
@@ -253,7 +253,7 @@ spec:
     "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: { name: low }\nvalue: -5\npreemptionPolicy: Never\n";
   const FILES = { "job.yaml": JOB, "pods.yaml": PODS, "low.yaml": LOW };
 
-  it("has arrivals of a Job's pod, with the scenario's priority classes", () => {
+  it("creates arrivals from a Job's pod template, with the scenario's priority classes", () => {
     const { arrivals } = model(
       "manifests: [web.yaml]",
       "manifests: [web.yaml, low.yaml]\n    arrivals:\n      - { name: reports, job: job.yaml, process: { poisson: 6/min }, duration: 4m, start: 1m, count: 9 }",
@@ -280,7 +280,7 @@ spec:
     ]);
   });
 
-  it("has classes by weight; the pods of a file share theirs", () => {
+  it("divides the weight of an arrival class among the pods in its file", () => {
     const { arrivals } = model(
       "manifests: [web.yaml]",
       `manifests: [web.yaml, low.yaml]
@@ -305,7 +305,7 @@ spec:
     ]);
   });
 
-  it("refuses a Job of several pods as an arrival", () => {
+  it("rejects a Job with several pods as an arrival", () => {
     const several = { ...FILES, "job.yaml": JOB.replace("spec:\n", "spec:\n  completions: 3\n") };
     const arrival =
       "manifests: [low.yaml, web.yaml]\n    arrivals:\n      - { job: job.yaml, process: { times: [1m] } }";
@@ -314,7 +314,7 @@ spec:
     ]);
   });
 
-  it("has a trace's nodes and pods in its own order, at a fixed spacing or by their lifetimes", () => {
+  it("loads a trace's nodes, and its pods at a fixed spacing or at their recorded times", () => {
     const files = {
       "nodes.csv": "sn,cpu_milli,memory_mib,gpu,model\nn1,8000,16384,2,T4\n",
       "pods.csv":
@@ -351,7 +351,7 @@ spec:
     expect(alone("spacing: 2s")?.topology.nodes.map(({ name }) => name)).toEqual(["n1"]);
   });
 
-  it("has roll-outs of the objects they name", () => {
+  it("resolves the objects that rollouts refer to", () => {
     const { rollouts } = model(
       "    traffic:",
       "    rollouts:\n      - { at: 1m, deployment: web, change: template }\n      - { at: 2m, deployment: default/web, change: { replicas: 7 } }\n    traffic:",
@@ -429,11 +429,11 @@ describe("compiled failures", () => {
         { kind: "rack", rack: 1 },
       ],
     ],
-  ])("of %s strike %s", (written, name, targets) => {
+  ])("compile %s to %s with its targets", (written, name, targets) => {
     expect(failures(`- ${written}`)).toMatchObject([{ name, targets }]);
   });
 
-  it("of each node are one failure a node, and a node that crashes has lost its power", () => {
+  it("expand eachNode to one failure per node, and treat a node crash as a power loss", () => {
     const found = failures(
       "- kind: crash\n      scope: { eachNode: true }\n      timeToFailure: { exponential: { mean: 900d } }\n      timeToRepair: { logNormal: { median: 5m, p90: 15m } }",
     );
@@ -452,12 +452,12 @@ describe("compiled failures", () => {
     expect(found[0]?.repairUs).toMatchObject({ kind: "logNormal", mu: Math.log(300 * SECOND) });
   });
 
-  it("carry the author's name before the thing's where they strike each by itself", () => {
+  it("are named after the user's name and the target if the scope expands to several failures", () => {
     const found = failures("- { name: wear, kind: power, scope: { eachRack: true }, at: 1m }");
     expect(found.map(({ name }) => name)).toEqual(["wear/rack-production-r1", "wear/rack-production-r2"]);
   });
 
-  it("have names of their own even when the same thing is struck twice", () => {
+  it("get unique names even if two have the same kind and target", () => {
     const found = failures(
       "- { kind: power, scope: { centre: production }, at: 1m }\n    - { kind: power, scope: { centre: production }, at: 3m }",
     );
@@ -469,7 +469,7 @@ describe("compiled failures", () => {
     ["at: [3m, 1m]", [60, 180]],
     ["every: 2m\n      count: 3", [120, 240, 360]],
     ["every: 1m\n      count: 2\n      start: 30s", [30, 90]],
-  ])("strike at the moments of %j", (when, seconds) => {
+  ])("occur at the times given by %j", (when, seconds) => {
     const found = failures(`- kind: power\n      scope: { centre: production }\n      ${when}`);
     expect(found[0]?.occurrence).toEqual({ kind: "at", timesUs: seconds.map((second) => second * SECOND) });
     expect(found[0]).not.toHaveProperty("repairUs");
@@ -487,11 +487,11 @@ profiles:
   - schedulerName: second
 `;
 
-  it("are the one default profile where the scenario says nothing", () => {
+  it("default to one policy with the default profile", () => {
     expect(study(...UNCHANGED).policies).toEqual([{ name: "default", profiles: [defaultProfile()] }]);
   });
 
-  it("called default are the cluster's own configuration, whose timing goes into the model", () => {
+  it("use the cluster's scheduler configuration for default, and take the scheduler's timing from it", () => {
     const { policies, model: compiled } = study(
       "  workload:",
       "    scheduler: { configuration: scheduler.yaml }\n  policies: [default, BestFit]\n  workload:",
@@ -503,7 +503,7 @@ profiles:
         percentageOfNodesToScore: 30,
       })),
     );
-    // Every pod finds its scheduler under a policy of the shelf, too.
+    // A built-in policy also has a profile for every scheduler name.
     expect(policies[1]).toEqual({
       name: "BestFit",
       profiles: [profileOf("BestFit"), profileOf("BestFit", "second")],
@@ -515,7 +515,7 @@ profiles:
     });
   });
 
-  it("may change weights, ties and sampling of what they stand on", () => {
+  it("can override the weights, tie-breaking and node sampling of their profile", () => {
     const { policies } = study(
       "  workload:",
       "  policies:\n    - { name: tuned, weights: { NodeResourcesFit: 9, ImageLocality: 0 }, tieBreak: name, percentageOfNodesToScore: 100 }\n  workload:",
@@ -530,18 +530,18 @@ profiles:
     ]).toEqual([9, 0, 3]);
   });
 
-  it("of a file of the user's name the file and the plugin in it", () => {
+  it("record the user's policy file and the plugin in it", () => {
     const text = "  policies:\n    - { name: mine, file: policies/mine.ts, plugin: Mine }\n  workload:";
     const { policies } = study("  workload:", text, { "policies/mine.ts": "export default 1" });
     expect(policies).toEqual([{ name: "mine", file: "policies/mine.ts", profiles: [profileOf("Mine")] }]);
-    // Under its own name, as the page of the policies writes it.
+    // Without `plugin`, the policy's name selects the plugin.
     const own = text.replace("name: mine", "name: Mine").replace(", plugin: Mine", "");
     expect(study("  workload:", own, { "policies/mine.ts": "export default 1" }).policies).toEqual([
       { name: "Mine", file: "policies/mine.ts", profiles: [profileOf("Mine")] },
     ]);
   });
 
-  it("may be plugins that the command has put on the shelf", () => {
+  it("can use plugins that the caller has registered", () => {
     const { policies } = study(
       "  workload:",
       "  policies: [Mine]\n  workload:",
@@ -551,7 +551,7 @@ profiles:
     expect(policies[0]?.profiles).toEqual([profileOf("Mine")]);
   });
 
-  it("warn of pods whose scheduler they do not have", () => {
+  it("warn about pods whose schedulerName has no profile", () => {
     const manifest = WEB_MANIFEST.replace(
       "      containers:",
       "      schedulerName: gang\n      containers:",
@@ -565,7 +565,7 @@ profiles:
 });
 
 describe("compiled objectives", () => {
-  it("are in the results' own units", () => {
+  it("have bounds in the units of the results", () => {
     const compiled = edited(
       "- metric: availability\n      of: service/default/web\n      atLeast: 0.9",
       '- { metric: availability, of: service/default/*, atLeast: "99.5%" }\n    - { metric: rto, of: deployment/default/web, atMost: 1m30s }\n    - { metric: podsPendingAtEnd, atMost: 0 }\n    - { metric: utilisation, of: resource/cpu, atLeast: 50% }',
@@ -580,7 +580,7 @@ describe("compiled objectives", () => {
   });
 });
 
-describe("the sketch of the format that the project began with", () => {
+describe("the original design sketch of the format", () => {
   const sketch = fileSource().readFile("../shared/design/scenario-sketch.yaml");
   it.skipIf(sketch === undefined)(
     sketch === undefined ? "still compiles (skipped: ../shared is not there)" : "still compiles",

@@ -11,8 +11,9 @@ const text = readFileSync(FILE, "utf8");
 const GENERATED = "## All fields\n";
 
 describe("docs/reference/scenario.md", () => {
-  // The tables are made from the schema: `npx vitest run test/scenario/docs.test.ts -u` writes them anew.
-  it("lists every field with its default, as the schema has them", async () => {
+  // The tables are generated from the schema. To update them, run `npx vitest run test/scenario/docs.test.ts
+  // -u`.
+  it("lists every field of the schema with its default", async () => {
     const whole = `${text.slice(0, text.indexOf(GENERATED))}${GENERATED}\n${scenarioReference()}`;
     const header = whole.indexOf(FAILURE_KINDS_HEADER);
     expect(header).toBeGreaterThan(0);
@@ -30,7 +31,7 @@ describe("docs/reference/scenario.md", () => {
     expect(study?.model.failures).toHaveLength(1);
   });
 
-  it("shows distributions that are ones", () => {
+  it("shows only valid distributions", () => {
     const block = /A distribution of durations:\n\n```yaml\n([\s\S]*?)```/.exec(text)?.[1] ?? "";
     const lines = block.trim().split("\n");
     expect(lines).toHaveLength(8);

@@ -8,7 +8,7 @@ import { parseScenario } from "../../src/scenario/scenario.js";
 import { shippedScenarios } from "../../tools/digests/cases.mjs";
 import { memory, SMALL_SCENARIO } from "./support.js";
 
-// allowUnionTypes: `seed` is text or a number; strictRequired would want `required` beside `properties`.
+// strictTypes is off because the schema has union types, such as a `seed` that is a string or a number.
 const ajv = new Ajv2020({ allErrors: true, strictTypes: false });
 const validate = ajv.compile(scenarioJsonSchema());
 
@@ -18,7 +18,7 @@ function accepts(text: string): boolean {
 }
 
 describe("the JSON Schema of scenarios", () => {
-  it("is one for a validator in its strict mode, and says which draft it is of", () => {
+  it("is a valid schema and declares its draft", () => {
     expect(scenarioJsonSchema().$schema).toBe("https://json-schema.org/draft/2020-12/schema");
     expect(ajv.validateSchema(scenarioJsonSchema())).toBe(true);
   });
@@ -63,7 +63,7 @@ describe("the JSON Schema of scenarios", () => {
     ["    traffic:", "    rollouts: [{ at: 1m, change: template }]\n    traffic:"],
     ["  topology:\n", "  topology:\n    links: [{ from: production }]\n"],
     ["  topology:\n", "  topology:\n    links: [{ between: [production, local-dr], loss: 2 }]\n"],
-  ])("rejects, as validate does, %j made %j", (from, to) => {
+  ])("rejects %j changed to %j, as seatrial validate does", (from, to) => {
     expect(SMALL_SCENARIO).toContain(from);
     const text = SMALL_SCENARIO.replace(from, to);
     expect(accepts(text)).toBe(false);
@@ -75,22 +75,22 @@ describe("the JSON Schema of scenarios", () => {
     visit(scenarioJsonSchema(), "", (field, path) => {
       if (!("description" in field)) undescribed.push(path);
     });
-    // What stands inside a distribution or a leader election is described where it is used.
+    // The parameters of a distribution are described together with the distribution.
     expect(
       undescribed.filter((path) => !/\.(min|max|mean|median|p90|p99|sigma|sd|shape|scale)$/.test(path)),
     ).toEqual([]);
   });
 });
 
-/** Calls back for each property of each object schema. */
-function visit(schema: unknown, path: string, found: (field: object, path: string) => void): void {
+/** Calls `onField` for each property of each object schema. */
+function visit(schema: unknown, path: string, onField: (field: object, path: string) => void): void {
   if (typeof schema !== "object" || schema === null) return;
   for (const [key, value] of Object.entries(schema)) {
     if (key === "properties") {
       for (const [name, field] of Object.entries(value as Record<string, object>)) {
-        found(field, `${path}.${name}`);
-        visit(field, `${path}.${name}`, found);
+        onField(field, `${path}.${name}`);
+        visit(field, `${path}.${name}`, onField);
       }
-    } else if (key !== "default") visit(value, path, found);
+    } else if (key !== "default") visit(value, path, onField);
   }
 }

@@ -73,7 +73,7 @@ describe("an objective", () => {
       { met: false, detail: "descheduled of cluster: no run produced this metric" },
       { met: false, detail: "rpo of etcd/objects: no run produced this metric" },
     ]);
-    // Another failure could produce the second one, so the worst-case search goes on.
+    // A different failure could produce the second metric, so the worst-case search continues.
     expect(objectives.map((objective) => isUntried(objective, rows))).toEqual([false, true]);
   });
 

@@ -4,17 +4,17 @@ import { candidatePaths } from "../../src/kube/read/files.js";
 import { mapPaths, pathBeside, pathInFolder } from "../../src/scenario/paths.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 
-describe("Paths of a scenario", () => {
+describe("paths in a scenario", () => {
   it.each([
     ["scenarios/x/scenario.yaml", "manifests", "scenarios/x/manifests"],
     ["scenario.yaml", "../shop", "../shop"],
     ["scenarios/x/scenario.yaml", "/all/shop", "/all/shop"],
-    // As PowerShell's Tab completes.
+    // PowerShell's tab completion produces paths like these.
     ["scenarios\\x\\scenario.yaml", "manifests", "scenarios\\x\\manifests"],
     [".\\scenarios/x\\scenario.yaml", "../shop.yaml", "scenarios\\shop.yaml"],
     ["C:\\Users\\me\\scenario.yaml", "manifests/*.yaml", "C:\\Users\\me\\manifests\\*.yaml"],
     ["x/scenario.yaml", "C:\\all\\shop.yaml", "C:\\all\\shop.yaml"],
-  ])("beside %s: %s is %s", (file, path, expected) => {
+  ])("next to %s, %s resolves to %s", (file, path, expected) => {
     expect(pathBeside(file, path)).toBe(expected);
   });
 
@@ -24,15 +24,15 @@ describe("Paths of a scenario", () => {
   });
 });
 
-describe("A path of the user's", () => {
-  it("is opened on Windows as it is", () => {
+describe("a path on the command line", () => {
+  it("is opened unchanged on Windows", () => {
     expect(candidatePaths(".", "C:\\Users\\me\\cluster.yaml", win32)).toEqual([
       "C:\\Users\\me\\cluster.yaml",
     ]);
     expect(candidatePaths("base", "a\\b.yaml", win32)).toEqual(["base\\a\\b.yaml"]);
   });
 
-  it("is elsewhere looked for with slashes too, after a file of that very name", () => {
+  it("is tried literally on other systems, and then with backslashes replaced by slashes", () => {
     expect(candidatePaths("base", "a\\b.yaml", posix)).toEqual(["base/a\\b.yaml", "base/a/b.yaml"]);
     expect(candidatePaths("base", "/a/b.yaml", posix)).toEqual(["/a/b.yaml"]);
   });

@@ -6,12 +6,12 @@ import {
   distribution,
   duration,
   durationUs,
+  fraction,
+  fractionOf,
   positiveDuration,
   quantity,
   rate,
   ratePerSecond,
-  share,
-  shareOf,
   variateUs,
 } from "../../src/scenario/scalars.js";
 
@@ -20,7 +20,7 @@ describe("distributions", () => {
     ["a duration is a constant", "15ms", 15_000, 15_000],
     ["uniform", { uniform: { min: "1s", max: "3s" } }, 2 * SECOND, 2 * SECOND],
     ["exponential by its mean", { exponential: { mean: "10s" } }, 10 * SECOND * Math.LN2, 10 * SECOND],
-    // Mean of a log-normal: median × exp(sigma²/2).
+    // The mean of a log-normal distribution is median × exp(sigma²/2).
     [
       "log-normal by sigma",
       { logNormal: { median: "2s", sigma: 1 } },
@@ -28,9 +28,9 @@ describe("distributions", () => {
       2 * SECOND * Math.exp(0.5),
     ],
     ["log-normal by mean and sd", { logNormal: { mean: "2s", sd: "0s" } }, 2 * SECOND, 2 * SECOND],
-    // Weibull: median = scale × ln(2)^(1/shape); shape 1 is the exponential.
+    // The median of a Weibull distribution is scale × ln(2)^(1/shape). With shape 1, it is exponential.
     ["Weibull", { weibull: { shape: 1, scale: "10s" } }, 10 * SECOND * Math.LN2, 10 * SECOND],
-    // Shape 1 is the exponential, too.
+    // A gamma distribution with shape 1 is exponential too.
     ["gamma by scale", { gamma: { shape: 1, scale: "10s" } }, 10 * SECOND * Math.LN2, 10 * SECOND],
     ["gamma by mean", { gamma: { shape: 4, mean: "10s" } }, 9.18015 * SECOND, 10 * SECOND],
     // Bounded Pareto with shape 1 on [1, 2]: F(x) = 2 (1 − 1/x), mean = 2 ln 2.
@@ -38,7 +38,7 @@ describe("distributions", () => {
     ["empirical, in any order", { empirical: ["9s", "1s", "2s"] }, 2 * SECOND, 4 * SECOND],
   ];
 
-  it.each(SPECS)("%s: median and mean are what was written, in µs", (_name, spec, median, average) => {
+  it.each(SPECS)("%s: has the expected median and mean in microseconds", (_name, spec, median, average) => {
     const variate = variateUs(distribution.parse(spec));
     expect(quantile(variate, 0.5) / median).toBeCloseTo(1, 5);
     expect(mean(variate) / average).toBeCloseTo(1, 5);
@@ -47,7 +47,7 @@ describe("distributions", () => {
   it.each([
     ["p90", 0.9],
     ["p99", 0.99],
-  ] as const)("a log-normal by its median and %s has both", (percentile, at) => {
+  ] as const)("a log-normal distribution matches its median and %s", (percentile, at) => {
     const variate = variateUs(distribution.parse({ logNormal: { median: "5m", [percentile]: "15m" } }));
     expect(quantile(variate, 0.5) / SECOND).toBeCloseTo(300, 3);
     expect(quantile(variate, at) / SECOND).toBeCloseTo(900, 3);
@@ -66,7 +66,7 @@ describe("distributions", () => {
     ["a Pareto without room", { pareto: { shape: 2, min: "1s", max: "1s" } }],
     ["nothing to choose from", { empirical: [] }],
     ["a parameter that does not exist", { weibull: { shape: 1, scale: "1s", k: 2 } }],
-  ])("%s is none", (_name, spec) => {
+  ])("rejects %s", (_name, spec) => {
     expect(distribution.safeParse(spec).success).toBe(false);
   });
 });
@@ -79,11 +79,11 @@ describe("scalars", () => {
     ["1.5/h", 1.5 / 3600],
     ["864/d", 0.01],
     ["0/s", 0],
-  ])("the rate %s is %d a second", (written, perSecond) => {
+  ])("the rate %s is %d per second", (written, perSecond) => {
     expect(ratePerSecond(rate.parse(written))).toBeCloseTo(perSecond, 12);
   });
 
-  it.each(["300", "6/minute", "/s", "-1/s", "1e3/s"])("%s is no rate", (written) => {
+  it.each(["300", "6/minute", "/s", "-1/s", "1e3/s"])("%s is not a valid rate", (written) => {
     expect(rate.safeParse(written).success).toBe(false);
   });
 
@@ -92,12 +92,12 @@ describe("scalars", () => {
     ["99.5%", 0.995],
     ["100%", 1],
     ["0%", 0],
-  ] as const)("the share %s is %d", (written, expected) => {
-    expect(shareOf(share.parse(written))).toBeCloseTo(expected, 12);
+  ] as const)("the fraction %s is %d", (written, expected) => {
+    expect(fractionOf(fraction.parse(written))).toBeCloseTo(expected, 12);
   });
 
-  it.each([1.5, -0.1, "101%", "5", "half"])("%s is no share", (written) => {
-    expect(share.safeParse(written).success).toBe(false);
+  it.each([1.5, -0.1, "101%", "5", "half"])("%s is not a valid fraction", (written) => {
+    expect(fraction.safeParse(written).success).toBe(false);
   });
 
   it.each([
@@ -111,11 +111,11 @@ describe("scalars", () => {
     expect(durationUs(duration.parse(written))).toBe(expected);
   });
 
-  it.each(["5", "5 s", "5sec", "-5s", "", "1h 5m", "10ns"])("%j is no duration", (written) => {
+  it.each(["5", "5 s", "5sec", "-5s", "", "1h 5m", "10ns"])("%j is not a valid duration", (written) => {
     expect(duration.safeParse(written).success).toBe(false);
   });
 
-  it.each(["0s", "0", "0.0001us"])("%s is not above 0", (written) => {
+  it.each(["0s", "0", "0.0001us"])("%s is not a positive duration", (written) => {
     expect(positiveDuration.safeParse(written).success).toBe(false);
   });
 
@@ -123,7 +123,7 @@ describe("scalars", () => {
     expect(quantity.safeParse(written).success).toBe(true);
   });
 
-  it.each(["-1", "1GiB", "1 Gi", "", -2])("%j is no quantity", (written) => {
+  it.each(["-1", "1GiB", "1 Gi", "", -2])("%j is not a valid quantity", (written) => {
     expect(quantity.safeParse(written).success).toBe(false);
   });
 });

@@ -10,7 +10,7 @@ import {
 } from "../../src/scenario/scheduler-configuration.js";
 
 const HEAD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
-const SHELF_NAMES = new Set(POLICY_REGISTRY.map(({ name }) => name));
+const PLUGIN_NAMES = new Set(POLICY_REGISTRY.map(({ name }) => name));
 
 function read(body: string): { configuration: SchedulerConfiguration | undefined; shown: string[] } {
   const problems = new Problems();
@@ -19,14 +19,17 @@ function read(body: string): { configuration: SchedulerConfiguration | undefined
   const configuration = readSchedulerConfiguration(
     document.data,
     { document, at: [] },
-    SHELF_NAMES,
+    PLUGIN_NAMES,
     problems,
   );
   return { configuration, shown: problems.list().map(formatProblem) };
 }
 
-/** Name, weight and, where its filter is off, a minus: `NodeResourcesFit 1`. */
-function shape(body: string): string[] {
+/**
+ * Describes each plugin by its name and weight, such as `NodeResourcesFit 1`, followed by any disabled
+ * extension points.
+ */
+function pluginSummary(body: string): string[] {
   const { configuration, shown } = read(body);
   expect(shown).toEqual([]);
   return (configuration?.profiles[0]?.plugins ?? []).map(
@@ -46,7 +49,7 @@ const DEFAULTS = [
   "NodeResourcesFit 1",
   "VolumeRestrictions 0",
   "NodeVolumeLimits 0",
-  // It has a weight and, with the default feature gates, no score.
+  // VolumeBinding has a weight, but does not score with the default feature gates.
   "VolumeBinding 1",
   "VolumeZone 0",
   "PodTopologySpread 2",
@@ -68,11 +71,11 @@ function defaultsWith(changes: Readonly<Record<string, string | undefined>>, ...
 }
 
 describe("a KubeSchedulerConfiguration's plugins", () => {
-  it("are kube-scheduler's default profile where it says nothing", () => {
+  it("default to kube-scheduler's default profile", () => {
     expect(read("").configuration?.profiles).toEqual([defaultProfile()]);
   });
 
-  it("are so where its list of profiles is empty", () => {
+  it("default to that profile if the list of profiles is empty", () => {
     expect(read("profiles: []\n").configuration?.profiles).toEqual([defaultProfile()]);
   });
 
@@ -122,7 +125,7 @@ describe("a KubeSchedulerConfiguration's plugins", () => {
         VolumeBinding: "0",
         PodTopologySpread: "0",
         InterPodAffinity: "0",
-        // Nothing is left of the two that only score.
+        // BalancedAllocation remains at preScore, and ImageLocality has no extension point left.
         NodeResourcesBalancedAllocation: "0",
         ImageLocality: undefined,
       }),
@@ -150,7 +153,7 @@ describe("a KubeSchedulerConfiguration's plugins", () => {
   ];
 
   it.each(TABLE)("%s", (_what, plugins, expected) => {
-    expect(shape(`profiles:\n  - plugins:\n      ${plugins}\n`)).toEqual(expected);
+    expect(pluginSummary(`profiles:\n  - plugins:\n      ${plugins}\n`)).toEqual(expected);
   });
 });
 
@@ -269,7 +272,7 @@ describe("a KubeSchedulerConfiguration's arguments", () => {
 });
 
 describe("a KubeSchedulerConfiguration's other fields", () => {
-  it("are the defaults of kube-scheduler where they are left out, or 0 for the client's limits", () => {
+  it("use kube-scheduler's defaults if they are omitted, or if the client's limits are 0", () => {
     const { configuration } = read("clientConnection: { qps: 0, burst: 0 }\n");
     expect(configuration).toMatchObject({
       clientConnection: { qps: 50, burst: 100 },
@@ -283,7 +286,7 @@ describe("a KubeSchedulerConfiguration's other fields", () => {
     });
   });
 
-  it("are read; a profile's percentageOfNodesToScore wins over that of all", () => {
+  it("are read, and a profile's percentageOfNodesToScore overrides the global one", () => {
     const { configuration, shown } = read(`
 percentageOfNodesToScore: 40
 podInitialBackoffSeconds: 2
@@ -310,7 +313,7 @@ profiles:
   });
 });
 
-describe("a mistake in a KubeSchedulerConfiguration", () => {
+describe("an error in a KubeSchedulerConfiguration", () => {
   it.each([
     [
       "an unknown plugin, enabled and disabled",
@@ -458,7 +461,7 @@ describe("a mistake in a KubeSchedulerConfiguration", () => {
   });
 });
 
-it("has one queue sort plugin: another one takes PrioritySort's place", () => {
+it("replaces PrioritySort if another queue sort plugin is enabled", () => {
   const body = "profiles:\n  - plugins: { multiPoint: { enabled: [{ name: Coscheduling }] } }\n";
   const { shown, configuration } = read(body);
   expect(shown).toEqual([]);

@@ -9,12 +9,12 @@ import { shippedScenarios } from "../../tools/digests/cases.mjs";
 import { generateOpenbSample } from "../../tools/generators/openb-sample.js";
 
 const NAMES = shippedScenarios("./");
-const WARNED: Readonly<Record<string, readonly string[]>> = {
+const EXPECTED_WARNINGS: Readonly<Record<string, readonly string[]>> = {
   "late-service": ["its containers have no STOCK_SERVICE_HOST until they are started anew"],
 };
 
 describe("the shipped scenarios", () => {
-  it("are at least the six that the project promises", () => {
+  it("include the six core scenarios", () => {
     expect(NAMES).toEqual(
       expect.arrayContaining([
         "etcd-quorum-loss",
@@ -36,17 +36,17 @@ describe("the shipped scenarios", () => {
       expect(question).toMatch(/^# Question: [^?]*\?/);
     });
 
-    it("is named after its folder and compiles without a warning but those that it is about", () => {
+    it("is named after its folder and compiles with only the expected warnings", () => {
       const messages = compiled.problems.list().map((problem) => formatProblem(problem));
-      expect(messages).toEqual((WARNED[name] ?? []).map((text) => expect.stringContaining(text)));
+      expect(messages).toEqual((EXPECTED_WARNINGS[name] ?? []).map((text) => expect.stringContaining(text)));
       expect(compiled.study?.model.name).toBe(name);
     });
 
-    it("is plain data that a worker can be handed", () => {
+    it("is plain data that can be sent to a worker", () => {
       expect(structuredClone(compiled.study)).toEqual(compiled.study);
     });
 
-    it("compiles to the same study twice", () => {
+    it("compiles deterministically", () => {
       expect(loadScenario(file, fileSource()).study).toEqual(compiled.study);
     });
   });
@@ -70,7 +70,7 @@ describe.each(
   });
 });
 
-describe("the flagship", () => {
+describe("the production-centre-lost scenario", () => {
   const { study } = loadScenario("scenarios/production-centre-lost/scenario.yaml", fileSource());
 
   it("has three centres over two sites, five etcd members, four policies and eight replications", () => {
@@ -96,7 +96,7 @@ describe("the flagship", () => {
     expect(study?.replications).toBe(8);
   });
 
-  it("loses production at a set time and gets it back before the horizon", () => {
+  it("loses the production centre at a fixed time and repairs it before the horizon", () => {
     expect(study?.model.failures).toEqual([
       {
         name: "production-dark",
@@ -110,7 +110,7 @@ describe("the flagship", () => {
 });
 
 describe("the GPU scenario", () => {
-  it("ships a sample that this project generates", () => {
+  it("ships a sample trace that matches the generator's output", () => {
     const { nodeList, podList } = generateOpenbSample(
       { nodes: 60, pods: 470, spanSeconds: 3600 },
       new RandomStreams("openb-sample"),
@@ -120,7 +120,7 @@ describe("the GPU scenario", () => {
     expect(readFileSync(`${folder}/openb_pod_list_default.csv`, "utf8")).toBe(podList);
   });
 
-  it("takes the files of another folder when told to", () => {
+  it("reads the trace files from tracesFolder if it is set", () => {
     const other = loadScenario("scenarios/gpu-packing/scenario.yaml", fileSource(), {
       tracesFolder: "elsewhere",
     });
@@ -133,9 +133,9 @@ describe("the GPU scenario", () => {
   });
 
   const traces = "../shared/traces/openb-2023";
-  const there = fileSource().list(traces) !== undefined;
-  it.skipIf(!there)(
-    there ? "takes the real trace whole" : `takes the real trace whole (skipped: ${traces} is not there)`,
+  const hasTraces = fileSource().list(traces) !== undefined;
+  it.skipIf(!hasTraces)(
+    hasTraces ? "takes the real trace whole" : `takes the real trace whole (skipped: ${traces} is not there)`,
     () => {
       const { study, problems } = loadScenario("scenarios/gpu-packing/scenario.yaml", fileSource(), {
         tracesFolder: traces,

@@ -1,4 +1,4 @@
-/** A small scenario in memory, and what becomes of it when a line is changed. */
+/** A small in-memory scenario, and helpers that compile edited copies of it. */
 
 import type { FileSource } from "../../src/kube/read/files.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
@@ -73,7 +73,7 @@ spec:
   ports: [{ port: 80 }]
 `;
 
-/** Files in memory; folders are what their paths imply. */
+/** An in-memory file source. Folders are implied by the file paths. */
 export function memory(files: Readonly<Record<string, string>>): FileSource {
   return {
     readFile: (path) => files[path],
@@ -87,7 +87,10 @@ export function memory(files: Readonly<Record<string, string>>): FileSource {
   };
 }
 
-/** The small scenario with `from` replaced by `to` (once; it has to be there), and other files besides. */
+/**
+ * Compiles the small scenario with the first occurrence of `from` replaced by `to`, and with additional
+ * files. Throws if `from` does not occur.
+ */
 export function edited(
   from: string,
   to: string,
@@ -103,7 +106,7 @@ export function edited(
   );
 }
 
-/** Problems as a user reads them. */
+/** Returns the problems as they are shown to the user. */
 export function messages(compiled: CompiledScenario): string[] {
   return compiled.problems.list().map(formatProblem);
 }

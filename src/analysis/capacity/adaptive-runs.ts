@@ -1,6 +1,6 @@
 /** Evaluates objectives on a scenario's replications, and adds replications while the result is undecided. */
 
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import type { Objective } from "../../scenario/objectives.js";
 import {
   type ExperimentOptions,
@@ -28,7 +28,7 @@ const REPLICATIONS_MAX = 5_000;
  * objective's bound and its half-width is more than that fraction of its midpoint.
  */
 export async function runUntilDecided(
-  compiled: StudyModel,
+  compiled: ScenarioModel,
   objectives: readonly Objective[],
   until: number | undefined,
   options: ExperimentOptions,
@@ -48,7 +48,7 @@ export async function runUntilDecided(
 /** Runs only the replications of `study` that `result` lacks. */
 async function extended(
   result: ExperimentResult,
-  study: StudyModel,
+  study: ScenarioModel,
   { onProgress, repeatCommand, ...pool }: ExperimentOptions,
 ): Promise<ExperimentResult> {
   let finished = result.outcomes.length;

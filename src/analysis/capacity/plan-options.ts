@@ -1,6 +1,6 @@
 /** What `planCapacity` takes, and how it reports its progress. */
 
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { ScenarioOptions } from "../input/options.js";
 import type { ExperimentOptions, FailedScenarioRun } from "../runner/experiment.js";
@@ -37,7 +37,7 @@ export interface PlanOptions extends ScenarioOptions {
 export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "signal"> {
   readonly onWarning?: (line: string) => void;
   /** Called once before the search over a single pool starts. */
-  readonly onSearch?: (range: PlanRange, study: StudyModel) => void;
+  readonly onSearch?: (range: PlanRange, study: ScenarioModel) => void;
   /** Called when a node count of a single pool has been evaluated. */
   readonly onEvaluated?: (evaluation: Evaluation) => void;
   /** Called before each batch of simulations; it may return a callback for that batch's progress. */

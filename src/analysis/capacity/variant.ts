@@ -2,7 +2,7 @@
  * Derives the scenarios that a plan simulates: with other node counts, and with one loss in place of the
  * scenario's failures.
  */
-import type { PlanWritten, Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { PlanInput, Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
 import type { Counts } from "./plan-cluster.js";
 import type { Loss } from "./survivals.js";
@@ -38,7 +38,7 @@ export function withCounts(scenario: Scenario, counts: Counts): Scenario {
   return { ...scenario, spec: { ...spec, topology: { ...spec.topology, sites } } };
 }
 
-export function machineOf(plan: PlanWritten | undefined, pool: string) {
+export function machineOf(plan: PlanInput | undefined, pool: string) {
   return plan?.machines?.[plan.pools?.[pool]?.machine ?? ""];
 }
 

@@ -6,7 +6,7 @@ import { basename } from "node:path";
 import { present } from "../../base/assert.js";
 import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import type { LayoutsView, LayoutView } from "../../report/layouts-view.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { BadInput } from "../input/bad-input.js";
@@ -76,7 +76,7 @@ export async function openLayoutsExperiment(
 ): Promise<Experiment<LayoutsDetails, Setup, LayoutRun>> {
   const opened: OpenedScenario[] = [];
   for (const file of files) opened.push(await openScenario(file, options, "first"));
-  const scenarios: StudyModel[] = [];
+  const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
   for (const layout of opened) {
     const { study, objectives } = await compileStudy(layout, options.nodes);
@@ -126,7 +126,7 @@ export async function openLayoutsExperiment(
   };
 }
 
-function checkLayouts(files: readonly string[], scenarios: readonly StudyModel[]): void {
+function checkLayouts(files: readonly string[], scenarios: readonly ScenarioModel[]): void {
   const names = scenarios.map(({ model }) => model.name);
   const twice = names.find((name, index) => names.indexOf(name) !== index);
   if (twice !== undefined) {
@@ -139,7 +139,7 @@ function checkLayouts(files: readonly string[], scenarios: readonly StudyModel[]
 }
 
 function layoutsPlan(
-  scenarios: readonly StudyModel[],
+  scenarios: readonly ScenarioModel[],
   variants: readonly LayoutVariant[],
 ): RunPlan<Kind, LayoutRun> {
   const lookUp = (variant: number) => {

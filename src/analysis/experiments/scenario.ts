@@ -1,9 +1,9 @@
 /** One scenario under one or more policies: what `run` and `compare` do with a Scenario, or with one variant of a Study. */
 import { VERSION } from "../../base/version.js";
-import type { Model, StudyModel } from "../../cluster/model.js";
+import type { Model, ScenarioModel } from "../../cluster/model.js";
 import type { StudyResult } from "../../report/result.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
-import { STUDY_DEFAULTS } from "../../scenario/defaults.js";
+import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { BadInput } from "../input/bad-input.js";
 import {
@@ -43,7 +43,7 @@ export interface ScenarioDetails {
 }
 
 interface Setup {
-  readonly scenario: StudyModel;
+  readonly scenario: ScenarioModel;
   readonly question: string;
   readonly objectives: readonly Objective[];
   readonly inputs: StudyInputs;
@@ -88,7 +88,7 @@ export async function openScenarioExperiment(
       ? await openScenario(file, options, defaultPolicies)
       : await openVariant(file, variant, options);
   const replications =
-    options.replications ?? opened.parsed.scenario.spec.replications ?? STUDY_DEFAULTS.replications;
+    options.replications ?? opened.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
   expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
   const { study, objectives, warnings } = await compileStudy(opened, nodes);
   const scenario = withSelection(study, options);
@@ -122,7 +122,10 @@ export async function openScenarioExperiment(
 }
 
 /** Applies `--replication` and `--events`. */
-function withSelection(scenario: StudyModel, { replication, events }: ExperimentInputOptions): StudyModel {
+function withSelection(
+  scenario: ScenarioModel,
+  { replication, events }: ExperimentInputOptions,
+): ScenarioModel {
   const eventsOf = events === undefined ? undefined : (replication ?? events);
   if (replication === undefined && eventsOf !== undefined && eventsOf >= scenario.replications) {
     const last = scenario.replications - 1;

@@ -3,7 +3,7 @@ import type { MetricValue } from "../../base/metrics/replication.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../input/open-study.js";
 import type { ScenarioOptions } from "../input/options.js";
 import { policyFiles, variantInputs } from "../input/provenance.js";
@@ -101,7 +101,7 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
   /** The warm-up of each variant, known from MSER-5 or from the moment the variant is compiled. */
   const warmUpsUs = new Map<number, number>();
   const warmUpUs = (variant: number): number => warmUpsUs.get(variant) ?? 0;
-  const scenarioOf = (variant: number): StudyModel => {
+  const scenarioOf = (variant: number): ScenarioModel => {
     const scenario = studyOf(variant);
     if (!warmUpsUs.has(variant)) warmUpsUs.set(variant, scenario.model.warmUpUs);
     return { ...scenario, model: { ...scenario.model, warmUpUs: warmUpUs(variant) } };

@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { generateScenario, SCENARIO_FILE } from "../../scenario/init/first-scenario.js";
-import { servedServices } from "../../scenario/init/scenario.js";
+import { generateScenario, SCENARIO_FILE } from "../../scenario/init/generate.js";
+import { servicesWithPods } from "../../scenario/init/scenario.js";
 import type { TrialOptions } from "../../scenario/init/trial.js";
 import { BadInput } from "../input/bad-input.js";
 import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
@@ -43,12 +43,12 @@ export async function initScenario(
   });
   if ("mistakes" in generated) throw new BadInput(generated.mistakes);
   const { files, source, scenario } = generated;
-  const { pools = [], zones = [] } = scenario.estate ?? {};
+  const { pools = [], zones = [] } = scenario.layout ?? {};
   return {
     paths: writeFiles(out, files),
     nodes: zones.length * pools.reduce((sum, { count }) => sum + count, 0),
     zones: scenario.zones.length,
     objects: source.objects.length,
-    services: servedServices(source.objects).length,
+    services: servicesWithPods(source.objects).length,
   };
 }

@@ -5,7 +5,7 @@
 
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
 import { type CompiledScenario, compile, loadScenario } from "../../scenario/compile/compile.js";
@@ -38,7 +38,7 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
 }
 
 export interface CompiledStudy {
-  readonly study: StudyModel;
+  readonly study: ScenarioModel;
   readonly objectives: CompiledScenario["objectives"];
   readonly plan: CompiledScenario["plan"];
   /** Formatted for the user. */
@@ -159,7 +159,7 @@ export function checkPool(parsed: ScenarioFile, pool: string, option: string, pr
 }
 
 /** Checks the horizon against the warm-up after the options have been applied. */
-function checkTimes({ model }: StudyModel, problems: Problems): void {
+function checkTimes({ model }: ScenarioModel, problems: Problems): void {
   if (model.warmUpUs < model.horizonUs) return;
   const message = `expected more than the warm-up of ${formatDuration(model.warmUpUs)} (--warm-up makes it shorter), got ${formatDuration(model.horizonUs)}`;
   problems.addFileError("--horizon", message);

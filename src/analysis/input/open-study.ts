@@ -4,16 +4,16 @@
  */
 import { extname } from "node:path";
 import { parseDuration, SECOND } from "../../base/units/time.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
 import { compileObjectives } from "../../scenario/objectives.js";
-import { Once } from "../../scenario/once.js";
 import { pathBeside } from "../../scenario/paths.js";
 import { questionOf } from "../../scenario/question.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { addProblem } from "../../scenario/shape.js";
 import { atStudy, parseStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
+import { UniqueProblems } from "../../scenario/unique-problems.js";
 import type { StoppingRule, StudyPlan } from "../experiments/study-plan.js";
 import { BadInput, stopOnErrors } from "./bad-input.js";
 import { recorded, userFiles } from "./files.js";
@@ -26,7 +26,7 @@ export interface OpenedStudy {
   readonly study: StudyFile;
   readonly plan: StudyPlan;
   /** Compiles a variant. Only the most recent one is cached. */
-  readonly studyOf: (variant: number) => StudyModel;
+  readonly studyOf: (variant: number) => ScenarioModel;
   readonly policies: readonly ChosenPolicy[];
   readonly files: ReturnType<typeof recorded>;
   readonly warnings: readonly string[];
@@ -69,13 +69,13 @@ export async function checkStudy(
   file: string,
   options: ScenarioOptions,
   from: FileSource,
-): Promise<ReadStudy & { readonly first?: StudyModel }> {
+): Promise<ReadStudy & { readonly first?: ScenarioModel }> {
   const read = await readStudy(file, from);
   const { study, policies, problems } = read;
   if (study === undefined) return read;
   const own = optionsOf(study, options);
-  const once = new Once(problems);
-  let first: StudyModel | undefined;
+  const once = new UniqueProblems(problems);
+  let first: ScenarioModel | undefined;
   for (const variant of study.variants.keys()) {
     const found = new Problems();
     const compiled = compileVariant(study, variant, policies, own, from, found);
@@ -163,7 +163,7 @@ function compileVariant(
   options: ScenarioOptions,
   from: FileSource,
   problems: Problems,
-): StudyModel | undefined {
+): ScenarioModel | undefined {
   const settings = study.variants[variant];
   if (settings === undefined) return undefined;
   const parsed = variantScenario(study, settings, problems);
@@ -187,7 +187,7 @@ function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOp
 
 function planOf(
   { written, axes }: StudyFile,
-  { model, policies }: StudyModel,
+  { model, policies }: ScenarioModel,
   options: ScenarioOptions,
   question: string,
 ): StudyPlan {

@@ -3,21 +3,21 @@
  * configuration.
  */
 import { basename, dirname, extname, isAbsolute, relative } from "node:path";
-import type { PolicyModel, StudyModel } from "../../cluster/model.js";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
 import { POLICY_REGISTRY, registryWith } from "../../policies/registry.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
-import type { PolicyWritten } from "../../scenario/schema/scenario.js";
+import type { PolicyInput } from "../../scenario/schema/scenario.js";
 
 export interface ChosenPolicy {
   readonly name: string;
   /** What the user wrote, for the command that repeats a run. */
   readonly argument: string;
   /** The entry to add to the scenario's policies. It is undefined if the scenario already has the policy. */
-  readonly written?: PolicyWritten;
+  readonly written?: PolicyInput;
 }
 
 const CODE = [".ts", ".mts", ".js", ".mjs"];
@@ -99,7 +99,7 @@ async function nameInFile(file: string, problems: Problems): Promise<string | un
 /**
  * Loads the scenario's policy files as the workers will, so that their errors are found before anything runs.
  */
-export async function checkPolicyFiles(study: StudyModel, problems: Problems): Promise<void> {
+export async function checkPolicyFiles(study: ScenarioModel, problems: Problems): Promise<void> {
   for (const policy of study.policies) {
     if (policy.file === undefined) continue;
     try {

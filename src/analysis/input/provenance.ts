@@ -6,7 +6,7 @@ import { statSync } from "node:fs";
 import { dirname, isAbsolute, relative } from "node:path";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
-import type { PolicyModel, StudyModel } from "../../cluster/model.js";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model.js";
 import { candidatePaths, chunksOf, type FileSource } from "../../kube/read/files.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
@@ -18,7 +18,11 @@ import type { ExperimentInputOptions } from "./options.js";
 export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes">;
 
 /** The inputs of a compiled scenario. Its files are read again to hash them. */
-export function studyInputs(opened: OpenedScenario, study: StudyModel, selection: RunSelection): StudyInputs {
+export function studyInputs(
+  opened: OpenedScenario,
+  study: ScenarioModel,
+  selection: RunSelection,
+): StudyInputs {
   const { parsed, read, from, hashes } = opened;
   const relativePath = (path: string): string =>
     pathFrom(dirname(opened.variantOf?.file ?? parsed.file), path);
@@ -58,7 +62,7 @@ export function variantInputs(
   file: string,
   options: Readonly<Record<string, string | undefined>>,
   { from, read }: ReturnType<typeof recorded>,
-  model: StudyModel,
+  model: ScenarioModel,
 ): StudyInputs {
   const relativePath = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
@@ -73,7 +77,7 @@ export function variantInputs(
 }
 
 /** The paths of the user's policy files. */
-export function policyFiles({ policies }: StudyModel): string[] {
+export function policyFiles({ policies }: ScenarioModel): string[] {
   return policies.flatMap(({ file }) => (file === undefined ? [] : [file]));
 }
 

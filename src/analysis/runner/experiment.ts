@@ -1,6 +1,6 @@
 /** Runs one scenario under its policies and summarises the results in memory. */
 import type { CompactRun, Replication } from "../../base/metrics/replication.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
 import { type RunnerOptions, type RunPlan, runPlan } from "./runner.js";
 import { planRuns, type RunIndex, type RunOutcome } from "./runs.js";
@@ -70,7 +70,7 @@ export type ResultFigures = ExperimentResult<CompactRun>;
 
 /** Runs every replication of every policy. Failed runs are listed in the result and do not reject the promise. */
 export async function runExperiment(
-  scenario: StudyModel,
+  scenario: ScenarioModel,
   options: ExperimentOptions,
 ): Promise<ExperimentResult> {
   const { onProgress, repeatCommand, ...runner } = options;
@@ -85,7 +85,7 @@ export async function runExperiment(
 
 /** Runs the given runs of a scenario and returns their outcomes in the same order. */
 export async function runScenario(
-  scenario: StudyModel,
+  scenario: ScenarioModel,
   runs: readonly RunIndex[],
   { onOutcome, ...runner }: RunnerOptions & { readonly onOutcome?: (outcome: ScenarioOutcome) => void },
 ): Promise<ScenarioOutcome[]> {
@@ -99,7 +99,7 @@ export async function runScenario(
 
 /** A scenario is an experiment with one variant. */
 export function scenarioPlan<Run>(
-  scenario: StudyModel,
+  scenario: ScenarioModel,
   runs: readonly RunIndex[],
   keep: (run: Replication, index: RunIndex) => Run,
 ): RunPlan<"cluster", Run> {
@@ -126,7 +126,7 @@ export function scenarioOutcome<Run>(run: RunOutcome<Run>): ScenarioOutcome<Run>
 
 /** Summarises outcomes that are in table order. */
 export function resultOf<Run extends CompactRun>(
-  scenario: StudyModel,
+  scenario: ScenarioModel,
   outcomes: readonly ScenarioOutcome<Run>[],
   repeatCommand: (run: NamedRun) => string = describeRun,
 ): ExperimentResult<Run> {
@@ -153,7 +153,7 @@ export function resultOf<Run extends CompactRun>(
 }
 
 export function failedScenarioRun(
-  { policies, model }: StudyModel,
+  { policies, model }: ScenarioModel,
   { policyIndex, replication }: RunIndex,
   error: string,
   repeatCommand: (run: NamedRun) => string,

@@ -1,6 +1,6 @@
 import { present } from "../../base/assert.js";
 import type { Replication } from "../../base/metrics/replication.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import { simulate } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
@@ -8,7 +8,7 @@ import type { RunIndex } from "./runs.js";
 
 /** Loads the policy's file, if it has one, and simulates one replication of the scenario. */
 export async function simulateCluster(
-  scenario: StudyModel,
+  scenario: ScenarioModel,
   { policyIndex, replication }: RunIndex,
 ): Promise<Replication> {
   const policy = present(scenario.policies[policyIndex], `the scenario has policy ${policyIndex}`);

@@ -4,7 +4,7 @@
  */
 import { assert, present } from "../../base/assert.js";
 import type { MetricValue, Replication } from "../../base/metrics/replication.js";
-import type { Model, StudyModel } from "../../cluster/model.js";
+import type { Model, ScenarioModel } from "../../cluster/model.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import type { CommitLatency } from "./commit-latency.js";
@@ -12,8 +12,8 @@ import type { RunIndex } from "./runs.js";
 
 /** One variant, as plain data that can be sent to a worker. */
 type AnySimulation =
-  | ({ readonly kind: "cluster" } & StudyModel)
-  | ({ readonly kind: "clusterSummary"; readonly seriesColumn?: string } & StudyModel)
+  | ({ readonly kind: "cluster" } & ScenarioModel)
+  | ({ readonly kind: "clusterSummary"; readonly seriesColumn?: string } & ScenarioModel)
   /** `study` holds only the variant to run. */
   | { readonly kind: "etcd"; readonly study: EtcdStudyModel }
   | { readonly kind: "commitLatency"; readonly model: Model };

@@ -5,7 +5,7 @@
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import { Cluster } from "../../cluster/cluster.js";
-import type { Model, PolicyModel, StudyModel } from "../../cluster/model.js";
+import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model.js";
 import type { PodRecord } from "../../cluster/store/records.js";
 import { modelForPolicy } from "../../cluster/under-policy.js";
 import { RandomStreams } from "../../engine/random.js";
@@ -42,7 +42,7 @@ export interface Divergence {
 
 /** Simulates one replication under the first two policies. Returns undefined if they never differ. */
 export async function firstDivergence(
-  study: StudyModel,
+  study: ScenarioModel,
   replication: number,
 ): Promise<Divergence | undefined> {
   const policies = study.policies.slice(0, 2);
@@ -83,7 +83,7 @@ class PolicyRun {
   readonly #registry: ReturnType<typeof registryWith>;
 
   constructor(
-    { model }: StudyModel,
+    { model }: ScenarioModel,
     policy: PolicyModel,
     replication: number,
     registry: ReturnType<typeof registryWith>,

@@ -4,10 +4,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { present } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { Objective } from "../../scenario/objectives.js";
-import { failuresOf } from "../../scenario/schema/failures.js";
+import { parseFailures } from "../../scenario/schema/failures.js";
 import { BadInput } from "../input/bad-input.js";
 import { compileOpened, compileStudy, type OpenedScenario, openScenario } from "../input/open-scenario.js";
 import type { ScenarioOptions } from "../input/options.js";
@@ -128,9 +128,9 @@ async function runSchedules(
   });
 }
 
-function withFailures(opened: OpenedScenario, failures: Schedule): StudyModel {
+function withFailures(opened: OpenedScenario, failures: Schedule): ScenarioModel {
   const { scenario } = opened.parsed;
-  const spec = { ...scenario.spec, failures: failuresOf(failures) };
+  const spec = { ...scenario.spec, failures: parseFailures(failures) };
   const parsed = { ...opened.parsed, scenario: { ...scenario, spec } };
   const problems = new Problems();
   const compiled = compileOpened({ ...opened, parsed }, [], problems);
@@ -138,7 +138,7 @@ function withFailures(opened: OpenedScenario, failures: Schedule): StudyModel {
   return compiled.study;
 }
 
-function targetsOf({ topology, controlPlane }: StudyModel["model"]): FailureTargets {
+function targetsOf({ topology, controlPlane }: ScenarioModel["model"]): FailureTargets {
   const { centres, racks, nodes } = topology;
   const centreOf = (id: number): string => centres[id]?.name ?? "";
   return {

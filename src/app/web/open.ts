@@ -4,7 +4,7 @@ import { declaredKind } from "../../analysis/input/file-kind.js";
 import { type ExperimentResult, runExperiment } from "../../analysis/runner/experiment.js";
 import { decodeText } from "../../base/units/text.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
-import { generateScenario, SCENARIO_FILE } from "../../scenario/init/first-scenario.js";
+import { generateScenario, SCENARIO_FILE } from "../../scenario/init/generate.js";
 import { scenarioName } from "../../scenario/init/name.js";
 import type { EngineReply, GivenFile, Opened } from "./messages.js";
 

@@ -4,7 +4,7 @@ import { nodePlaces, studyResultOf } from "../../analysis/results/report-input.j
 import { runExperiment } from "../../analysis/runner/experiment.js";
 import { evaluateObjectives } from "../../analysis/runner/objectives.js";
 import { formatDuration, parseDuration, SECOND } from "../../base/units/time.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { formatProblem } from "../../kube/read/problems.js";
@@ -75,7 +75,7 @@ export async function runFolder(
 
 export interface CompiledRun {
   /** Of the policies that were chosen. */
-  readonly study: StudyModel;
+  readonly study: ScenarioModel;
   readonly loaded: ReturnType<typeof loadScenario>;
   readonly scenario: ScenarioFile;
   /** Names of all policies of the scenario. */
@@ -108,7 +108,7 @@ function mistaken(line: string): Mistaken {
   return { kind: "mistakes", lines: [line] };
 }
 
-function chosen(study: StudyModel, { policy }: RunChoice): StudyModel {
+function chosen(study: ScenarioModel, { policy }: RunChoice): ScenarioModel {
   const [first] = study.policies;
   const named = study.policies.filter(({ name }) => name === policy);
   const alone = named.length > 0 || first === undefined ? named : [first];
@@ -116,7 +116,7 @@ function chosen(study: StudyModel, { policy }: RunChoice): StudyModel {
   return { ...study, policies: policy === "*" ? study.policies : alone, eventsOf: 0 };
 }
 
-function mistakeIn({ model, policies }: StudyModel): string | undefined {
+function mistakeIn({ model, policies }: ScenarioModel): string | undefined {
   const own = policies.find(({ file }) => file !== undefined);
   if (own !== undefined)
     return `policy ${own.name} is a program of its own, which runs on the command line only: npx seatrial run`;
@@ -124,7 +124,7 @@ function mistakeIn({ model, policies }: StudyModel): string | undefined {
   return `expected a run longer than its warm-up of ${formatDuration(model.warmUpUs)}, got ${formatDuration(model.horizonUs)}`;
 }
 
-function changeableOf({ scenario: { scenario }, loaded }: CompiledRun, { model }: StudyModel): Changeable {
+function changeableOf({ scenario: { scenario }, loaded }: CompiledRun, { model }: ScenarioModel): Changeable {
   const models = new Map<string, string>();
   for (const { name, centre, pool, joinsAtUs } of model.topology.nodes) {
     const key = `${centre}/${pool}`;

@@ -3,12 +3,12 @@
 import type { Evaluation } from "../../analysis/capacity/bisection.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
 import { counted } from "../../base/text-table.js";
-import type { StudyModel } from "../../cluster/model.js";
+import type { ScenarioModel } from "../../cluster/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 
 export function searchHeading(
   { pool, min, max }: PlanRange,
-  { model, policies, replications }: StudyModel,
+  { model, policies, replications }: ScenarioModel,
 ): string {
   return `${model.name}: searching for the fewest nodes in ${pool}, from ${min} to ${max}, policy ${policies[0]?.name}, ${counted(replications, "replication")}`;
 }

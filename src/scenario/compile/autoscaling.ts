@@ -1,4 +1,4 @@
-/** The autoscalers of a scenario and of its manifests; undefined where nothing can scale. */
+/** Compiles the autoscalers of a scenario and its manifests. Returns undefined if nothing can scale. */
 
 import { SCALE_DOWN_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
 import { SCALE_UP_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
@@ -15,12 +15,12 @@ import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { withDefaults } from "../fields.js";
-import { durationUs, shareOf, variateUs } from "../scalars.js";
+import { durationUs, fractionOf, variateUs } from "../scalars.js";
 import {
+  AUTOSCALER_SPECIFIC_FIELDS,
   AUTOSCALING_DEFAULTS,
-  type AutoscalingWritten,
+  type AutoscalingInput,
   NODE_DEFAULTS,
-  OWN_NODE_FIELDS,
 } from "../schema/autoscaling.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, placeBelow } from "../shape.js";
@@ -33,12 +33,12 @@ export function compileAutoscaling(
   topology: Topology,
   context: ObjectContext,
 ): AutoscalingModel | undefined {
-  const written = spec.autoscaling ?? {};
-  const horizontal = compileHorizontal(written, load, objects, context);
+  const input = spec.autoscaling ?? {};
+  const horizontal = compileHorizontal(input, load, objects, context);
   const nodes = compileNodes(spec, topology, context);
-  const vertical = written.vertical === true && load !== undefined;
+  const vertical = input.vertical === true && load !== undefined;
   if (horizontal === undefined && nodes === undefined && !vertical) return undefined;
-  const resolutionUs = durationUs(written.metricsResolution ?? AUTOSCALING_DEFAULTS.resolution);
+  const resolutionUs = durationUs(input.metricsResolution ?? AUTOSCALING_DEFAULTS.resolution);
   return {
     resolutionUs,
     vertical,
@@ -48,23 +48,23 @@ export function compileAutoscaling(
 }
 
 function compileHorizontal(
-  { horizontal = {}, metrics = [] }: AutoscalingWritten,
+  { horizontal = {}, metrics = [] }: AutoscalingInput,
   load: LoadModel | undefined,
   { objects }: ScenarioObjects,
   context: ObjectContext,
 ): HorizontalModel | undefined {
   const found = objects.filter((object) => object.kind === "HorizontalPodAutoscaler");
-  const autoscalers = found.filter((one) => canScale(one, load, context));
+  const autoscalers = found.filter((one) => checkHasLoad(one, load, context));
   if (load === undefined || autoscalers.length === 0) return undefined;
-  const { enabled = true, ...own } = horizontal;
+  const { enabled = true, ...given } = horizontal;
   const { resolution: _, ...defaults } = AUTOSCALING_DEFAULTS;
-  const flags = withDefaults(defaults, own);
+  const flags = withDefaults(defaults, given);
   return {
     enabled,
     autoscalers,
     flags: {
       downscaleStabilizationUs: durationUs(flags.downscaleStabilization),
-      tolerance: shareOf(flags.tolerance),
+      tolerance: fractionOf(flags.tolerance),
       cpuInitializationPeriodUs: durationUs(flags.cpuInitializationPeriod),
       initialReadinessDelayUs: durationUs(flags.initialReadinessDelay),
       scaleToZero: context.scaleToZero === true,
@@ -76,8 +76,11 @@ function compileHorizontal(
   };
 }
 
-/** Without a cost of requests nobody uses anything, and without a use nothing scales: worth a word. */
-function canScale(
+/**
+ * Returns true if the target has a request cost. Otherwise it warns, because the target's pods report no
+ * usage and the autoscaler has no metrics to act on.
+ */
+function checkHasLoad(
   { metadata, spec }: HorizontalPodAutoscaler,
   load: LoadModel | undefined,
   { place, problems }: ObjectContext,
@@ -95,11 +98,11 @@ function compileNodes(
   topology: Topology,
   context: ObjectContext,
 ): NodeAutoscalingModel | undefined {
-  const written = spec.autoscaling?.nodes;
+  const input = spec.autoscaling?.nodes;
   const pools = poolsOf(spec);
-  const grouped = pools.filter(({ pool }) => pool.min !== undefined || pool.max !== undefined);
-  checkPools(grouped, written !== undefined, spec, context);
-  if (written === undefined && pools.every(({ pool }) => (pool.price ?? 0) === 0)) return undefined;
+  const scalablePools = pools.filter(({ pool }) => pool.min !== undefined || pool.max !== undefined);
+  checkPools(scalablePools, input !== undefined, spec, context);
+  if (input === undefined && pools.every(({ pool }) => (pool.price ?? 0) === 0)) return undefined;
   return {
     groups: pools.map(({ centre, pool }): NodeGroupModel => {
       const centreId = topology.centres.find(({ name }) => name === centre)?.id ?? -1;
@@ -115,15 +118,15 @@ function compileNodes(
         price: pool.price ?? 0,
       };
     }),
-    provisioningUs: variateUs(written?.provisioning ?? NODE_DEFAULTS.provisioning),
-    ...(written === undefined
+    provisioningUs: variateUs(input?.provisioning ?? NODE_DEFAULTS.provisioning),
+    ...(input === undefined
       ? {}
-      : { autoscaler: written.by === "karpenter" ? karpenterOf(written) : autoscalerOf(written) }),
+      : { autoscaler: input.by === "karpenter" ? karpenterOf(input) : autoscalerOf(input) }),
   };
 }
 
-type NodesWritten = NonNullable<AutoscalingWritten["nodes"]>;
-type PoolWritten = ReturnType<typeof poolsOf>[number];
+type NodesInput = NonNullable<AutoscalingInput["nodes"]>;
+type PoolInput = ReturnType<typeof poolsOf>[number];
 
 function poolsOf({ topology }: ScenarioSpec) {
   return (topology?.sites ?? []).flatMap((site, s) =>
@@ -136,48 +139,53 @@ function poolsOf({ topology }: ScenarioSpec) {
 }
 
 function checkPools(
-  grouped: readonly PoolWritten[],
-  isScaled: boolean,
+  scalablePools: readonly PoolInput[],
+  hasAutoscaler: boolean,
   spec: ScenarioSpec,
   { place, problems }: ObjectContext,
 ): void {
-  for (const { pool, at } of grouped) {
-    const where = placeBelow(place, ...at);
+  for (const { pool, at } of scalablePools) {
+    const poolPlace = placeBelow(place, ...at);
     const { count, min = count, max = count } = pool;
     if (min > count)
       addProblem(
-        where,
+        poolPlace,
         ["min"],
         { message: `expected at most count, which is ${count}`, value: min },
         problems,
       );
     if (max < count)
       addProblem(
-        where,
+        poolPlace,
         ["max"],
         { message: `expected at least count, which is ${count}`, value: max },
         problems,
       );
-    if (!isScaled) {
+    if (!hasAutoscaler) {
       const message = "no autoscaler orders or gives back nodes: see spec.autoscaling.nodes";
-      addProblem(where, [pool.max === undefined ? "min" : "max"], { message, severity: "warning" }, problems);
+      addProblem(
+        poolPlace,
+        [pool.max === undefined ? "min" : "max"],
+        { message, severity: "warning" },
+        problems,
+      );
     }
   }
-  if (!isScaled) return;
-  if (grouped.length === 0) {
+  if (!hasAutoscaler) return;
+  if (scalablePools.length === 0) {
     const message = "expected a node pool with min or max, which an autoscaler can change";
     addProblem(place, ["autoscaling", "nodes"], { message }, problems);
   }
-  const { by = "cluster-autoscaler", ...own } = spec.autoscaling?.nodes ?? {};
+  const { by = "cluster-autoscaler", ...given } = spec.autoscaling?.nodes ?? {};
   const other = by === "karpenter" ? "cluster-autoscaler" : "karpenter";
-  for (const field of OWN_NODE_FIELDS[other]) {
-    if (!(field in own)) continue;
+  for (const field of AUTOSCALER_SPECIFIC_FIELDS[other]) {
+    if (!(field in given)) continue;
     const message = `expected by: ${other} beside it, which alone knows it`;
     addProblem(place, ["autoscaling", "nodes", field], { message }, problems);
   }
   for (const [value, patterns] of Object.entries(spec.autoscaling?.nodes?.priorities ?? {})) {
     for (const [nth, pattern] of patterns.entries()) {
-      if (isPattern(pattern)) continue;
+      if (isValidRegExp(pattern)) continue;
       const at = ["autoscaling", "nodes", "priorities", value, nth];
       addProblem(place, at, { message: "expected a regular expression", value: pattern }, problems);
     }
@@ -188,7 +196,7 @@ function checkPools(
   }
 }
 
-function isPattern(text: string): boolean {
+function isValidRegExp(text: string): boolean {
   try {
     new RegExp(text);
     return true;
@@ -197,17 +205,17 @@ function isPattern(text: string): boolean {
   }
 }
 
-function karpenterOf({ disruption = {} }: NodesWritten): KarpenterModel {
+function karpenterOf({ disruption = {} }: NodesInput): KarpenterModel {
   return {
     by: "karpenter",
     onlyEmpty: disruption.consolidationPolicy === "WhenEmpty",
     consolidateAfterUs: durationUs(disruption.consolidateAfter ?? NODE_DEFAULTS.consolidateAfter),
-    budget: shareOf(disruption.budget ?? NODE_DEFAULTS.budget),
+    budget: fractionOf(disruption.budget ?? NODE_DEFAULTS.budget),
   };
 }
 
-function autoscalerOf(written: NodesWritten): NodeAutoscalerModel {
-  const { expander, priorities = {}, balanceSimilar, maxNodesTotal, scanInterval, scaleDown = {} } = written;
+function autoscalerOf(input: NodesInput): NodeAutoscalerModel {
+  const { expander, priorities = {}, balanceSimilar, maxNodesTotal, scanInterval, scaleDown = {} } = input;
   const down = withDefaults(NODE_DEFAULTS, scaleDown);
   return {
     by: "cluster-autoscaler",
@@ -225,7 +233,7 @@ function autoscalerOf(written: NodesWritten): NodeAutoscalerModel {
       : {
           scaleDown: {
             ...SCALE_DOWN_DEFAULTS,
-            utilizationThreshold: shareOf(down.utilizationThreshold),
+            utilizationThreshold: fractionOf(down.utilizationThreshold),
             unneededTimeUs: durationUs(down.unneededTime),
             unreadyTimeUs: durationUs(down.unreadyTime),
           },

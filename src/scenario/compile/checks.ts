@@ -1,4 +1,6 @@
-/** What can be judged of a scenario only when it has been compiled: schedulers asked for, subjects of objectives. */
+/**
+ * Checks that need the compiled model, such as whether scheduler names and the subjects of objectives exist.
+ */
 
 import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
@@ -6,42 +8,49 @@ import { namePattern } from "../../base/name-pattern.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
 import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
 import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
-import type { Model, StudyModel } from "../../cluster/model.js";
+import type { Model, ScenarioModel } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { Scenario } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
 
-/** A pod whose scheduler no profile serves waits for ever, in Kubernetes and here: worth a word. */
+/**
+ * Warns about pods whose `schedulerName` matches no profile. Such a pod stays Pending, as it does in
+ * Kubernetes.
+ */
 export function checkSchedulerNames(
   model: Model | undefined,
-  policies: StudyModel["policies"],
+  policies: ScenarioModel["policies"],
   place: Place,
   problems: Problems,
 ): void {
   if (model === undefined) return;
-  const asked = new Map<string, string>();
+  const firstUserOf = new Map<string, string>();
   for (const object of model.objects) {
     const spec = podSpecOf(object);
-    if (spec === undefined || asked.has(spec.schedulerName)) continue;
-    asked.set(spec.schedulerName, `${object.kind} ${object.metadata.namespace}/${object.metadata.name}`);
+    if (spec === undefined || firstUserOf.has(spec.schedulerName)) continue;
+    firstUserOf.set(
+      spec.schedulerName,
+      `${object.kind} ${object.metadata.namespace}/${object.metadata.name}`,
+    );
   }
   for (const { name, classes } of model.arrivals) {
     for (const { template } of classes) {
-      if (!asked.has(template.spec.schedulerName)) asked.set(template.spec.schedulerName, `arrivals ${name}`);
+      if (!firstUserOf.has(template.spec.schedulerName))
+        firstUserOf.set(template.spec.schedulerName, `arrivals ${name}`);
     }
   }
   for (const [index, policy] of policies.entries()) {
-    for (const [schedulerName, who] of asked) {
+    for (const [schedulerName, user] of firstUserOf) {
       if (policy.profiles.some((profile) => profile.schedulerName === schedulerName)) continue;
-      const message = `${who} asks for the scheduler "${schedulerName}", for which policy ${policy.name} has no profile: it stays pending`;
+      const message = `${user} asks for the scheduler "${schedulerName}", for which policy ${policy.name} has no profile: it stays pending`;
       addProblem(place, ["policies", index], { message, severity: "warning" }, problems);
     }
   }
 }
 
-/** Policies that leave out what is not there anyway. */
+/** Checks that every entry of a policy's `without` list exists. */
 export function checkWithout(
   { scenario }: ScenarioFile,
   model: Model | undefined,
@@ -51,10 +60,10 @@ export function checkWithout(
   if (model === undefined) return;
   const workloads = model.objects.map(subjectOf);
   const rules = (model.isolation?.rules ?? []).map(({ name }) => `isolation/${name}`);
-  const repair = model.descheduler === undefined ? [] : ["descheduler"];
+  const descheduler = model.descheduler === undefined ? [] : ["descheduler"];
   const known = [
     ...AUTOSCALERS,
-    ...repair,
+    ...descheduler,
     ...workloads,
     ...(model.isolation === undefined ? [] : ["isolation", ...rules]),
   ];
@@ -68,25 +77,25 @@ export function checkWithout(
   }
 }
 
-/** A roll-out that the author has given a pace which the cluster does not keep. */
+/** Warns if a StatefulSet's rollout relies on `maxUnavailable` while the feature gate is off. */
 export function checkFeatureGates(model: Model | undefined, place: Place, problems: Problems): void {
   if (model === undefined || model.controlPlane.controllerManager.maxUnavailableStatefulSet === true) return;
   for (const { kind, namespace, name, change } of model.rollouts) {
     if (kind !== "StatefulSet" || change.kind !== "template") continue;
-    const isMeant = model.objects.some(
+    const usesMaxUnavailable = model.objects.some(
       (object) =>
         object.kind === "StatefulSet" &&
         object.metadata.namespace === namespace &&
         object.metadata.name === name &&
         !("absolute" in object.maxUnavailable && object.maxUnavailable.absolute <= 1),
     );
-    if (!isMeant) continue;
+    if (!usesMaxUnavailable) continue;
     const message = `${namespace}/${name} is updated one pod at a time: its maxUnavailable needs controlPlane.featureGates.MaxUnavailableStatefulSet, which is off in Kubernetes 1.36`;
     addProblem(place, ["workload", "rollouts"], { message, severity: "warning" }, problems);
   }
 }
 
-/** Objectives of things that are not there. */
+/** Checks that the subject of each objective exists. */
 export function checkObjectives(
   { scenario }: ScenarioFile,
   model: Model | undefined,
@@ -105,14 +114,16 @@ export function checkObjectives(
     const [known, what] = subjects.includes("data")
       ? dataSubjects(subjects, model)
       : subjectsOf(of, scenario, model);
-    const shape = namePattern(of);
-    // Nothing is known where a manifest cannot be read, which is said elsewhere.
-    if (known.some((name) => shape.test(name)) || (known.length === 0 && problems.hasErrors)) continue;
+    const pattern = namePattern(of);
+    // If a manifest could not be read, no subjects are known, and that error has already been reported.
+    if (known.some((name) => pattern.test(name)) || (known.length === 0 && problems.hasErrors)) continue;
     addUnknown(place, ["objectives", index, "of"], { what, value: of, known }, problems);
   }
 }
 
-/** Names of results of the same kind as `of`, and what they are names of. */
+/**
+ * Returns the result subjects of the same kind as `of`, and a description of that kind for error messages.
+ */
 function subjectsOf(
   of: string,
   { spec }: Scenario,
@@ -120,15 +131,18 @@ function subjectsOf(
 ): readonly [names: readonly string[], what: string] {
   const kind = of.split("/")[0];
   if (kind === "service") {
-    const written = (spec.workload?.traffic ?? []).flatMap(({ service = [] }) => service);
+    const input = (spec.workload?.traffic ?? []).flatMap(({ service = [] }) => service);
     const byHost = model.traffic.map(({ namespace, service }) => `${namespace}/${service}`);
-    const named = written.map((service) => (service.includes("/") ? service : `default/${service}`));
+    const named = input.map((service) => (service.includes("/") ? service : `default/${service}`));
     const services = [...new Set([...named, ...byHost])];
     const centres = model.topology.centres.map(({ name }) => name);
-    // What is known of the users of one centre alone has its name behind the Service's.
-    const homes = services.flatMap((service) => centres.map((centre) => `service/${service}/${centre}`));
-    const isOfHome = of.split("/").length > 3;
-    return [isOfHome ? homes : services.map((service) => `service/${service}`), "a Service with traffic"];
+    // The subject for the clients in one centre is the Service's subject followed by the centre's name.
+    const perCentre = services.flatMap((service) => centres.map((centre) => `service/${service}/${centre}`));
+    const isPerCentre = of.split("/").length > 3;
+    return [
+      isPerCentre ? perCentre : services.map((service) => `service/${service}`),
+      "a Service with traffic",
+    ];
   }
   if (kind === "resource") {
     const resources = new Set(model.topology.nodes.flatMap(({ allocatable }) => Object.keys(allocatable)));
@@ -149,7 +163,7 @@ function subjectsOf(
     return [workloads.map(({ key }) => `${kind}/${key}`), "a workload of the manifests"];
   }
   const names = model.objects.map(
-    ({ kind: own, metadata }) => `${own.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
+    ({ kind: objectKind, metadata }) => `${objectKind.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
   );
   return [names.filter((name) => name.startsWith(`${kind}/`)), `a ${kind} of the manifests`];
 }

@@ -1,14 +1,17 @@
-/** From a checked scenario to what the machine runs: one model, the policies to compare, and the promises to keep. */
+/**
+ * Compiles a validated scenario into the simulator's input: one model, the policies to compare, and the
+ * objectives.
+ */
 
 import type { Micros } from "../../base/units/time.js";
 import { hostsOf } from "../../cluster/entry-points/rules/model.js";
-import type { Model, RunOptions, StudyModel } from "../../cluster/model.js";
+import type { Model, RunOptions, ScenarioModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { type Problem, Problems } from "../../kube/read/problems.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { topologyTermsOf } from "../aliases.js";
-import { CONTROLLER_MANAGER_DEFAULTS, STUDY_DEFAULTS } from "../defaults.js";
+import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
 import { compileDiscovery } from "../discovery.js";
 import { compileObjectives, needsMeasurement, type Objective } from "../objectives.js";
 import { durationUs } from "../scalars.js";
@@ -50,27 +53,27 @@ import {
   type PolicyContext,
   policyNamed,
 } from "./policies.js";
-import { compileWay } from "./request-path.js";
+import { compileRequestPath } from "./request-path.js";
 import { compileTopology, type NodePoolCount } from "./topology.js";
 import { compileRollouts, compileTraces, compileTraffic } from "./workload.js";
 
-/** What a command may say instead of the file. */
+/** Settings, usually from the command line, that override those in the file. */
 export interface CompileOverrides {
   readonly seed?: string;
   readonly replications?: number;
   readonly horizonUs?: Micros;
   readonly warmUpUs?: Micros;
   readonly nodePoolCount?: NodePoolCount;
-  /** The same for several pools; of one that is named twice the last counts. */
+  /** Like `nodePoolCount`, for several pools. If a pool is listed twice, the last entry wins. */
   readonly nodePoolCounts?: readonly NodePoolCount[];
-  /** Folder with the files that the scenario's traces name. */
+  /** The folder that holds the scenario's trace files. */
   readonly tracesFolder?: string;
-  /** Names of plugins that a user's own policy files put on the shelf. */
+  /** The names of the plugins that the user's policy files add to the registry. */
   readonly ownPlugins?: readonly string[];
   readonly options?: RunOptions;
 }
 
-/** What `plan` searches: the node count of a pool, `<centre>/<pool>`. */
+/** The range of node counts that `seatrial plan` searches for one pool, which is named `<centre>/<pool>`. */
 export interface PlanRange {
   readonly pool: string;
   readonly min: number;
@@ -78,15 +81,15 @@ export interface PlanRange {
 }
 
 export interface CompiledScenario {
-  /** Undefined where a problem is an error. */
-  readonly study?: StudyModel;
+  /** The compiled scenario, or undefined if there are errors. */
+  readonly study?: ScenarioModel;
   readonly objectives: readonly Objective[];
   readonly plan?: PlanRange;
-  /** Errors and warnings of this step. */
+  /** The errors and warnings from compilation. */
   readonly problems: Problems;
 }
 
-/** Compiles a parsed scenario; files that it names are read through `from`. */
+/** Compiles a parsed scenario. The files that it refers to are read through `from`. */
 export function compile(
   parsed: ScenarioFile,
   from: FileSource,
@@ -96,12 +99,13 @@ export function compile(
   const { spec } = scenario;
   const problems = new Problems();
   const place: Place = { document, at: ["spec"] };
-  const shelf = new Set([...POLICY_REGISTRY.map(({ name }) => name), ...(overrides.ownPlugins ?? [])]);
-  const policyContext: PolicyContext = { file, from, shelf, problems };
-  const own = ownConfiguration(parsed, policyContext);
-  const policies = compilePolicies(spec.policies ?? [DEFAULT_POLICY], own, place, policyContext);
-  const policyOf: PolicyLookup = (name, at) => policyNamed(name, policies, own, at, policyContext);
-  const model = compileModel(parsed, own, overrides, { file, from, place, problems }, policyOf);
+  const pluginNames = new Set([...POLICY_REGISTRY.map(({ name }) => name), ...(overrides.ownPlugins ?? [])]);
+  const policyContext: PolicyContext = { file, from, pluginNames, problems };
+  const clusterScheduler = clusterSchedulerConfiguration(parsed, policyContext);
+  const policies = compilePolicies(spec.policies ?? [DEFAULT_POLICY], clusterScheduler, place, policyContext);
+  const policyOf: PolicyLookup = (name, at) =>
+    policyNamed(name, policies, clusterScheduler, at, policyContext);
+  const model = compileModel(parsed, clusterScheduler, overrides, { file, from, place, problems }, policyOf);
   checkSchedulerNames(model, policies, place, problems);
   const objectives = compileObjectives(spec.objectives ?? []);
   checkObjectives(parsed, model, place, problems);
@@ -112,7 +116,7 @@ export function compile(
   const plan =
     pool === undefined || min === undefined || max === undefined ? {} : { plan: { pool, min, max } };
   if (problems.hasErrors || model === undefined) return { objectives, ...plan, problems };
-  const replications = overrides.replications ?? spec.replications ?? STUDY_DEFAULTS.replications;
+  const replications = overrides.replications ?? spec.replications ?? SCENARIO_DEFAULTS.replications;
   const study = {
     model,
     policies: withTypicalPods(policies, model.arrivals),
@@ -122,8 +126,10 @@ export function compile(
   return { study, objectives, ...plan, problems };
 }
 
-/** `parseScenario` and `compile` in one, with the problems of both. Where the scenario itself is wrong, the manifests
- * it names are still looked at, so that one pass shows everything. */
+/**
+ * Runs `parseScenario` and `compile`, and returns the problems of both. If the scenario is invalid, its
+ * manifests are still read, so that the user sees all errors at once.
+ */
 export function loadScenario(
   file: string,
   from: FileSource,
@@ -159,27 +165,27 @@ function manifestProblems(
   return problems.list();
 }
 
-function ownConfiguration(
+function clusterSchedulerConfiguration(
   { document, scenario }: ScenarioFile,
   context: PolicyContext,
 ): SchedulerConfiguration {
   const fallback = defaultSchedulerConfiguration(defaultProfile());
-  const written = scenario.spec.controlPlane?.scheduler?.configuration;
-  if (written === undefined) return fallback;
+  const input = scenario.spec.controlPlane?.scheduler?.configuration;
+  if (input === undefined) return fallback;
   const place = { document, at: ["spec", "controlPlane", "scheduler", "configuration"] };
-  return loadSchedulerConfiguration(written, place, context) ?? fallback;
+  return loadSchedulerConfiguration(input, place, context) ?? fallback;
 }
 
 function compileModel(
   { scenario, document }: ScenarioFile,
-  own: SchedulerConfiguration,
+  clusterScheduler: SchedulerConfiguration,
   overrides: CompileOverrides,
-  outer: ObjectContext,
+  baseContext: ObjectContext,
   policyOf: PolicyLookup,
 ): Model | undefined {
   const { metadata, spec } = scenario;
   const context = {
-    ...outer,
+    ...baseContext,
     defaultTolerationSeconds: defaultTolerations(spec.controlPlane?.apiServer ?? {}),
     admissionPlugins: spec.controlPlane?.apiServer?.enableAdmissionPlugins ?? [],
     scaleToZero: spec.controlPlane?.featureGates?.HPAScaleToZero ?? CONTROLLER_MANAGER_DEFAULTS.scaleToZero,
@@ -189,25 +195,25 @@ function compileModel(
   const horizonUs = overrides.horizonUs ?? durationUs(spec.horizon);
   const applied = compileObjects(workload.manifests ?? [], workload.objects ?? [], context);
   const { users, missing } = usersOfServices(spec, applied, place, problems);
-  const read = missing.length === 0 ? applied : { ...applied, objects: [...applied.objects, ...missing] };
-  const { objects, nodes } = read;
+  const loaded = missing.length === 0 ? applied : { ...applied, objects: [...applied.objects, ...missing] };
+  const { objects, nodes } = loaded;
   const traces = compileTraces(workload.traces ?? [], overrides.tracesFolder, horizonUs, context);
   const arrivals = compileArrivals(workload.arrivals ?? [], objects, horizonUs, context);
-  const rollouts = compileRollouts(workload.rollouts ?? [], read, place, problems);
+  const rollouts = compileRollouts(workload.rollouts ?? [], loaded, place, problems);
   const allNodes = [...nodes, ...traces.nodes];
   const { nodePoolCount, nodePoolCounts = [] } = overrides;
   const counts = nodePoolCount === undefined ? nodePoolCounts : [...nodePoolCounts, nodePoolCount];
   const topology = compileTopology(spec.topology ?? {}, allNodes, counts, place, problems);
   if (topology === undefined) return undefined;
-  const traffic = compileTraffic(users, read, topology, place, problems);
-  const load = compileLoad(workload, users, traffic, read, context);
-  const { jobs, cronJobs } = compileCronJobs(objects, spec.startsAt ?? STUDY_DEFAULTS.startsAt, horizonUs);
-  const autoscaling = compileAutoscaling(spec, load, read, topology, context);
-  const network = compileWay(spec, topology, read, context);
-  const discovery = compileDiscovery(spec, read, place, problems, users, network.container);
-  const isolated = isolate(
+  const traffic = compileTraffic(users, loaded, topology, place, problems);
+  const load = compileLoad(workload, users, traffic, loaded, context);
+  const { jobs, cronJobs } = compileCronJobs(objects, spec.startsAt ?? SCENARIO_DEFAULTS.startsAt, horizonUs);
+  const autoscaling = compileAutoscaling(spec, load, loaded, topology, context);
+  const network = compileRequestPath(spec, topology, loaded, context);
+  const discovery = compileDiscovery(spec, loaded, place, problems, users, network.container);
+  const isolated = applyIsolation(
     spec,
-    read,
+    loaded,
     {
       objects: jobs.length === 0 ? objects : [...objects, ...jobs],
       arrivals: [...arrivals, ...traces.arrivals],
@@ -216,12 +222,19 @@ function compileModel(
     context,
   );
   const { standby = [] } = network;
-  const controlPlane = compileControlPlane(spec.controlPlane ?? {}, topology, own, place, problems, standby);
+  const controlPlane = compileControlPlane(
+    spec.controlPlane ?? {},
+    topology,
+    clusterScheduler,
+    place,
+    problems,
+    standby,
+  );
   checkStandby(standby, topology, controlPlane, place, problems);
-  const estate = {
+  const cluster = {
     topology,
     controlPlane,
-    read,
+    read: loaded,
     doors: hostsOf(network.doors),
     policyOf: (name: string, at: Place) => {
       const policy = policyOf(name, at);
@@ -232,37 +245,40 @@ function compileModel(
   return {
     name: metadata.name,
     ...(terms === undefined ? {} : { terms }),
-    seed: overrides.seed ?? String(spec.seed ?? STUDY_DEFAULTS.seed),
-    warmUpUs: Math.min(overrides.warmUpUs ?? durationUs(spec.warmUp ?? STUDY_DEFAULTS.warmUp), horizonUs),
+    seed: overrides.seed ?? String(spec.seed ?? SCENARIO_DEFAULTS.seed),
+    warmUpUs: Math.min(overrides.warmUpUs ?? durationUs(spec.warmUp ?? SCENARIO_DEFAULTS.warmUp), horizonUs),
     horizonUs,
     ...isolated,
     controlPlane,
     kubelet: {
       ...compileKubelet(spec.kubelet ?? {}, topology, place, problems),
-      ...compileInitContainers(workload.initContainers ?? [], read, jobs, context),
+      ...compileInitContainers(workload.initContainers ?? [], loaded, jobs, context),
     },
     network: { ...compileNetwork(spec.network ?? {}), ...network },
     rollouts,
     traffic,
-    failures: compileFailures(spec.failures ?? [], estate, place, problems),
-    actors: compileActors(spec.actors ?? [], estate, place, problems),
+    failures: compileFailures(spec.failures ?? [], cluster, place, problems),
+    actors: compileActors(spec.actors ?? [], cluster, place, problems),
     metrics: {
       ...compileMetrics(spec.metrics ?? {}),
-      ...(asksForLatency(spec) ? { latency: true } : {}),
+      ...(measuresLatency(spec) ? { latency: true } : {}),
     },
     ...(spec.descheduler === undefined ? {} : { descheduler: compileDescheduler(spec.descheduler) }),
     ...(cronJobs.length === 0 ? {} : { cronJobs }),
     ...(discovery === undefined ? {} : { discovery }),
     ...(spec.data === undefined
       ? {}
-      : { data: compileData(spec.data, topology, read, placeBelow(place, "data"), problems) }),
+      : { data: compileData(spec.data, topology, loaded, placeBelow(place, "data"), problems) }),
     ...(load === undefined ? {} : { load }),
     ...(autoscaling === undefined ? {} : { autoscaling }),
   };
 }
 
-/** Without rules, and without an objective about them, everything stays as it is. */
-function isolate(
+/**
+ * Applies the isolation rules. Returns `plain` unchanged if there are no rules and no objective needs the
+ * isolation audit.
+ */
+function applyIsolation(
   { isolation, objectives = [], kubelet }: ScenarioFile["scenario"]["spec"],
   { complete }: ScenarioObjects,
   plain: Isolated,
@@ -270,16 +286,16 @@ function isolate(
 ): Isolated & Pick<Model, "isolation"> {
   const measured = needsMeasurement(objectives, "isolationAudit");
   if (isolation === undefined && !measured) return plain;
-  const coreManager = kubelet?.cpuManagerPolicy === "static";
+  const hasStaticCpuManager = kubelet?.cpuManagerPolicy === "static";
   return compileIsolation(
     isolation ?? [],
     plain,
-    { complete, coreManager },
+    { complete, hasStaticCpuManager },
     placeBelow(place, "isolation"),
     problems,
   );
 }
 
-function asksForLatency({ metrics, objectives = [] }: ScenarioFile["scenario"]["spec"]): boolean {
+function measuresLatency({ metrics, objectives = [] }: ScenarioFile["scenario"]["spec"]): boolean {
   return metrics?.latency === true || needsMeasurement(objectives, "latency");
 }

@@ -1,4 +1,7 @@
-/** Control plane, kubelets, network and metrics of a scenario: defaults filled in, flags turned into whole µs. */
+/**
+ * Compiles the settings of the control plane, kubelets, network and metrics. It applies defaults and converts
+ * durations to whole microseconds.
+ */
 
 import { SECOND } from "../../base/units/time.js";
 import type {
@@ -24,15 +27,18 @@ import {
   NETWORK_DEFAULTS,
   SCHEDULER_DEFAULTS,
 } from "../defaults.js";
-import { durationUs, shareOf, variateUs } from "../scalars.js";
+import { durationUs, fractionOf, variateUs } from "../scalars.js";
 import type { SchedulerConfiguration } from "../scheduler-configuration.js";
-import type { ControlPlaneWritten } from "../schema/control-plane.js";
+import type { ControlPlaneInput } from "../schema/control-plane.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 
-/** `place` is the scenario's document at `spec`; `standby`: centres of another cluster, in which nothing is put unasked. */
+/**
+ * `place` points to `spec`. `standby` lists the centres of a standby cluster, where nothing is placed by
+ * default.
+ */
 export function compileControlPlane(
-  written: ControlPlaneWritten,
+  input: ControlPlaneInput,
   topology: Topology,
   configuration: SchedulerConfiguration,
   place: Place,
@@ -41,7 +47,7 @@ export function compileControlPlane(
 ): ControlPlaneModel {
   const at = placeBelow(place, "controlPlane");
   const members = membersByCentre(
-    written.etcd?.members,
+    input.etcd?.members,
     topology,
     placeBelow(at, "etcd", "members"),
     problems,
@@ -49,14 +55,14 @@ export function compileControlPlane(
   );
   const withMembers = new Set(members.map(({ centre }) => centre));
   const servers = instancesByCentre(
-    written.apiServers ??
+    input.apiServers ??
       Object.fromEntries([...withMembers].map((id) => [topology.centres[id]?.name ?? "", 1])),
     "kube-apiserver",
     topology,
     placeBelow(at, "apiServers"),
     problems,
   );
-  if (written.apiServers !== undefined && servers.length === 0) {
+  if (input.apiServers !== undefined && servers.length === 0) {
     addProblem(at, ["apiServers"], { message: "expected at least one API server" }, problems);
   }
   const withServers = [...new Set(servers.map(({ centre }) => centre))];
@@ -67,32 +73,32 @@ export function compileControlPlane(
           centreId(name, topology, placeBelow(at, component, "instances", index), problems),
         );
   return {
-    mode: written.mode ?? "full",
-    etcd: compileEtcd(written.etcd ?? {}, [
+    mode: input.mode ?? "full",
+    etcd: compileEtcd(input.etcd ?? {}, [
       ...members,
       ...learnersOf(
-        written.etcd?.learners ?? {},
+        input.etcd?.learners ?? {},
         members,
         topology,
         placeBelow(at, "etcd", "learners"),
         problems,
       ),
     ]),
-    apiServers: compileApiServers(written.apiServer ?? {}, servers),
+    apiServers: compileApiServers(input.apiServer ?? {}, servers),
     controllerManager: compileControllerManager(
-      written.controllerManager ?? {},
-      centresOf(written.controllerManager?.instances, "controllerManager"),
-      written.featureGates ?? {},
+      input.controllerManager ?? {},
+      centresOf(input.controllerManager?.instances, "controllerManager"),
+      input.featureGates ?? {},
     ),
     scheduler: compileScheduler(
-      written.scheduler ?? {},
-      centresOf(written.scheduler?.instances, "scheduler"),
+      input.scheduler ?? {},
+      centresOf(input.scheduler?.instances, "scheduler"),
       configuration,
     ),
   };
 }
 
-/** Id of a centre; what is unknown is a problem and counts as the first. */
+/** Returns the id of a centre. For an unknown name, it reports an error and returns 0. */
 function centreId(name: string, topology: Topology, place: Place, problems: Problems): number {
   const found = topology.centres.find((centre) => centre.name === name);
   if (found !== undefined) return found.id;
@@ -104,7 +110,7 @@ function centreId(name: string, topology: Topology, place: Place, problems: Prob
 type Instance = { readonly name: string; readonly centre: number };
 
 function membersByCentre(
-  written: Readonly<Record<string, number>> | undefined,
+  input: Readonly<Record<string, number>> | undefined,
   topology: Topology,
   place: Place,
   problems: Problems,
@@ -116,18 +122,18 @@ function membersByCentre(
     const centre = centres[member % centres.length]?.name ?? "";
     counts[centre] = (counts[centre] ?? 0) + 1;
   }
-  return instancesByCentre(written ?? counts, "etcd", topology, place, problems);
+  return instancesByCentre(input ?? counts, "etcd", topology, place, problems);
 }
 
-/** Their ordinals go on where those of their centre's other members end. */
+/** Learners are numbered after the voting members of their centre. */
 function learnersOf(
-  written: Readonly<Record<string, number>>,
+  input: Readonly<Record<string, number>>,
   members: readonly Instance[],
   topology: Topology,
   place: Place,
   problems: Problems,
 ): EtcdMemberModel[] {
-  return Object.entries(written).flatMap(([name, count]) => {
+  return Object.entries(input).flatMap(([name, count]) => {
     const centre = centreId(name, topology, placeBelow(place, name), problems);
     const before = members.filter((member) => member.centre === centre).length;
     return Array.from({ length: count }, (_, nth) => ({
@@ -155,48 +161,48 @@ function instancesByCentre(
 }
 
 function compileEtcd(
-  written: NonNullable<ControlPlaneWritten["etcd"]>,
+  input: NonNullable<ControlPlaneInput["etcd"]>,
   members: readonly EtcdMemberModel[],
 ): ClusterEtcdModel {
   return {
     members,
-    heartbeatIntervalUs: durationUs(written.heartbeatInterval ?? ETCD_DEFAULTS.heartbeatInterval),
-    electionTimeoutUs: durationUs(written.electionTimeout ?? ETCD_DEFAULTS.electionTimeout),
-    preVote: written.preVote ?? ETCD_DEFAULTS.preVote,
-    // Always on in etcd; there is no flag.
+    heartbeatIntervalUs: durationUs(input.heartbeatInterval ?? ETCD_DEFAULTS.heartbeatInterval),
+    electionTimeoutUs: durationUs(input.electionTimeout ?? ETCD_DEFAULTS.electionTimeout),
+    preVote: input.preVote ?? ETCD_DEFAULTS.preVote,
+    // etcd always enables CheckQuorum and has no flag for it.
     checkQuorum: true,
-    fsyncUs: variateUs(written.fsync ?? ETCD_DEFAULTS.fsync),
-    tickPhase: written.tickPhase ?? ETCD_DEFAULTS.tickPhase,
-    startUs: variateUs(written.start ?? ETCD_DEFAULTS.start),
+    fsyncUs: variateUs(input.fsync ?? ETCD_DEFAULTS.fsync),
+    tickPhase: input.tickPhase ?? ETCD_DEFAULTS.tickPhase,
+    startUs: variateUs(input.start ?? ETCD_DEFAULTS.start),
   };
 }
 
 function compileApiServers(
-  written: NonNullable<ControlPlaneWritten["apiServer"]>,
+  input: NonNullable<ControlPlaneInput["apiServer"]>,
   instances: readonly Instance[],
 ): ApiServerModel {
   return {
     instances,
-    etcdMembers: written.etcdMembers ?? API_SERVER_DEFAULTS.etcdMembers,
-    clients: written.clients ?? API_SERVER_DEFAULTS.clients,
-    requestUs: variateUs(written.request ?? API_SERVER_DEFAULTS.request),
-    maxRequestsInflight: written.maxRequestsInflight ?? API_SERVER_DEFAULTS.maxRequestsInflight,
+    etcdMembers: input.etcdMembers ?? API_SERVER_DEFAULTS.etcdMembers,
+    clients: input.clients ?? API_SERVER_DEFAULTS.clients,
+    requestUs: variateUs(input.request ?? API_SERVER_DEFAULTS.request),
+    maxRequestsInflight: input.maxRequestsInflight ?? API_SERVER_DEFAULTS.maxRequestsInflight,
     maxMutatingRequestsInflight:
-      written.maxMutatingRequestsInflight ?? API_SERVER_DEFAULTS.maxMutatingRequestsInflight,
-    watchUs: variateUs(written.watch ?? API_SERVER_DEFAULTS.watch),
-    clientTimeoutUs: durationUs(written.clientTimeout ?? API_SERVER_DEFAULTS.clientTimeout),
-    startUs: variateUs(written.start ?? API_SERVER_DEFAULTS.start),
-    failoverUs: variateUs(written.failover ?? API_SERVER_DEFAULTS.failover),
-    ...(written.failover === undefined ? {} : { hidesRefusals: true }),
+      input.maxMutatingRequestsInflight ?? API_SERVER_DEFAULTS.maxMutatingRequestsInflight,
+    watchUs: variateUs(input.watch ?? API_SERVER_DEFAULTS.watch),
+    clientTimeoutUs: durationUs(input.clientTimeout ?? API_SERVER_DEFAULTS.clientTimeout),
+    startUs: variateUs(input.start ?? API_SERVER_DEFAULTS.start),
+    failoverUs: variateUs(input.failover ?? API_SERVER_DEFAULTS.failover),
+    ...(input.failover === undefined ? {} : { hidesRefusals: true }),
   };
 }
 
 function compileControllerManager(
-  written: NonNullable<ControlPlaneWritten["controllerManager"]>,
+  input: NonNullable<ControlPlaneInput["controllerManager"]>,
   instances: readonly number[],
-  gates: NonNullable<ControlPlaneWritten["featureGates"]>,
+  gates: NonNullable<ControlPlaneInput["featureGates"]>,
 ): ControllerManagerModel {
-  const election = written.leaderElection ?? {};
+  const election = input.leaderElection ?? {};
   const defaults = CONTROLLER_MANAGER_DEFAULTS;
   return {
     instances,
@@ -204,47 +210,48 @@ function compileControllerManager(
       leaseDurationUs: durationUs(election.leaseDuration ?? LEADER_ELECTION_DEFAULTS.leaseDuration),
       renewDeadlineUs: durationUs(election.renewDeadline ?? LEADER_ELECTION_DEFAULTS.renewDeadline),
       retryPeriodUs: durationUs(election.retryPeriod ?? LEADER_ELECTION_DEFAULTS.retryPeriod),
-      // The gate that would release it is alpha and off (measured: a SIGTERM takes as long as a crash).
+      // The feature gate that releases the lease on exit is alpha and off. In measurements, a failover after
+      // SIGTERM takes as long as one after a crash.
       releaseOnCancel: false,
-      restartUs: variateUs(written.restart ?? LEADER_ELECTION_DEFAULTS.restart),
+      restartUs: variateUs(input.restart ?? LEADER_ELECTION_DEFAULTS.restart),
     },
-    nodeMonitorPeriodUs: durationUs(written.nodeMonitorPeriod ?? defaults.nodeMonitorPeriod),
-    nodeMonitorGracePeriodUs: durationUs(written.nodeMonitorGracePeriod ?? defaults.nodeMonitorGracePeriod),
-    monitorPassPerNodeUs: variateUs(written.monitorPassPerNode ?? defaults.monitorPassPerNode),
-    nodeEvictionRate: written.nodeEvictionRate ?? defaults.nodeEvictionRate,
-    secondaryNodeEvictionRate: written.secondaryNodeEvictionRate ?? defaults.secondaryNodeEvictionRate,
-    unhealthyZoneThreshold: shareOf(written.unhealthyZoneThreshold ?? defaults.unhealthyZoneThreshold),
-    largeClusterSizeThreshold: written.largeClusterSizeThreshold ?? defaults.largeClusterSizeThreshold,
-    clientQps: written.kubeAPIQPS ?? defaults.kubeAPIQPS,
-    clientBurst: written.kubeAPIBurst ?? defaults.kubeAPIBurst,
-    syncUs: variateUs(written.sync ?? defaults.sync),
-    podGcPeriodUs: durationUs(written.podGcPeriod ?? defaults.podGcPeriod),
-    endpointRetryShare: shareOf(written.endpointRetryShare ?? defaults.endpointRetryShare),
-    endpointRetryUs: durationUs(written.endpointRetry ?? defaults.endpointRetry),
-    attachUs: variateUs(written.attach ?? defaults.attach),
-    detachUs: variateUs(written.detach ?? defaults.detach),
-    forceDetach: !(written.disableForceDetachOnTimeout ?? defaults.disableForceDetachOnTimeout),
-    jobSyncDelayUs: durationUs(written.jobSyncDelay ?? defaults.jobSyncDelay),
+    nodeMonitorPeriodUs: durationUs(input.nodeMonitorPeriod ?? defaults.nodeMonitorPeriod),
+    nodeMonitorGracePeriodUs: durationUs(input.nodeMonitorGracePeriod ?? defaults.nodeMonitorGracePeriod),
+    monitorPassPerNodeUs: variateUs(input.monitorPassPerNode ?? defaults.monitorPassPerNode),
+    nodeEvictionRate: input.nodeEvictionRate ?? defaults.nodeEvictionRate,
+    secondaryNodeEvictionRate: input.secondaryNodeEvictionRate ?? defaults.secondaryNodeEvictionRate,
+    unhealthyZoneThreshold: fractionOf(input.unhealthyZoneThreshold ?? defaults.unhealthyZoneThreshold),
+    largeClusterSizeThreshold: input.largeClusterSizeThreshold ?? defaults.largeClusterSizeThreshold,
+    clientQps: input.kubeAPIQPS ?? defaults.kubeAPIQPS,
+    clientBurst: input.kubeAPIBurst ?? defaults.kubeAPIBurst,
+    syncUs: variateUs(input.sync ?? defaults.sync),
+    podGcPeriodUs: durationUs(input.podGcPeriod ?? defaults.podGcPeriod),
+    endpointRetryShare: fractionOf(input.endpointRetryShare ?? defaults.endpointRetryShare),
+    endpointRetryUs: durationUs(input.endpointRetry ?? defaults.endpointRetry),
+    attachUs: variateUs(input.attach ?? defaults.attach),
+    detachUs: variateUs(input.detach ?? defaults.detach),
+    forceDetach: !(input.disableForceDetachOnTimeout ?? defaults.disableForceDetachOnTimeout),
+    jobSyncDelayUs: durationUs(input.jobSyncDelay ?? defaults.jobSyncDelay),
     ...((gates.MaxUnavailableStatefulSet ?? defaults.maxUnavailableStatefulSet)
       ? { maxUnavailableStatefulSet: true }
       : {}),
   };
 }
 
-/** How long pods that do not say so tolerate a node without life, in s. */
-export function defaultTolerations(written: NonNullable<ControlPlaneWritten["apiServer"]>): {
+/** Returns the default `tolerationSeconds` for the not-ready and unreachable taints. */
+export function defaultTolerations(input: NonNullable<ControlPlaneInput["apiServer"]>): {
   readonly notReady: number;
   readonly unreachable: number;
 } {
   const defaults = API_SERVER_DEFAULTS;
   return {
-    notReady: written.defaultNotReadyTolerationSeconds ?? defaults.defaultNotReadyTolerationSeconds,
-    unreachable: written.defaultUnreachableTolerationSeconds ?? defaults.defaultUnreachableTolerationSeconds,
+    notReady: input.defaultNotReadyTolerationSeconds ?? defaults.defaultNotReadyTolerationSeconds,
+    unreachable: input.defaultUnreachableTolerationSeconds ?? defaults.defaultUnreachableTolerationSeconds,
   };
 }
 
 function compileScheduler(
-  written: NonNullable<ControlPlaneWritten["scheduler"]>,
+  input: NonNullable<ControlPlaneInput["scheduler"]>,
   instances: readonly number[],
   configuration: SchedulerConfiguration,
 ): SchedulerModel {
@@ -253,76 +260,76 @@ function compileScheduler(
     instances,
     leaderElection: {
       ...configuration.leaderElection,
-      // ReleaseOnCancel is set in cmd/kube-scheduler.
+      // cmd/kube-scheduler sets ReleaseOnCancel.
       releaseOnCancel: true,
-      restartUs: variateUs(written.restart ?? LEADER_ELECTION_DEFAULTS.restart),
+      restartUs: variateUs(input.restart ?? LEADER_ELECTION_DEFAULTS.restart),
     },
     clientQps: configuration.clientConnection.qps,
     clientBurst: configuration.clientConnection.burst,
-    cycleUs: variateUs(written.cycle ?? defaults.cycle),
-    cyclePerNodeUs: durationUs(written.cyclePerNode ?? defaults.cyclePerNode),
+    cycleUs: variateUs(input.cycle ?? defaults.cycle),
+    cyclePerNodeUs: durationUs(input.cyclePerNode ?? defaults.cyclePerNode),
     backoffInitialUs: configuration.podInitialBackoffUs,
     backoffMaxUs: configuration.podMaxBackoffUs,
     unschedulableTimeoutUs: durationUs(
-      written.podMaxInUnschedulablePodsDuration ?? defaults.podMaxInUnschedulablePodsDuration,
+      input.podMaxInUnschedulablePodsDuration ?? defaults.podMaxInUnschedulablePodsDuration,
     ),
-    unschedulableFlushUs: durationUs(written.unschedulableFlush ?? defaults.unschedulableFlush),
-    popFromBackoff: written.popFromBackoff ?? defaults.popFromBackoff,
+    unschedulableFlushUs: durationUs(input.unschedulableFlush ?? defaults.unschedulableFlush),
+    popFromBackoff: input.popFromBackoff ?? defaults.popFromBackoff,
   };
 }
 
 /** `place` is the scenario's document at `spec`. */
 export function compileKubelet(
-  written: NonNullable<ScenarioSpec["kubelet"]>,
+  input: NonNullable<ScenarioSpec["kubelet"]>,
   topology: Topology,
   place: Place,
   problems: Problems,
 ): KubeletModel {
   const defaults = KUBELET_DEFAULTS;
-  const { registry } = written;
-  const leaseSeconds = written.nodeLeaseDurationSeconds ?? defaults.nodeLeaseDurationSeconds;
+  const { registry } = input;
+  const leaseSeconds = input.nodeLeaseDurationSeconds ?? defaults.nodeLeaseDurationSeconds;
   return {
     leaseRenewUs: Math.round(leaseSeconds * defaults.leaseRenewFraction * SECOND),
-    leaseJitter: shareOf(written.leaseJitter ?? defaults.leaseJitter),
-    statusPeriodUs: durationUs(written.nodeStatusUpdateFrequency ?? defaults.nodeStatusUpdateFrequency),
-    clientQps: written.kubeAPIQPS ?? defaults.kubeAPIQPS,
-    clientBurst: written.kubeAPIBurst ?? defaults.kubeAPIBurst,
+    leaseJitter: fractionOf(input.leaseJitter ?? defaults.leaseJitter),
+    statusPeriodUs: durationUs(input.nodeStatusUpdateFrequency ?? defaults.nodeStatusUpdateFrequency),
+    clientQps: input.kubeAPIQPS ?? defaults.kubeAPIQPS,
+    clientBurst: input.kubeAPIBurst ?? defaults.kubeAPIBurst,
     start: {
-      sandboxUs: variateUs(written.sandbox ?? defaults.sandbox),
-      imagePullUs: variateUs(written.imagePull ?? defaults.imagePull),
-      containerUs: variateUs(written.container ?? defaults.container),
-      relistUs: variateUs(written.relist ?? defaults.relist),
-      readinessUs: variateUs(written.readiness ?? defaults.readiness),
-      initContainerUs: variateUs(written.initContainer ?? defaults.initContainer),
+      sandboxUs: variateUs(input.sandbox ?? defaults.sandbox),
+      imagePullUs: variateUs(input.imagePull ?? defaults.imagePull),
+      containerUs: variateUs(input.container ?? defaults.container),
+      relistUs: variateUs(input.relist ?? defaults.relist),
+      readinessUs: variateUs(input.readiness ?? defaults.readiness),
+      initContainerUs: variateUs(input.initContainer ?? defaults.initContainer),
     },
     ...(registry === undefined
       ? {}
       : { registry: centreId(registry, topology, placeBelow(place, "kubelet", "registry"), problems) }),
-    shutdownGraceUs: durationUs(written.shutdownGracePeriod ?? defaults.shutdownGracePeriod),
+    shutdownGraceUs: durationUs(input.shutdownGracePeriod ?? defaults.shutdownGracePeriod),
     shutdownGraceCriticalUs: durationUs(
-      written.shutdownGracePeriodCriticalPods ?? defaults.shutdownGracePeriodCriticalPods,
+      input.shutdownGracePeriodCriticalPods ?? defaults.shutdownGracePeriodCriticalPods,
     ),
-    terminationUs: variateUs(written.termination ?? defaults.termination),
-    bootUs: variateUs(written.boot ?? defaults.boot),
-    ...(written.cpuManagerPolicy === "static" ? { cores: written.topologyManagerPolicy ?? "none" } : {}),
+    terminationUs: variateUs(input.termination ?? defaults.termination),
+    bootUs: variateUs(input.boot ?? defaults.boot),
+    ...(input.cpuManagerPolicy === "static" ? { cores: input.topologyManagerPolicy ?? "none" } : {}),
   };
 }
 
-export function compileNetwork(written: NonNullable<ScenarioSpec["network"]>): NetworkModel {
-  const pause = written.proxy?.mode === "ipvs" ? "0s" : NETWORK_DEFAULTS.proxyMinSyncPeriod;
+export function compileNetwork(input: NonNullable<ScenarioSpec["network"]>): NetworkModel {
+  const defaultMinSyncPeriod = input.proxy?.mode === "ipvs" ? "0s" : NETWORK_DEFAULTS.proxyMinSyncPeriod;
   return {
-    proxySyncUs: variateUs(written.proxySync ?? NETWORK_DEFAULTS.proxySync),
-    proxyMinSyncPeriodUs: durationUs(written.proxyMinSyncPeriod ?? pause),
-    entryFailoverUs: variateUs(written.entryFailover ?? NETWORK_DEFAULTS.entryFailover),
-    healRetransmission: written.healRetransmission ?? NETWORK_DEFAULTS.healRetransmission,
-    ...(written.proxy?.mode === undefined ? {} : { proxyMode: written.proxy.mode }),
+    proxySyncUs: variateUs(input.proxySync ?? NETWORK_DEFAULTS.proxySync),
+    proxyMinSyncPeriodUs: durationUs(input.proxyMinSyncPeriod ?? defaultMinSyncPeriod),
+    entryFailoverUs: variateUs(input.entryFailover ?? NETWORK_DEFAULTS.entryFailover),
+    healRetransmission: input.healRetransmission ?? NETWORK_DEFAULTS.healRetransmission,
+    ...(input.proxy?.mode === undefined ? {} : { proxyMode: input.proxy.mode }),
   };
 }
 
-export function compileMetrics(written: NonNullable<ScenarioSpec["metrics"]>): MetricsModel {
+export function compileMetrics(input: NonNullable<ScenarioSpec["metrics"]>): MetricsModel {
   return {
-    seriesIntervalUs: durationUs(written.seriesInterval ?? METRICS_DEFAULTS.seriesInterval),
-    recoveryShare: shareOf(written.recoveryShare ?? METRICS_DEFAULTS.recoveryShare),
-    recoveryHoldUs: durationUs(written.recoveryHold ?? METRICS_DEFAULTS.recoveryHold),
+    seriesIntervalUs: durationUs(input.seriesInterval ?? METRICS_DEFAULTS.seriesInterval),
+    recoveryShare: fractionOf(input.recoveryShare ?? METRICS_DEFAULTS.recoveryShare),
+    recoveryHoldUs: durationUs(input.recoveryHold ?? METRICS_DEFAULTS.recoveryHold),
   };
 }

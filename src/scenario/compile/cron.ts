@@ -1,4 +1,4 @@
-/** CronJobs as what they will make: one suspended Job for each time that they are due within the run. */
+/** Expands each CronJob ahead of time into one suspended Job for every time that it is due during the run. */
 
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { CronJobModel } from "../../cluster/model.js";
@@ -12,7 +12,7 @@ export interface CompiledCronJobs {
   readonly cronJobs: readonly CronJobModel[];
 }
 
-/** `startsAt`: date and time of the run's beginning, RFC 3339. */
+/** `startsAt` is the date and time at which the run begins, in RFC 3339 format. */
 export function compileCronJobs(
   objects: readonly KubernetesObject[],
   startsAt: string,
@@ -41,10 +41,16 @@ function runsOf(object: CronJob, from: number, horizonUs: Micros): { jobs: Job[]
     controller: true,
   };
   const jobs = due.map((minute): Job => {
-    // As the controller names them: by the minute since 1970.
+    // The CronJob controller names a Job after its scheduled time, in minutes since the Unix epoch.
     const name = `${metadata.name}-${Math.floor(minute)}`;
-    const own = { ...metadata, name, ownerReferences: [owner] };
-    return { kind: "Job", metadata: own, ...jobTemplate, suspend: true, status: { succeeded: 0, failed: 0 } };
+    const jobMetadata = { ...metadata, name, ownerReferences: [owner] };
+    return {
+      kind: "Job",
+      metadata: jobMetadata,
+      ...jobTemplate,
+      suspend: true,
+      status: { succeeded: 0, failed: 0 },
+    };
   });
   return {
     jobs,

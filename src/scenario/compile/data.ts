@@ -1,23 +1,23 @@
-/** `spec.data` of a scenario: centres and workloads looked up. */
+/** Compiles `spec.data` and resolves the centres and workloads that it names. */
 import type { DataModel } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { durationUs, fullReference, ratePerSecond } from "../scalars.js";
-import type { DataWritten } from "../schema/data.js";
+import type { DataInput } from "../schema/data.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { ScenarioObjects } from "./objects.js";
 
-/** `place` is the scenario's document at `spec.data`. */
+/** `place` points to `spec.data`. */
 export function compileData(
-  written: readonly DataWritten[],
+  input: readonly DataInput[],
   topology: Topology,
   { objects, complete }: ScenarioObjects,
   place: Place,
   problems: Problems,
 ): DataModel[] {
   const known = objects.map(subjectOf);
-  return written.flatMap(({ of: name, copies, writes }, index): DataModel[] => {
+  return input.flatMap(({ of: name, copies, writes }, index): DataModel[] => {
     const at = placeBelow(place, index);
     const writesPerSecond = ratePerSecond(writes);
     if (copies === undefined) return [{ of: name, writesPerSecond }];
@@ -30,8 +30,8 @@ export function compileData(
       return { copy, place, from: centreOf(copy, "from", topology, place, problems) };
     });
     const from = all[0]?.from ?? 0;
-    for (const { copy, place, from: own } of all) {
-      if (own !== from)
+    for (const { copy, place, from: source } of all) {
+      if (source !== from)
         addProblem(
           place,
           ["from"],
@@ -59,10 +59,10 @@ export function compileData(
   });
 }
 
-type CopyWritten = Exclude<NonNullable<DataWritten["copies"]>, readonly unknown[]>;
+type CopyInput = Exclude<NonNullable<DataInput["copies"]>, readonly unknown[]>;
 
 function centreOf(
-  copy: CopyWritten,
+  copy: CopyInput,
   key: "from" | "to",
   { centres }: Topology,
   place: Place,

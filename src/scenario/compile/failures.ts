@@ -1,4 +1,7 @@
-/** Failures of a scenario: scopes turned into targets, `each...` scopes into one failure for each thing. */
+/**
+ * Compiles `spec.failures`. It resolves each scope to its targets, and expands a scope such as `eachNode`
+ * into one failure per target.
+ */
 
 import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
 import { isMachine } from "../../base/failures/targets.js";
@@ -11,53 +14,53 @@ import { PUBLISHED_RATES } from "../defaults.js";
 import { PARAMETER_GROUPS } from "../failure-parameters.js";
 import { keysGiven } from "../fields.js";
 import { type DistributionSpec, durationUs, fullReference, variateUs } from "../scalars.js";
-import type { FailureWritten, ScopeWritten } from "../schema/failures.js";
+import type { FailureInput, ScopeInput } from "../schema/failures.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { ScenarioObjects } from "./objects.js";
 
-/** What is struck together, and its name. */
-interface Struck {
+/** Targets that fail together, and the name of the group. */
+interface TargetGroup {
   readonly name: string;
   readonly targets: readonly FailureTarget[];
 }
 
-/** All that a scope can name. */
-export interface Estate {
+/** The parts of the cluster that a scope can refer to. */
+export interface ScopeContext {
   readonly topology: Topology;
   readonly controlPlane: ControlPlaneModel;
   readonly read: ScenarioObjects;
   readonly doors: readonly EntryPointHost[];
 }
 
-/** `place` is the scenario's document at `spec`. */
+/** `place` points to `spec`. */
 export function compileFailures(
-  written: readonly FailureWritten[],
-  estate: Estate,
+  input: readonly FailureInput[],
+  cluster: ScopeContext,
   place: Place,
   problems: Problems,
 ): FailureModel[] {
-  const names = new Set(written.flatMap(({ name }) => (name === undefined ? [] : [name])));
-  return written.flatMap((failure, index) => {
+  const names = new Set(input.flatMap(({ name }) => (name === undefined ? [] : [name])));
+  return input.flatMap((failure, index) => {
     const at = placeBelow(place, "failures", index, "scope");
     const each = keysGiven(failure.scope).some((key) => key.startsWith("each"));
-    return struckBy(failure.scope, estate, at, problems).map((struck) => {
+    return resolveScope(failure.scope, cluster, at, problems).map((struck) => {
       const base = failure.name ?? `${failure.kind}-${struck.name}`;
-      const whole = each && failure.name !== undefined ? `${base}/${struck.name}` : base;
-      const name = failure.name !== undefined && !each ? whole : freeName(whole, names);
+      const fullName = each && failure.name !== undefined ? `${base}/${struck.name}` : base;
+      const name = failure.name !== undefined && !each ? fullName : uniqueName(fullName, names);
       names.add(name);
       return { ...failureModel(failure, struck), name };
     });
   });
 }
 
-function freeName(wanted: string, taken: ReadonlySet<string>): string {
+function uniqueName(wanted: string, taken: ReadonlySet<string>): string {
   if (!taken.has(wanted)) return wanted;
   for (let ordinal = 2; ; ordinal++) {
     if (!taken.has(`${wanted}-${ordinal}`)) return `${wanted}-${ordinal}`;
   }
 }
 
-function failureModel(failure: FailureWritten, struck: Struck): Omit<FailureModel, "name"> {
+function failureModel(failure: FailureInput, struck: TargetGroup): Omit<FailureModel, "name"> {
   const published = failure.timeToFailure === "published" ? ratesOf(struck.targets[0]) : undefined;
   const repair = failure.for ?? failure.timeToRepair ?? published?.repair;
   const { parameters } = FAILURE_KINDS[failure.kind];
@@ -71,7 +74,7 @@ function failureModel(failure: FailureWritten, struck: Struck): Omit<FailureMode
   };
 }
 
-/** Of what nobody has counted, those of a node; checks.ts has said so by then. */
+/** Targets without published rates get those of a node. Validation has already rejected such scopes. */
 function ratesOf(target: FailureTarget | undefined): (typeof PUBLISHED_RATES)[keyof typeof PUBLISHED_RATES] {
   const kind = target?.kind ?? "node";
   return kind === "rack" || kind === "centre" || kind === "link"
@@ -80,7 +83,7 @@ function ratesOf(target: FailureTarget | undefined): (typeof PUBLISHED_RATES)[ke
 }
 
 function occurrenceOf(
-  failure: FailureWritten,
+  failure: FailureInput,
   published: DistributionSpec | undefined,
 ): FailureModel["occurrence"] {
   const { at, every, count = 1, start, timeToFailure, notBefore } = failure;
@@ -93,81 +96,81 @@ function occurrenceOf(
   }
   if (every !== undefined) {
     const firstUs = durationUs(start ?? every);
-    const timesUs = Array.from({ length: count }, (_, strike) => firstUs + strike * durationUs(every));
+    const timesUs = Array.from({ length: count }, (_, index) => firstUs + index * durationUs(every));
     return { kind: "at", timesUs };
   }
-  const moments = typeof at === "string" ? [at] : (at ?? []);
-  return { kind: "at", timesUs: moments.map(durationUs).sort((a, b) => a - b) };
+  const times = typeof at === "string" ? [at] : (at ?? []);
+  return { kind: "at", timesUs: times.map(durationUs).sort((a, b) => a - b) };
 }
 
-/** A thing that a scope names, or one of all that it means. */
-interface Named {
+interface NamedTarget {
   readonly name: string;
   readonly target: FailureTarget;
 }
 
-/** Scopes that mean one thing by its name, or all things of a sort: the sort in words and its things. */
-interface Sort {
+/** A kind of target that a scope selects, either one by name or all of them. */
+interface TargetKind {
   readonly what: string;
-  readonly things: (
+  readonly targetsOf: (
     topology: Topology,
     controlPlane: ControlPlaneModel,
     doors: readonly EntryPointHost[],
-  ) => readonly Named[];
+  ) => readonly NamedTarget[];
 }
 
-const NODES: Sort = {
+const NODES: TargetKind = {
   what: "node",
-  things: ({ nodes }) => nodes.map(({ name }, node) => ({ name, target: { kind: "node", node } })),
+  targetsOf: ({ nodes }) => nodes.map(({ name }, node) => ({ name, target: { kind: "node", node } })),
 };
-const RACKS: Sort = {
+const RACKS: TargetKind = {
   what: "rack",
-  things: ({ racks }) => racks.map(({ name }, rack) => ({ name, target: { kind: "rack", rack } })),
+  targetsOf: ({ racks }) => racks.map(({ name }, rack) => ({ name, target: { kind: "rack", rack } })),
 };
-const CENTRES: Sort = {
+const CENTRES: TargetKind = {
   what: "centre",
-  things: ({ centres }) => centres.map(({ name }, centre) => ({ name, target: { kind: "centre", centre } })),
+  targetsOf: ({ centres }) =>
+    centres.map(({ name }, centre) => ({ name, target: { kind: "centre", centre } })),
 };
-const SITES: Sort = {
+const SITES: TargetKind = {
   what: "site",
-  things: ({ sites }) => sites.map(({ name }, site) => ({ name, target: { kind: "site", site } })),
+  targetsOf: ({ sites }) => sites.map(({ name }, site) => ({ name, target: { kind: "site", site } })),
 };
-const ETCD_MEMBERS: Sort = {
+const ETCD_MEMBERS: TargetKind = {
   what: "etcd member",
-  things: (_, { etcd }) =>
+  targetsOf: (_, { etcd }) =>
     etcd.members.map(({ name }, member) => ({ name, target: { kind: "etcdMember", member } })),
 };
-const API_SERVERS: Sort = {
+const API_SERVERS: TargetKind = {
   what: "API server",
-  things: (_, { apiServers }) =>
+  targetsOf: (_, { apiServers }) =>
     apiServers.instances.map(({ name }, instance) => ({ name, target: { kind: "apiServer", instance } })),
 };
-const CONTROLLER_MANAGERS: Sort = {
+const CONTROLLER_MANAGERS: TargetKind = {
   what: "controller manager",
-  things: ({ centres }, { controllerManager }) =>
+  targetsOf: ({ centres }, { controllerManager }) =>
     centres
       .filter(({ id }) => controllerManager.instances.includes(id))
       .map(({ name, id }) => ({ name, target: { kind: "controllerManager", centre: id } })),
 };
-const SCHEDULERS: Sort = {
+const SCHEDULERS: TargetKind = {
   what: "scheduler",
-  things: ({ centres }, { scheduler }) =>
+  targetsOf: ({ centres }, { scheduler }) =>
     centres
       .filter(({ id }) => scheduler.instances.includes(id))
       .map(({ name, id }) => ({ name, target: { kind: "scheduler", centre: id } })),
 };
 
-const DOORS: Sort = {
+const ENTRY_POINT_HOSTS: TargetKind = {
   what: "host of a front door",
-  things: (_, __, doors) => doors.map(({ name }, host) => ({ name, target: { kind: "door", host } })),
+  targetsOf: (_, __, doors) => doors.map(({ name }, host) => ({ name, target: { kind: "door", host } })),
 };
 
 type LinkScope = "link" | "between" | "eachLink";
 type PodScope = "containersOf" | "sandboxesOf";
 type EachScope = "eachNode" | "eachRack" | "eachCentre" | "eachEtcdMember" | "eachApiServer";
 
-const ONE: Readonly<
-  Record<Exclude<keyof ScopeWritten, LinkScope | EachScope | "all" | "nodeOf" | PodScope>, Sort>
+const SINGLE_SCOPES: Readonly<
+  Record<Exclude<keyof ScopeInput, LinkScope | EachScope | "all" | "nodeOf" | PodScope>, TargetKind>
 > = {
   node: NODES,
   rack: RACKS,
@@ -177,10 +180,10 @@ const ONE: Readonly<
   apiServer: API_SERVERS,
   controllerManager: CONTROLLER_MANAGERS,
   scheduler: SCHEDULERS,
-  door: DOORS,
+  door: ENTRY_POINT_HOSTS,
 };
 
-const EACH: Readonly<Record<EachScope, Sort>> = {
+const EACH_SCOPES: Readonly<Record<EachScope, TargetKind>> = {
   eachNode: NODES,
   eachRack: RACKS,
   eachCentre: CENTRES,
@@ -188,20 +191,25 @@ const EACH: Readonly<Record<EachScope, Sort>> = {
   eachApiServer: API_SERVERS,
 };
 
-export function struckBy(scope: ScopeWritten, estate: Estate, place: Place, problems: Problems): Struck[] {
-  const key = keysGiven(scope)[0] as keyof ScopeWritten;
-  const { topology, controlPlane, doors } = estate;
+export function resolveScope(
+  scope: ScopeInput,
+  cluster: ScopeContext,
+  place: Place,
+  problems: Problems,
+): TargetGroup[] {
+  const key = keysGiven(scope)[0] as keyof ScopeInput;
+  const { topology, controlPlane, doors } = cluster;
   const { centres } = topology;
   switch (key) {
     case "nodeOf": {
       const workload = fullReference(scope.nodeOf ?? "");
-      if (!isKnown(workload, estate.read, placeBelow(place, key), problems)) return [];
+      if (!checkWorkloadExists(workload, cluster.read, placeBelow(place, key), problems)) return [];
       return [{ name: `node-of-${workload.replaceAll("/", "-")}`, targets: [{ kind: "nodeOf", workload }] }];
     }
     case "containersOf":
     case "sandboxesOf": {
       const workload = fullReference(scope[key] ?? "");
-      if (!isKnown(workload, estate.read, placeBelow(place, key), problems)) return [];
+      if (!checkWorkloadExists(workload, cluster.read, placeBelow(place, key), problems)) return [];
       const what = key === "containersOf" ? "containers" : "sandboxes";
       return [
         {
@@ -225,11 +233,11 @@ export function struckBy(scope: ScopeWritten, estate: Estate, place: Place, prob
       const a = find(centres, from, "centre", [key, fromKey], place, problems);
       const b = find(centres, to, "centre", [key, toKey], place, problems);
       if (a === undefined || b === undefined) return [];
-      return linkStruck(a.id, b.id, key === "between", topology, place, problems);
+      return linkGroups(a.id, b.id, key === "between", topology, place, problems);
     }
     case "all": {
       const parts = (scope.all ?? []).flatMap((one, nth) =>
-        struckBy(one, estate, placeBelow(place, "all", nth), problems),
+        resolveScope(one, cluster, placeBelow(place, "all", nth), problems),
       );
       if (parts.length === 0) return [];
       const name = parts.map((part) => part.name).join("-and-");
@@ -239,20 +247,20 @@ export function struckBy(scope: ScopeWritten, estate: Estate, place: Place, prob
       return centres.flatMap((from) =>
         centres
           .slice(from.id + 1)
-          .flatMap((to) => linkStruck(from.id, to.id, true, topology, place, problems)),
+          .flatMap((to) => linkGroups(from.id, to.id, true, topology, place, problems)),
       );
     case "eachNode":
     case "eachRack":
     case "eachCentre":
     case "eachEtcdMember":
     case "eachApiServer": {
-      const { what, things } = EACH[key];
-      return things(topology, controlPlane, doors).map((thing) => struck(what, thing));
+      const { what, targetsOf } = EACH_SCOPES[key];
+      return targetsOf(topology, controlPlane, doors).map((item) => struck(what, item));
     }
     default: {
-      const { what, things } = ONE[key];
+      const { what, targetsOf } = SINGLE_SCOPES[key];
       const found = find(
-        things(topology, controlPlane, doors),
+        targetsOf(topology, controlPlane, doors),
         scope[key] ?? "",
         what,
         [key],
@@ -264,8 +272,16 @@ export function struckBy(scope: ScopeWritten, estate: Estate, place: Place, prob
   }
 }
 
-/** Whether the manifests have that workload. Pods that controllers make have names that only the run knows. */
-function isKnown(workload: string, { objects, complete }: ScenarioObjects, place: Place, problems: Problems) {
+/**
+ * Checks that the manifests define the workload. Any pod name is accepted, because the names of pods that
+ * controllers create are known only during the run.
+ */
+function checkWorkloadExists(
+  workload: string,
+  { objects, complete }: ScenarioObjects,
+  place: Place,
+  problems: Problems,
+) {
   if (workload.startsWith("pod/")) return true;
   const known = objects.flatMap((object) => (isWorkload(object) ? [subjectOf(object)] : []));
   if (known.includes(workload)) return true;
@@ -274,22 +290,22 @@ function isKnown(workload: string, { objects, complete }: ScenarioObjects, place
   return false;
 }
 
-function struck(what: string, { name, target }: Named): Struck {
+function struck(what: string, { name, target }: NamedTarget): TargetGroup {
   return { name: `${what.replaceAll(" ", "-")}-${name}`, targets: [target] };
 }
 
-/** The thing of that name; a problem where there is none. */
-function find<Thing extends { readonly name: string }>(
-  things: readonly Thing[],
+/** Returns the item with this name, or reports an error if there is none. */
+function find<Item extends { readonly name: string }>(
+  targetsOf: readonly Item[],
   name: string,
   what: string,
   steps: readonly (string | number)[],
   place: Place,
   problems: Problems,
-): Thing | undefined {
-  const found = things.find((thing) => thing.name === name);
+): Item | undefined {
+  const found = targetsOf.find((item) => item.name === name);
   if (found !== undefined) return found;
-  const known = things.map((thing) => thing.name);
+  const known = targetsOf.map((item) => item.name);
   addUnknown(place, steps, { what: `${article(what)} ${what}`, value: name, known }, problems);
   return undefined;
 }
@@ -298,20 +314,20 @@ function article(word: string): string {
   return /^[aeioAEIO]/.test(word) ? "an" : "a";
 }
 
-function linkStruck(
+function linkGroups(
   from: number,
   to: number,
   both: boolean,
   { centres }: Topology,
   place: Place,
   problems: Problems,
-): Struck[] {
+): TargetGroup[] {
   if (from === to) {
     addProblem(place, [], { message: "expected two different centres" }, problems);
     return [];
   }
   const [a, b] = [centres[from]?.name, centres[to]?.name];
-  const there: FailureTarget = { kind: "link", from, to };
-  if (!both) return [{ name: `link-${a}-to-${b}`, targets: [there] }];
-  return [{ name: `link-${a}-${b}`, targets: [there, { kind: "link", from: to, to: from }] }];
+  const forward: FailureTarget = { kind: "link", from, to };
+  if (!both) return [{ name: `link-${a}-to-${b}`, targets: [forward] }];
+  return [{ name: `link-${a}-${b}`, targets: [forward, { kind: "link", from: to, to: from }] }];
 }

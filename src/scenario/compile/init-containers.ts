@@ -1,4 +1,4 @@
-/** How long init containers work, by workload and container; undefined where the scenario says nothing of it. */
+/** Compiles `workload.initContainers` into a duration for each workload and init container. */
 
 import type { Variate } from "../../base/units/variate.js";
 import type { KubeletModel } from "../../cluster/model.js";
@@ -6,31 +6,33 @@ import type { Job, KubernetesObject } from "../../kube/api/objects.js";
 import { isSidecar } from "../../kube/api/pods.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { variateUs } from "../scalars.js";
-import type { InitContainerWritten } from "../schema/load.js";
+import type { InitContainerInput } from "../schema/load.js";
 import { addUnknown, placeBelow } from "../shape.js";
 import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
 
-/** `jobs`: the runs of the CronJobs. */
+/**
+ * `jobs` are the Jobs that the CronJobs create. Returns an empty object if the scenario sets no durations.
+ */
 export function compileInitContainers(
-  written: readonly InitContainerWritten[],
-  read: ScenarioObjects,
+  input: readonly InitContainerInput[],
+  loaded: ScenarioObjects,
   jobs: readonly Job[],
   { place, problems }: ObjectContext,
 ): Pick<KubeletModel, "initContainers"> {
-  if (written.length === 0) return {};
+  if (input.length === 0) return {};
   const durations = new Map<string, Variate>();
-  for (const [index, { of, container, duration }] of written.entries()) {
+  for (const [index, { of, container, duration }] of input.entries()) {
     const at = placeBelow(place, "workload", "initContainers", index);
-    const workloads = workloadsNamed(of, read, at, problems);
-    const steps = workloads.flatMap((workload) =>
+    const workloads = workloadsNamed(of, loaded, at, problems);
+    const containers = workloads.flatMap((workload) =>
       initContainersOf(workload).flatMap((name) =>
         [workload, ...runsOf(workload, jobs)].map((run) => ({ name, key: `${subjectOf(run)}/${name}` })),
       ),
     );
-    const meant = steps.filter(({ name }) => container === undefined || name === container);
-    if (meant.length === 0 && workloads.length > 0) {
+    const selected = containers.filter(({ name }) => container === undefined || name === container);
+    if (selected.length === 0 && workloads.length > 0) {
       const what = "an init container that ends by itself";
-      const known = [...new Set(steps.map(({ name }) => name))];
+      const known = [...new Set(containers.map(({ name }) => name))];
       addUnknown(
         at,
         container === undefined ? ["of"] : ["container"],
@@ -38,7 +40,7 @@ export function compileInitContainers(
         problems,
       );
     }
-    for (const { key } of meant) durations.set(key, variateUs(duration));
+    for (const { key } of selected) durations.set(key, variateUs(duration));
   }
   return { initContainers: durations };
 }

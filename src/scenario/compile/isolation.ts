@@ -1,4 +1,7 @@
-/** `spec.isolation`: names looked up, contradictions named, and the rules put into force in what the machine runs. */
+/**
+ * Compiles `spec.isolation`. It resolves the names in the rules, reports rules that cannot be satisfied, and
+ * adds the fields that enforce the rules to the workloads and nodes.
+ */
 
 import { fromMilli } from "../../base/units/quantity.js";
 import {
@@ -19,21 +22,24 @@ import { LABEL_POOL, type Topology } from "../../topology/topology.js";
 import { contradictions } from "../isolation-contradictions.js";
 import { Subjects } from "../isolation-subjects.js";
 import { quantityOf } from "../scalars.js";
-import { type IsolationRuleWritten, LEAST_PATTERN, type PlacesWritten } from "../schema/isolation.js";
+import { type IsolationRuleInput, type NodeSelectionInput, SURVIVORS_PATTERN } from "../schema/isolation.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 
-/** What rules change. */
+/** The parts of the model that isolation rules modify. */
 export interface Isolated {
   readonly objects: readonly KubernetesObject[];
   readonly arrivals: readonly ArrivalModel[];
   readonly topology: Topology;
 }
 
-/** `place` is that of `spec.isolation`. `complete`: every manifest could be read; `coreManager`: kubelets give cores away. */
+/**
+ * `place` points to `spec.isolation`. `complete` is true if every manifest could be read, and
+ * `hasStaticCpuManager` is true if the kubelets assign exclusive cores.
+ */
 export function compileIsolation(
-  written: readonly IsolationRuleWritten[],
+  input: readonly IsolationRuleInput[],
   plain: Isolated,
-  { complete, coreManager }: { readonly complete: boolean; readonly coreManager: boolean },
+  { complete, hasStaticCpuManager }: { readonly complete: boolean; readonly hasStaticCpuManager: boolean },
   place: Place,
   problems: Problems,
 ): Isolated & { readonly isolation: IsolationModel } {
@@ -42,7 +48,7 @@ export function compileIsolation(
   );
   const workloads = [...workloadsOf(plain.objects), ...arriving.flat()];
   const before = problems.errorCount;
-  const rules = compileRules(written, workloads, plain, complete, place, problems);
+  const rules = compileRules(input, workloads, plain, complete, place, problems);
   if (rules.length === 0) return { ...plain, isolation: { rules } };
   const enforcement = new Enforcement(rules, plain.objects);
   const nodes = plain.topology.nodes.map((node) => enforcement.node(node));
@@ -52,8 +58,8 @@ export function compileIsolation(
     rules.forEach((rule, index) => {
       for (const workload of workloads) {
         if (!rule.of.includes(workload.key)) continue;
-        const own = enforced.get(workload.key) ?? workload;
-        for (const message of contradictions(rule, workload, own, nodes, coreManager)) {
+        const withRules = enforced.get(workload.key) ?? workload;
+        for (const message of contradictions(rule, workload, withRules, nodes, hasStaticCpuManager)) {
           addProblem(place, [index], { message }, problems);
         }
       }
@@ -81,9 +87,9 @@ export function compileIsolation(
   };
 }
 
-/** The rules alone, with the names in them looked up. */
+/** Resolves the names in the rules, without enforcing them. */
 export function compileRules(
-  written: readonly IsolationRuleWritten[],
+  input: readonly IsolationRuleInput[],
   workloads: readonly Workload[],
   { objects, topology }: Pick<Isolated, "objects" | "topology">,
   complete: boolean,
@@ -92,20 +98,20 @@ export function compileRules(
 ): IsolationRule[] {
   const classes = objects.filter((object) => object.kind === "RuntimeClass");
   const subjects = new Subjects(workloads, classes, complete, problems);
-  return written.map((rule, index) => ruleOf(rule, subjects, topology, placeBelow(place, index), problems));
+  return input.map((rule, index) => ruleOf(rule, subjects, topology, placeBelow(place, index), problems));
 }
 
 function ruleOf(
-  written: IsolationRuleWritten,
+  input: IsolationRuleInput,
   subjects: Subjects,
   topology: Topology,
   place: Place,
   problems: Problems,
 ): IsolationRule {
-  const { name, level = "required", weight } = written;
-  const found = subjects.find(written.of, placeBelow(place, "of"));
-  const demand = demandOf(written, subjects, topology, place, problems);
-  checkSubjects(written, demand, found, place, problems);
+  const { name, level = "required", weight } = input;
+  const found = subjects.find(input.of, placeBelow(place, "of"));
+  const demand = demandOf(input, subjects, topology, place, problems);
+  checkSubjects(input, demand, found, place, problems);
   return {
     name,
     dimension: dimensionOf(demand),
@@ -116,33 +122,36 @@ function ruleOf(
   };
 }
 
-/** Pods that are to be counted must be told from others, and be a number. */
+/**
+ * Checks that the rule can apply to its workloads. Rules that count pods need labels to select them, and
+ * `survivors` also needs a replica count.
+ */
 function checkSubjects(
-  { apartFrom }: IsolationRuleWritten,
+  { apartFrom }: IsolationRuleInput,
   demand: Demand,
   found: readonly Workload[],
   place: Place,
   problems: Problems,
 ): void {
-  const complain = (message: string) => addProblem(place, ["of"], { message }, problems);
+  const report = (message: string) => addProblem(place, ["of"], { message }, problems);
   if ((demand.kind === "apartFrom" || demand.kind === "kernel") && apartFrom !== undefined) {
     for (const { key, namespace, labels } of found) {
-      const itself = demand.others.some(
+      const matchesItself = demand.others.some(
         ({ namespaces, selector }) =>
           namespaces.includes(namespace) &&
           Object.entries(selector.matchLabels).every(([label, value]) => labels[label] === value),
       );
-      if (itself) complain(`${key} cannot stand apart from itself; \`apart\` keeps its own pods apart`);
+      if (matchesItself) report(`${key} cannot stand apart from itself; \`apart\` keeps its own pods apart`);
     }
   }
   if (demand.kind !== "spread" && demand.kind !== "survivors" && demand.kind !== "apart") return;
   for (const { key, selector, replicas } of found) {
     if (workloadKindOfSubject(key)?.size === "nodes")
-      complain(`${key} has a pod on each node: nothing spreads it`);
+      report(`${key} has a pod on each node: nothing spreads it`);
     else if (selector === undefined)
-      complain(`the pods of ${key} have no labels: nothing tells them from others`);
+      report(`the pods of ${key} have no labels: nothing tells them from others`);
     else if (demand.kind === "survivors" && replicas === undefined) {
-      complain(`${key} has no number of pods of which something could be left`);
+      report(`${key} has no number of pods of which something could be left`);
     }
   }
 }
@@ -175,30 +184,30 @@ function dimensionOf(demand: Demand): Dimension {
 }
 
 function demandOf(
-  written: IsolationRuleWritten,
+  input: IsolationRuleInput,
   subjects: Subjects,
   topology: Topology,
   place: Place,
   problems: Problems,
 ): Demand {
-  const { over, skew = 1, survivors, apart, apartFrom, only, exclusive } = written;
+  const { over, skew = 1, survivors, apart, apartFrom, only, exclusive } = input;
   if (over !== undefined) {
-    if (survivors !== undefined) return { kind: "survivors", over, least: leastWritten(survivors) };
+    if (survivors !== undefined) return { kind: "survivors", over, least: parseSurvivors(survivors) };
     return { kind: "spread", over, skew };
   }
   if (apart !== undefined) return { kind: "apart", in: apart };
   if (apartFrom !== undefined) {
     const others = subjects.others(apartFrom, placeBelow(place, "apartFrom"));
-    const { in: shared = "node" } = written;
+    const { in: shared = "node" } = input;
     return shared === "runtime" ? { kind: "kernel", others } : { kind: "apartFrom", in: shared, others };
   }
-  if (written.atMost !== undefined) return atMostOf(written.of, written.atMost, topology, place, problems);
-  if (written.preempts !== undefined) return { kind: "preemption" };
-  if (written.compute !== undefined) return { kind: "compute", promise: written.compute };
-  if (written.writers !== undefined) return { kind: "writer" };
-  if (written.podSecurity !== undefined) return { kind: "security", least: written.podSecurity };
-  if (written.runtimeClass !== undefined) {
-    const { runtimeClass: value } = written;
+  if (input.atMost !== undefined) return atMostOf(input.of, input.atMost, topology, place, problems);
+  if (input.preempts !== undefined) return { kind: "preemption" };
+  if (input.compute !== undefined) return { kind: "compute", promise: input.compute };
+  if (input.writers !== undefined) return { kind: "writer" };
+  if (input.podSecurity !== undefined) return { kind: "security", least: input.podSecurity };
+  if (input.runtimeClass !== undefined) {
+    const { runtimeClass: value } = input;
     const classes = subjects.runtimeClasses;
     const found = classes.find(({ metadata }) => metadata.name === value);
     if (found !== undefined) return { kind: "runtimeClass", runtimeClass: found };
@@ -211,10 +220,10 @@ function demandOf(
   return { kind, where: requirementsOf(nodes ?? {}, topology, placeBelow(place, kind), problems) };
 }
 
-/** Kubernetes holds namespaces to quotas, and each as a whole. */
+/** The rule must name exactly one namespace, because a ResourceQuota applies to a whole namespace. */
 function atMostOf(
-  of: IsolationRuleWritten["of"],
-  written: NonNullable<IsolationRuleWritten["atMost"]>,
+  of: IsolationRuleInput["of"],
+  input: NonNullable<IsolationRuleInput["atMost"]>,
   { nodes }: Topology,
   place: Place,
   problems: Problems,
@@ -224,33 +233,33 @@ function atMostOf(
     const message = "expected one namespace/NAME: Kubernetes holds a whole namespace to its quota";
     addProblem(place, ["of"], { message, value: of }, problems);
   }
-  const amounts = Object.entries(written).map(([resource, most]): Bound => {
-    const [, percent] = /^(.*)%$/.exec(String(most)) ?? [];
-    if (percent === undefined) return { resource, amount: quantityOf(most) };
+  const amounts = Object.entries(input).map(([resource, limit]): Bound => {
+    const [, percent] = /^(.*)%$/.exec(String(limit)) ?? [];
+    if (percent === undefined) return { resource, amount: quantityOf(limit) };
     const share = Number(percent) / 100;
-    const whole = nodes
+    const total = nodes
       .filter(({ joinsAtUs = 0 }) => Number.isFinite(joinsAtUs))
       .reduce((sum, { allocatable }) => sum + (allocatable[resource] ?? 0n), 0n);
-    if (whole === 0n) {
+    if (total === 0n) {
       addProblem(place, ["atMost", resource], { message: "expected a resource that nodes have" }, problems);
     }
-    // In thousandths, rounded down, as people write amounts.
-    const milli = BigInt(Math.floor((Number(whole) / Number(fromMilli(1))) * share));
+    // The amount is rounded down to milli-units, the precision in which quantities are usually written.
+    const milli = BigInt(Math.floor((Number(total) / Number(fromMilli(1))) * share));
     return { resource, amount: milli * fromMilli(1), share };
   });
   return { kind: "atMost", namespace, amounts };
 }
 
-function leastWritten(written: number | string): SurvivorMinimum {
-  if (typeof written === "number") return { pods: written };
-  const [, numerator, denominator, percent] = LEAST_PATTERN.exec(written) ?? [];
+function parseSurvivors(input: number | string): SurvivorMinimum {
+  if (typeof input === "number") return { pods: input };
+  const [, numerator, denominator, percent] = SURVIVORS_PATTERN.exec(input) ?? [];
   if (percent !== undefined) return { share: Number(percent) / 100 };
   return { share: Number(numerator) / Number(denominator) };
 }
 
-/** Names looked up in the topology, as requirements on the nodes' labels. */
+/** Checks the names against the topology and converts them to requirements on node labels. */
 function requirementsOf(
-  places: PlacesWritten,
+  places: NodeSelectionInput,
   topology: Topology,
   place: Place,
   problems: Problems,
@@ -264,12 +273,12 @@ function requirementsOf(
     pool: [...new Set(nodes.map(({ pool }) => pool))].filter((name) => name !== ""),
   };
   const requirements = [...DOMAINS, "pool" as const].flatMap((kind): NodeSelectorRequirement[] => {
-    const written = places[kind];
-    if (written === undefined) return [];
-    const names = typeof written === "string" ? [written] : written;
+    const input = places[kind];
+    if (input === undefined) return [];
+    const names = typeof input === "string" ? [input] : input;
     names.forEach((value, index) => {
       if (known[kind].includes(value)) return;
-      const below = typeof written === "string" ? [kind] : [kind, index];
+      const below = typeof input === "string" ? [kind] : [kind, index];
       addUnknown(place, below, { what: `a ${kind}`, value, known: known[kind] }, problems);
     });
     const key = kind === "pool" ? LABEL_POOL : TOPOLOGY_KEYS[kind];

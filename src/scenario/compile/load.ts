@@ -1,4 +1,4 @@
-/** What a scenario says of load, with its names resolved; undefined where it says nothing. */
+/** Compiles the load model: what requests cost, and how the request rates change over time. */
 
 import { wholeValue } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
@@ -10,37 +10,37 @@ import { readCsv } from "../../kube/read/csv.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { pathBeside } from "../paths.js";
 import { durationUs, quantityOf } from "../scalars.js";
-import type { RequestCostWritten, ShapeWritten } from "../schema/load.js";
-import type { WorkloadWritten } from "../schema/workload.js";
+import type { RequestCostInput, ShapeInput } from "../schema/load.js";
+import type { WorkloadInput } from "../schema/workload.js";
 import { addProblem, type Place, placeBelow } from "../shape.js";
-import { type ServiceUsers, saysMore } from "../traffic.js";
+import { hasLoadSettings, type ServiceUsers } from "../traffic.js";
 import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
 
-/** Queues are looked at so often. */
+/** The interval at which the request queues are updated. */
 const STEP_US = SECOND;
 
-/** `traffic`: what was compiled of `users`, by the services' names. */
+/** `traffic` is the compiled form of `users`. Returns undefined if the scenario has no load settings. */
 export function compileLoad(
-  written: WorkloadWritten,
+  input: WorkloadInput,
   users: readonly ServiceUsers[],
   traffic: readonly TrafficModel[],
-  read: ScenarioObjects,
+  loaded: ScenarioObjects,
   context: ObjectContext,
 ): LoadModel | undefined {
-  const { load = [] } = written;
-  const said = users.filter((one) => saysMore(one));
-  if (load.length === 0 && said.length === 0) return undefined;
+  const { load = [] } = input;
+  const usersWithSettings = users.filter((one) => hasLoadSettings(one));
+  if (load.length === 0 && usersWithSettings.length === 0) return undefined;
   const place = placeBelow(context.place, "workload");
   const costs = new Map<string, RequestCost>();
   for (const [index, one] of load.entries()) {
     const at = placeBelow(place, "load", index);
     const cost = costOf(one, at, context);
-    for (const found of workloadsNamed(one.of, read, at, context.problems)) {
+    for (const found of workloadsNamed(one.of, loaded, at, context.problems)) {
       costs.set(subjectOf(found), cost);
     }
   }
   const models = new Map<string, UsersModel>();
-  for (const { service: name, written: entry, index, share } of said) {
+  for (const { service: name, written: entry, index, share } of usersWithSettings) {
     const compiled = traffic.find(({ namespace, service }) => `${namespace}/${service}` === name);
     const rate = (compiled?.ratePerSecond.reduce((sum, one) => sum + one, 0) ?? 0) / share;
     const at = placeBelow(place, "traffic", index, "shape");
@@ -62,16 +62,16 @@ export function compileLoad(
   return { stepUs: STEP_US, costs, users: models };
 }
 
-function costOf(written: RequestCostWritten, place: Place, { problems }: ObjectContext): RequestCost {
-  const { concurrency = 64, queue, memory = "0", memoryPerRequest = "0" } = written;
-  const cpuUs = durationUs(written.cpu);
-  const serviceUs = written.serviceTime === undefined ? cpuUs : durationUs(written.serviceTime);
+function costOf(input: RequestCostInput, place: Place, { problems }: ObjectContext): RequestCost {
+  const { concurrency = 64, queue, memory = "0", memoryPerRequest = "0" } = input;
+  const cpuUs = durationUs(input.cpu);
+  const serviceUs = input.serviceTime === undefined ? cpuUs : durationUs(input.serviceTime);
   if (serviceUs < cpuUs || serviceUs === 0) {
     const message =
       serviceUs === 0
         ? "expected a serviceTime above 0, as a request without one costs nothing"
-        : `expected at least the CPU time of a request, ${written.cpu}`;
-    addProblem(place, ["serviceTime"], { message, value: written.serviceTime }, problems);
+        : `expected at least the CPU time of a request, ${input.cpu}`;
+    addProblem(place, ["serviceTime"], { message, value: input.serviceTime }, problems);
   }
   return {
     cpuUs,
@@ -83,16 +83,16 @@ function costOf(written: RequestCostWritten, place: Place, { problems }: ObjectC
   };
 }
 
-function demandOf(shape: ShapeWritten, ratePerSecond: number, place: Place, context: ObjectContext): Demand {
+function demandOf(shape: ShapeInput, ratePerSecond: number, place: Place, context: ObjectContext): Demand {
   const { daily, steps, series } = shape;
-  const written = (steps ?? []).map(({ at, times }) => ({ atUs: durationUs(at), times }));
-  checkOrder(written, placeBelow(place, "steps"), context);
+  const input = (steps ?? []).map(({ at, times }) => ({ atUs: durationUs(at), times }));
+  checkOrder(input, placeBelow(place, "steps"), context);
   const recorded =
     series === undefined ? [] : readSeries(series, ratePerSecond, placeBelow(place, "series"), context);
   if (steps !== undefined && series !== undefined) {
     addProblem(place, ["series"], { message: "expected either steps or series, not both" }, context.problems);
   }
-  const all = series === undefined ? written : recorded;
+  const all = series === undefined ? input : recorded;
   return {
     ...(daily === undefined ? {} : { daily: { peak: daily.peak, atUs: durationUs(daily.at) } }),
     ...(all.length === 0 ? {} : { steps: all }),
@@ -113,7 +113,7 @@ function checkOrder(steps: readonly DemandStep[], place: Place, { problems }: Ob
   });
 }
 
-/** Requests a second as multiples of the written rate. */
+/** Reads a CSV time series of requests per second, and converts it to multiples of `ratePerSecond`. */
 function readSeries(
   path: string,
   ratePerSecond: number,

@@ -1,4 +1,7 @@
-/** Kubernetes objects of a scenario: manifests, inline objects, and the pods that arrive later. */
+/**
+ * Loads the Kubernetes objects of a scenario: manifests, inline objects, and the templates of pods that
+ * arrive during the run.
+ */
 
 import { namePattern } from "../../base/name-pattern.js";
 import type { Micros } from "../../base/units/time.js";
@@ -22,24 +25,27 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { pathBeside } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
-import type { ArrivalWritten } from "../schema/workload.js";
+import type { ArrivalInput } from "../schema/workload.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 
-/** What objects are read from and where mistakes go. `place` is the scenario's document at `spec`. */
+/** The source of the objects and the collector for errors. `place` points to `spec`. */
 export interface ObjectContext {
   readonly file: string;
   readonly from: FileSource;
   readonly place: Place;
   readonly problems: Problems;
-  /** Given to pods that do not say how long they tolerate a node without life; default: as a fresh API server. */
+  /**
+   * The `tolerationSeconds` for pods that have no not-ready or unreachable toleration. The default is that of
+   * kube-apiserver.
+   */
   readonly defaultTolerationSeconds?: NonNullable<AdmissionOptions["defaultTolerationSeconds"]>;
-  /** Admission plugins besides those of a fresh API server. */
+  /** The admission plugins that are enabled in addition to kube-apiserver's defaults. */
   readonly admissionPlugins?: readonly AdmissionPlugin[];
-  /** Feature gate HPAScaleToZero. */
+  /** The HPAScaleToZero feature gate. */
   readonly scaleToZero?: boolean;
 }
 
-function admission({
+function admissionOptions({
   file,
   defaultTolerationSeconds,
   admissionPlugins = [],
@@ -53,13 +59,18 @@ function admission({
 }
 
 export interface ScenarioObjects {
-  /** With admission done; no nodes. */
+  /** The objects after admission, without the Nodes. */
   readonly objects: readonly KubernetesObject[];
-  /** False where a file could not be read, so that what is missing may have stood there. */
+  /**
+   * False if a file could not be read. An object that seems to be missing may then be defined in that file.
+   */
   readonly complete: boolean;
 }
 
-/** Of the manifests' workloads those that a pattern such as deployment/shop/* means; none is a mistake in `of` at `place`. */
+/**
+ * Returns the workloads that match a pattern such as `deployment/shop/*`. If none matches, it reports an
+ * error at the field `of` below `place`.
+ */
 export function workloadsNamed(
   of: string,
   { objects, complete }: ScenarioObjects,
@@ -75,7 +86,7 @@ export function workloadsNamed(
   return found;
 }
 
-/** Everything that is applied at time 0. */
+/** Loads the objects that are applied at the start of the run. */
 export function compileObjects(
   manifests: readonly string[],
   inline: readonly Readonly<Record<string, unknown>>[],
@@ -94,20 +105,23 @@ export function compileObjects(
       addProblem(context.place, ["workload"], { message, severity: "warning" }, problems);
     }
   }
-  const admitted = admitObjects(rest, admission(context), problems);
+  const admitted = admitObjects(rest, admissionOptions(context), problems);
   return { objects: withinQuotas(admitted, context.file, problems), nodes, complete };
 }
 
-/** Documents of all files; a path that names nothing is a mistake where the scenario names it. */
+/**
+ * Returns the documents of all manifest files. A path that matches no file is reported at its position in the
+ * scenario.
+ */
 function readFiles(
   manifests: readonly string[],
   { file, from, place, problems }: ObjectContext,
 ): YamlDocument[] {
   const seen = new Set<string>();
   return manifests.flatMap((manifest, index) => {
-    const own = new Problems();
-    const files = expandPaths([pathBeside(file, manifest)], from, own);
-    for (const { message } of own.list()) {
+    const localProblems = new Problems();
+    const files = expandPaths([pathBeside(file, manifest)], from, localProblems);
+    for (const { message } of localProblems.list()) {
       addProblem(place, ["workload", "manifests", index], { message, value: manifest }, problems);
     }
     return files.flatMap((path) => {
@@ -118,49 +132,52 @@ function readFiles(
   });
 }
 
-/** Marks the file name of inline objects while they are read, so that their problems are found again. */
+/**
+ * A marker that is appended to the file name while inline objects are read, so that their problems can be
+ * recognised and given the right path.
+ */
 const INLINE = "\u0000objects";
 
-/** Files and inline objects in one reading, so that an object given twice is found wherever it stands. */
+/** Reads manifests and inline objects in one pass, so that an object that is defined in both is detected. */
 function readTogether(
   documents: readonly YamlDocument[],
   inline: readonly Readonly<Record<string, unknown>>[],
   { place, problems, scaleToZero = false }: ObjectContext,
 ): KubernetesObject[] {
   const { document } = place;
-  const own = new Problems();
-  const written = inline.map((data, index): YamlDocument => {
+  const localProblems = new Problems();
+  const input = inline.map((data, index): YamlDocument => {
     const at = [...place.at, "workload", "objects", index];
     const positionOf = (path: YamlPath) => document.positionOf([...at, ...path]);
     return { file: `${document.file}${INLINE}${index}`, data, positionOf };
   });
-  const objects = readManifests([...documents, ...written], own, { scaleToZero });
-  for (const problem of own.list()) {
+  const objects = readManifests([...documents, ...input], localProblems, { scaleToZero });
+  for (const problem of localProblems.list()) {
     const [file = "", index] = problem.file.split(INLINE);
     const message = problem.message.replaceAll(new RegExp(`${INLINE}[0-9]+`, "g"), "");
     if (index === undefined) problems.add({ ...problem, message });
     else {
-      const above = `spec.workload.objects[${index}]`;
+      const prefix = `spec.workload.objects[${index}]`;
       problems.add({
         ...problem,
         file,
         message,
-        path: problem.path === "" ? above : `${above}.${problem.path}`,
+        path: problem.path === "" ? prefix : `${prefix}.${problem.path}`,
       });
     }
   }
   return objects;
 }
 
-/** The streams of arrivals; `objects` are those of the scenario, for their priority classes. */
+/** Compiles the arrival streams. `objects` supplies the scenario's PriorityClasses. */
 export function compileArrivals(
-  written: readonly ArrivalWritten[],
+  input: readonly ArrivalInput[],
   objects: readonly KubernetesObject[],
   horizonUs: Micros,
   context: ObjectContext,
 ): ArrivalModel[] {
   const classes = objects.filter((object) => object.kind === "PriorityClass");
-  return written.map((arrival, index): ArrivalModel => {
+  return input.map((arrival, index): ArrivalModel => {
     const at = placeBelow(context.place, "workload", "arrivals", index);
     return {
       name: arrival.name ?? `arrivals-${index}`,
@@ -174,7 +191,7 @@ export function compileArrivals(
   });
 }
 
-function processOf({ poisson, every, times }: ArrivalWritten["process"]): ArrivalModel["process"] {
+function processOf({ poisson, every, times }: ArrivalInput["process"]): ArrivalModel["process"] {
   if (poisson !== undefined) return { kind: "poisson", ratePerSecond: ratePerSecond(poisson) };
   if (every !== undefined) return { kind: "deterministic", intervalUs: durationUs(every) };
   return { kind: "times", atUs: (times ?? []).map(durationUs).sort((a, b) => a - b) };
@@ -189,7 +206,7 @@ interface ClassSource {
 }
 
 function classesOf(
-  arrival: ArrivalWritten,
+  arrival: ArrivalInput,
   priorityClasses: readonly PriorityClass[],
   at: Place,
   context: ObjectContext,
@@ -202,7 +219,7 @@ function classesOf(
   return sources.flatMap(([source, place]) => classesFrom(source, fallback, priorityClasses, place, context));
 }
 
-/** A class for each object of the file; they share the weight. */
+/** Returns one arrival class for each object in the file. The weight is divided equally among them. */
 function classesFrom(
   source: ClassSource,
   fallback: Variate | undefined,
@@ -218,10 +235,10 @@ function classesFrom(
     addProblem(place, [key], { message: "expected a file that can be read", value: path }, problems);
     return [];
   }
-  const wanted = key === "job" ? "Job" : "Pod";
+  const expectedKind = key === "job" ? "Job" : "Pod";
   const read = readManifests(readYaml(text, pathBeside(file, path), problems), problems);
-  const templates = admitObjects([...priorityClasses, ...read], admission(context), problems).flatMap(
-    (object) => (object.kind === wanted ? templateOf(object, place, key, problems) : []),
+  const templates = admitObjects([...priorityClasses, ...read], admissionOptions(context), problems).flatMap(
+    (object) => (object.kind === expectedKind ? templateOf(object, place, key, problems) : []),
   );
   if (templates.length === 0 || (key === "job" && templates.length > 1)) {
     const message = key === "job" ? "expected a file with one Job" : "expected a file with Pods";

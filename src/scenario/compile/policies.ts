@@ -1,4 +1,7 @@
-/** Policies of a scenario: each becomes a set of profiles, from the cluster's own configuration, a file or the shelf. */
+/**
+ * Compiles the policies of a scenario. Each becomes a set of scheduler profiles, taken from the cluster's
+ * scheduler configuration, a file or the plugin registry.
+ */
 import type { PolicyModel } from "../../cluster/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
@@ -7,65 +10,71 @@ import type { ProfileSpec } from "../../policies/framework/types.js";
 import { profileOf } from "../../policies/profiles.js";
 import { pathBeside } from "../paths.js";
 import { readSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
-import type { PolicyWritten } from "../schema/scenario.js";
+import type { PolicyInput } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 
-/** The policy that is the cluster's own scheduler configuration. */
+/** The name of the policy that uses the cluster's scheduler configuration. */
 export const DEFAULT_POLICY = "default";
 
 export interface PolicyContext {
-  /** The scenario's file, to which paths are relative. */
+  /** The scenario file. Paths are relative to it. */
   readonly file: string;
   readonly from: FileSource;
-  readonly shelf: ReadonlySet<string>;
+  readonly pluginNames: ReadonlySet<string>;
   readonly problems: Problems;
 }
 
-type ConfigurationWritten = string | Readonly<Record<string, unknown>>;
+type ConfigurationInput = string | Readonly<Record<string, unknown>>;
 
-/** A configuration from a file beside the scenario or written inline at `place`. */
+/**
+ * Loads a scheduler configuration that is either a path relative to the scenario or written inline at
+ * `place`.
+ */
 export function loadSchedulerConfiguration(
-  written: ConfigurationWritten,
+  input: ConfigurationInput,
   place: Place,
-  { file, from, shelf, problems }: PolicyContext,
+  { file, from, pluginNames, problems }: PolicyContext,
 ): SchedulerConfiguration | undefined {
-  if (typeof written !== "string") return readSchedulerConfiguration(written, place, shelf, problems);
-  const path = pathBeside(file, written);
+  if (typeof input !== "string") return readSchedulerConfiguration(input, place, pluginNames, problems);
+  const path = pathBeside(file, input);
   const text = from.readFile(path);
   if (text === undefined) {
-    addProblem(place, [], { message: "expected a file that can be read", value: written }, problems);
+    addProblem(place, [], { message: "expected a file that can be read", value: input }, problems);
     return undefined;
   }
   const [document] = readYaml(text, path, problems);
   if (document === undefined) return undefined;
-  return readSchedulerConfiguration(document.data, { document, at: [] }, shelf, problems);
+  return readSchedulerConfiguration(document.data, { document, at: [] }, pluginNames, problems);
 }
 
-/** `place` is the scenario's document at `spec`; `own` is what `default` stands for. */
+/** `place` points to `spec`. `clusterScheduler` is the configuration of the `default` policy. */
 export function compilePolicies(
-  written: readonly PolicyWritten[],
-  own: SchedulerConfiguration,
+  input: readonly PolicyInput[],
+  clusterScheduler: SchedulerConfiguration,
   place: Place,
   context: PolicyContext,
 ): PolicyModel[] {
-  return written.flatMap((policy, index) => {
+  return input.flatMap((policy, index) => {
     const at = placeBelow(place, "policies", index);
     return typeof policy === "string"
-      ? namedPolicy(policy, own, at, context)
-      : writtenPolicy(policy, own, at, context);
+      ? namedPolicy(policy, clusterScheduler, at, context)
+      : customPolicy(policy, clusterScheduler, at, context);
   });
 }
 
-/** The scenario's policy of this name, or a plugin of the shelf, for a scheduler that changes over to it; a mistake is told at `at`. */
+/**
+ * Returns the policy that a `reconfigure` step switches to: a policy of the scenario or a registered plugin.
+ * Errors are reported at `at`.
+ */
 export function policyNamed(
   name: string,
-  written: readonly PolicyModel[],
-  own: SchedulerConfiguration,
+  input: readonly PolicyModel[],
+  clusterScheduler: SchedulerConfiguration,
   at: Place,
   context: PolicyContext,
 ): PolicyModel | undefined {
-  const found = written.find((policy) => policy.name === name);
-  if (found === undefined) return namedPolicy(name, own, at, context)[0];
+  const found = input.find((policy) => policy.name === name);
+  if (found === undefined) return namedPolicy(name, clusterScheduler, at, context)[0];
   if (found.file === undefined && found.without === undefined) return found;
   const message = "expected a policy that only changes how pods are placed, without a file of its own";
   addProblem(at, [], { message, value: name }, context.problems);
@@ -74,34 +83,39 @@ export function policyNamed(
 
 function namedPolicy(
   name: string,
-  own: SchedulerConfiguration,
+  clusterScheduler: SchedulerConfiguration,
   at: Place,
   context: PolicyContext,
 ): PolicyModel[] {
-  if (name === DEFAULT_POLICY) return [{ name, profiles: own.profiles }];
-  if (!context.shelf.has(name)) {
-    unknownPolicy(at, name, context);
+  if (name === DEFAULT_POLICY) return [{ name, profiles: clusterScheduler.profiles }];
+  if (!context.pluginNames.has(name)) {
+    reportUnknownPolicy(at, name, context);
     return [];
   }
-  return [{ name, profiles: scoringBy(name, own) }];
+  return [{ name, profiles: profilesScoringWith(name, clusterScheduler) }];
 }
 
-function unknownPolicy(at: Place, value: string, { shelf, problems }: PolicyContext): void {
-  addUnknown(at, [], { what: "a policy of the shelf", value, known: [DEFAULT_POLICY, ...shelf] }, problems);
+function reportUnknownPolicy(at: Place, value: string, { pluginNames, problems }: PolicyContext): void {
+  addUnknown(
+    at,
+    [],
+    { what: "a policy of the shelf", value, known: [DEFAULT_POLICY, ...pluginNames] },
+    problems,
+  );
 }
 
-/** One profile for each scheduler name of the cluster, so that every pod finds its scheduler. */
-function scoringBy(plugin: string, own: SchedulerConfiguration): ProfileSpec[] {
-  return own.profiles.map(({ schedulerName }) => profileOf(plugin, schedulerName));
+/** Returns one profile for each scheduler name of the cluster, so that every pod still has a scheduler. */
+function profilesScoringWith(plugin: string, clusterScheduler: SchedulerConfiguration): ProfileSpec[] {
+  return clusterScheduler.profiles.map(({ schedulerName }) => profileOf(plugin, schedulerName));
 }
 
-function writtenPolicy(
-  policy: Exclude<PolicyWritten, string>,
-  own: SchedulerConfiguration,
+function customPolicy(
+  policy: Exclude<PolicyInput, string>,
+  clusterScheduler: SchedulerConfiguration,
   at: Place,
   context: PolicyContext,
 ): PolicyModel[] {
-  const profiles = profilesOf(policy, own, at, context);
+  const profiles = profilesOf(policy, clusterScheduler, at, context);
   if (profiles === undefined) return [];
   const { weights = {}, tieBreak, percentageOfNodesToScore } = policy;
   checkWeights(weights, profiles, at, context);
@@ -120,8 +134,8 @@ function writtenPolicy(
 }
 
 function profilesOf(
-  { name, configuration, plugin, file }: Exclude<PolicyWritten, string>,
-  own: SchedulerConfiguration,
+  { name, configuration, plugin, file }: Exclude<PolicyInput, string>,
+  clusterScheduler: SchedulerConfiguration,
   at: Place,
   context: PolicyContext,
 ): readonly ProfileSpec[] | undefined {
@@ -139,12 +153,12 @@ function profilesOf(
       );
       return undefined;
     }
-    return scoringBy(plugin ?? name, own);
+    return profilesScoringWith(plugin ?? name, clusterScheduler);
   }
-  if (plugin === undefined && !context.shelf.has(name)) return own.profiles;
+  if (plugin === undefined && !context.pluginNames.has(name)) return clusterScheduler.profiles;
   const chosen = plugin ?? name;
-  if (context.shelf.has(chosen)) return scoringBy(chosen, own);
-  unknownPolicy(placeBelow(at, "plugin"), chosen, context);
+  if (context.pluginNames.has(chosen)) return profilesScoringWith(chosen, clusterScheduler);
+  reportUnknownPolicy(placeBelow(at, "plugin"), chosen, context);
   return undefined;
 }
 

@@ -1,4 +1,7 @@
-/** The still world of a scenario: its own sites and pools, and the Node objects of manifests, snapshots and traces. */
+/**
+ * Builds the topology from the scenario's sites and node pools, and from the Node objects in manifests,
+ * snapshots and traces.
+ */
 import type { Node } from "../../kube/api/objects.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import { placeOf } from "../../kube/read/snapshot.js";
@@ -16,26 +19,26 @@ import {
   withJoining,
 } from "../../topology/topology.js";
 import { TOPOLOGY_DEFAULTS } from "../defaults.js";
-import { durationUs, quantityOf, shareOf, variateUs } from "../scalars.js";
-import type { TopologyWritten } from "../schema/topology.js";
+import { durationUs, fractionOf, quantityOf, variateUs } from "../scalars.js";
+import type { TopologyInput } from "../schema/topology.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
 
-/** A pool whose node count is not the file's: `pool` is `<centre>/<pool>`. */
+/** Overrides the node count of one pool, which is named `<centre>/<pool>`. */
 export interface NodePoolCount {
   readonly pool: string;
   readonly count: number;
 }
 
-/** `place` is the scenario's document at `spec`. Undefined where a node or link cannot be placed. */
+/** `place` points to `spec`. Returns undefined if a node or a link cannot be placed. */
 export function compileTopology(
-  written: TopologyWritten,
+  input: TopologyInput,
   nodes: readonly Node[],
   overrides: readonly NodePoolCount[],
   place: Place,
   problems: Problems,
 ): Topology | undefined {
   const before = problems.errorCount;
-  const own = (written.sites ?? []).map((site) => siteSpec(site, overrides));
+  const own = (input.sites ?? []).map((site) => siteSpec(site, overrides));
   const sites = own.length > 0 ? own : sitesOfNodes(nodes);
   if (sites.length === 0) {
     const message = "expected sites with node pools, or Node objects in the manifests";
@@ -44,9 +47,9 @@ export function compileTopology(
   }
   checkNodeNames(sites, nodes, place, problems);
   const placed = placeNodes(sites, nodes, place, problems);
-  const links = compileLinks(written, sites, place, problems);
+  const links = compileLinks(input, sites, place, problems);
   if (problems.errorCount > before) return undefined;
-  const { latency = {} } = written;
+  const { latency = {} } = input;
   const topology = layOutTopology({
     sites,
     links,
@@ -57,18 +60,18 @@ export function compileTopology(
     },
     withinCentreUs: variateUs(latency.withinCentre ?? TOPOLOGY_DEFAULTS.withinCentre),
   });
-  return withJoining(topology, joiningSpecs(written.joining ?? [], topology, place, problems));
+  return withJoining(topology, joiningSpecs(input.joining ?? [], topology, place, problems));
 }
 
 function joiningSpecs(
-  written: NonNullable<TopologyWritten["joining"]>,
+  input: NonNullable<TopologyInput["joining"]>,
   { nodes, centres }: Topology,
   place: Place,
   problems: Problems,
 ): JoiningSpec[] {
   const nodesByName = new Map(nodes.map((node) => [node.name, node]));
   const taken = new Set(nodesByName.keys());
-  return written.flatMap(({ name, at, count = 1, like, centre }, index) => {
+  return input.flatMap(({ name, at, count = 1, like, centre }, index) => {
     const path = ["topology", "joining", index];
     const model = nodesByName.get(like);
     if (model === undefined) {
@@ -76,16 +79,16 @@ function joiningSpecs(
       addUnknown(place, [...path, "like"], { what: "a node", value: like, known }, problems);
       return [];
     }
-    const where = centres.find((one) =>
+    const targetCentre = centres.find((one) =>
       centre === undefined ? one.id === model.centre : one.name === centre,
     );
-    if (where === undefined) {
+    if (targetCentre === undefined) {
       const known = centres.map((one) => one.name);
       addUnknown(place, [...path, "centre"], { what: "a centre", value: centre ?? "", known }, problems);
       return [];
     }
     for (let ordinal = 0; ordinal < count; ordinal++) {
-      const own = `${where.name}-${name}-${ordinal}`;
+      const own = `${targetCentre.name}-${name}-${ordinal}`;
       if (taken.has(own)) {
         const message = `expected a name of its own for each node; there is a ${own} already`;
         addProblem(place, [...path, "name"], { message, value: name }, problems);
@@ -93,14 +96,14 @@ function joiningSpecs(
       }
       taken.add(own);
     }
-    return [{ name, count, atUs: durationUs(at), like: model, centre: where }];
+    return [{ name, count, atUs: durationUs(at), like: model, centre: targetCentre }];
   });
 }
 
-type SiteWritten = NonNullable<TopologyWritten["sites"]>[number];
-type PoolWritten = NonNullable<SiteWritten["centres"][number]["nodePools"]>[number];
+type SiteInput = NonNullable<TopologyInput["sites"]>[number];
+type PoolInput = NonNullable<SiteInput["centres"][number]["nodePools"]>[number];
 
-function siteSpec(site: SiteWritten, overrides: readonly NodePoolCount[]): SiteSpec {
+function siteSpec(site: SiteInput, overrides: readonly NodePoolCount[]): SiteSpec {
   return {
     name: site.name,
     centres: site.centres.map((centre) => ({
@@ -111,7 +114,7 @@ function siteSpec(site: SiteWritten, overrides: readonly NodePoolCount[]): SiteS
         const own = overrides.findLast((one) => one.pool === `${centre.name}/${pool.name}`);
         if (own === undefined) return spec;
         if (spec.reserve === undefined || spec.reserve === 0) return { ...spec, count: own.count };
-        // The pool's limit stays: what is there from the start can't be ordered.
+        // The pool's maximum stays the same, so more initial nodes leave fewer for the autoscaler to add.
         const reserve = Math.max(0, spec.count + spec.reserve - own.count);
         return { ...spec, count: own.count, reserve };
       }),
@@ -119,7 +122,7 @@ function siteSpec(site: SiteWritten, overrides: readonly NodePoolCount[]): SiteS
   };
 }
 
-function poolSpec(pool: PoolWritten): NodePoolSpec {
+function poolSpec(pool: PoolInput): NodePoolSpec {
   const allocatable = { pods: TOPOLOGY_DEFAULTS.pods, ...pool.allocatable };
   return {
     name: pool.name,
@@ -134,7 +137,7 @@ function poolSpec(pool: PoolWritten): NodePoolSpec {
   };
 }
 
-/** Regions, zones and racks of the nodes' own labels, in order of first appearance. */
+/** Derives the sites, centres and racks from the nodes' labels, in order of first appearance. */
 function sitesOfNodes(nodes: readonly Node[]): SiteSpec[] {
   const siteOf = new Map<string, string>();
   const racksOf = new Map<string, Set<string>>();
@@ -215,7 +218,10 @@ function placeNodes(
   return placed;
 }
 
-/** By name where the label is a rack's name, else by order of appearance; -1 where there is no room for it. */
+/**
+ * Returns the index of a node's rack. A label such as `<centre>-r2` selects that rack, and other labels are
+ * numbered in order of appearance. Returns -1 if the node has no rack label or the centre has too few racks.
+ */
 function rackOrdinal(
   racks: Map<string, Map<string, number>>,
   centre: CentreSpec,
@@ -234,7 +240,7 @@ function rackOrdinal(
 }
 
 function compileLinks(
-  written: TopologyWritten,
+  input: TopologyInput,
   sites: readonly SiteSpec[],
   place: Place,
   problems: Problems,
@@ -243,8 +249,8 @@ function compileLinks(
     sites.flatMap((site) => site.centres.map((centre) => [centre.name, site.name] as const)),
   );
   const links: LinkSpec[] = [];
-  const { latency = {} } = written;
-  for (const [index, link] of (written.links ?? []).entries()) {
+  const { latency = {} } = input;
+  for (const [index, link] of (input.links ?? []).entries()) {
     const path = ["topology", "links", index];
     const [a, b] = link.between ?? [link.from ?? "", link.to ?? ""];
     const ends: readonly (readonly [string, readonly (string | number)[]])[] =
@@ -262,12 +268,12 @@ function compileLinks(
       addUnknown(place, at, { what: "a centre", value: end, known: [...siteOf.keys()] }, problems);
     }
     if (a === b) addProblem(place, path, { message: "expected two different centres" }, problems);
-    const near = siteOf.get(a) === siteOf.get(b);
-    const fallback = near
+    const isSameSite = siteOf.get(a) === siteOf.get(b);
+    const fallback = isSameSite
       ? (latency.sameSite ?? TOPOLOGY_DEFAULTS.sameSite)
       : (latency.otherSite ?? TOPOLOGY_DEFAULTS.otherSite);
     const oneWayUs = variateUs(link.oneWay ?? fallback);
-    const loss = shareOf(link.loss ?? TOPOLOGY_DEFAULTS.loss);
+    const loss = fractionOf(link.loss ?? TOPOLOGY_DEFAULTS.loss);
     const directions = link.between === undefined ? [[a, b] as const] : [[a, b] as const, [b, a] as const];
     for (const [from, to] of directions) {
       if (links.some((other) => other.from === from && other.to === to)) {

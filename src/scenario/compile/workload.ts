@@ -1,4 +1,7 @@
-/** Traces, roll-outs and traffic of a scenario, with their references to objects and centres resolved. */
+/**
+ * Compiles the traces, rollouts and traffic of a scenario, and resolves their references to objects and
+ * centres.
+ */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ArrivalModel, RolloutModel, TrafficModel } from "../../cluster/model.js";
@@ -17,10 +20,10 @@ import {
 import { readTasks, taskArrivals } from "../../kube/traces/tasks.js";
 import type { Topology } from "../../topology/topology.js";
 import { pathBeside, pathInFolder } from "../paths.js";
-import { durationUs, ratePerSecond, shareOf } from "../scalars.js";
-import type { WorkloadWritten } from "../schema/workload.js";
+import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
+import type { WorkloadInput } from "../schema/workload.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { type ServiceUsers, saysMore } from "../traffic.js";
+import { hasLoadSettings, type ServiceUsers } from "../traffic.js";
 import type { ObjectContext, ScenarioObjects } from "./objects.js";
 
 export interface CompiledTraces {
@@ -28,9 +31,9 @@ export interface CompiledTraces {
   readonly arrivals: readonly ArrivalModel[];
 }
 
-/** `folder`: where the trace files are instead of beside the scenario, under the same names. */
+/** If `folder` is given, the trace files are read from it instead of from their paths in the scenario. */
 export function compileTraces(
-  written: NonNullable<WorkloadWritten["traces"]>,
+  input: NonNullable<WorkloadInput["traces"]>,
   folder: string | undefined,
   horizonUs: Micros,
   context: ObjectContext,
@@ -44,18 +47,18 @@ export function compileTraces(
   };
   const pathOf = (path: string): string =>
     folder === undefined ? pathBeside(file, path) : pathInFolder(folder, path);
-  const missing = (at: Place, path: string): void => {
+  const reportMissing = (at: Place, path: string): void => {
     const where = folder === undefined ? "" : ` in ${folder}`;
     addProblem(at, [], { message: `expected a file that can be read${where}`, value: path }, problems);
   };
-  for (const [index, { openb, tasks }] of written.entries()) {
+  for (const [index, { openb, tasks }] of input.entries()) {
     const at = placeBelow(place, "workload", "traces", index);
     if (openb !== undefined) {
       const below = placeBelow(at, "openb");
       const compiled = compileOpenb(
         `openb-${index}`,
         openb,
-        { pathOf, missing, horizonUs, place: below },
+        { pathOf, reportMissing, horizonUs, place: below },
         context,
       );
       nodes.push(...(compiled?.nodes ?? []));
@@ -65,7 +68,7 @@ export function compileTraces(
       const path = pathOf(tasks.file);
       const chunks = chunksIn(path, context.from);
       if (chunks === undefined) {
-        missing(placeBelow(at, "tasks", "file"), tasks.file);
+        reportMissing(placeBelow(at, "tasks", "file"), tasks.file);
         continue;
       }
       const listed = readTasks(chunks, path, problems).slice(0, tasks.limit);
@@ -85,26 +88,26 @@ function chunksIn(path: string, from: ObjectContext["from"]): Iterable<Uint8Arra
 
 interface TraceFiles {
   readonly pathOf: (path: string) => string;
-  /** Records that the file written at a place is not there. */
-  readonly missing: (at: Place, path: string) => void;
+  /** Reports that the file named at `at` cannot be read. */
+  readonly reportMissing: (at: Place, path: string) => void;
   readonly horizonUs: Micros;
-  /** Of the trace. */
+  /** The position of the trace in the scenario. */
   readonly place: Place;
 }
 
-type OpenbWritten = NonNullable<NonNullable<WorkloadWritten["traces"]>[number]["openb"]>;
+type OpenbInput = NonNullable<NonNullable<WorkloadInput["traces"]>[number]["openb"]>;
 
 function compileOpenb(
   name: string,
-  openb: OpenbWritten,
-  { pathOf, missing, horizonUs, place }: TraceFiles,
+  openb: OpenbInput,
+  { pathOf, reportMissing, horizonUs, place }: TraceFiles,
   { from, problems }: ObjectContext,
 ): { readonly nodes: readonly Node[]; readonly arriving?: ArrivalModel } | undefined {
   const read = (key: "nodes" | "pods"): readonly [text: string, path: string] | undefined => {
     const path = pathOf(openb[key]);
     const text = from.readFile(path);
     if (text !== undefined) return [text, path];
-    missing(placeBelow(place, key), openb[key]);
+    reportMissing(placeBelow(place, key), openb[key]);
     return undefined;
   };
   const nodeList = read("nodes");
@@ -113,25 +116,25 @@ function compileOpenb(
   const listed = readOpenbNodes(...nodeList, problems);
   const nodes = openbNodeObjects(listed);
   const pods = readOpenbPods(...podList, problems).slice(0, openb.limit);
-  // That there are none is told already.
+  // The reader has already reported that the list has no pods.
   if (pods.length === 0) return { nodes };
   const spacingUs = openb.spacing === undefined ? undefined : durationUs(openb.spacing);
-  const how = arrivalsOf(spacingUs, openb, listed);
-  const arriving = openbArrivals(name, pods, how);
-  if (how.kind === "shuffled") {
-    const last = expectedArrivals(pods, how.gpuMilliTotal) * how.spacingUs;
+  const mode = arrivalsOf(spacingUs, openb, listed);
+  const arriving = openbArrivals(name, pods, mode);
+  if (mode.kind === "shuffled") {
+    const last = expectedArrivals(pods, mode.gpuMilliTotal) * mode.spacingUs;
     if (last > horizonUs) {
       const message = `the horizon ends before all pods have arrived; the last one is expected at ${Math.ceil(last / SECOND)}s`;
       addProblem(place, [], { message, severity: "warning" }, problems);
     }
   }
-  const isShuffled = how.kind === "lifetimes" && openb.shuffled === true;
+  const isShuffled = mode.kind === "lifetimes" && openb.shuffled === true;
   return { nodes, arriving: isShuffled ? { ...arriving, order: { kind: "shuffled" } } : arriving };
 }
 
 function arrivalsOf(
   spacingUs: Micros | undefined,
-  { shuffled, load }: OpenbWritten,
+  { shuffled, load }: OpenbInput,
   nodes: readonly OpenbNode[],
 ): OpenbArrivals {
   if (spacingUs === undefined) return { kind: "lifetimes" };
@@ -143,7 +146,7 @@ function arrivalsOf(
 function warnOfLatePods(arriving: ArrivalModel, horizonUs: Micros, at: Place, problems: Problems): void {
   if (arriving.process.kind !== "times") return;
   const { atUs } = arriving.process;
-  const late = atUs.filter((moment) => moment >= horizonUs).length;
+  const late = atUs.filter((timeUs) => timeUs >= horizonUs).length;
   if (late === 0) return;
   const lastSeconds = Math.ceil((atUs.at(-1) ?? 0) / SECOND);
   const message = `${late} of ${atUs.length} pods arrive after the horizon and are left out; the last comes at ${lastSeconds}s`;
@@ -157,14 +160,14 @@ const ROLLOUT_KINDS = {
   replicaSet: "ReplicaSet",
 } as const;
 
-/** `place` is the scenario's document at `spec`. */
+/** `place` points to `spec`. */
 export function compileRollouts(
-  written: NonNullable<WorkloadWritten["rollouts"]>,
+  input: NonNullable<WorkloadInput["rollouts"]>,
   { objects, complete }: ScenarioObjects,
   place: Place,
   problems: Problems,
 ): RolloutModel[] {
-  return written.flatMap((rollout, index) => {
+  return input.flatMap((rollout, index) => {
     const at = placeBelow(place, "workload", "rollouts", index);
     const key = (["deployment", "statefulSet", "daemonSet", "replicaSet"] as const).find(
       (candidate) => rollout[candidate] !== undefined,
@@ -177,7 +180,7 @@ export function compileRollouts(
       addProblem(at, ["change"], { message: "expected template: a DaemonSet has no replicas" }, problems);
     }
     const { namespace, name } = found.metadata;
-    // Refused where Services that come later are compiled.
+    // `create` is not valid for a workload. `compileDiscovery` reports that error.
     if (rollout.change === "create") return [];
     const change =
       rollout.change === "template"
@@ -187,7 +190,7 @@ export function compileRollouts(
   });
 }
 
-/** `place` is the scenario's document at `spec`. */
+/** `place` points to `spec`. */
 export function compileTraffic(
   users: readonly ServiceUsers[],
   { objects, complete }: ScenarioObjects,
@@ -198,13 +201,13 @@ export function compileTraffic(
   const first = new Map<string, ServiceUsers>();
   const compiled = new Map<string, TrafficModel>();
   for (const one of users) {
-    const { written, index, service } = one;
-    const { from, kept, host } = written;
+    const { written: input, index, service } = one;
+    const { from, kept, host } = input;
     const at = placeBelow(place, "workload", "traffic", index);
     const rates = ratesByCentre(from, topology, placeBelow(at, "from"), problems).map(
       (rate) => rate * one.share,
     );
-    const reference = written.service ?? service;
+    const reference = input.service ?? service;
     const found = findObject(
       reference,
       "Service",
@@ -217,7 +220,7 @@ export function compileTraffic(
     const before = first.get(service);
     const sum = compiled.get(service);
     if (before !== undefined && sum !== undefined) {
-      if (isAlike(before, one)) {
+      if (canMerge(before, one)) {
         const ratePerSecond = sum.ratePerSecond.map((rate, centre) => rate + (rates[centre] ?? 0));
         compiled.set(service, { ...sum, ratePerSecond });
       } else {
@@ -231,30 +234,33 @@ export function compileTraffic(
       const message = "this Service selects no pods: nobody will answer";
       addProblem(at, ["service"], { message, severity: "warning" }, problems);
     }
-    if (found.kind === "Service") warnOfAddresses(found, placeBelow(at, "service"), problems);
+    if (found.kind === "Service") warnOfIgnoredSettings(found, placeBelow(at, "service"), problems);
     compiled.set(service, {
       namespace,
       service: name,
       ratePerSecond: rates,
-      ...(kept === undefined ? {} : { kept: shareOf(kept) }),
+      ...(kept === undefined ? {} : { kept: fractionOf(kept) }),
     });
   }
   return [...compiled.values()];
 }
 
-/** Requests by host and path are added up where they come to one Service, unless their users differ. */
-function isAlike(one: ServiceUsers, other: ServiceUsers): boolean {
+/**
+ * Two entries with a host that lead to the same Service can be added up, unless their clients have different
+ * settings.
+ */
+function canMerge(one: ServiceUsers, other: ServiceUsers): boolean {
   return (
     one.written.host !== undefined &&
     other.written.host !== undefined &&
     one.written.kept === other.written.kept &&
-    !saysMore(one) &&
-    !saysMore(other)
+    !hasLoadSettings(one) &&
+    !hasLoadSettings(other)
   );
 }
 
-/** What the proxies of a Service don't do, and what is simulated as if they did. */
-function warnOfAddresses(service: Service, place: Place, problems: Problems): void {
+/** Warns about Service settings that the simulation ignores. */
+function warnOfIgnoredSettings(service: Service, place: Place, problems: Problems): void {
   const warn = (message: string) => addProblem(place, [], { message, severity: "warning" }, problems);
   if (service.publishNotReadyAddresses) {
     warn(
@@ -263,7 +269,10 @@ function warnOfAddresses(service: Service, place: Place, problems: Problems): vo
   }
 }
 
-/** By centre id; a site's rate is split evenly over its centres. */
+/**
+ * Returns the request rate of each centre, indexed by centre id. A site's rate is split evenly among its
+ * centres.
+ */
 function ratesByCentre(
   from: Readonly<Record<string, string>>,
   { centres, sites }: Topology,
@@ -271,7 +280,7 @@ function ratesByCentre(
   problems: Problems,
 ): number[] {
   const rates = centres.map(() => 0);
-  for (const [name, written] of Object.entries(from)) {
+  for (const [name, input] of Object.entries(from)) {
     const site = sites.find((candidate) => candidate.name === name);
     const centre = centres.find((candidate) => candidate.name === name);
     const entering =
@@ -280,12 +289,12 @@ function ratesByCentre(
       const known = [...centres, ...sites].map((candidate) => candidate.name);
       addUnknown(place, [name], { what: "a centre or site", value: name, known }, problems);
     }
-    for (const { id } of entering) rates[id] = (rates[id] ?? 0) + ratePerSecond(written) / entering.length;
+    for (const { id } of entering) rates[id] = (rates[id] ?? 0) + ratePerSecond(input) / entering.length;
   }
   return rates;
 }
 
-/** The object that `namespace/name` (or a name in `default`) means. */
+/** Finds the object named `namespace/name`. A name without a namespace is in `default`. */
 function findObject(
   reference: string,
   kind: KubernetesObject["kind"],

@@ -15,7 +15,7 @@ import type {
 import type { ClientPlan, EtcdVariant } from "../../etcd/standalone/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { withDefaults } from "../fields.js";
-import { type DistributionSpec, durationUs, quantityOf, shareOf, variateUs } from "../scalars.js";
+import { type DistributionSpec, durationUs, fractionOf, quantityOf, variateUs } from "../scalars.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
 import {
   ETCD_CLIENT_DEFAULTS,
@@ -292,7 +292,7 @@ function pathModel(
 ): PathModel {
   const oneWay = link.oneWay ?? fallback.oneWay ?? ETCD_NETWORK_DEFAULTS.oneWay;
   const jitterUs = durationUs(link.jitter ?? fallback.jitter ?? ETCD_NETWORK_DEFAULTS.jitter);
-  const loss = shareOf(link.loss ?? fallback.loss ?? ETCD_NETWORK_DEFAULTS.loss);
+  const loss = fractionOf(link.loss ?? fallback.loss ?? ETCD_NETWORK_DEFAULTS.loss);
   const base = variateUs(oneWay);
   if (jitterUs === 0) return { oneWayUs: base, loss };
   if (base.kind !== "constant") {

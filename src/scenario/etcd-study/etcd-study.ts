@@ -11,9 +11,9 @@ import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { checkObjectiveFields, compileObjectives, type Objective, subjectPrefixes } from "../objectives.js";
-import { collect, Once } from "../once.js";
 import { withSettings, writtenAt } from "../settings.js";
 import { addProblem, checkShape, type Place, placeBelow } from "../shape.js";
+import { collect, UniqueProblems } from "../unique-problems.js";
 import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "../variants.js";
 import { checkEtcdVariant } from "./checks.js";
 import { compileEtcdVariant } from "./compile.js";
@@ -68,7 +68,7 @@ export function loadEtcdStudy(
     const message = "expected one document: a study stands alone in its file";
     problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
   }
-  const once = new Once(problems);
+  const once = new UniqueProblems(problems);
   const written = collect(once, (own) =>
     checkShape(etcdStudySchema, document.data, { document, at: [] }, own),
   );

@@ -12,7 +12,7 @@ import type {
 } from "../../etcd/standalone/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { keysGiven } from "../fields.js";
-import { durationUs, shareOf, variateUs } from "../scalars.js";
+import { durationUs, fractionOf, variateUs } from "../scalars.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import { hostsNamed } from "./hosts.js";
@@ -170,7 +170,7 @@ function actionsOf(
     case "degrade": {
       const { name, links } = linksOf(event.scope, placeBelow(place, "scope"), context);
       const oneWayUs: Variate | undefined = event.oneWay === undefined ? undefined : variateUs(event.oneWay);
-      const loss = event.loss === undefined ? undefined : shareOf(event.loss);
+      const loss = event.loss === undefined ? undefined : fractionOf(event.loss);
       const factor = event.latency === undefined ? {} : { latencyFactor: event.latency };
       return [
         { name, action: kind === "cut" ? { kind, links } : { kind, links, oneWayUs, loss, ...factor } },

@@ -7,11 +7,11 @@ import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from ".
 import {
   distribution,
   duration,
+  fraction,
   name,
   positiveDuration,
   positiveNumber,
   quantity,
-  share,
   wholeNumber,
 } from "../scalars.js";
 import { bound, SCENARIO_API_VERSION } from "../schema/scenario.js";
@@ -39,7 +39,7 @@ const line = {
     "Maximum extra delay of a packet, uniformly distributed. It requires a constant oneWay.",
     NETWORK.jitter,
   ),
-  loss: optional(share, "Fraction of packets that are lost.", NETWORK.loss),
+  loss: optional(fraction, "Fraction of packets that are lost.", NETWORK.loss),
 };
 
 const link = withExactlyOneOf(
@@ -48,7 +48,7 @@ const link = withExactlyOneOf(
     link: ends.link.optional(),
     oneWay: optional(distribution, "One-way delay of a packet. The default is that of betweenCentres."),
     jitter: optional(duration, "Maximum extra delay of a packet. The default is that of betweenCentres."),
-    loss: optional(share, "Fraction of packets that are lost. The default is that of betweenCentres."),
+    loss: optional(fraction, "Fraction of packets that are lost. The default is that of betweenCentres."),
   }),
   ["between", "link"],
 );
@@ -212,7 +212,7 @@ const event = withExactlyOneOf(
     ),
     oneWay: optional(distribution, "With slow, on a link: the one-way delay, instead of `latency`."),
     loss: optional(
-      share,
+      fraction,
       "With slow, on a link: the fraction of packets that are lost. It replaces the link's own loss.",
     ),
     fsync: optional(distribution, "With slow, on members: the duration of an fsync, instead of `latency`."),

@@ -2,7 +2,7 @@
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { parsePath } from "../settings.js";
-import { addProblem, findPlace, type Place } from "../shape.js";
+import { addProblem, findField, type Place } from "../shape.js";
 import { type Axis, checkDistinct, listAxis } from "../variants.js";
 import { type EtcdAxisWritten, etcdVariantSchema } from "./schema.js";
 
@@ -41,8 +41,8 @@ function fieldPath(text: string, at: YamlPath, place: Place, problems: Problems)
     addProblem(place, at, { message, value: text }, problems);
     return undefined;
   }
-  const { isThere, depth, known } = findPlace(etcdVariantSchema, path);
-  if (isThere) return ["spec", ...path];
+  const { exists, depth, known } = findField(etcdVariantSchema, path);
+  if (exists) return ["spec", ...path];
   const nearest = closestOf(String(path[depth]), known);
   const suggestion =
     nearest === undefined || !path.slice(0, depth).every((step) => typeof step === "string")

@@ -1,7 +1,7 @@
-/** A small shop, for who has no manifests at hand. */
+/** The manifests of a small example shop, for users who run `seatrial init` without any of their own. */
 import type { TextFile } from "../../kube/read/texts.js";
 
-/** Spread over zones and nodes, with a probe: what a careful team writes. */
+/** Returns a Deployment and its Service. The pods are spread over zones and have a readiness probe. */
 function deployment(name: string, replicas: number, cpu: string, memory: string): string {
   return `apiVersion: apps/v1
 kind: Deployment

@@ -1,4 +1,4 @@
-/** Which of a folder's files are manifests that a scenario can take: projects keep much else beside them. */
+/** Finds the usable Kubernetes manifests among a project's files. */
 import { relative } from "node:path";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { expandPaths, type FileSource } from "../../kube/read/files.js";
@@ -8,76 +8,77 @@ import { formatProblem, Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 
 export interface FoundManifests {
-  /** Files that a scenario names, in bytewise order of each path given. */
+  /** The files for the scenario to list. Those found under one path are in byte order. */
   readonly files: readonly string[];
-  /** All that they say together. */
+  /** The objects of all usable files. */
   readonly objects: readonly KubernetesObject[];
-  /** Files with mistakes, or that contradict others, each with its first mistake. */
+  /** The first error of each file that is invalid or conflicts with another file. */
   readonly refused: readonly string[];
-  /** Charts, kustomizations and what is not simulated, as lines. */
+  /** Messages about Helm charts, kustomizations and objects that are not simulated. */
   readonly notes: readonly string[];
 }
 
-/** Folders of what a project uses or makes, not of what it is. */
-const FOREIGN = /(?:^|\/)(?:node_modules|vendor|results|testdata)\//;
+/** Folders that hold dependencies, test data or output instead of the project's own manifests. */
+const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)\//;
 
 /**
- * Reads all files that the paths name. A file that cannot be used is named and left out, so that the others can be; one
- * that says nothing of Kubernetes is passed over.
+ * Reads all files that the paths match. An invalid file is reported and left out, so that the others can
+ * still be used. A file without Kubernetes objects is skipped silently.
  */
 export function findManifests(paths: readonly string[], from: FileSource): FoundManifests {
   const notes = new Problems();
   const documents = new Map<string, readonly YamlDocument[]>();
-  const refused = new Map<string, string>();
-  const saying = new Set<string>();
+  const rejected = new Map<string, string>();
+  const relevantFiles = new Set<string>();
   for (const file of expandPaths(paths, from, notes)) {
-    if (FOREIGN.test(file)) continue;
-    const own = new Problems();
-    const read = [...readDocuments(file, from, own)].filter(isManifest);
-    const objects = readManifests(read, own);
-    if (own.hasErrors) refused.set(file, firstOf(own));
-    // What is neither simulated nor changes what is has no place in a scenario, but is counted below.
+    if (IGNORED_FOLDERS.test(file)) continue;
+    const localProblems = new Problems();
+    const read = [...readDocuments(file, from, localProblems)].filter(isManifest);
+    const objects = readManifests(read, localProblems);
+    if (localProblems.hasErrors) rejected.set(file, firstError(localProblems));
+    // A file whose objects have no effect on the simulation is not listed in the scenario, but it still
+    // appears in the notes.
     else if (read.length > 0) {
       documents.set(file, read);
-      if (objects.length > 0 || own.list().some(({ path }) => path !== "")) saying.add(file);
+      if (objects.length > 0 || localProblems.list().some(({ path }) => path !== "")) relevantFiles.add(file);
     }
   }
   for (;;) {
-    const own = new Problems();
-    const objects = readManifests([...documents.values()].flat(), own);
-    const contradicting = own.list().filter(({ severity }) => severity === "error");
-    for (const problem of contradicting) {
-      if (documents.delete(problem.file)) refused.set(problem.file, formatProblem(problem));
+    const localProblems = new Problems();
+    const objects = readManifests([...documents.values()].flat(), localProblems);
+    const conflicts = localProblems.list().filter(({ severity }) => severity === "error");
+    for (const problem of conflicts) {
+      if (documents.delete(problem.file)) rejected.set(problem.file, formatProblem(problem));
     }
-    if (contradicting.length > 0) continue;
+    if (conflicts.length > 0) continue;
     return {
-      files: [...documents.keys()].filter((file) => saying.has(file)),
+      files: [...documents.keys()].filter((file) => relevantFiles.has(file)),
       objects,
-      refused: [...refused.values()],
-      notes: [...notes.list(), ...own.list()].map(formatProblem),
+      refused: [...rejected.values()],
+      notes: [...notes.list(), ...localProblems.list()].map(formatProblem),
     };
   }
 }
 
-function firstOf(problems: Problems): string {
+function firstError(problems: Problems): string {
   const first = problems.list().find(({ severity }) => severity === "error");
   return first === undefined ? "" : formatProblem(first);
 }
 
-type Plain = Readonly<Record<string, unknown>>;
+type Mapping = Readonly<Record<string, unknown>>;
 
 function isManifest({ data, itemOf }: YamlDocument): boolean {
   if (itemOf !== undefined) return true;
   if (typeof data !== "object" || data === null) return false;
-  const { apiVersion, kind } = data as Plain;
+  const { apiVersion, kind } = data as Mapping;
   return (
     typeof apiVersion === "string" && typeof kind === "string" && !apiVersion.startsWith("seatrial.dev/")
   );
 }
 
 /**
- * The fewest paths that name these files and no others: folders where all of their manifests are among them, but none that
- * `out` is in, for there will be a scenario.
+ * Returns the fewest paths that match exactly these files. A folder replaces its files if all of its
+ * manifests are wanted, unless it contains `out`, where the scenario will be written.
  */
 export function shortestPaths(files: readonly string[], out: string, from: FileSource): string[] {
   const wanted = new Set(files);
@@ -85,15 +86,15 @@ export function shortestPaths(files: readonly string[], out: string, from: FileS
   for (const file of files) {
     const steps = file.split("/");
     const folders = steps.slice(0, -1).map((_, depth) => steps.slice(0, depth + 1).join("/"));
-    const whole = folders.find(
-      (folder) => relative(folder, out).startsWith("..") && isWhole(folder, wanted, from),
+    const enclosingFolder = folders.find(
+      (folder) => relative(folder, out).startsWith("..") && containsOnly(folder, wanted, from),
     );
-    paths.add(whole ?? file);
+    paths.add(enclosingFolder ?? file);
   }
   return [...paths];
 }
 
-function isWhole(folder: string, wanted: ReadonlySet<string>, from: FileSource): boolean {
+function containsOnly(folder: string, wanted: ReadonlySet<string>, from: FileSource): boolean {
   const problems = new Problems();
   const found = expandPaths([folder], from, problems);
   return problems.count === 0 && found.length > 1 && found.every((file) => wanted.has(file));

@@ -1,4 +1,7 @@
-/** Nodes on which a folder's workloads fit, with one zone lost too: a first guess, made of what their pods ask for. */
+/**
+ * Estimates, from the pods' resource requests, a set of node pools on which the workloads still fit after one
+ * zone is lost.
+ */
 import type { KubernetesObject, Labels, NodeSelectorTerm, PodSpec } from "../../kube/api/objects.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
@@ -6,45 +9,45 @@ import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topolog
 
 export interface NodePool {
   readonly name: string;
-  /** In each zone. */
+  /** The number of nodes in each zone. */
   readonly count: number;
-  /** Resource → amount as a quantity. */
+  /** A Kubernetes quantity for each resource name. */
   readonly allocatable: Readonly<Record<string, string>>;
-  /** What the pods' selectors ask for besides what every node has. */
+  /** The labels that the pods' selectors need, in addition to those that every node has. */
   readonly labels: Labels;
 }
 
-export interface Estate {
+export interface ClusterLayout {
   readonly region: string;
-  /** Three, by the names that the manifests use, if they use any. */
+  /** At least three zones. They have the names that the manifests use, if there are any. */
   readonly zones: readonly string[];
   readonly pools: readonly NodePool[];
 }
 
-/** Pods of one template. */
-interface Group {
+/** The pods of one template. */
+interface PodGroup {
   readonly spec: PodSpec;
-  /** 0: one on each node. */
+  /** 0 means one pod on every node. */
   readonly replicas: number;
 }
 
-/** Machines as clouds sell them: cores, and four times as many GiB. */
+/** Common sizes of cloud machines, in cores. Each has 4 GiB of memory per core. */
 const CORES = [4, 8, 16, 32, 64, 128];
 const MIB_PER_CORE = 4096;
 const MIB = 1_048_576;
-/** More nodes of one size in a zone than these call for larger ones. */
+/** If a zone needs more nodes than this, the next larger machine size is used. */
 const NODES_BEFORE_LARGER = 20;
-/** Share of the nodes that pods may ask for once a zone is lost. */
-const FILLED = 0.7;
+/** The fraction of a node's capacity that pods may request after a zone is lost. */
+const TARGET_UTILISATION = 0.7;
 const ZONES = 3;
 
-/** `more` is a factor on the number of nodes, for who has seen that they are too few. */
-export function estateFor(objects: readonly KubernetesObject[], more = 1): Estate {
+/** `scale` multiplies the number of nodes. The caller raises it if pods stayed Pending in a trial run. */
+export function estimateLayout(objects: readonly KubernetesObject[], scale = 1): ClusterLayout {
   const groups = objects.flatMap(groupOf);
-  const byLabels = new Map<string, { labels: Record<string, string>; groups: Group[] }>();
+  const byLabels = new Map<string, { labels: Record<string, string>; groups: PodGroup[] }>();
   for (const group of groups) {
-    const wanted = wantedLabels(group.spec);
-    const pool = [...byLabels.values()].find(({ labels }) => fits(labels, wanted));
+    const wanted = requiredLabels(group.spec);
+    const pool = [...byLabels.values()].find(({ labels }) => areCompatible(labels, wanted));
     if (pool === undefined) byLabels.set(JSON.stringify(wanted), { labels: wanted, groups: [group] });
     else {
       Object.assign(pool.labels, wanted);
@@ -52,19 +55,19 @@ export function estateFor(objects: readonly KubernetesObject[], more = 1): Estat
     }
   }
   if (byLabels.size === 0) byLabels.set("", { labels: {}, groups: [] });
-  const everywhere = groups.filter(({ replicas }) => replicas === 0);
+  const daemonGroups = groups.filter(({ replicas }) => replicas === 0);
   return {
     region: named(objects, LABEL_REGION)[0] ?? "region",
     zones: zonesOf(objects),
-    pools: [...byLabels.values()].map(({ labels, groups: own }, index) => ({
+    pools: [...byLabels.values()].map(({ labels, groups: poolGroups }, index) => ({
       name: index === 0 ? "nodes" : `nodes-${index + 1}`,
       labels,
-      ...sizeOf(own, everywhere, more),
+      ...sizeOf(poolGroups, daemonGroups, scale),
     })),
   };
 }
 
-function groupOf(object: KubernetesObject): Group[] {
+function groupOf(object: KubernetesObject): PodGroup[] {
   if (object.kind === "Pod") return [{ spec: object.spec, replicas: 1 }];
   if (!isWorkload(object)) return [];
   const { spec } = object.template;
@@ -73,12 +76,15 @@ function groupOf(object: KubernetesObject): Group[] {
   return replicas === 0 ? [] : [{ spec, replicas }];
 }
 
-/** Set by the simulator on every node, each in its own way. */
-const GIVEN: ReadonlySet<string> = new Set([LABEL_HOSTNAME, LABEL_ZONE, LABEL_REGION]);
+/** Labels whose values the simulator sets on each node. */
+const BUILT_IN_LABELS: ReadonlySet<string> = new Set([LABEL_HOSTNAME, LABEL_ZONE, LABEL_REGION]);
 const LINUX = { "kubernetes.io/os": "linux", "beta.kubernetes.io/os": "linux" };
 
-/** Labels with which a node satisfies the pod's selector and the first of its required terms. */
-function wantedLabels({ nodeSelector, affinity }: PodSpec): Record<string, string> {
+/**
+ * Returns the node labels that satisfy the pod's nodeSelector and the first term of its required node
+ * affinity.
+ */
+function requiredLabels({ nodeSelector, affinity }: PodSpec): Record<string, string> {
   const wanted: Record<string, string> = { ...nodeSelector };
   const [term] = affinity?.nodeAffinity?.required ?? [];
   for (const { key, operator, values } of term?.matchExpressions ?? []) {
@@ -89,43 +95,47 @@ function wantedLabels({ nodeSelector, affinity }: PodSpec): Record<string, strin
   }
   return Object.fromEntries(
     Object.entries(wanted).filter(
-      ([key, value]) => !GIVEN.has(key) && LINUX[key as keyof typeof LINUX] !== value,
+      ([key, value]) => !BUILT_IN_LABELS.has(key) && LINUX[key as keyof typeof LINUX] !== value,
     ),
   );
 }
 
-function fits(labels: Labels, wanted: Labels): boolean {
+function areCompatible(labels: Labels, wanted: Labels): boolean {
   return Object.entries(wanted).every(([key, value]) => labels[key] === undefined || labels[key] === value);
 }
 
 function sizeOf(
-  groups: readonly Group[],
-  everywhere: readonly Group[],
-  more: number,
+  groups: readonly PodGroup[],
+  daemonGroups: readonly PodGroup[],
+  scale: number,
 ): Pick<NodePool, "count" | "allocatable"> {
-  const daemons = sum(everywhere.map(({ spec }) => requests(spec)));
+  const daemons = sum(daemonGroups.map(({ spec }) => requests(spec)));
   const pods = groups.filter(({ replicas }) => replicas > 0);
   const total = sum(pods.map(({ spec, replicas }) => requests(spec, replicas)));
   const largest = (name: string): number =>
     Math.max(0, ...pods.map(({ spec }) => amountOf(requests(spec), name))) + amountOf(daemons, name);
   const countWith = (cores: number): number => {
-    const room = (name: string, size: number): number =>
-      amountOf(total, name) / Math.max(1, size * FILLED - amountOf(daemons, name));
-    const nodes = Math.max(room("cpu", cores * 1000), room("memory", cores * MIB_PER_CORE * MIB));
-    // Two zones have to hold what three do; pods that keep apart need a node each.
-    return Math.max(2, Math.ceil((more * Math.max(nodes, ...pods.map(aloneOf))) / (ZONES - 1)));
+    const nodesNeeded = (name: string, size: number): number =>
+      amountOf(total, name) / Math.max(1, size * TARGET_UTILISATION - amountOf(daemons, name));
+    const nodes = Math.max(
+      nodesNeeded("cpu", cores * 1000),
+      nodesNeeded("memory", cores * MIB_PER_CORE * MIB),
+    );
+    // The remaining zones must hold all pods, including those that each need a separate node.
+    return Math.max(2, Math.ceil((scale * Math.max(nodes, ...pods.map(dedicatedNodeCount))) / (ZONES - 1)));
   };
-  const isLarge = (cores: number): boolean =>
-    largest("cpu") <= cores * 1000 * FILLED && largest("memory") <= cores * MIB_PER_CORE * MIB * FILLED;
+  const fitsLargestPod = (cores: number): boolean =>
+    largest("cpu") <= cores * 1000 * TARGET_UTILISATION &&
+    largest("memory") <= cores * MIB_PER_CORE * MIB * TARGET_UTILISATION;
   const cores =
-    CORES.find((size) => isLarge(size) && countWith(size) <= NODES_BEFORE_LARGER) ??
+    CORES.find((size) => fitsLargestPod(size) && countWith(size) <= NODES_BEFORE_LARGER) ??
     Math.max(
       128,
-      Math.ceil(largest("cpu") / FILLED / 1000),
-      Math.ceil(largest("memory") / FILLED / MIB / MIB_PER_CORE),
+      Math.ceil(largest("cpu") / TARGET_UTILISATION / 1000),
+      Math.ceil(largest("memory") / TARGET_UTILISATION / MIB / MIB_PER_CORE),
     );
   const count = countWith(cores);
-  const others = [...total.keys()].filter((name) => !ORDINARY.has(name));
+  const others = [...total.keys()].filter((name) => !STANDARD_RESOURCES.has(name));
   return {
     count,
     allocatable: {
@@ -142,20 +152,26 @@ function sizeOf(
   };
 }
 
-const ORDINARY: ReadonlySet<string> = new Set(["cpu", "memory", "ephemeral-storage", "pods"]);
+const STANDARD_RESOURCES: ReadonlySet<string> = new Set(["cpu", "memory", "ephemeral-storage", "pods"]);
 
-/** Nodes that the pods need because no two of them share one. */
-function aloneOf({ spec, replicas }: Group): number {
-  const apart = spec.affinity?.podAntiAffinity?.required.some(
+/**
+ * Returns the number of nodes that the pods need because anti-affinity or a host port allows only one per
+ * node. Returns 0 if they can share nodes.
+ */
+function dedicatedNodeCount({ spec, replicas }: PodGroup): number {
+  const hasAntiAffinity = spec.affinity?.podAntiAffinity?.required.some(
     ({ topologyKey }) => topologyKey === LABEL_HOSTNAME,
   );
   const hasHostPort = spec.containers.some(({ ports }) => ports.some(({ hostPort }) => hostPort > 0));
-  return apart === true || hasHostPort ? replicas : 0;
+  return hasAntiAffinity === true || hasHostPort ? replicas : 0;
 }
 
 type Amounts = ReadonlyMap<string, number>;
 
-/** cpu in thousandths, bytes and pieces whole; containers without requests count as the scheduler counts them. */
+/**
+ * Returns the requests, with CPU in millicores and other resources in whole units. Containers without
+ * requests get the scheduler's non-zero defaults.
+ */
 function requests(spec: PodSpec, replicas = 1): Amounts {
   const { nonZero } = podRequestsOf(spec);
   return new Map([...nonZero.keys()].map((name) => [name, roundedAmount(nonZero, name) * replicas]));
@@ -171,7 +187,7 @@ function amountOf(amounts: Amounts, name: string): number {
   return amounts.get(name) ?? 0;
 }
 
-/** What the scenario format allows as the name of a centre. */
+/** The names that are valid for a centre. */
 const NAME = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 
 function zonesOf(objects: readonly KubernetesObject[]): string[] {
@@ -180,7 +196,7 @@ function zonesOf(objects: readonly KubernetesObject[]): string[] {
   return zones;
 }
 
-/** Values that selectors, volumes and storage classes ask of a label. */
+/** Returns the values that node selectors, PersistentVolumes and StorageClasses require for a label. */
 function named(objects: readonly KubernetesObject[], label: string): string[] {
   const values = new Set<string>();
   const ofTerms = (terms: readonly NodeSelectorTerm[] = []): void => {

@@ -1,80 +1,83 @@
-/** The text of a first scenario: readable, with a comment at everything that its owner may want to change. */
+/**
+ * Writes the YAML text of a starter scenario, with a comment on each setting that the user is likely to
+ * change.
+ */
 
 import { formatDuration, MINUTE, type Micros } from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { assumedStorage } from "../../kube/read/storage.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import { isWorkload, podSpecOf } from "../../kube/rules/workload-kinds.js";
-import type { Estate, NodePool } from "./nodes.js";
+import type { ClusterLayout, NodePool } from "./nodes.js";
 
-/** A promise with the figure that a trial has reached. */
-export interface Promised {
+/** An objective whose bound comes from a trial run. */
+export interface SuggestedObjective {
   readonly metric: string;
   readonly of: string;
   readonly bound: string;
   readonly comment: string;
 }
 
-export interface FirstScenario {
+export interface StarterScenario {
   readonly name: string;
-  /** Files and folders, as the scenario names them. */
+  /** The files and folders, as the scenario lists them. */
   readonly manifests: readonly string[];
   readonly objects: readonly KubernetesObject[];
-  /** undefined: the manifests have nodes of their own. */
-  readonly estate?: Estate;
-  /** Zone that is lost, and where users enter. */
+  /** The generated topology, or undefined if the manifests contain Node objects. */
+  readonly layout?: ClusterLayout;
+  /** The first zone is the one that fails. */
   readonly zones: readonly string[];
   readonly region: string;
-  readonly promises: readonly Promised[];
-  /** Until everything runs. */
+  readonly objectives: readonly SuggestedObjective[];
+  /** The time that all pods need to become Ready. */
   readonly warmUpUs: Micros;
 }
 
-export function scenarioText(first: FirstScenario): string {
+export function scenarioText(starter: StarterScenario): string {
   return `${[
-    `# Question: what do the users of ${first.name} notice when a whole zone loses its power, and for how long?`,
+    `# Question: what do the users of ${starter.name} notice when a whole zone loses its power, and for how long?`,
     "#",
     "# Made by `seatrial init`. Change what is not so in your cluster, then: seatrial run scenario.yaml",
     "apiVersion: seatrial.dev/v1alpha1",
     "kind: Scenario",
     "metadata:",
-    `  name: ${first.name}`,
+    `  name: ${starter.name}`,
     "spec:",
     `  replications: ${REPLICATIONS} # runs with other draws; more of them narrow the intervals`,
-    `  warmUp: ${formatDuration(first.warmUpUs)} # until everything runs; not counted`,
-    `  horizon: ${formatDuration(first.warmUpUs + COUNTED_US)}`,
-    ...topologyLines(first.estate),
+    `  warmUp: ${formatDuration(starter.warmUpUs)} # until everything runs; not counted`,
+    `  horizon: ${formatDuration(starter.warmUpUs + MEASURED_US)}`,
+    ...topologyLines(starter.layout),
     "",
     "  workload:",
-    ...listLines("    manifests:", first.manifests),
-    ...objectLines(assumedObjects(first.objects)),
-    ...trafficLines(first),
+    ...listLines("    manifests:", starter.manifests),
+    ...objectLines(assumedObjects(starter.objects)),
+    ...trafficLines(starter),
     "",
     "  failures: # other kinds and scopes: docs/reference/scenario.md",
-    `    - { name: zone-lost, kind: power, scope: { zone: ${first.zones[0]} }, at: ${formatDuration(first.warmUpUs + QUIET_US)}, for: 10m }`,
-    ...promiseLines(first.promises),
+    `    - { name: zone-lost, kind: power, scope: { zone: ${starter.zones[0]} }, at: ${formatDuration(starter.warmUpUs + BEFORE_FAILURE_US)}, for: 10m }`,
+    ...objectiveLines(starter.objectives),
   ].join("\n")}\n`;
 }
 
 export const REPLICATIONS = 5;
-/** From the end of the warm-up to that of the run, and to the failure. */
-const COUNTED_US = 22 * MINUTE;
-const QUIET_US = 2 * MINUTE;
+/** The times from the end of the warm-up to the end of the run, and to the failure. */
+const MEASURED_US = 22 * MINUTE;
+const BEFORE_FAILURE_US = 2 * MINUTE;
 
-function topologyLines(estate: Estate | undefined): string[] {
-  if (estate === undefined) return [];
+function topologyLines(layout: ClusterLayout | undefined): string[] {
+  if (layout === undefined) return [];
   return [
     "",
     "  topology: # your zones, and the nodes in them: a guess by what the pods ask for",
     "    regions:",
-    `      - name: ${estate.region}`,
+    `      - name: ${layout.region}`,
     "        zones:",
-    ...estate.zones.flatMap((zone, index) => [
+    ...layout.zones.flatMap((zone, index) => [
       `          - name: ${zone}`,
       ...(index === 0
         ? [
             "            nodePools: &pools",
-            ...estate.pools.map((pool) => `              - ${poolText(pool)}`),
+            ...layout.pools.map((pool) => `              - ${poolText(pool)}`),
           ]
         : ["            nodePools: *pools"]),
     ]),
@@ -82,17 +85,17 @@ function topologyLines(estate: Estate | undefined): string[] {
 }
 
 function poolText({ name, count, allocatable, labels }: NodePool): string {
-  const more = Object.keys(labels).length === 0 ? "" : `, labels: ${flow(labels)}`;
-  return `{ name: ${name}, count: ${count}, allocatable: ${flow(allocatable)}${more} }`;
+  const labelsText = Object.keys(labels).length === 0 ? "" : `, labels: ${flow(labels)}`;
+  return `{ name: ${name}, count: ${count}, allocatable: ${flow(allocatable)}${labelsText} }`;
 }
 
-/** `{ key: value }`, quoted where YAML needs it. */
+/** Formats a YAML flow mapping such as `{ key: value }`, with quotes where they are needed. */
 function flow(data: Readonly<Record<string, string>>): string {
   const members = Object.entries(data).map(([key, value]) => `${scalar(key)}: ${scalar(value)}`);
   return `{ ${members.join(", ")} }`;
 }
 
-/** A text as it may stand inside a line of YAML. */
+/** Formats a string as a one-line YAML scalar. */
 function scalar(text: string): string {
   return /^[A-Za-z0-9][\w./-]*$/.test(text) && writeYaml(text).trimEnd() === text
     ? text
@@ -104,7 +107,9 @@ function listLines(head: string, items: readonly string[]): string[] {
   return texts.length === 1 ? [`${head} [${texts[0]}]`] : [head, ...texts.map((text) => `      - ${text}`)];
 }
 
-/** Priority classes and storage that belong to the cluster, and that the manifests use without bringing them. */
+/**
+ * Returns placeholders for the PriorityClasses and storage objects that the manifests use but do not define.
+ */
 export function assumedObjects(objects: readonly KubernetesObject[]): Readonly<Record<string, unknown>>[] {
   const classes = new Set(objects.flatMap((o) => (o.kind === "PriorityClass" ? [o.metadata.name] : [])));
   const wanted = new Set<string>();
@@ -132,8 +137,8 @@ function objectLines(objects: readonly Readonly<Record<string, unknown>>[]): str
   ];
 }
 
-/** Services of whose users it can be told how they fare: those that select pods of the manifests. */
-export function servedServices(objects: readonly KubernetesObject[]): string[] {
+/** Returns the Services that select pods in the manifests. Only these can be given traffic. */
+export function servicesWithPods(objects: readonly KubernetesObject[]): string[] {
   const pods = objects.flatMap((object) => {
     const { namespace } = object.metadata;
     if (object.kind === "Pod") return [{ namespace, labels: object.metadata.labels }];
@@ -143,15 +148,15 @@ export function servedServices(objects: readonly KubernetesObject[]): string[] {
     if (object.kind !== "Service" || object.selector === undefined) return [];
     const { namespace, name } = object.metadata;
     const selector = Object.entries(object.selector);
-    const isServed = pods.some(
+    const hasPods = pods.some(
       (pod) => pod.namespace === namespace && selector.every(([key, value]) => pod.labels[key] === value),
     );
-    return isServed ? [`${namespace}/${name}`] : [];
+    return hasPods ? [`${namespace}/${name}`] : [];
   });
 }
 
-function trafficLines({ objects, region }: FirstScenario): string[] {
-  const services = servedServices(objects);
+function trafficLines({ objects, region }: StarterScenario): string[] {
+  const services = servicesWithPods(objects);
   if (services.length === 0) return [];
   return [
     "    traffic: # requests a second; users enter in equal parts at all zones",
@@ -159,12 +164,12 @@ function trafficLines({ objects, region }: FirstScenario): string[] {
   ];
 }
 
-function promiseLines(promises: readonly Promised[]): string[] {
-  if (promises.length === 0) return [];
+function objectiveLines(objectives: readonly SuggestedObjective[]): string[] {
+  if (objectives.length === 0) return [];
   return [
     "",
     "  objectives: # what a trial reached, rounded: put what you have promised to your users",
-    ...promises.map(
+    ...objectives.map(
       ({ metric, of, bound, comment }) =>
         `    - { metric: ${metric}, of: ${scalar(of)}, ${bound} } # ${comment}`,
     ),

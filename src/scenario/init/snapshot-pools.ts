@@ -71,18 +71,18 @@ function poolsOf(nodes: readonly Node[]): object[] {
   const taken = new Set<string>();
   return [...groupedBy(nodes, kindOf)].map(([, similar]) => {
     const first = present(similar[0], "a group has a node");
-    const wanted = POOL_LABELS.map((label) => first.metadata.labels[label]).find(
+    const poolLabel = POOL_LABELS.map((label) => first.metadata.labels[label]).find(
       (name) => name !== undefined,
     );
-    const base = scenarioName(wanted ?? "pool", "imported");
+    const base = scenarioName(poolLabel ?? "pool", "imported");
     let name = base;
-    for (let more = 2; taken.has(name); more++) name = `${base}-${more}`;
+    for (let suffix = 2; taken.has(name); suffix++) name = `${base}-${suffix}`;
     taken.add(name);
     const taints = permanent(first.taints).map(({ key, value, effect }) => ({ key, value, effect }));
     return {
       name,
       count: similar.length,
-      allocatable: leastOf(similar),
+      allocatable: smallestAllocatable(similar),
       labels: commonLabels(similar),
       ...(taints.length === 0 ? {} : { taints }),
     };
@@ -94,7 +94,7 @@ function permanent(taints: Node["taints"]): Node["taints"] {
   return taints.filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
 }
 
-function leastOf(nodes: readonly Node[]): Record<string, string> {
+function smallestAllocatable(nodes: readonly Node[]): Record<string, string> {
   const [first] = nodes;
   return Object.fromEntries(
     Object.keys(first?.allocatable ?? {}).map((resource) => {
@@ -106,10 +106,10 @@ function leastOf(nodes: readonly Node[]): Record<string, string> {
 
 function commonLabels(nodes: readonly Node[]): Record<string, string> {
   const [first, ...others] = nodes.map(({ metadata }) => metadata.labels);
-  const own = [LABEL_HOSTNAME, LABEL_ZONE, LABEL_REGION];
+  const perNodeLabels = [LABEL_HOSTNAME, LABEL_ZONE, LABEL_REGION];
   return Object.fromEntries(
     Object.entries(first ?? {}).filter(
-      ([key, value]) => !own.includes(key) && others.every((labels) => labels[key] === value),
+      ([key, value]) => !perNodeLabels.includes(key) && others.every((labels) => labels[key] === value),
     ),
   );
 }

@@ -1,10 +1,13 @@
-/** A running cluster's objects as the manifests of a scenario. */
+/** Converts a cluster snapshot to the manifests of a scenario. */
 import { renderSnapshot, type Snapshot } from "../../kube/read/snapshot.js";
 import { assumedStorage } from "../../kube/read/storage.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 
-/** Below `manifests/`: the snapshot's objects, and the storage that its claims had and that it does not show. */
+/**
+ * Returns files in `manifests/`: the snapshot's objects, and placeholders for the storage objects that its
+ * claims need but it does not contain.
+ */
 export function snapshotManifests(
   snapshot: Snapshot,
   owned: boolean,

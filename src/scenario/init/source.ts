@@ -1,4 +1,4 @@
-/** What a first scenario is made of: manifests of a project, or a running cluster's snapshot. */
+/** Reads the input of a starter scenario: a project's manifests or a cluster snapshot. */
 import { relative } from "node:path";
 import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -7,63 +7,66 @@ import { type TextFile, withTexts } from "../../kube/read/texts.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { EXAMPLE } from "./example.js";
 import { type FoundManifests, findManifests, shortestPaths } from "./manifests.js";
-import type { FirstScenario } from "./scenario.js";
+import type { StarterScenario } from "./scenario.js";
 import { snapshotManifests } from "./snapshot.js";
 
-export interface Source extends Pick<FirstScenario, "name" | "manifests" | "objects"> {
-  /** To be written beside the scenario. */
+export interface Source extends Pick<StarterScenario, "name" | "manifests" | "objects"> {
+  /** The files to write next to the scenario. */
   readonly files: readonly TextFile[];
-  /** Where the nodes of the manifests stand, if they have any. */
-  readonly places?: { readonly region: string; readonly zones: readonly string[] };
+  /** The region and zones of the Node objects in the manifests, if there are any. */
+  readonly locations?: { readonly region: string; readonly zones: readonly string[] };
 }
 
-/** What cannot be used, as lines. */
-export interface Mistakes {
+/** Formatted error messages that explain why the input cannot be used. */
+export interface InputErrors {
   readonly mistakes: readonly string[];
 }
 
-export interface Wanted {
-  /** Files, folders, patterns or `-`; none: the whole folder, and a small shop where it has no manifests. */
+export interface InitRequest {
+  /**
+   * Files, folders, globs or `-` for standard input. An empty list means the current folder, or the example
+   * shop if that folder has no manifests.
+   */
   readonly paths: readonly string[];
-  /** Of the scenario. */
+  /** The name of the scenario. */
   readonly name: string;
-  /** Folder that the scenario will stand in. */
+  /** The folder that the scenario will be written to. */
   readonly out: string;
 }
 
-/** Reads the manifests; `tell` hears what is left out. */
-export function sourceOf(
-  { paths, name, out }: Wanted,
+/** Reads the manifests. `warn` is called for everything that is left out. */
+export function readSource(
+  { paths, name, out }: InitRequest,
   from: FileSource,
-  tell: (line: string) => void,
-): Source | Mistakes {
-  const named = paths.length === 0 ? [""] : paths;
-  // Read as one text, so that it can be written beside the scenario.
+  warn: (line: string) => void,
+): Source | InputErrors {
+  const searchPaths = paths.length === 0 ? [""] : paths;
+  // Standard input is kept as text, so that it can be saved next to the scenario.
   const rendered = paths.includes("-") ? from.readFile("-") : undefined;
-  const found = findManifests(named, from);
+  const found = findManifests(searchPaths, from);
   if (rendered !== undefined && !found.files.includes("-")) return { mistakes: found.refused };
   if (!found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || isWorkload(object)))
     return withoutManifests(paths, name, found, from);
-  for (const line of found.refused) tell(`left out: ${line}`);
-  for (const line of found.notes) tell(line);
-  const places = placesOf(found);
+  for (const line of found.refused) warn(`left out: ${line}`);
+  for (const line of found.notes) warn(line);
+  const locations = locationsOf(found);
   const { objects } = found;
-  if (places !== undefined && isSnapshot(found)) {
+  if (locations !== undefined && isSnapshot(found)) {
     const snapshot = readSnapshotFiles(found.files, from, new Problems());
-    const files = snapshotManifests(snapshot, false, tell);
-    return { name, manifests: ["manifests"], objects, files, places };
+    const files = snapshotManifests(snapshot, false, warn);
+    return { name, manifests: ["manifests"], objects, files, locations };
   }
   const files = rendered === undefined ? [] : [{ path: "manifests/rendered.yaml", text: rendered }];
-  const there = shortestPaths(
+  const existingPaths = shortestPaths(
     found.files.filter((file) => file !== "-"),
     out,
     from,
   );
   const manifests = [
     ...files.map(({ path }) => path),
-    ...there.map((path) => relative(out, path).replaceAll("\\", "/")),
+    ...existingPaths.map((path) => relative(out, path).replaceAll("\\", "/")),
   ];
-  return { name, manifests, objects, files, ...(places === undefined ? {} : { places }) };
+  return { name, manifests, objects, files, ...(locations === undefined ? {} : { locations }) };
 }
 
 function withoutManifests(
@@ -71,10 +74,10 @@ function withoutManifests(
   name: string,
   { refused, notes }: FoundManifests,
   from: FileSource,
-): Source | Mistakes {
+): Source | InputErrors {
   if (paths.length > 0 || refused.length > 0) {
-    const what = `${paths.join(" ") || "."}: expected Kubernetes manifests with something that runs, found none`;
-    return { mistakes: [...refused, ...notes, what] };
+    const message = `${paths.join(" ") || "."}: expected Kubernetes manifests with something that runs, found none`;
+    return { mistakes: [...refused, ...notes, message] };
   }
   const files = withTexts(from, ".", EXAMPLE);
   const { objects } = findManifests(
@@ -84,7 +87,7 @@ function withoutManifests(
   return { name, manifests: ["manifests"], objects, files: EXAMPLE };
 }
 
-function placesOf({ objects }: FoundManifests): Source["places"] {
+function locationsOf({ objects }: FoundManifests): Source["locations"] {
   const { regions } = topologyOf(objects);
   const [region] = regions;
   return region === undefined
@@ -92,7 +95,7 @@ function placesOf({ objects }: FoundManifests): Source["places"] {
     : { region: region.name, zones: regions.flatMap(({ zones }) => zones) };
 }
 
-/** Of a running cluster: its pods stand somewhere already, or its nodes have a server's marks. */
+/** The objects come from a running cluster if a pod is already bound to a node or a Node has a UID. */
 function isSnapshot({ objects }: FoundManifests): boolean {
   return objects.some(
     (object) =>

@@ -1,4 +1,4 @@
-/** People and runbooks as they are written: when they act, and what they do. */
+/** The schema of `spec.actors`: operators and runbooks, with their triggers and steps. */
 import { z } from "zod";
 import { exactlyOne, flag, optional, withExactlyOneOf } from "../fields.js";
 import {
@@ -10,7 +10,7 @@ import {
   workloadReference,
 } from "../scalars.js";
 
-const someNodes = z.union(
+const nodeTarget = z.union(
   [
     z.literal("seen"),
     exactlyOne({
@@ -25,7 +25,7 @@ const someNodes = z.union(
   ],
   { error: 'expected {node | rack | centre | site | nodeOf: NAME}, or "observed": what `when` has observed' },
 );
-const nodes = someNodes.optional();
+const nodes = nodeTarget.optional();
 
 const workload = workloadReference;
 
@@ -84,7 +84,7 @@ const step = exactlyOne({
     .optional(),
   upgrade: z
     .strictObject({
-      nodes: someNodes.describe("Which."),
+      nodes: nodeTarget.describe("Which."),
       takes: optional(distribution, "Between switching a node off and on.", "5m"),
       atOnce: optional(wholeNumber(1), "So many nodes at a time.", 1),
     })
@@ -109,7 +109,7 @@ const step = exactlyOne({
   wait: positiveDuration.describe("Nothing, for so long.").optional(),
 });
 
-const sight = exactlyOne({
+const condition = exactlyOne({
   nodeNotReadyFor: positiveDuration.describe("A node is NotReady for so long.").optional(),
   podTerminatingFor: positiveDuration
     .describe("A pod is being deleted for so long and still there.")
@@ -136,7 +136,7 @@ export const actor = withExactlyOneOf(
       "When they act.",
     ),
     when: optional(
-      sight,
+      condition,
       "They act on what they see in the API, or of etcd's members; they look every 10 s.",
     ),
     after: optional(distribution, "From that moment to their first step.", "0s"),
@@ -145,5 +145,5 @@ export const actor = withExactlyOneOf(
   ["at", "when"],
 );
 
-export type ActorWritten = z.infer<typeof actor>;
-export type StepWritten = z.infer<typeof step>;
+export type ActorInput = z.infer<typeof actor>;
+export type StepInput = z.infer<typeof step>;

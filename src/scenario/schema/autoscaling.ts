@@ -1,9 +1,16 @@
-/** Autoscalers as they are written; what is to be scaled stands in the manifests (HorizontalPodAutoscaler). */
+/** The schema of `spec.autoscaling`. The HorizontalPodAutoscaler objects themselves are in the manifests. */
 import { z } from "zod";
 import { flag, oneOf, optional } from "../fields.js";
-import { distribution, duration, namespacedName, positiveDuration, share, wholeNumber } from "../scalars.js";
+import {
+  distribution,
+  duration,
+  fraction,
+  namespacedName,
+  positiveDuration,
+  wholeNumber,
+} from "../scalars.js";
 
-/** Defaults of kube-controller-manager 1.36 and of metrics-server's manifest. */
+/** The defaults of kube-controller-manager 1.36 and of the metrics-server manifest. */
 export const AUTOSCALING_DEFAULTS = {
   syncPeriod: "15s",
   downscaleStabilization: "5m",
@@ -13,7 +20,10 @@ export const AUTOSCALING_DEFAULTS = {
   resolution: "15s",
 } as const;
 
-/** Defaults of the Cluster Autoscaler for 1.36; provisioning as virtual machines of large clouds take it. */
+/**
+ * The defaults of the Cluster Autoscaler for Kubernetes 1.36 and of Karpenter. The provisioning time is
+ * typical of virtual machines in the large clouds.
+ */
 export const NODE_DEFAULTS = {
   provisioning: { logNormal: { median: "90s", p99: "6m" } },
   expander: ["least-waste"],
@@ -40,7 +50,7 @@ const horizontal = z.strictObject({
     "--horizontal-pod-autoscaler-downscale-stabilization.",
     AUTOSCALING_DEFAULTS.downscaleStabilization,
   ),
-  tolerance: optional(share, "--horizontal-pod-autoscaler-tolerance.", AUTOSCALING_DEFAULTS.tolerance),
+  tolerance: optional(fraction, "--horizontal-pod-autoscaler-tolerance.", AUTOSCALING_DEFAULTS.tolerance),
   cpuInitializationPeriod: optional(
     duration,
     "--horizontal-pod-autoscaler-cpu-initialization-period.",
@@ -56,7 +66,7 @@ const horizontal = z.strictObject({
 const scaleDown = z.strictObject({
   enabled: optional(flag, "false: nodes are never given back.", true),
   utilizationThreshold: optional(
-    share,
+    fraction,
     "--scale-down-utilization-threshold: a node of which more is requested stays.",
     NODE_DEFAULTS.utilizationThreshold,
   ),
@@ -76,11 +86,11 @@ const disruption = z.strictObject({
     "A node stays for so long after the last pod came.",
     NODE_DEFAULTS.consolidateAfter,
   ),
-  budget: optional(share, "Share of the nodes that may go at a time, rounded up.", NODE_DEFAULTS.budget),
+  budget: optional(fraction, "Share of the nodes that may go at a time, rounded up.", NODE_DEFAULTS.budget),
 });
 
-/** Fields of `nodes` that only one of the two knows. */
-export const OWN_NODE_FIELDS = {
+/** The fields of `nodes` that apply to only one of the two autoscalers. */
+export const AUTOSCALER_SPECIFIC_FIELDS = {
   "cluster-autoscaler": [
     "expander",
     "priorities",
@@ -144,4 +154,4 @@ export const autoscaling = z.strictObject({
   ),
 });
 
-export type AutoscalingWritten = z.infer<typeof autoscaling>;
+export type AutoscalingInput = z.infer<typeof autoscaling>;

@@ -1,4 +1,7 @@
-/** Control plane, kubelets and service network as they are written, flags under Kubernetes' names. */
+/**
+ * The schemas of `spec.controlPlane`, `spec.kubelet` and `spec.network`. A field that models a Kubernetes
+ * setting has that setting's name.
+ */
 import { z } from "zod";
 import { addresses } from "../addresses.js";
 import { container } from "../container-network.js";
@@ -12,16 +15,16 @@ import {
   SCHEDULER_DEFAULTS,
 } from "../defaults.js";
 import { dns } from "../discovery.js";
-import { door } from "../doors.js";
+import { entryPoint } from "../entry-points.js";
 import { flag, oneOf, optional } from "../fields.js";
 import {
   distribution,
   duration,
+  fraction,
   name,
   path,
   positiveDuration,
   positiveNumber,
-  share,
   wholeNumber,
 } from "../scalars.js";
 
@@ -56,7 +59,7 @@ const etcd = z.strictObject({
   start: optional(distribution, "Process start to taking part again.", ETCD_DEFAULTS.start),
 });
 
-/** Modelled plugins that an API server runs only where it is told to. */
+/** The simulated admission plugins that kube-apiserver does not enable by default. */
 const ADMISSION_PLUGINS = ["PodTolerationRestriction"] as const;
 export type AdmissionPlugin = (typeof ADMISSION_PLUGINS)[number];
 
@@ -166,7 +169,7 @@ const controllerManager = z.strictObject({
     CONTROLLER_MANAGER_DEFAULTS.secondaryNodeEvictionRate,
   ),
   unhealthyZoneThreshold: optional(
-    share,
+    fraction,
     "--unhealthy-zone-threshold, share of a zone's nodes.",
     CONTROLLER_MANAGER_DEFAULTS.unhealthyZoneThreshold,
   ),
@@ -197,7 +200,7 @@ const controllerManager = z.strictObject({
     CONTROLLER_MANAGER_DEFAULTS.podGcPeriod,
   ),
   endpointRetryShare: optional(
-    share,
+    fraction,
     "Share of EndpointSlice syncs that find their cache behind.",
     CONTROLLER_MANAGER_DEFAULTS.endpointRetryShare,
   ),
@@ -295,7 +298,7 @@ export const kubelet = z.strictObject({
     "KubeletConfiguration nodeLeaseDurationSeconds; renewed after a quarter of it.",
     KUBELET_DEFAULTS.nodeLeaseDurationSeconds,
   ),
-  leaseJitter: optional(share, "A renewal comes up to this share later.", KUBELET_DEFAULTS.leaseJitter),
+  leaseJitter: optional(fraction, "A renewal comes up to this share later.", KUBELET_DEFAULTS.leaseJitter),
   nodeStatusUpdateFrequency: optional(
     positiveDuration,
     "KubeletConfiguration nodeStatusUpdateFrequency.",
@@ -385,7 +388,7 @@ export const network = z.strictObject({
     NETWORK_DEFAULTS.healRetransmission,
   ),
   doors: optional(
-    z.array(door).min(1),
+    z.array(entryPoint).min(1),
     "Front doors through which users get in, outermost first, in place of entryFailover.",
   ),
   standby: optional(
@@ -400,4 +403,4 @@ export const network = z.strictObject({
   addresses: optional(addresses, "Ranges of addresses: checked, and how much fits (seatrial addresses)."),
 });
 
-export type ControlPlaneWritten = z.infer<typeof controlPlane>;
+export type ControlPlaneInput = z.infer<typeof controlPlane>;

@@ -1,4 +1,4 @@
-/** Data that must survive, as it is written: who takes the writes, where the copy is, and how it is kept. */
+/** The schema of `spec.data`: data that must survive a failure, and how it is replicated. */
 import { z } from "zod";
 import { oneOf, optional } from "../fields.js";
 import { duration, name, positiveDuration, positiveRate } from "../scalars.js";
@@ -27,8 +27,8 @@ export const dataItem = z
     ),
     writes: positiveRate.describe("Acknowledged writes."),
   })
-  .refine(({ of, copies: written }) => (of === "etcd") === (written === undefined), {
+  .refine(({ of, copies: input }) => (of === "etcd") === (input === undefined), {
     error: "expected copies for all data but etcd's",
   });
 
-export type DataWritten = z.infer<typeof dataItem>;
+export type DataInput = z.infer<typeof dataItem>;

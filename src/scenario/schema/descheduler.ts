@@ -1,15 +1,18 @@
-/** The descheduler as it is written: off unless it is there. Names and defaults are its own. */
+/**
+ * The schema and compiler of `spec.descheduler`. The plugin names, limits and defaults are those of the
+ * Kubernetes descheduler.
+ */
 import { z } from "zod";
 import { DESCHEDULER_PLUGINS } from "../../cluster/isolation/rules/descheduler.js";
 import type { DeschedulerModel } from "../../cluster/model.js";
 import { oneOf, optional } from "../fields.js";
 import { durationUs, positiveDuration, wholeNumber } from "../scalars.js";
 
-/** descheduler --descheduling-interval, as in its Helm chart. */
-const EVERY = "5m";
+/** The value of --descheduling-interval in the descheduler's Helm chart. */
+const DEFAULT_INTERVAL = "5m";
 
 export const descheduler = z.strictObject({
-  every: optional(positiveDuration, "--descheduling-interval.", EVERY),
+  every: optional(positiveDuration, "--descheduling-interval.", DEFAULT_INTERVAL),
   plugins: optional(
     z.array(oneOf(DESCHEDULER_PLUGINS)).min(1),
     "What it mends; default: all of them.",
@@ -20,13 +23,13 @@ export const descheduler = z.strictObject({
   maxNoOfPodsToEvictTotal: optional(wholeNumber(1), "... in all; default: any."),
 });
 
-export function compileDescheduler(written: z.infer<typeof descheduler>): DeschedulerModel {
-  const anyNumber = Number.POSITIVE_INFINITY;
+export function compileDescheduler(input: z.infer<typeof descheduler>): DeschedulerModel {
+  const unlimited = Number.POSITIVE_INFINITY;
   return {
-    everyUs: durationUs(written.every ?? EVERY),
-    plugins: written.plugins ?? DESCHEDULER_PLUGINS,
-    perNodeMax: written.maxNoOfPodsToEvictPerNode ?? anyNumber,
-    perNamespaceMax: written.maxNoOfPodsToEvictPerNamespace ?? anyNumber,
-    totalMax: written.maxNoOfPodsToEvictTotal ?? anyNumber,
+    everyUs: durationUs(input.every ?? DEFAULT_INTERVAL),
+    plugins: input.plugins ?? DESCHEDULER_PLUGINS,
+    perNodeMax: input.maxNoOfPodsToEvictPerNode ?? unlimited,
+    perNamespaceMax: input.maxNoOfPodsToEvictPerNamespace ?? unlimited,
+    totalMax: input.maxNoOfPodsToEvictTotal ?? unlimited,
   };
 }

@@ -1,4 +1,4 @@
-/** Failures as they are written: what is struck, how, and when. */
+/** The schema of `spec.failures`: the kind, scope and timing of each injected failure. */
 
 import { z } from "zod";
 import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
@@ -6,17 +6,17 @@ import { exactlyOne, oneOf, optional, trueOnly, withExactlyOneOf } from "../fiel
 import {
   distribution,
   duration,
+  fraction,
   name,
   positiveDuration,
   positiveNumber,
-  share,
   wholeNumber,
   workloadReference,
 } from "../scalars.js";
 import { documentedValue } from "../spellings.js";
 import { linkEnds } from "./topology.js";
 
-/** Things that a scope names one by one. */
+/** The scopes that select a single target. */
 const one = {
   node: name.describe("A node.").optional(),
   rack: name.describe("A rack, <centre>-r<ordinal from 1>.").optional(),
@@ -79,7 +79,7 @@ export const failure = withExactlyOneOf(
     count: optional(wholeNumber(1, 10_000), "How often, with `every`."),
     start: optional(duration, "First strike, with `every`; default: after one interval."),
     latency: optional(positiveNumber(), "With slow: so many times as long.", 1),
-    loss: optional(share, "With slow: so much of what is sent is lost besides.", 0),
+    loss: optional(fraction, "With slow: so much of what is sent is lost besides.", 0),
     back: optional(positiveDuration, "With clock: by so much."),
     rate: optional(positiveNumber(), "With clock: they run so many times as fast as they should.", 1),
     timeToFailure: optional(
@@ -105,10 +105,10 @@ export const failure = withExactlyOneOf(
     not: { required: ["for", "timeToRepair"] },
   });
 
-export type FailureWritten = z.infer<typeof failure>;
-/** Failures that a program has written as an author would; throws where it has not. */
-export function failuresOf(data: readonly unknown[]): FailureWritten[] {
+export type FailureInput = z.infer<typeof failure>;
+/** Validates failures that a program has generated in the file format. Throws if one is invalid. */
+export function parseFailures(data: readonly unknown[]): FailureInput[] {
   return data.map((one) => failure.parse(one));
 }
 
-export type ScopeWritten = z.infer<typeof scope>;
+export type ScopeInput = z.infer<typeof scope>;

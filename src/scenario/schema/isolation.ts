@@ -1,23 +1,23 @@
-/** Isolation as it is written: who is kept apart from what, in the words of its dimension, and how strictly. */
+/** The schema of `spec.isolation`: rules that spread, separate or restrict workloads. */
 import { z } from "zod";
 import { COMPUTE_GUARANTEES } from "../../cluster/isolation/rules/rules.js";
 import { oneOf, optional, stringMap, withExactlyOneOf } from "../fields.js";
 import { name, quantity, wholeNumber } from "../scalars.js";
 
-const LEAST_EXPECTED =
+const SURVIVORS_EXPECTED =
   'expected what must be left: a fraction such as "2/3", a percentage such as "60%", or a number of pods';
 /** A fraction, a percentage, or a number of pods. */
-export const LEAST_PATTERN = /^(?:([1-9][0-9]{0,3})\/([1-9][0-9]{0,3})|([0-9]{1,2}(?:\.[0-9]+)?)%)$/;
+export const SURVIVORS_PATTERN = /^(?:([1-9][0-9]{0,3})\/([1-9][0-9]{0,3})|([0-9]{1,2}(?:\.[0-9]+)?)%)$/;
 
-const least = z
-  .union([z.int().min(1), z.string().regex(LEAST_PATTERN)], { error: LEAST_EXPECTED })
-  .refine((written) => typeof written === "number" || isBelowOne(written), {
+const survivorCount = z
+  .union([z.int().min(1), z.string().regex(SURVIVORS_PATTERN)], { error: SURVIVORS_EXPECTED })
+  .refine((input) => typeof input === "number" || isBelowOne(input), {
     error: "expected less than all: what is lost is missing",
   })
   .meta({ title: "share or number" });
 
-function isBelowOne(written: string): boolean {
-  const [, numerator, denominator] = LEAST_PATTERN.exec(written) ?? [];
+function isBelowOne(input: string): boolean {
+  const [, numerator, denominator] = SURVIVORS_PATTERN.exec(input) ?? [];
   return numerator === undefined || Number(numerator) < Number(denominator);
 }
 
@@ -26,8 +26,8 @@ const names = z
   .union([name, z.array(name).min(1)], { error: "expected a name, or a list of names" })
   .optional();
 
-/** Nodes by where they stand; all that is given must hold. */
-const places = z
+/** Selects nodes by location and labels. A node must match all fields that are given. */
+const nodeSelection = z
   .strictObject({
     site: names.describe("In one of these sites."),
     centre: names.describe("In one of these centres."),
@@ -54,13 +54,15 @@ const subjects = z.union(
   { error: "expected kind/namespace/name, namespace/NAME, a list of these, or {labels: ...}" },
 );
 
-const share = z.string().regex(/^[0-9]{1,2}(?:\.[0-9]+)?%$/);
+const percentage = z.string().regex(/^[0-9]{1,2}(?:\.[0-9]+)?%$/);
 const amounts = z.record(
   z.string().min(1),
-  z.union([share, quantity], { error: 'expected a quantity such as "20" or 64Gi, or a share such as "40%"' }),
+  z.union([percentage, quantity], {
+    error: 'expected a quantity such as "20" or 64Gi, or a share such as "40%"',
+  }),
 );
 
-export const VERBS = [
+export const RULE_KINDS = [
   ...(["over", "apart", "apartFrom", "only", "exclusive"] as const),
   ...(["atMost", "preempts", "compute", "writers", "runtimeClass", "podSecurity"] as const),
 ];
@@ -74,7 +76,7 @@ export const isolationRule = withExactlyOneOf(
     over: optional(domain, "Spread evenly over these."),
     skew: optional(wholeNumber(1, 1000), "With `over`: pods that one may have more than another.", "1"),
     survivors: optional(
-      least,
+      survivorCount,
       "With `over`: whichever one is lost, so much of the pods asked for is left: 2/3, 60%, or a number of pods.",
     ),
     apart: optional(domain, "No two pods of the workload in one."),
@@ -84,8 +86,8 @@ export const isolationRule = withExactlyOneOf(
       "With `apartFrom`: what they don't share. runtime: the kernel.",
       "node",
     ),
-    only: optional(places, "On these nodes only."),
-    exclusive: optional(places, "On these nodes only, and nobody else there but DaemonSets."),
+    only: optional(nodeSelection, "On these nodes only."),
+    exclusive: optional(nodeSelection, "On these nodes only, and nobody else there but DaemonSets."),
     atMost: optional(
       amounts,
       "Of a namespace: requests of all its pods together, by resource, or a share of what the nodes have; pods counts pods.",
@@ -114,9 +116,9 @@ export const isolationRule = withExactlyOneOf(
     ),
     weight: optional(wholeNumber(1, 100), "Of a preferred rule, in the scheduler's scores."),
   }),
-  VERBS,
+  RULE_KINDS,
 );
 
-export type IsolationRuleWritten = z.infer<typeof isolationRule>;
-export type PlacesWritten = z.infer<typeof places>;
-export type SubjectsWritten = z.infer<typeof subjects>;
+export type IsolationRuleInput = z.infer<typeof isolationRule>;
+export type NodeSelectionInput = z.infer<typeof nodeSelection>;
+export type SubjectsInput = z.infer<typeof subjects>;

@@ -1,4 +1,4 @@
-/** Load as it is written: how requests come, and what they cost. */
+/** The schemas of the load model: how request rates change over time, and what each request costs. */
 import { z } from "zod";
 import { optional } from "../fields.js";
 import {
@@ -13,7 +13,7 @@ import {
 
 const times = positiveNumber();
 
-/** How the rate of `from` changes over the run; all that are given multiply. */
+/** How the rates in `from` change during the run. The factors of all given fields are multiplied. */
 export const shape = z.strictObject({
   daily: optional(
     z.strictObject({
@@ -47,8 +47,8 @@ export const shape = z.strictObject({
   ),
 });
 
-/** What is patience and persistence of the users of a service. */
-export const patience = {
+/** The timeout and retries of a Service's clients. */
+export const clientBehaviour = {
   timeout: optional(
     positiveDuration,
     "A request that takes longer has failed; default: users wait for ever.",
@@ -65,7 +65,7 @@ const workloadPattern = z
   .regex(/^[^/]+\/[^/]+\/[^/]+$/, { error: 'expected "kind/namespace/name", such as deployment/shop/web' })
   .describe("Workload, as in results: deployment/<namespace>/<name>, any kind; * stands for any characters.");
 
-/** What an init container does is not in the manifests. */
+/** Manifests do not say how long an init container runs, so the scenario does. */
 export const initContainer = z.strictObject({
   of: workloadPattern,
   container: optional(z.string().min(1), "Its name; default: each one of the workload's pods."),
@@ -85,6 +85,6 @@ export const requestCost = z.strictObject({
   memoryPerRequest: optional(quantity, "Memory of each request that a pod has.", "0"),
 });
 
-export type ShapeWritten = z.infer<typeof shape>;
-export type InitContainerWritten = z.infer<typeof initContainer>;
-export type RequestCostWritten = z.infer<typeof requestCost>;
+export type ShapeInput = z.infer<typeof shape>;
+export type InitContainerInput = z.infer<typeof initContainer>;
+export type RequestCostInput = z.infer<typeof requestCost>;

@@ -1,20 +1,19 @@
 /**
- * The scenario file, as it is written: only shapes are held here, everything that
- * needs a second place of the file to be judged is in checks.ts. Descriptions, units and defaults go into the JSON
- * Schema and into docs/reference/scenario.md.
+ * The schema of a Scenario file. Rules that involve several parts of the file are in checks.ts. The
+ * descriptions and defaults here are published in the JSON Schema and in the generated field reference.
  */
 import { z } from "zod";
-import { METRICS_DEFAULTS, STUDY_DEFAULTS } from "../defaults.js";
+import { METRICS_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
 import { flag, oneOf, optional, withExactlyOneOf } from "../fields.js";
 import {
   duration,
+  fraction,
   name,
   path,
   policyName,
   positiveDuration,
   positiveNumber,
   quantity,
-  share,
   wholeNumber,
 } from "../scalars.js";
 import { actor } from "./actors.js";
@@ -90,7 +89,7 @@ export const objective = withExactlyOneOf(
 const metrics = z.strictObject({
   seriesInterval: optional(positiveDuration, "Grid of timeseries.csv.", METRICS_DEFAULTS.seriesInterval),
   recoveryShare: optional(
-    share,
+    fraction,
     "A workload has recovered once its success share stayed at or above so much of the pre-fault level ...",
     METRICS_DEFAULTS.recoveryShare,
   ),
@@ -157,16 +156,16 @@ const spec = z.strictObject({
   seed: optional(
     z.union([z.string(), z.int()], { error: "expected text or a whole number" }),
     "Root of all draws: the same file and seed give the same bytes.",
-    STUDY_DEFAULTS.seed,
+    SCENARIO_DEFAULTS.seed,
   ),
-  replications: optional(wholeNumber(1, 100_000), "Runs of each policy.", STUDY_DEFAULTS.replications),
-  warmUp: optional(duration, "Left out of results, at the start of the horizon.", STUDY_DEFAULTS.warmUp),
+  replications: optional(wholeNumber(1, 100_000), "Runs of each policy.", SCENARIO_DEFAULTS.replications),
+  warmUp: optional(duration, "Left out of results, at the start of the horizon.", SCENARIO_DEFAULTS.warmUp),
   startsAt: optional(
     z.string().refine((text) => DATE.test(text) && Number.isFinite(Date.parse(text)), {
       error: 'expected a date and time such as "2026-03-02T22:00:00Z"',
     }),
     "Date and time of the beginning, for the schedules of CronJobs.",
-    STUDY_DEFAULTS.startsAt,
+    SCENARIO_DEFAULTS.startsAt,
   ),
   horizon: positiveDuration.describe("End of a run, warm-up included."),
   topology: optional(topology, "The still world."),
@@ -213,9 +212,9 @@ export const scenarioSchema = z
   })
   .describe("A Seatrial scenario.");
 
-/** What the author wrote, checked for shape. */
+/** A scenario as the user wrote it, after validation against the schema. */
 export type Scenario = z.infer<typeof scenarioSchema>;
 export type ScenarioSpec = Scenario["spec"];
-export type PolicyWritten = z.infer<typeof policy>;
-export type ObjectiveWritten = z.infer<typeof objective>;
-export type PlanWritten = z.infer<typeof plan>;
+export type PolicyInput = z.infer<typeof policy>;
+export type ObjectiveInput = z.infer<typeof objective>;
+export type PlanInput = z.infer<typeof plan>;

@@ -1,6 +1,7 @@
 /**
- * KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) as it is written: strict, as kube-scheduler decodes it.
- * Fields that decide nothing in a simulation (profiling, kubeconfig, extenders' addresses) are accepted.
+ * The schema of a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1). Like kube-scheduler, it
+ * rejects unknown fields. It accepts fields that have no effect on a simulation, such as profiling,
+ * kubeconfig and extenders.
  */
 import { z } from "zod";
 import { duration, positiveDuration, wholeNumber } from "../scalars.js";
@@ -91,17 +92,17 @@ export const schedulerConfigurationSchema = z.strictObject({
   delayCacheUntilActive: flag.optional(),
 });
 
-export type SchedulerConfigurationWritten = z.infer<typeof schedulerConfigurationSchema>;
-export type ProfileWritten = z.infer<typeof profile>;
-export type PluginSetWritten = z.infer<typeof pluginSet>;
+export type SchedulerConfigurationInput = z.infer<typeof schedulerConfigurationSchema>;
+export type ProfileInput = z.infer<typeof profile>;
+export type PluginSetInput = z.infer<typeof pluginSet>;
 
-/** Arguments may carry their type, as in `kind: NodeResourcesFitArgs`. */
-const typed = { apiVersion: text.optional(), kind: text.optional() };
+/** Arguments may state their type, as in `kind: NodeResourcesFitArgs`. */
+const typeMeta = { apiVersion: text.optional(), kind: text.optional() };
 
 const resource = z.strictObject({ name: text.min(1), weight: wholeNumber(0, 100).optional() });
 
 const nodeResourcesFit = z.strictObject({
-  ...typed,
+  ...typeMeta,
   ignoredResources: z.array(text).optional(),
   ignoredResourceGroups: z
     .array(text.regex(/^[^/]+$/, { error: "expected the part of a resource's name before the slash" }))
@@ -143,7 +144,7 @@ const nodeResourcesFit = z.strictObject({
 });
 
 const balancedAllocation = z.strictObject({
-  ...typed,
+  ...typeMeta,
   resources: z
     .array(
       z.strictObject({
@@ -154,14 +155,14 @@ const balancedAllocation = z.strictObject({
     .optional(),
 });
 
-/** Names of fields only: what they hold is read as a pod's affinity is. */
+/** Only the field names are checked here. The reader of pod affinity validates the values. */
 const nodeSelectorTerm = z.strictObject({
   matchExpressions: z.array(nodeSelectorRequirement()).optional(),
   matchFields: z.array(nodeSelectorRequirement()).optional(),
 });
 
 const nodeAffinity = z.strictObject({
-  ...typed,
+  ...typeMeta,
   addedAffinity: z
     .strictObject({
       requiredDuringSchedulingIgnoredDuringExecution: z
@@ -183,7 +184,7 @@ const inclusionPolicy = z.enum(["Honor", "Ignore"], { error: "expected Honor or 
 
 const podTopologySpread = z
   .strictObject({
-    ...typed,
+    ...typeMeta,
     defaultConstraints: z
       .array(
         z.strictObject({
@@ -195,7 +196,8 @@ const podTopologySpread = z
           minDomains: wholeNumber(1).optional(),
           nodeAffinityPolicy: inclusionPolicy.optional(),
           nodeTaintsPolicy: inclusionPolicy.optional(),
-          // Accepted as by kube-scheduler, which puts the selector of services and owners in the place of all this.
+          // kube-scheduler accepts this field, but replaces the selector with one derived from the pod's
+          // Services and owner.
           matchLabelKeys: z.array(text).optional(),
         }),
       )
@@ -214,14 +216,14 @@ const podTopologySpread = z
   });
 
 const interPodAffinity = z.strictObject({
-  ...typed,
+  ...typeMeta,
   hardPodAffinityWeight: wholeNumber(0, 100).optional(),
   ignorePreferredTermsOfExistingPods: flag.optional(),
 });
 
 const defaultPreemption = z
   .strictObject({
-    ...typed,
+    ...typeMeta,
     minCandidateNodesPercentage: wholeNumber(0, 100).optional(),
     minCandidateNodesAbsolute: wholeNumber(0).optional(),
   })
@@ -230,14 +232,14 @@ const defaultPreemption = z
   });
 
 const volumeBinding = z.strictObject({
-  ...typed,
+  ...typeMeta,
   bindTimeoutSeconds: z.int().min(0).optional(),
   shape: z.array(z.record(text, z.unknown())).optional(),
 });
 
-const dynamicResources = z.strictObject({ ...typed, filterTimeout: duration.optional() });
+const dynamicResources = z.strictObject({ ...typeMeta, filterTimeout: duration.optional() });
 
-/** Arguments by plugin; Kubernetes' plugins that are not here take none. */
+/** The argument schemas by plugin name. In-tree plugins that are not listed take no arguments. */
 export const ARGS_SCHEMAS = {
   NodeResourcesFit: nodeResourcesFit,
   NodeResourcesBalancedAllocation: balancedAllocation,

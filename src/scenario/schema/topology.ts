@@ -1,8 +1,8 @@
-/** The still world as it is written: sites, centres, node pools, links. */
+/** The schema of `spec.topology`: sites, centres, node pools and links. */
 import { z } from "zod";
 import { TOPOLOGY_DEFAULTS } from "../defaults.js";
 import { oneOf, optional, stringMap } from "../fields.js";
-import { distribution, name, positiveDuration, quantity, share, wholeNumber } from "../scalars.js";
+import { distribution, fraction, name, positiveDuration, quantity, wholeNumber } from "../scalars.js";
 
 const taint = z.strictObject({
   key: z.string().min(1).describe("Taint key."),
@@ -55,7 +55,7 @@ const link = z
     from: linkEnds.from.optional(),
     to: linkEnds.to.optional(),
     oneWay: optional(distribution, "One-way latency; default: by whether the two centres share a site."),
-    loss: optional(share, "Share of messages lost.", TOPOLOGY_DEFAULTS.loss),
+    loss: optional(fraction, "Share of messages lost.", TOPOLOGY_DEFAULTS.loss),
   })
   .refine(hasEnds, { error: "expected either between: [a, b] or from and to" })
   .meta({ oneOf: [{ required: ["between"] }, { required: ["from", "to"] }] });
@@ -103,4 +103,4 @@ export const topology = z.strictObject({
   ),
 });
 
-export type TopologyWritten = z.infer<typeof topology>;
+export type TopologyInput = z.infer<typeof topology>;

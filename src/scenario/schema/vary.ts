@@ -24,4 +24,4 @@ export const varyFields = {
   ),
 };
 
-export type AxisWritten = z.infer<typeof axis>;
+export type AxisInput = z.infer<typeof axis>;

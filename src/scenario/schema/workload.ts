@@ -1,10 +1,11 @@
-/** The workload as it is written: manifests, arrivals, traces, roll-outs, traffic. */
+/** The schema of `spec.workload`: manifests, arrivals, traces, rollouts and traffic. */
 import { z } from "zod";
 import { call } from "../discovery.js";
 import { exactlyOne, flag, oneOf, optional, withExactlyOneOf } from "../fields.js";
 import {
   distribution,
   duration,
+  fraction,
   name,
   namespacedName,
   path,
@@ -12,11 +13,10 @@ import {
   positiveNumber,
   positiveRate,
   rate,
-  share,
   urlPath,
   wholeNumber,
 } from "../scalars.js";
-import { initContainer, patience, requestCost, shape } from "./load.js";
+import { clientBehaviour, initContainer, requestCost, shape } from "./load.js";
 
 const arrivalProcess = exactlyOne({
   poisson: positiveRate.describe("Poisson arrivals at this rate.").optional(),
@@ -136,12 +136,12 @@ const trafficFields = z.strictObject({
     .record(name, rate)
     .describe("Requests of users who enter at a centre, or at a site (split evenly over its centres)."),
   kept: optional(
-    share,
+    fraction,
     "Share of the requests on connections that stay open: they keep their pod, and miss only the one that dies.",
     0,
   ),
   shape: optional(shape, "How the rates change over the run; default: not at all."),
-  ...patience,
+  ...clientBehaviour,
 });
 const traffic = withExactlyOneOf(trafficFields, ["service", "host"]);
 
@@ -176,5 +176,5 @@ export const workload = z.strictObject({
   ),
 });
 
-export type WorkloadWritten = z.infer<typeof workload>;
-export type ArrivalWritten = z.infer<typeof arrival>;
+export type WorkloadInput = z.infer<typeof workload>;
+export type ArrivalInput = z.infer<typeof arrival>;

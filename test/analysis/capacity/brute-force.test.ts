@@ -10,7 +10,7 @@ import type { Loss, Survival } from "../../../src/analysis/capacity/survivals.js
 import { withCounts, withLoss } from "../../../src/analysis/capacity/variant.js";
 import { runExperiment } from "../../../src/analysis/runner/experiment.js";
 import { evaluateObjectives } from "../../../src/analysis/runner/objectives.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { compile } from "../../../src/scenario/compile/compile.js";
@@ -89,7 +89,7 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: Estate): Pro
 async function outlives(
   parsed: ScenarioFile,
   losses: readonly (Loss | undefined)[],
-  { model }: StudyModel,
+  { model }: ScenarioModel,
 ): Promise<boolean> {
   for (const loss of losses) {
     const scenario = withLoss(parsed.scenario, loss, model);

@@ -1,8 +1,8 @@
 import type { Replication } from "../../../src/base/metrics/replication.js";
-import type { Model, StudyModel } from "../../../src/cluster/model.js";
+import type { Model, ScenarioModel } from "../../../src/cluster/model.js";
 
 /** A study whose model has a head and nothing else: for tests that run a task of their own. */
-export function studyOf(policies: readonly string[], replications: number, seed = "test"): StudyModel {
+export function studyOf(policies: readonly string[], replications: number, seed = "test"): ScenarioModel {
   const head: Partial<Model> = { name: "a study", seed, warmUpUs: 60_000_000, horizonUs: 3_600_000_000 };
   return {
     model: head as Model,

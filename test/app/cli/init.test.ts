@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { deployment, Workshop } from "./harness.js";
@@ -11,7 +11,7 @@ beforeAll(() => {
 });
 afterAll(() => workshop.remove());
 
-function study(path: string): StudyModel {
+function study(path: string): ScenarioModel {
   const { study: found, problems } = loadScenario(path, fileSource(workshop.folder));
   if (found === undefined) throw new Error(JSON.stringify(problems.list()));
   return found;

@@ -8,7 +8,7 @@ import {
   relistCost,
   Writers,
 } from "../../../src/cluster/api-servers/in-flight.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
 
@@ -61,7 +61,7 @@ describe("relists after broken watches", () => {
       (centre) => `{ apiServer: kube-apiserver-${centre}-0 }`,
     );
     const failure = `    - { kind: crash, scope: { all: [${servers}] }, at: 3m, for: 20s }`;
-    const studyWith = (maxRequestsInflight: number): StudyModel => {
+    const studyWith = (maxRequestsInflight: number): ScenarioModel => {
       const study = threeCentresStudy(failure, { horizon: "8m" });
       const { controlPlane } = study.model;
       const requestUs: Variate = { kind: "constant", value: 0.3 * SECOND };
@@ -69,7 +69,7 @@ describe("relists after broken watches", () => {
       return { ...study, model: { ...study.model, controlPlane: { ...controlPlane, apiServers } } };
     };
     /** Deletes a pod after the servers are back, and returns when its replacement is bound. */
-    const boundUs = (study: StudyModel): number => {
+    const boundUs = (study: ScenarioModel): number => {
       const { cluster } = clusterOf(study);
       cluster.sim.run(3 * MINUTE + 22 * SECOND);
       const [victim] = cluster.store.livePods;
@@ -79,7 +79,7 @@ describe("relists after broken watches", () => {
       cluster.sim.run(8 * MINUTE);
       return cluster.store.pods.at(-1)?.boundUs ?? Number.NaN;
     };
-    const overloads = ({ model, policies: [policy] }: StudyModel): number => {
+    const overloads = ({ model, policies: [policy] }: ScenarioModel): number => {
       if (policy === undefined) throw new Error("a study has a policy");
       const { conditions = [] } = simulate(model, policy, 0);
       return conditions.filter(({ condition }) => condition === "tooManyRequests").length;

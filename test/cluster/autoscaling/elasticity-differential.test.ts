@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { studyOf } from "../scenarios.js";
@@ -22,7 +22,7 @@ function randomOf(kind: string, run: number) {
 
 type RandomChoices = ReturnType<typeof randomOf>;
 
-function scenarioOf(spec: object): StudyModel {
+function scenarioOf(spec: object): ScenarioModel {
   const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "differential" } };
   return studyOf(
     JSON.stringify({ ...head, spec: { controlPlane: { etcd: { members: { a: 1 } } }, ...spec } }),
@@ -50,7 +50,7 @@ function failuresOf({ below, pick }: RandomChoices, minutes: number): object[] {
 }
 
 /** Simulates a scenario with both implementations, and asserts that the results are equal. */
-function simulateBoth({ model, policies: [policy] }: StudyModel, run: number): Replication {
+function simulateBoth({ model, policies: [policy] }: ScenarioModel, run: number): Replication {
   if (policy === undefined) throw new Error("a study has a policy");
   const fast = simulate(model, policy, run, { events: true });
   const reference = simulate(model, policy, run, { events: true, reference: true });
@@ -62,7 +62,7 @@ function simulateBoth({ model, policies: [policy] }: StudyModel, run: number): R
  * Pods with and without CPU limits share small nodes, and two Services with different client timeouts share
  * the same pods.
  */
-function loadScenarioOf(random: RandomChoices): StudyModel {
+function loadScenarioOf(random: RandomChoices): ScenarioModel {
   const { below, pick } = random;
   const nodePools = (cpu: string) => [{ name: "web", count: 2, allocatable: { cpu, memory: "16Gi" } }];
   const limits = () => pick<object>({}, { limits: { cpu: "1" } }, { limits: { cpu: "1500m" } });
@@ -120,7 +120,7 @@ function loadScenarioOf(random: RandomChoices): StudyModel {
  * Produces long idle periods in which only time passes: pods that cannot be evicted or scheduled, and
  * machines that never arrive.
  */
-function scalingScenarioOf(random: RandomChoices, nodes: object): StudyModel {
+function scalingScenarioOf(random: RandomChoices, nodes: object): ScenarioModel {
   const { below, pick } = random;
   const pool = (name: string, cpu: string) => ({
     name,

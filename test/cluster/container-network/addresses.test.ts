@@ -4,15 +4,15 @@ import { addressUse } from "../../../src/cluster/container-network/rules/address
 import { capacityOf } from "../../../src/cluster/container-network/rules/addresses/plan.js";
 import { readRange } from "../../../src/cluster/container-network/rules/addresses/range.js";
 import { Problems } from "../../../src/kube/read/problems.js";
-import { type AddressesWritten, compileAddresses } from "../../../src/scenario/addresses.js";
+import { type AddressesInput, compileAddresses } from "../../../src/scenario/addresses.js";
 
-function compilePlan(written: AddressesWritten) {
+function compilePlan(written: AddressesInput) {
   const problems = new Problems();
   const document = { file: "scenario.yaml", positionOf: () => ({ line: 1, column: 1 }) };
   const plan = compileAddresses(written, { document, at: [] }, problems);
   return { plan, problems: problems.list() };
 }
-const verdict = (written: AddressesWritten) => {
+const verdict = (written: AddressesInput) => {
   const severities = compilePlan(written).problems.map(({ severity }) => severity);
   return severities.includes("error") ? "refuse" : severities.length > 0 ? "warn" : "accept";
 };
@@ -103,7 +103,7 @@ describe("combinations of ranges", () => {
     ["two overlapping node ranges", { nodes: ["10.1.0.0/16", "10.1.2.0/24"] }, "accept"],
     ["IPv6 pods and Services", { pods: "fd00:1::/48", services: "fd00:1::/112" }, "refuse"],
   ] as const)("%s: %#", (_, written, expected) => {
-    expect(verdict(written as AddressesWritten)).toBe(expected);
+    expect(verdict(written as AddressesInput)).toBe(expected);
   });
 
   it("allow one range per IP family, in the same order for pods and Services", () => {

@@ -1,6 +1,6 @@
 /** Random lives with load and autoscalers: every invariant after every event, whatever fails and however users come. */
 import { describe, expect, it } from "vitest";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
@@ -16,7 +16,7 @@ const FAILURES = [
   "kind: notReady, scope: { node: alpha-web-1 }",
 ] as const;
 
-function elasticLife(seed: number): StudyModel {
+function elasticLife(seed: number): ScenarioModel {
   const draws = new RandomStreams("elastic-lives").stream(String(seed));
   const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
   const min = 1 + draws.below(3);

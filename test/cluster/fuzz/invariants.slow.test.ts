@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf } from "../scenarios.js";
 import { FUZZED_FAILURES, kindOf, randomLife, SLOW_DISK } from "./random-life.js";
@@ -62,7 +62,7 @@ describe("the swarm", () => {
 });
 
 /** After the last repair: a leader, nodes Ready and untainted, workloads whole where they fit, nothing stuck. */
-function expectHealed(cluster: Cluster, { model }: StudyModel): void {
+function expectHealed(cluster: Cluster, { model }: ScenarioModel): void {
   const { store, etcd, api } = cluster;
   expect(etcd.leader(), "etcd has a leader").toBeGreaterThanOrEqual(0);
   expect(cluster.controllerElection.leaders(), "a controller manager leads").toHaveLength(1);

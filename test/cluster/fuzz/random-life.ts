@@ -8,7 +8,7 @@ import {
 } from "../../../src/base/failures/failure-kinds.js";
 import type { FailureParameters } from "../../../src/base/failures/fault-injector.js";
 import type { FailureScope } from "../../../src/base/failures/targets.js";
-import type { FailureModel, StudyModel } from "../../../src/cluster/model.js";
+import type { FailureModel, ScenarioModel } from "../../../src/cluster/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { studyOf } from "../scenarios.js";
 import { randomWay } from "./random-way.js";
@@ -79,7 +79,7 @@ export function kindOf(failure: FailureModel): string {
 }
 
 /** The study of one seed. */
-export function randomLife(seed: number): StudyModel {
+export function randomLife(seed: number): ScenarioModel {
   const draws = new RandomStreams("swarm").stream(String(seed));
   const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
   const centres = ["alpha", "beta", "gamma"];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { IsolationAudit } from "../../../src/cluster/isolation/isolation-audit.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { modelForPolicy } from "../../../src/cluster/under-policy.js";
 import { clusterOf, studyOf, threeCentres } from "../scenarios.js";
@@ -9,13 +9,13 @@ import { ReferenceAudit } from "./reference-audit.js";
 
 const RUNS = 6;
 
-function studyOfSeed(seed: number, ideal: boolean): StudyModel {
+function studyOfSeed(seed: number, ideal: boolean): ScenarioModel {
   const [scenario, objects] = randomIsolation(seed, { ideal });
   return studyOf(scenario, { "objects.yaml": objects });
 }
 
 /** Returns the same scenario with its rules audited but not enforced. */
-function unenforced({ model, policies, ...study }: StudyModel): StudyModel {
+function unenforced({ model, policies, ...study }: ScenarioModel): ScenarioModel {
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   return { ...study, policies, model: modelForPolicy(model, { ...policy, without: ["isolation"] }) };

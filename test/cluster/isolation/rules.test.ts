@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { WorkloadResolver } from "../../../src/cluster/isolation/rules/workloads.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { modelForPolicy } from "../../../src/cluster/under-policy.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
@@ -21,12 +21,12 @@ function withRules(...rules: readonly string[]) {
 
 const WEB = "of: deployment/default/web";
 
-function modelOf(compiled: ReturnType<typeof withRules>): StudyModel["model"] {
+function modelOf(compiled: ReturnType<typeof withRules>): ScenarioModel["model"] {
   if (compiled.study === undefined) throw new Error(messages(compiled).join("\n"));
   return compiled.study.model;
 }
 
-function specOf(model: StudyModel["model"]) {
+function specOf(model: ScenarioModel["model"]) {
   const web = model.objects.find(({ kind }) => kind === "Deployment");
   if (web?.kind !== "Deployment") throw new Error("web is there");
   return web.template.spec;

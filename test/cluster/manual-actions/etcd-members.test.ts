@@ -5,7 +5,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import { RaftInvariants } from "../../../src/raft/checkers.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -42,7 +42,7 @@ spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: { metada
  * Disables only Raft's invariants, which do not hold for a member whose log was truncated or whose disk was
  * replaced.
  */
-function withoutRaftInvariants(study: StudyModel): Cluster {
+function withoutRaftInvariants(study: ScenarioModel): Cluster {
   vi.spyOn(RaftInvariants.prototype, "observe").mockReturnValue(undefined);
   return clusterOf(study).cluster;
 }

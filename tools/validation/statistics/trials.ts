@@ -8,7 +8,7 @@ import { meanInterval } from "../../../src/analysis/statistics/statistics.js";
 import { StudySummariser } from "../../../src/analysis/statistics/study-summary.js";
 import { present } from "../../../src/base/assert.js";
 import { waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
-import type { StudyModel } from "../../../src/cluster/model.js";
+import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import type { FileSource } from "../../../src/kube/read/files.js";
 import { podNumber } from "../../../src/policies/framework/pod-number.js";
@@ -97,7 +97,7 @@ export function isDifferent(pairs: readonly (readonly [number, number])[]): bool
   return summariser.finish().primary.some(({ significantCorrected }) => significantCorrected === true);
 }
 
-function seeded({ model }: StudyModel, study: number): StudyModel["model"] {
+function seeded({ model }: ScenarioModel, study: number): ScenarioModel["model"] {
   return { ...model, seed: `${model.seed}-${study}` };
 }
 
@@ -168,7 +168,7 @@ metadata: { name: task }
 spec: { template: { spec: { restartPolicy: Never, containers: [{ name: c, image: i, resources: { requests: { cpu: "${cpu}", memory: 1Gi } } }] } } }
 `;
 
-function compiled(scenario: string): StudyModel {
+function compiled(scenario: string): ScenarioModel {
   const texts: Readonly<Record<string, string>> = {
     "scenario.yaml": scenario,
     "small.yaml": job(1),

@@ -1,4 +1,4 @@
-/** Load and autoscalers as scenarios say them: what they compile to, and what is said of mistakes. */
+/** Tests how load, autoscaling, feature gate and init container settings are compiled and validated. */
 import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
@@ -24,14 +24,14 @@ function compiled(scenario: string, files: Readonly<Record<string, string>> = {}
 }
 
 describe("load", () => {
-  it("is not there unless the scenario speaks of it", () => {
+  it("is absent from the model unless the scenario configures it", () => {
     const { model, problems } = compiled(text("    traffic: [{ service: web, from: { one: 10/s } }]"));
     expect(problems).toEqual([]);
     expect(model).not.toHaveProperty("load");
     expect(model).not.toHaveProperty("autoscaling");
   });
 
-  it("takes a recorded series as multiples of the written rate", () => {
+  it("converts a recorded series to multiples of the configured rate", () => {
     const { model, problems } = compiled(
       text("    traffic: [{ service: web, from: { one: 10/s }, shape: { series: load.csv } }]"),
       { "load.csv": "seconds,requests\n0,5\n60,25.5\n" },
@@ -61,13 +61,13 @@ describe("load", () => {
       "    traffic: [{ service: web, from: { one: 10/s }, shape: { steps: [{ at: 5m, times: 1 }, { at: 2m, times: 3 }] } }]",
       /steps\[1\]\.at: expected a moment after that of the step before/,
     ],
-  ])("says what is wrong with %s", (workload, message) => {
+  ])("reports the error in %s", (workload, message) => {
     const { model, problems } = compiled(text(workload));
     expect(model).toBeUndefined();
     expect(problems.join("\n")).toMatch(message);
   });
 
-  it("names the line of a series that is wrong", () => {
+  it("reports the line of each error in a series", () => {
     const { problems } = compiled(
       text("    traffic: [{ service: web, from: { one: 10/s }, shape: { series: load.csv } }]"),
       { "load.csv": "seconds,requests\n0,many\n10,5\n10,6\n" },
@@ -80,7 +80,7 @@ describe("load", () => {
 });
 
 describe("autoscalers", () => {
-  it("warn where a HorizontalPodAutoscaler would see nothing", () => {
+  it("warn if a HorizontalPodAutoscaler would have no metrics", () => {
     const hpa = `---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
@@ -113,17 +113,17 @@ spec: { scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: web }, ma
       "  policies: [{ name: less, without: [horizontl] }]",
       /without\[0\]: .*did you mean "horizontal"/,
     ],
-  ])("say what is wrong with a pool of %s and %s", (pool, rest, message) => {
+  ])("report the error for a pool with %s and %s", (pool, rest, message) => {
     expect(compiled(text("", rest, pool)).problems.join("\n")).toMatch(message);
   });
 
-  it("cost something to promise about only where a pool has a price", () => {
+  it("allow a cost objective only if a pool has a price", () => {
     const rest = "  objectives: [{ metric: cost, atMost: 5 }]";
     expect(compiled(text("", rest)).problems.join("\n")).toMatch(/expected a node pool with a price/);
     expect(compiled(text("", rest, "count: 4, price: 0.2")).problems).toEqual([]);
   });
 
-  it("keep room for the machines that may be ordered, which are not there at first", () => {
+  it("reserve nodes for scale-up that have not joined at the start", () => {
     const { model } = compiled(text("", "  autoscaling: { nodes: {} }", "count: 2, max: 5"));
     expect(model?.topology.nodes.map(({ joinsAtUs }) => joinsAtUs)).toEqual([
       undefined,
@@ -155,13 +155,13 @@ spec:
       "web.yaml": `${WEB_MANIFEST}\n${set}`,
     });
 
-  it("warn where a roll-out goes slower than its manifest says", () => {
+  it("warn if a StatefulSet's maxUnavailable is ignored", () => {
     expect(scenario("").problems.join("\n")).toMatch(
       /warning: .*default\/db is updated one pod at a time: .*featureGates\.MaxUnavailableStatefulSet/,
     );
   });
 
-  it("let it go as the manifest says where they are on", () => {
+  it("honour a StatefulSet's maxUnavailable if its gate is enabled", () => {
     const { model, problems } = scenario(
       "  controlPlane: { featureGates: { MaxUnavailableStatefulSet: true } }",
     );
@@ -169,29 +169,29 @@ spec:
     expect(model?.controlPlane.controllerManager.maxUnavailableStatefulSet).toBe(true);
   });
 
-  it("say whether a HorizontalPodAutoscaler may have no replicas, in the API server's words", () => {
+  it("decide whether minReplicas may be 0, with the API server's error messages", () => {
     const hpa = (metrics: string) =>
       `${WEB_MANIFEST}\n---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: { name: web }\nspec:\n  minReplicas: 0\n  maxReplicas: 4\n  scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: web }\n  metrics: [${metrics}]\n`;
     const external =
       "{ type: External, external: { metric: { name: jobs }, target: { type: AverageValue, averageValue: 5 } } }";
-    const told = (metrics: string, gate: boolean) => {
+    const compileHpa = (metrics: string, gate: boolean) => {
       const rest = `  controlPlane: { featureGates: { HPAScaleToZero: ${gate} } }`;
       const load = "    load: [{ of: deployment/default/web, cpu: 1ms }]";
       return compiled(text(load, rest), { "web.yaml": hpa(metrics) });
     };
-    const without = told(external, false);
+    const without = compileHpa(external, false);
     expect(without.problems).toHaveLength(1);
     expect(without.problems[0]).toMatch(
       /^web\.yaml:\d+:\d+: warning: spec\.minReplicas: must be greater than or equal to 1 .*HPAScaleToZero.*got 0$/,
     );
     expect(without.model?.autoscaling?.horizontal?.autoscalers[0]?.spec.minReplicas).toBe(1);
-    const allowed = told(external, true);
+    const allowed = compileHpa(external, true);
     expect(allowed.problems).toEqual([]);
     expect(allowed.model?.autoscaling?.horizontal).toMatchObject({
       flags: { scaleToZero: true },
       autoscalers: [{ spec: { minReplicas: 0 } }],
     });
-    expect(told("", true).problems[0]).toMatch(
+    expect(compileHpa("", true).problems[0]).toMatch(
       /^web\.yaml:\d+:\d+: spec\.metrics: must specify at least one Object or External metric/,
     );
   });
@@ -213,7 +213,7 @@ spec: { schedule: "*/5 * * * *", jobTemplate: { spec: { template: { spec: ${pod.
   const scenario = (entry: string) =>
     compiled(text(`    initContainers: [${entry}]`), { "web.yaml": `${WEB_MANIFEST}\n---\n${manifests}` });
 
-  it("last as long as the scenario says, also those of a CronJob's runs", () => {
+  it("run for the configured duration, including those in a CronJob's Jobs", () => {
     const { model, problems } = scenario("{ of: '*/default/*', duration: 20s }");
     expect(problems).toEqual([]);
     const { initContainers = new Map() } = model?.kubelet ?? {};
@@ -233,7 +233,7 @@ spec: { schedule: "*/5 * * * *", jobTemplate: { spec: { template: { spec: ${pod.
       /container: .*init container that ends by itself/,
     ],
     ["{ of: deployment/default/web, duration: 1s }", /of: .*init container that ends by itself/],
-  ])("say what is wrong with %s", (entry, message) => {
+  ])("report the error in %s", (entry, message) => {
     expect(scenario(entry).problems.join("\n")).toMatch(message);
   });
 });

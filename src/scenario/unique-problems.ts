@@ -1,8 +1,8 @@
-/** Problems of many variants of one file. */
+/** Collects the problems of all variants of one file. */
 import { type Problem, Problems } from "../kube/read/problems.js";
 
-/** What is wrong in several cells at one place is told once. */
-export class Once {
+/** Reports a problem only once, even if several variants have it. */
+export class UniqueProblems {
   readonly problems: Problems;
   readonly #seen = new Set<string>();
 
@@ -19,10 +19,10 @@ export class Once {
   }
 }
 
-/** What `read` returns; its problems go to `once`. */
-export function collect<Result>(once: Once, read: (own: Problems) => Result): Result {
-  const own = new Problems();
-  const result = read(own);
-  for (const problem of own.list()) once.add(problem);
+/** Calls `read`, adds its problems to `unique`, and returns its result. */
+export function collect<Result>(unique: UniqueProblems, read: (localProblems: Problems) => Result): Result {
+  const localProblems = new Problems();
+  const result = read(localProblems);
+  for (const problem of localProblems.list()) unique.add(problem);
   return result;
 }

@@ -1,4 +1,4 @@
-/** What an author hears about front doors, calls between services and the names by which they are found. */
+/** Tests how entry points, container networks and calls between Services are compiled and validated. */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
@@ -7,7 +7,7 @@ import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
 
 const BACK = WEB_MANIFEST.replaceAll("web", "back");
 
-/** The small scenario with lines put in at the end of `spec.workload` and as `spec.network`. */
+/** Loads the small scenario with additional lines in `spec.workload` and `spec.network`. */
 function load({ network = "", workload = "", manifest = `${WEB_MANIFEST}---\n${BACK}`, files = {} }) {
   const text = SMALL_SCENARIO.replace(
     "    manifests: [web.yaml]\n",
@@ -23,8 +23,8 @@ function load({ network = "", workload = "", manifest = `${WEB_MANIFEST}---\n${B
   return { study, messages };
 }
 
-describe("front doors", () => {
-  it("stand in all centres where none are named, and take the defaults of the real ones", () => {
+describe("entry points", () => {
+  it("default to one host in every centre, and to the settings of the real software", () => {
     const { study, messages } = load({
       network:
         "    doors: [{ name: vip, kind: vrrp }, { name: any, kind: bgp }, { name: lb, kind: balancer }]\n",
@@ -37,13 +37,13 @@ describe("front doors", () => {
     expect(lb).toMatchObject({ check: { everyUs: 2e6, failures: 3, successes: 2 } });
   });
 
-  it("have as much room as they are given, in requests a second", () => {
+  it("serve at most hostCapacity requests per second", () => {
     const { study, messages } = load({
       network: "    doors: [{ name: vip, kind: vrrp, hostCapacity: 300/min }]\n",
     });
     expect(messages).toEqual([]);
     expect(study?.model.network.doors).toMatchObject([{ hostCapacity: 5 }]);
-    // One host has the address, and is asked for twice as much.
+    // One host holds the address and receives twice its capacity.
     const [policy] = study?.policies ?? [];
     if (study === undefined || policy === undefined) throw new Error("the scenario compiles");
     const { metrics } = simulate({ ...study.model, failures: [] }, policy, 0);
@@ -51,7 +51,7 @@ describe("front doors", () => {
     expect(answered?.value).toBeCloseTo(0.5, 2);
   });
 
-  it("say all that is wrong with them at once", () => {
+  it("report all their errors at once", () => {
     const { messages } = load({
       network: `    doors:
       - { name: vip, kind: vrrp, ttl: 5s }
@@ -71,7 +71,7 @@ describe("front doors", () => {
     ]);
   });
 
-  it("of kind ingress send requests where an Ingress or HTTPRoute leads, and answer 404 to others", () => {
+  it("of kind ingress need an Ingress or HTTPRoute that routes to the Service", () => {
     const network = "    doors: [{ name: nginx, kind: ingress, workload: deployment/default/back }]\n";
     const route = (kind: string, spec: string) =>
       `${WEB_MANIFEST}---\n${BACK}---\nkind: ${kind}\nmetadata: { name: shop }\nspec: { rules: [${spec}] }\n`;
@@ -89,7 +89,7 @@ describe("front doors", () => {
     ]);
   });
 
-  it("of kind ingress lead users of a host and path to Services, and count what they refuse", () => {
+  it("of kind ingress route requests by host and path, and count the rejected ones", () => {
     const network = "    doors: [{ name: nginx, kind: ingress, workload: deployment/default/back }]\n";
     const manifest = `${WEB_MANIFEST}---\n${BACK}---
 kind: HTTPRoute
@@ -142,7 +142,7 @@ spec:
     expect(both.study?.model.traffic.map(({ service }) => service)).toEqual(["web", "cart", "back"]);
   });
 
-  it("can fail by their hosts' names", () => {
+  it("have hosts that a failure can target by name", () => {
     const text = SMALL_SCENARIO.replace("kind: power", "kind: crash")
       .replace("centre: production }", "door: vip-production-0 }")
       .replace("  workload:\n", "  network: { doors: [{ name: vip, kind: vrrp }] }\n  workload:\n");
@@ -165,7 +165,7 @@ modes:
   tunnel: { overhead: 50, hop: 15us, encrypts: true }
 `;
 
-  it("comes from the shelf with its default mode, or from a file of one's own", () => {
+  it("is either built in, with its default mode, or loaded from a file", () => {
     const { study, messages } = load({ network: "    container: { plugin: flannel }\n" });
     expect(messages).toEqual([]);
     expect(study?.model.network.container).toMatchObject({ modeName: "vxlan", mode: { overheadBytes: 50 } });
@@ -184,28 +184,28 @@ modes:
     });
   });
 
-  it("has its mistakes named where they are written, and pods' packets that it loses", () => {
-    const said = (container: string, text = OWN) =>
+  it("reports errors at their position, and warns about a pod MTU that is too large", () => {
+    const messagesFor = (container: string, text = OWN) =>
       load({ network: `    container: ${container}\n`, files: { "ours.yaml": text } }).messages;
-    expect(said("{ plugin: calicoo }")).toEqual([
+    expect(messagesFor("{ plugin: calicoo }")).toEqual([
       'spec.network.container.plugin: expected a container network of the shelf (flannel, calico, canal, weave, cilium, kube-router), got "calicoo"; did you mean "calico"?',
     ]);
-    expect(said("{ plugin: weave, mode: vxlan }")).toEqual([
+    expect(messagesFor("{ plugin: weave, mode: vxlan }")).toEqual([
       'spec.network.container.mode: expected a mode of weave (fastdp, sleeve), got "vxlan"',
     ]);
-    expect(said("{ plugin: canal, podMtu: 1500 }")).toEqual([
+    expect(messagesFor("{ plugin: canal, podMtu: 1500 }")).toEqual([
       "warning: spec.network.container.podMtu: canal puts 50 bytes around each packet: those of pods above 1450 are lost, so that small answers come and large ones hang",
     ]);
-    expect(said("{ file: ours.yaml }", OWN.replace("hop: 5us", "hop: near"))).toEqual([
+    expect(messagesFor("{ file: ours.yaml }", OWN.replace("hop: 5us", "hop: near"))).toEqual([
       expect.stringMatching(/^ours\.yaml:6:\d+: modes\.routed\.hop: expected a duration .*, got "near"$/),
     ]);
-    expect(said("{ file: theirs.yaml }")).toEqual([
+    expect(messagesFor("{ file: theirs.yaml }")).toEqual([
       'spec.network.container.file: expected a file that can be read, got "theirs.yaml"',
     ]);
   });
 });
 
-it("kube-proxy pauses for a second after a sync, but with ipvs", () => {
+it("kube-proxy pauses for a second after a sync, except in ipvs mode", () => {
   const pauseUs = (mode: string) => {
     const text = SMALL_SCENARIO.replace(
       "  workload:\n",
@@ -217,7 +217,7 @@ it("kube-proxy pauses for a second after a sync, but with ipvs", () => {
   expect(["iptables", "nftables", "ipvs"].map(pauseUs)).toEqual([1e6, 1e6, 0]);
 });
 
-it("an objective for the latency has it measured, and judged by the users' way", () => {
+it("a latency objective enables the measurement of latency along the request path", () => {
   const verdict = (atMost: string) => {
     const text = SMALL_SCENARIO.replace("metric: availability", "metric: latencyP99").replace(
       "atLeast: 0.9",
@@ -232,7 +232,7 @@ it("an objective for the latency has it measured, and judged by the users' way",
   };
   const { latency, seconds } = verdict("10ms");
   expect(latency).toBe(true);
-  // Two round trips within a centre or between the two of a site.
+  // A request takes two round trips, within a centre or between the two centres of the site.
   expect(seconds).toBeGreaterThan(0.0002);
   expect(seconds).toBeLessThan(0.02);
 });
@@ -255,7 +255,7 @@ describe("calls", () => {
     ]);
   });
 
-  it("warn of a caller that starts before the Service whose variables it reads", () => {
+  it("warn if a caller starts before the Service whose environment variables it reads", () => {
     const { study, messages } = load({
       workload: `    calls: [{ from: deployment/default/web, to: back, by: environment }]
     rollouts: [{ at: 3m, service: back, change: create }]
@@ -267,7 +267,7 @@ describe("calls", () => {
     expect(study?.model.discovery?.later).toEqual([{ namespace: "default", service: "back", atUs: 180e6 }]);
   });
 
-  it("are refused where they can never be answered, or never end", () => {
+  it("are rejected if they have an unknown caller or Service, or form a cycle", () => {
     const { messages } = load({
       workload: `    calls:
       - { from: deployment/default/web, to: back }

@@ -5,8 +5,11 @@ import { edited, memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./suppor
 
 const OTHER_MANIFEST = WEB_MANIFEST.replaceAll("name: web\n", "name: api\n");
 
-/** What the author did, the line as it was and as it is, what he reads ("…": and so on), other files. */
-type Mistake = readonly [
+/**
+ * A description of the error, the text to replace, its replacement, the expected messages and any additional
+ * files. A message that ends in "…" is matched as a prefix.
+ */
+type ErrorCase = readonly [
   what: string,
   from: string,
   to: string,
@@ -14,7 +17,7 @@ type Mistake = readonly [
   files?: Readonly<Record<string, string>>,
 ];
 
-const MISTAKES: readonly Mistake[] = [
+const ERROR_CASES: readonly ErrorCase[] = [
   [
     "a field that does not exist",
     "horizon: 10m",
@@ -443,9 +446,9 @@ const MISTAKES: readonly Mistake[] = [
   ],
 ];
 
-describe("a mistake in a scenario file", () => {
-  for (const [what, from, to, shown, files = {}] of MISTAKES) {
-    it(`${what} is shown with its place and what was expected`, () => {
+describe("validation of a scenario file", () => {
+  for (const [what, from, to, shown, files = {}] of ERROR_CASES) {
+    it(`reports ${what} with its position and what was expected`, () => {
       const compiled = edited(from, to, files);
       const found = messages(compiled).map((message, index) => {
         const expected = shown[index] ?? "";
@@ -456,7 +459,7 @@ describe("a mistake in a scenario file", () => {
     });
   }
 
-  it("does not hide another: all are shown at once, in the order of the file", () => {
+  it("reports all errors at once, in file order", () => {
     const text = SMALL_SCENARIO.replace("horizon: 10m", "horizon: soon")
       .replace("racks: 2", "racks: -2")
       .replace("metro: 10/s", "metro: many")
@@ -473,14 +476,14 @@ describe("a mistake in a scenario file", () => {
     ]);
   });
 
-  it("is a missing file: named, without a line", () => {
+  it("reports a missing file by name, without a line", () => {
     const { problems } = loadScenario("nowhere.yaml", memory({}));
     expect(problems.list().map(formatProblem)).toEqual([
       "nowhere.yaml: expected a scenario file, but there is none that can be read",
     ]);
   });
 
-  it("is an empty file", () => {
+  it("reports an empty file", () => {
     const { problems } = loadScenario("empty.yaml", memory({ "empty.yaml": "# nothing\n" }));
     expect(problems.list().map(formatProblem)).toEqual([
       "empty.yaml: expected a scenario, but the file is empty",
@@ -488,8 +491,8 @@ describe("a mistake in a scenario file", () => {
   });
 });
 
-describe("the small scenario of these tests", () => {
-  it("has no mistake itself", () => {
+describe("the small test scenario", () => {
+  it("is valid", () => {
     const compiled = edited("horizon: 10m", "horizon: 10m");
     expect(messages(compiled)).toEqual([]);
     expect(compiled.study?.model.topology.nodes).toHaveLength(5);

@@ -1,11 +1,13 @@
-/** Makes a first scenario from manifests or a snapshot; `seatrial init` and the web page both start here. */
+/**
+ * Generates a starter scenario from manifests or a snapshot. `seatrial init` and the web page both use it.
+ */
 
 import { join } from "node:path";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { type TextFile, withTexts } from "../../kube/read/texts.js";
-import { type FirstScenario, scenarioText } from "./scenario.js";
-import { type Mistakes, type Source, sourceOf, type Wanted } from "./source.js";
-import { type TrialOptions, tried } from "./trial.js";
+import { type StarterScenario, scenarioText } from "./scenario.js";
+import { type InitRequest, type InputErrors, readSource, type Source } from "./source.js";
+import { calibrateScenario, type TrialOptions } from "./trial.js";
 
 export const SCENARIO_FILE = "scenario.yaml";
 
@@ -13,7 +15,7 @@ export interface GeneratedScenario {
   /** `scenario.yaml`, followed by the other files to write beside it. */
   readonly files: readonly TextFile[];
   readonly source: Source;
-  readonly scenario: FirstScenario;
+  readonly scenario: StarterScenario;
 }
 
 export interface GenerateOptions extends TrialOptions {
@@ -22,15 +24,15 @@ export interface GenerateOptions extends TrialOptions {
 }
 
 export async function generateScenario(
-  wanted: Wanted,
+  wanted: InitRequest,
   from: FileSource,
   options: GenerateOptions,
-): Promise<GeneratedScenario | Mistakes> {
-  const source = sourceOf(wanted, from, options.tell);
+): Promise<GeneratedScenario | InputErrors> {
+  const source = readSource(wanted, from, options.tell);
   if ("mistakes" in source) return source;
   options.onSource(source);
   const path = join(wanted.out, SCENARIO_FILE);
-  const scenario = await tried(source, path, withTexts(from, wanted.out, source.files), options);
+  const scenario = await calibrateScenario(source, path, withTexts(from, wanted.out, source.files), options);
   if ("mistakes" in scenario) return scenario;
   return {
     files: [{ path: SCENARIO_FILE, text: scenarioText(scenario) }, ...source.files],

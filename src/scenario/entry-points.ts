@@ -1,4 +1,7 @@
-/** `spec.network.doors`: how users get in, as written, checked and compiled. */
+/**
+ * The schema and compiler of `spec.network.entryPoints`: the DNS names, virtual IPs, load balancers and
+ * ingress controllers through which clients reach the cluster.
+ */
 
 import { z } from "zod";
 import { MILLISECOND } from "../base/units/time.js";
@@ -9,17 +12,17 @@ import type { Problems } from "../kube/read/problems.js";
 import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
 import type { Topology } from "../topology/topology.js";
 import type { ScenarioObjects } from "./compile/objects.js";
-import { DOOR_DEFAULTS } from "./defaults.js";
+import { ENTRY_POINT_DEFAULTS } from "./defaults.js";
 import { flag, keysGiven, oneOf, optional } from "./fields.js";
 import {
   duration,
   durationUs,
+  fraction,
+  fractionOf,
   name,
   positiveDuration,
   positiveRate,
   ratePerSecond,
-  share,
-  shareOf,
   wholeNumber,
 } from "./scalars.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
@@ -36,21 +39,21 @@ const ejection = z.strictObject({
   failures: optional(
     wholeNumber(1, 1000),
     "So many failed requests take a server out.",
-    DOOR_DEFAULTS.failures,
+    ENTRY_POINT_DEFAULTS.failures,
   ),
   for: optional(
     positiveDuration,
     "How long it is left out; then a request tries it.",
-    DOOR_DEFAULTS.failTimeout,
+    ENTRY_POINT_DEFAULTS.failTimeout,
   ),
   most: optional(
-    share,
+    fraction,
     "Share of the servers that may be out at a time (Envoy: 10%); below 1, all are asked where none is left.",
     1,
   ),
 });
 
-export const door = z.strictObject({
+export const entryPoint = z.strictObject({
   name: name.describe("Unique; for results and failures."),
   kind: oneOf(["dns", "vrrp", "bgp", "balancer", "nginx", "nodePort", "ingress"]).describe(
     "dns: a name that leads to the nearest centre that is found well. vrrp: an address that one host has at a time (keepalived). bgp: an address that all hosts announce (BIRD). loadBalancer: shares connections out among nodes that answer its checks (HAProxy, a cloud's). nginx: the same without checks, as a plain nginx does it. nodePort: node addresses that nobody checks. ingress: proxies that run as pods.",
@@ -67,17 +70,17 @@ export const door = z.strictObject({
     check,
     "dns, loadBalancer: how losses are noticed. vrrp, bgp: a script that gives the address away when nothing behind the host answers; default: none.",
   ),
-  ttl: optional(duration, "dns: how long users' resolvers keep an answer.", DOOR_DEFAULTS.ttl),
-  advert: optional(positiveDuration, "vrrp: advert_int.", DOOR_DEFAULTS.advert),
+  ttl: optional(duration, "dns: how long users' resolvers keep an answer.", ENTRY_POINT_DEFAULTS.ttl),
+  advert: optional(positiveDuration, "vrrp: advert_int.", ENTRY_POINT_DEFAULTS.advert),
   preempt: optional(flag, "vrrp: false: nopreempt, whoever has the address keeps it.", true),
-  hold: optional(positiveDuration, "bgp: hold time.", DOOR_DEFAULTS.hold),
+  hold: optional(positiveDuration, "bgp: hold time.", ENTRY_POINT_DEFAULTS.hold),
   bfd: optional(
     z.strictObject({
-      interval: optional(positiveDuration, "Between two packets.", DOOR_DEFAULTS.bfdInterval),
+      interval: optional(positiveDuration, "Between two packets.", ENTRY_POINT_DEFAULTS.bfdInterval),
       multiplier: optional(
         wholeNumber(1, 255),
         "So many missed ones are a loss.",
-        DOOR_DEFAULTS.bfdMultiplier,
+        ENTRY_POINT_DEFAULTS.bfdMultiplier,
       ),
     }),
     "bgp: losses are noticed by BFD; default: by the hold time alone.",
@@ -103,12 +106,12 @@ export const door = z.strictObject({
   connectTimeout: optional(
     positiveDuration,
     "ingress, nginx: how long a silent server is waited for before the next is asked (proxy_connect_timeout). Users wait 5 s.",
-    `ingress ${DOOR_DEFAULTS.connectTimeout}, nginx ${DOOR_DEFAULTS.nginxConnectTimeout}`,
+    `ingress ${ENTRY_POINT_DEFAULTS.connectTimeout}, nginx ${ENTRY_POINT_DEFAULTS.nginxConnectTimeout}`,
   ),
   tries: optional(
     wholeNumber(1, 100),
     "ingress: pods that one request may be sent to where they fail (proxy-next-upstream-tries).",
-    DOOR_DEFAULTS.tries,
+    ENTRY_POINT_DEFAULTS.tries,
   ),
   ejection: optional(
     ejection,
@@ -116,11 +119,11 @@ export const door = z.strictObject({
   ),
 });
 
-export type DoorWritten = z.infer<typeof door>;
-type Kind = DoorWritten["kind"];
+export type EntryPointInput = z.infer<typeof entryPoint>;
+type Kind = EntryPointInput["kind"];
 
-/** Fields that mean something for a kind, besides `name` and `kind`. */
-const FIELDS: Readonly<Record<Kind, readonly (keyof DoorWritten)[]>> = {
+/** The fields that each kind accepts, in addition to `name` and `kind`. */
+const FIELDS: Readonly<Record<Kind, readonly (keyof EntryPointInput)[]>> = {
   dns: ["in", "check", "ttl"],
   vrrp: ["in", "nodes", "check", "advert", "preempt", "hostCapacity"],
   bgp: ["in", "nodes", "check", "hold", "bfd", "paths", "hostCapacity"],
@@ -130,22 +133,22 @@ const FIELDS: Readonly<Record<Kind, readonly (keyof DoorWritten)[]>> = {
   ingress: ["workload", "connectTimeout", "tries", "ejection"],
 };
 
-/** The doors, outermost first; `place` is that of the list. */
-export function compileDoors(
-  written: readonly DoorWritten[],
+/** Compiles the entry points, outermost first. `place` points to the list. */
+export function compileEntryPoints(
+  input: readonly EntryPointInput[],
   topology: Topology,
   objects: ScenarioObjects,
   place: Place,
   problems: Problems,
 ): EntryPointModel[] {
   const names = new Set<string>();
-  return written.flatMap((one, index) => {
+  return input.flatMap((one, index) => {
     const at = placeBelow(place, index);
     const report = (below: (string | number)[], message: string, value?: unknown): void =>
       addProblem(at, below, { message, ...(value === undefined ? {} : { value }) }, problems);
     if (names.has(one.name)) report(["name"], "expected each door to have a name of its own", one.name);
     names.add(one.name);
-    for (const key of keysGiven(one) as (keyof DoorWritten)[]) {
+    for (const key of keysGiven(one) as (keyof EntryPointInput)[]) {
       if (key === "name" || key === "kind" || FIELDS[one.kind].includes(key)) continue;
       const kinds = Object.entries(FIELDS).filter(([, keys]) => keys.includes(key));
       const owners = kinds.map(([kind]) => documentedValue(kind)).join(", ");
@@ -153,12 +156,12 @@ export function compileDoors(
     }
     if (one.in !== undefined && one.nodes !== undefined)
       report(["nodes"], "expected at most one of in and nodes");
-    return compileDoor(one, topology, objects, at, problems);
+    return compileEntryPoint(one, topology, objects, at, problems);
   });
 }
 
-function compileDoor(
-  one: DoorWritten,
+function compileEntryPoint(
+  one: EntryPointInput,
   topology: Topology,
   objects: ScenarioObjects,
   at: Place,
@@ -177,8 +180,8 @@ function compileDoor(
           kind,
           hosts: [{ name, centre: -1, node: -1 }],
           centres: centres("in"),
-          ttlUs: durationUs(one.ttl ?? DOOR_DEFAULTS.ttl),
-          check: checkOf(one.check, DOOR_DEFAULTS.nameCheck),
+          ttlUs: durationUs(one.ttl ?? ENTRY_POINT_DEFAULTS.ttl),
+          check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.nameCheck),
         },
       ];
     case "nginx":
@@ -186,26 +189,29 @@ function compileDoor(
         {
           ...base,
           kind,
-          hosts: hostsOfDoor(one, centres("in"), topology, at, problems),
+          hosts: entryPointHosts(one, centres("in"), topology, at, problems),
           ...(one.to === undefined ? {} : { centres: centres("to") }),
-          connectTimeoutUs: durationUs(one.connectTimeout ?? DOOR_DEFAULTS.nginxConnectTimeout),
-          passive: passiveOf(one.ejection ?? {}),
+          connectTimeoutUs: durationUs(one.connectTimeout ?? ENTRY_POINT_DEFAULTS.nginxConnectTimeout),
+          passive: passiveHealthOf(one.ejection ?? {}),
         },
       ];
     case "vrrp":
     case "bgp":
     case "balancer": {
-      const hosts = hostsOfDoor(one, centres("in"), topology, at, problems);
-      const check = one.check === undefined ? {} : { check: checkOf(one.check, DOOR_DEFAULTS.check) };
+      const hosts = entryPointHosts(one, centres("in"), topology, at, problems);
+      const check =
+        one.check === undefined ? {} : { check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.check) };
       if (kind === "vrrp") {
-        const advertUs = durationUs(one.advert ?? DOOR_DEFAULTS.advert);
+        const advertUs = durationUs(one.advert ?? ENTRY_POINT_DEFAULTS.advert);
         return [{ ...base, kind, hosts, advertUs, preempt: one.preempt ?? true, ...check }];
       }
       if (kind === "bgp") {
-        const { interval = DOOR_DEFAULTS.bfdInterval, multiplier = DOOR_DEFAULTS.bfdMultiplier } =
-          one.bfd ?? {};
+        const {
+          interval = ENTRY_POINT_DEFAULTS.bfdInterval,
+          multiplier = ENTRY_POINT_DEFAULTS.bfdMultiplier,
+        } = one.bfd ?? {};
         const bfd = one.bfd === undefined ? {} : { bfd: { intervalUs: durationUs(interval), multiplier } };
-        const holdUs = durationUs(one.hold ?? DOOR_DEFAULTS.hold);
+        const holdUs = durationUs(one.hold ?? ENTRY_POINT_DEFAULTS.hold);
         return [{ ...base, kind, hosts, holdUs, paths: one.paths ?? "equal", ...bfd, ...check }];
       }
       return [
@@ -214,7 +220,7 @@ function compileDoor(
           kind,
           hosts,
           ...(one.to === undefined ? {} : { centres: centres("to") }),
-          check: checkOf(one.check, DOOR_DEFAULTS.check),
+          check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.check),
           redispatch: one.redispatch ?? false,
         },
       ];
@@ -224,24 +230,24 @@ function compileDoor(
     case "ingress": {
       const service = serviceOf(one.workload, objects, at, problems);
       if (service === undefined) return [];
-      const connectTimeoutUs = durationUs(one.connectTimeout ?? DOOR_DEFAULTS.connectTimeout);
-      const passive = one.ejection === undefined ? {} : { passive: passiveOf(one.ejection) };
-      const tries = one.tries ?? DOOR_DEFAULTS.tries;
+      const connectTimeoutUs = durationUs(one.connectTimeout ?? ENTRY_POINT_DEFAULTS.connectTimeout);
+      const passive = one.ejection === undefined ? {} : { passive: passiveHealthOf(one.ejection) };
+      const tries = one.tries ?? ENTRY_POINT_DEFAULTS.tries;
       return [{ ...base, kind, ...service, connectTimeoutUs, tries, ...passive }];
     }
   }
 }
 
-function passiveOf({
-  failures = DOOR_DEFAULTS.failures,
-  for: out = DOOR_DEFAULTS.failTimeout,
+function passiveHealthOf({
+  failures = ENTRY_POINT_DEFAULTS.failures,
+  for: ejectionTime = ENTRY_POINT_DEFAULTS.failTimeout,
   most = 1,
 }: z.infer<typeof ejection>): PassiveHealth {
-  return { failures, forMs: durationUs(out) / MILLISECOND, most: shareOf(most) };
+  return { failures, forMs: durationUs(ejectionTime) / MILLISECOND, most: fractionOf(most) };
 }
 
-function checkOf(
-  written: z.infer<typeof check> | undefined,
+function healthCheckOf(
+  input: z.infer<typeof check> | undefined,
   defaults: {
     readonly every: string;
     readonly timeout?: string;
@@ -253,16 +259,16 @@ function checkOf(
     every = defaults.every,
     failures = defaults.failures,
     successes = defaults.successes,
-  } = written ?? {};
+  } = input ?? {};
   return {
     everyUs: durationUs(every),
-    timeoutUs: durationUs(written?.timeout ?? defaults.timeout ?? every),
+    timeoutUs: durationUs(input?.timeout ?? defaults.timeout ?? every),
     failures,
     successes,
   };
 }
 
-/** Without names: all centres. */
+/** Returns the ids of the named centres, or of all centres if `names` is undefined. */
 function centresNamed(
   names: readonly string[] | undefined,
   { centres }: Topology,
@@ -278,8 +284,8 @@ function centresNamed(
   });
 }
 
-function hostsOfDoor(
-  { name, nodes }: DoorWritten,
+function entryPointHosts(
+  { name, nodes }: EntryPointInput,
   centres: readonly number[],
   topology: Topology,
   place: Place,
@@ -300,7 +306,7 @@ function hostsOfDoor(
   });
 }
 
-/** The Service that leads to the pods of a workload. */
+/** Finds the Service that selects the pods of a workload. */
 function serviceOf(
   workload: string | undefined,
   { objects, complete }: ScenarioObjects,
