@@ -59,7 +59,8 @@ export function show(
 }
 
 function stoppedLine({ runs, files, folder, mainFolder }: Execution<ExperimentDetails>): string {
-  const kept = folder === mainFolder ? "" : `, the complete results in ${mainFolder} stay`;
-  const written = files.length === 0 ? "no results are written" : `what was finished is in ${folder}${kept}`;
+  const kept = folder === mainFolder ? "" : `; the complete results in ${mainFolder} are unchanged`;
+  const written =
+    files.length === 0 ? "no results were written" : `the partial results are in ${folder}${kept}`;
   return `Stopped after ${runs.completed} of ${runs.planned} runs; ${written}.`;
 }

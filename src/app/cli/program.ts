@@ -37,9 +37,17 @@ const COMMANDS = new Map<string, () => Promise<AddCommand>>([
   ["schema", async () => (await import("./commands/schema.js")).addSchemaCommand],
 ]);
 
-const EXIT_CODES = `
-Exit codes: 0 fine, 1 an objective was missed, 2 bad input (nothing is written), 3 internal error.
-Every command has its own help: seatrial run --help`;
+const HELP_FOOTER = `
+Get started:
+  seatrial run node-failure-defaults   run a shipped scenario
+  seatrial init k8s/                   create a scenario from your manifests
+  seatrial run --help                  show a command's options and examples
+
+Exit codes:
+  0  success
+  1  an objective was missed
+  2  invalid input (nothing is written)
+  3  internal error`;
 
 /** Runs one command line and returns its exit code; never rejects. */
 export async function main(words: readonly string[], terminal: Terminal): Promise<number> {
@@ -50,7 +58,7 @@ export async function main(words: readonly string[], terminal: Terminal): Promis
   };
   program
     .description(
-      "Simulates Kubernetes scheduling and high availability over several data centres, deterministically.",
+      "A deterministic simulator of Kubernetes scheduling and high availability across zones and data centres.",
     )
     .version(VERSION)
     .exitOverride()
@@ -58,8 +66,8 @@ export async function main(words: readonly string[], terminal: Terminal): Promis
       writeOut: (text) => terminal.out(text.trimEnd()),
       writeErr: (text) => terminal.err(text.trimEnd()),
     })
-    .showHelpAfterError("(--help shows what is expected)")
-    .addHelpText("after", EXIT_CODES);
+    .showHelpAfterError("(add --help for usage)")
+    .addHelpText("after", HELP_FOOTER);
   try {
     const documented = withDocumentedCommand(words);
     const named = COMMANDS.get(documented[0] ?? "");
@@ -82,6 +90,6 @@ function exitCodeOf(error: unknown, words: readonly string[], terminal: Terminal
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   terminal.err(`internal error: ${text}`);
-  terminal.err(`repeat it with: npx seatrial ${words.map(quoted).join(" ")}`);
+  terminal.err(`repeat it with: seatrial ${words.map(quoted).join(" ")}`);
   return EXIT.internal;
 }

@@ -4,14 +4,17 @@ import { collect, wholeNumber } from "./options.js";
 
 export function addChangeOptions(command: Command): Command {
   return command
-    .option("--add <path...>", "apply manifests: files, folders; workloads become their pods")
-    .addOption(wholeNumber("--add-nodes <n>", "so many nodes more, like the one of --like", 1))
-    .option("--like <node>", "the node that new ones are like")
-    .option("--drain <node>", "cordon the node, its pods look for another (repeatable)", collect)
+    .option("--add <path...>", "apply manifests (files or folders) and create the pods of their workloads")
+    .addOption(wholeNumber("--add-nodes <n>", "add n copies of the node given by --like", 1))
+    .option("--like <node>", "the node that --add-nodes copies")
+    .option("--drain <node>", "cordon a node, evict its pods and reschedule them (repeatable)", collect)
     .option(
       "--without-centre <zone>",
-      "a zone is lost: its nodes stay listed, unreachable (repeatable; also --without-zone)",
+      "make all nodes of a zone unreachable; their Node objects remain (repeatable; also --without-zone)",
       collect,
     )
-    .option("--nodes-deleted", "with --without-centre: its Node objects are deleted, as clouds do");
+    .option(
+      "--nodes-deleted",
+      "with --without-centre: also delete the Node objects, as a cloud provider does",
+    );
 }

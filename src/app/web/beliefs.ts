@@ -31,8 +31,8 @@ export function lanesOfSights(sights: readonly NodeView[]): Lane[] {
 
 /** What became of the thing, and what the control plane took its nodes for. `inside`: ids of its nodes. */
 export function lanesOf(playback: Playback, thing: Thing, inside: readonly number[]): Lane[] {
-  const truth = { who: "in truth", spans: truthOf(playback, thing, inside) };
-  return thing.kind === "line"
+  const truth = { who: "actual state", spans: truthOf(playback, thing, inside) };
+  return thing.kind === "link"
     ? [truth]
     : [truth, { who: "node controller", spans: takenFor(playback, inside) }];
 }
@@ -40,10 +40,10 @@ export function lanesOf(playback: Playback, thing: Thing, inside: readonly numbe
 function truthOf({ failures }: Playback, { kind, name }: Thing, inside: readonly number[]): Span[] {
   const nodes = new Set(inside);
   const hits = failures.filter((failure) =>
-    kind === "line" ? failure.lines.includes(name) : failure.nodes.some((node) => nodes.has(node)),
+    kind === "link" ? failure.lines.includes(name) : failure.nodes.some((node) => nodes.has(node)),
   );
   const moments = [0, ...hits.flatMap(({ from, to }) => [from, to])].filter(Number.isFinite);
-  const well = kind === "line" ? "carries" : "works";
+  const well = kind === "link" ? "up" : "healthy";
   return merged(
     [...new Set(moments)]
       .sort((a, b) => a - b)
@@ -52,7 +52,7 @@ function truthOf({ failures }: Playback, { kind, name }: Thing, inside: readonly
         const texts = now.map((failure) => {
           const struck = failure.nodes.filter((node) => nodes.has(node)).length;
           const part =
-            kind === "line" || struck === inside.length ? "" : ` on ${struck} of ${inside.length} nodes`;
+            kind === "link" || struck === inside.length ? "" : ` on ${struck} of ${inside.length} nodes`;
           return `${FAILURE_KINDS[failure.kind].label}${part}`;
         });
         return { from: at, text: texts.length === 0 ? well : [...new Set(texts)].join(", ") };
@@ -75,7 +75,7 @@ const STATES = [
   [NODE.ready, "Ready"],
   [NODE.notReady, "NotReady"],
   [NODE.unknown, "Unknown"],
-  [NODE.absent, "not there"],
+  [NODE.absent, "absent"],
 ] as const;
 
 /** `Ready`; of several nodes `7 Ready, 3 Unknown`. */

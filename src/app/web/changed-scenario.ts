@@ -6,12 +6,12 @@ import { type Change, TIMERS } from "./changes.js";
 /** The scenario's text with the changes in it; all else, comments too, stays as it was. */
 export function changedScenario(text: string, changes: readonly Change[]): string {
   if (changes.length === 0) return text;
-  const taken = new Set([...text.matchAll(/\bby-hand-(\d+)\b/g)].map(([, number]) => Number(number)));
+  const taken = new Set([...text.matchAll(/\bmanual-(\d+)\b/g)].map(([, number]) => Number(number)));
   let number = 0;
   const nextName = (): string => {
     do number++;
     while (taken.has(number));
-    return `by-hand-${number}`;
+    return `manual-${number}`;
   };
   return changedYaml(
     text,

@@ -1,6 +1,7 @@
 /** What can be changed by hand on the page, and how it is said. */
 
 import { FAILURE_KINDS, type FailureKindName } from "../../base/failures/failure-kinds.js";
+import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import { timeText } from "../../report/page/time.js";
@@ -42,13 +43,13 @@ export type Change =
 /** Timers that decide how fast a loss is answered. */
 export const TIMERS = {
   nodeMonitorGracePeriod: {
-    text: "A silent node counts as lost after",
+    text: "node-monitor-grace-period",
     path: ["spec", "controlPlane", "controllerManager", "nodeMonitorGracePeriod"],
     isDuration: true,
     changesLater: true,
   },
   defaultUnreachableTolerationSeconds: {
-    text: "Pods stay on a lost node for",
+    text: "default-unreachable-toleration-seconds",
     path: ["spec", "controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
     isDuration: false,
     /** Pods keep what they were created with. */
@@ -71,21 +72,21 @@ export function changeText(change: Change): string {
         isPlural: false,
         kinds: [what === "between" ? "link" : "node"],
       });
-      return `${summary} at ${timeText(change.atSeconds)}, ${span}${change.isLast ? "; nothing else fails later" : ""}`;
+      return `${summary} at ${timeText(change.atSeconds)}, ${span}${change.isLast ? "; later failures are skipped" : ""}`;
     }
     case "scale":
-      return `${change.name} has ${change.replicas} replicas from ${timeText(change.atSeconds)} on`;
+      return `${change.name} is scaled to ${counted(change.replicas, "replica")} at ${timeText(change.atSeconds)}`;
     case "nodes": {
       const { count, like, atSeconds } = change;
-      return `${count} more ${count === 1 ? "node" : "nodes"} like ${like} from ${timeText(atSeconds)} on`;
+      return `${counted(count, "node")} like ${like} ${count === 1 ? "joins" : "join"} at ${timeText(atSeconds)}`;
     }
     case "policy":
-      return `pods are placed by ${change.policy} from ${timeText(change.atSeconds)} on`;
+      return `the scheduling policy changes to ${change.policy} at ${timeText(change.atSeconds)}`;
     case "compare":
-      return `compared: ${change.policies.join(", ")}`;
+      return `policies added to the comparison: ${change.policies.join(", ")}`;
     case "timer": {
-      const since = change.atSeconds === null ? "" : ` from ${timeText(change.atSeconds)} on`;
-      return `${TIMERS[change.timer].text.toLowerCase()} ${durationText(change.seconds * SECOND, MILLISECOND)}${since}`;
+      const since = change.atSeconds === null ? "" : ` at ${timeText(change.atSeconds)}`;
+      return `${TIMERS[change.timer].text} is set to ${durationText(change.seconds * SECOND, MILLISECOND)}${since}`;
     }
   }
 }

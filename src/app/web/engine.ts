@@ -49,11 +49,11 @@ async function answer(request: EngineRequest): Promise<EngineReply> {
   try {
     return await answerOf(request);
   } catch (error) {
-    if (error instanceof BadInput) return { kind: "mistakes", lines: error.lines };
+    if (error instanceof BadInput) return { kind: "invalid", lines: error.lines };
     const line = limitReached(error);
     return line === undefined
-      ? { kind: "broken", error: errorText(error) }
-      : { kind: "mistakes", lines: [line] };
+      ? { kind: "internalError", error: errorText(error) }
+      : { kind: "invalid", lines: [line] };
   }
 }
 
@@ -66,7 +66,7 @@ function answerOf(request: EngineRequest): EngineReply | Promise<EngineReply> {
       return runFolder(request, options);
     case "explain":
       return explainMoment(request);
-    case "believe":
+    case "nodeViews":
       return believeNode(request);
   }
 }
@@ -76,5 +76,5 @@ function limitReached(error: unknown): string | undefined {
   if (!(error instanceof RangeError)) return undefined;
   return /call stack/i.test(error.message)
     ? "The files are nested too deeply to be read."
-    : "The files are too large for a page. The command line reads larger ones: npx seatrial init";
+    : "The files are too large for the browser. Use the command line instead: seatrial init";
 }

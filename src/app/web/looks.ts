@@ -26,10 +26,10 @@ export async function believeNode({
   folder,
   choice,
   node: name,
-}: EngineRequest & { readonly kind: "believe" }): Promise<EngineReply> {
+}: EngineRequest & { readonly kind: "nodeViews" }): Promise<EngineReply> {
   const played = playedIn(folder, choice);
   if ("kind" in played) return played;
-  return { kind: "believed", lanes: lanesOfSights(await nodeViews(played, name)) };
+  return { kind: "lanes", lanes: lanesOfSights(await nodeViews(played, name)) };
 }
 
 function playedIn({ path, files }: Folder, choice: RunChoice): InspectedRun | Mistaken {
@@ -38,6 +38,6 @@ function playedIn({ path, files }: Folder, choice: RunChoice): InspectedRun | Mi
   const { model, policies } = compiled.study;
   const [policy] = policies;
   return policy === undefined
-    ? { kind: "mistakes", lines: ["there is no policy"] }
+    ? { kind: "invalid", lines: ["there is no policy"] }
     : { model, policy, replication: 0 };
 }

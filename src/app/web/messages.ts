@@ -46,7 +46,12 @@ export type EngineRequest =
       readonly atSeconds: number;
     }
   /** What each part of the cluster takes a node for in the first run. */
-  | { readonly kind: "believe"; readonly folder: Folder; readonly choice: RunChoice; readonly node: string };
+  | {
+      readonly kind: "nodeViews";
+      readonly folder: Folder;
+      readonly choice: RunChoice;
+      readonly node: string;
+    };
 
 export interface Opened {
   readonly kind: "opened";
@@ -95,8 +100,8 @@ export type EngineReply =
   | Ran
   /** In the words of `seatrial explain`. */
   | { readonly kind: "explained"; readonly text: string }
-  | { readonly kind: "believed"; readonly lanes: readonly Lane[] }
+  | { readonly kind: "lanes"; readonly lanes: readonly Lane[] }
   /** What the files or changes have wrong, a line each. */
-  | { readonly kind: "mistakes"; readonly lines: readonly string[] }
+  | { readonly kind: "invalid"; readonly lines: readonly string[] }
   /** A bug of ours. */
-  | { readonly kind: "broken"; readonly error: string };
+  | { readonly kind: "internalError"; readonly error: string };

@@ -21,7 +21,7 @@ export function triedResult(text: string): ExperimentResult | undefined {
   return trial?.text === text ? trial.result : undefined;
 }
 
-type Mistaken = EngineReply & { readonly kind: "mistakes" };
+type Mistaken = EngineReply & { readonly kind: "invalid" };
 
 export async function openFiles(
   given: readonly GivenFile[],
@@ -37,14 +37,16 @@ export async function openFiles(
     .sort((a, b) => rank(a.path) - rank(b.path) || (a.path < b.path ? -1 : 1));
   if (scenario !== undefined) {
     const notes =
-      others.length === 0 ? [] : [`${scenario.path} is shown; there are ${others.length} more scenarios`];
+      others.length === 0
+        ? []
+        : [`Showing ${scenario.path}; other scenarios among the files: ${others.length}`];
     return { kind: "opened", folder: { path: scenario.path, files }, notes };
   }
   const [study] = written;
   if (study !== undefined) {
-    const command = `npx seatrial ${study.kind === "EtcdStudy" ? "etcd" : "run"} ${study.path}`;
-    const line = `${study.path}: expected a scenario or manifests, found a study, which runs on the command line: ${command}`;
-    return { kind: "mistakes", lines: [line] };
+    const command = `seatrial ${study.kind === "EtcdStudy" ? "etcd" : "run"} ${study.path}`;
+    const line = `${study.path}: expected a scenario or manifests, found a study, which runs only on the command line: ${command}`;
+    return { kind: "invalid", lines: [line] };
   }
   return firstScenario(files, options);
 }
@@ -75,17 +77,17 @@ async function firstScenario(
   const generated = await generateScenario({ paths, name, out: "" }, given, {
     workers,
     tell: note,
-    onSource: () => tell({ kind: "progress", text: "Looking for nodes that hold it", share: 0 }),
+    onSource: () => tell({ kind: "progress", text: "Sizing the nodes", share: 0 }),
     // Its first run is the one that is played.
     run: async (study, how) => {
       result = await runExperiment({ ...study, eventsOf: 0 }, how);
       return result;
     },
-    onNodes: () => tell({ kind: "progress", text: "A trial run", share: 0 }),
+    onNodes: () => tell({ kind: "progress", text: "Running a trial", share: 0 }),
     onProgress: ({ finished, total }) =>
-      tell({ kind: "progress", text: "A trial run", share: finished / total }),
+      tell({ kind: "progress", text: "Running a trial", share: finished / total }),
   });
-  if ("mistakes" in generated) return { kind: "mistakes", lines: generated.mistakes };
+  if ("mistakes" in generated) return { kind: "invalid", lines: generated.mistakes };
   const { files: made, source } = generated;
   const isNamed = ({ path }: TextFile): boolean =>
     source.manifests.some((named) => path === named || path.startsWith(`${named}/`));

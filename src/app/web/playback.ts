@@ -2,6 +2,7 @@
 
 import type { FailureKindName } from "../../base/failures/failure-kinds.js";
 import type { Replication } from "../../base/metrics/replication.js";
+import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
 import { SECOND } from "../../base/units/time.js";
 import type { FailureTarget, Model } from "../../cluster/model.js";
 import type { NodePlace } from "../../report/node-place.js";
@@ -13,11 +14,12 @@ export const NODE = { ready: 0, notReady: 1, unknown: 2, absent: 3 } as const;
 
 /** What can be pointed at. */
 export interface Thing {
-  readonly kind: "centre" | "rack" | "node" | "line";
+  readonly kind: "centre" | "rack" | "node" | "link";
   readonly name: string;
 }
 
 export interface Playback {
+  readonly terms: TopologyTerms | undefined;
   readonly endSeconds: number;
   readonly nodes: readonly NodePlace[];
   /** Kind and name, by index; those with most pods first. */
@@ -116,6 +118,7 @@ export function playbackOf(run: Replication, model: Model, nodes: readonly NodeP
     move(at, pod, state, nodeIds.get(detail) ?? -1);
   }
   return {
+    terms: model.terms,
     endSeconds: model.horizonUs / SECOND,
     nodes,
     workloads,
@@ -253,6 +256,11 @@ function failuresOf(
       },
     ];
   });
+}
+
+/** Names a map element in the scenario's own terms, for example `zone a`. */
+export function elementText({ kind, name }: Thing, { terms }: Playback): string {
+  return `${termFor(kind, terms)} ${name}`;
 }
 
 /** The same whichever way it is looked at. */

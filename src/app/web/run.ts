@@ -22,7 +22,7 @@ import type { Changeable, EngineReply, EngineRequest, Ran, RunChoice } from "./m
 import { type OpenOptions, triedResult } from "./open.js";
 import { playbackOf } from "./playback.js";
 
-export type Mistaken = EngineReply & { readonly kind: "mistakes" };
+export type Mistaken = EngineReply & { readonly kind: "invalid" };
 
 export async function runFolder(
   { folder, changes, choice }: EngineRequest & { readonly kind: "run" },
@@ -55,7 +55,7 @@ export async function runFolder(
   const places = nodePlaces(model.topology);
   const firsts = result.replications.filter(({ replication }) => replication === 0);
   const [pictured] = firsts;
-  if (pictured === undefined) return mistaken("no run was finished");
+  if (pictured === undefined) return mistaken("no run finished");
   return {
     kind: "ran",
     name: model.name,
@@ -97,7 +97,7 @@ export function compiledStudy(path: string, from: FileSource, choice: RunChoice)
   });
   const lines = loaded.problems.list().map(formatProblem);
   const { scenario } = loaded;
-  if (loaded.study === undefined || scenario === undefined) return { kind: "mistakes", lines };
+  if (loaded.study === undefined || scenario === undefined) return { kind: "invalid", lines };
   const study = chosen(loaded.study, choice);
   const wrong = mistakeIn(study);
   if (wrong !== undefined) return mistaken(wrong);
@@ -105,7 +105,7 @@ export function compiledStudy(path: string, from: FileSource, choice: RunChoice)
 }
 
 function mistaken(line: string): Mistaken {
-  return { kind: "mistakes", lines: [line] };
+  return { kind: "invalid", lines: [line] };
 }
 
 function chosen(study: ScenarioModel, { policy }: RunChoice): ScenarioModel {
@@ -119,7 +119,7 @@ function chosen(study: ScenarioModel, { policy }: RunChoice): ScenarioModel {
 function mistakeIn({ model, policies }: ScenarioModel): string | undefined {
   const own = policies.find(({ file }) => file !== undefined);
   if (own !== undefined)
-    return `policy ${own.name} is a program of its own, which runs on the command line only: npx seatrial run`;
+    return `policy ${own.name} is loaded from a code file, which works only on the command line: seatrial run`;
   if (model.warmUpUs < model.horizonUs) return undefined;
   return `expected a run longer than its warm-up of ${formatDuration(model.warmUpUs)}, got ${formatDuration(model.horizonUs)}`;
 }

@@ -220,7 +220,7 @@ profiles:
     child.kill("SIGINT");
     const { code, stderr } = await ended;
     expect(code).toBe(130);
-    expect(stderr).toMatch(/^Stopped after \d+ of 3000 runs; what was finished is in stopped\.$/m);
+    expect(stderr).toMatch(/^Stopped after \d+ of 3000 runs; the partial results are in stopped\.$/m);
     expect(workshop.list("stopped")).toEqual([...TABLES, "unfinished"].sort());
     const manifest = JSON.parse(workshop.read("stopped/manifest.json"));
     const done = manifest.cells.filter((cell: { status: string }) => cell.status === "done").length;
@@ -245,9 +245,9 @@ describe("validate", () => {
     const { code, stdout, stderr } = await workshop.inProcess("validate", "scenario.yaml", "pods.yaml");
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toMatch(
-      /scenario\.yaml: fine \(scenario placement: 1 centre, 3 nodes, 1 object, 1 policy, 2 replications\)$/m,
+      /scenario\.yaml: valid \(scenario placement: 1 centre, 3 nodes, 1 object, 1 policy, 2 replications\)$/m,
     );
-    expect(stdout).toMatch(/pods\.yaml: fine \(1 object\)$/m);
+    expect(stdout).toMatch(/pods\.yaml: valid \(1 object\)$/m);
   });
 
   it("shows the mistakes of all files, as text and as JSON", async () => {
@@ -300,7 +300,7 @@ describe("the command line itself", () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(await workshop.seatrial("--version")).toEqual({ code: 0, stdout: `${version}\n`, stderr: "" });
     const help = await workshop.inProcess("--help");
-    expect(help.stdout).toMatch(/Exit codes: 0 fine, 1 an objective was missed, 2 bad input/);
+    expect(help.stdout).toMatch(/Exit codes:\s+0 +success\s+1 +an objective was missed\s+2 +invalid input/);
     for (const command of ["run", "compare", "plan", "validate", "policies", "schema"]) {
       const { code, stdout } = await workshop.inProcess(command, "--help");
       expect(code).toBe(0);
@@ -320,5 +320,18 @@ describe("the command line itself", () => {
     const misspelt = await workshop.seatrial("compar");
     expect(misspelt.code).toBe(2);
     expect(misspelt.stderr).toContain("Did you mean compare?");
+  });
+
+  it("fits the help of every command and subcommand into 80 columns", async () => {
+    const tooWide = async (command: readonly string[]): Promise<string[]> => {
+      const { stdout } = await workshop.inProcess(...command, "--help");
+      const lines = stdout.split("\n").filter((line) => line.length > 80);
+      const listed = stdout.split("Commands:\n")[1]?.split("\n\n")[0] ?? "";
+      for (const [, name = ""] of listed.matchAll(/^ {2}([a-z0-9-]+) /gm)) {
+        if (name !== "help") lines.push(...(await tooWide([...command, name])));
+      }
+      return lines;
+    };
+    expect(await tooWide([])).toEqual([]);
   });
 });

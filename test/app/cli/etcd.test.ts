@@ -159,7 +159,7 @@ describe("the other commands", () => {
   it("validate knows a study of etcd, and shows every mistake in it", async () => {
     const fine = await workshop.inProcess("validate", "study.yaml");
     expect(fine.code).toBe(0);
-    expect(fine.stdout).toMatch(/study\.yaml: fine \(study of etcd crash: 2 variants, 2 replications\)/);
+    expect(fine.stdout).toMatch(/study\.yaml: valid \(study of etcd crash: 2 variants, 2 replications\)/);
     workshop.write(
       "wrong.yaml",
       STUDY.replace("[500ms, 2s]", "[400ms, 2s]").replace("centre: a", "centre: d"),

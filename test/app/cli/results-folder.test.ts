@@ -91,7 +91,9 @@ describe("complete results", () => {
     child.kill("SIGINT");
     const { code, stderr } = await ended;
     expect(code).toBe(130);
-    expect(stderr).toMatch(/what was finished is in kept\/stopped, the complete results in kept stay\.$/m);
+    expect(stderr).toMatch(
+      /the partial results are in kept\/stopped; the complete results in kept are unchanged\.$/m,
+    );
     expect(complete("kept/stopped")).toMatchObject({ complete: false, replications: 3000 });
     for (const [name, text] of Object.entries(before)) expect(workshop.read(`kept/${name}`), name).toBe(text);
   });

@@ -81,13 +81,13 @@ describe("beliefs about a thing", () => {
     const [truth, control] = lanesOf(playback, { kind: "centre", name: "b" }, inside);
     if (truth === undefined || control === undefined) throw new Error("there are two lanes");
     const at = (seconds: number) => [textAt(truth, seconds), textAt(control, seconds)];
-    expect(at(199)).toEqual(["works", "Ready"]);
+    expect(at(199)).toEqual(["healthy", "Ready"]);
     expect(at(210)).toEqual(["no power", "Ready"]);
     expect(at(300)).toEqual(["no power", "Unknown"]);
-    expect(at(321)).toEqual(["works", "Unknown"]);
-    expect(at(719)).toEqual(["works", "Ready"]);
-    expect(lanesOf(playback, { kind: "line", name: "a – b" }, [])).toEqual([
-      { who: "in truth", spans: [{ from: 0, text: "carries" }] },
+    expect(at(321)).toEqual(["healthy", "Unknown"]);
+    expect(at(719)).toEqual(["healthy", "Ready"]);
+    expect(lanesOf(playback, { kind: "link", name: "a – b" }, [])).toEqual([
+      { who: "actual state", spans: [{ from: 0, text: "up" }] },
     ]);
   });
 

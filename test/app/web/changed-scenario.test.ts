@@ -63,17 +63,17 @@ function changed({ spec, ...others }: Written) {
       ...spec,
       failures: [
         ...failures,
-        { name: "by-hand-1", kind: "cut", scope: { between: ["a", "b"] }, at: "90s", for: "60s" },
-        { name: "by-hand-2", kind: "power", scope: { node: "a-web-0" }, at: "95s" },
+        { name: "manual-1", kind: "cut", scope: { between: ["a", "b"] }, at: "90s", for: "60s" },
+        { name: "manual-2", kind: "power", scope: { node: "a-web-0" }, at: "95s" },
       ],
       actors: [
         ...actors,
-        { name: "by-hand-3", at: "110s", do: [{ reconfigure: { nodeMonitorGracePeriod: "60s" } }] },
-        { name: "by-hand-4", at: "120s", do: [{ reconfigure: { policy: "BestFit" } }] },
+        { name: "manual-3", at: "110s", do: [{ reconfigure: { nodeMonitorGracePeriod: "60s" } }] },
+        { name: "manual-4", at: "120s", do: [{ reconfigure: { policy: "BestFit" } }] },
       ],
       topology: {
         ...topology,
-        joining: [...(topology.joining ?? []), { name: "by-hand-5", at: "130s", count: 3, like: "a-web-0" }],
+        joining: [...(topology.joining ?? []), { name: "manual-5", at: "130s", count: 3, like: "a-web-0" }],
       },
       policies: [...policies, "default", "WorstFit"],
       workload: { ...workload, rollouts: [...(workload.rollouts ?? []), rollout] },
@@ -123,7 +123,7 @@ describe("a scenario that is changed by hand", () => {
     if (cut?.kind !== "fail") throw new Error("the first is a failure");
     const after = changedScenario(text, [{ ...cut, isLast: true }]);
     const names = read(after).spec.failures?.map((failure) => (failure as { name: string }).name);
-    expect(names).toEqual(["early", "both", "drawn", "by-hand-1"]);
+    expect(names).toEqual(["early", "both", "drawn", "manual-1"]);
     expect(after).toContain("# stays");
   });
 
@@ -132,6 +132,6 @@ describe("a scenario that is changed by hand", () => {
     if (cut === undefined) throw new Error("there is a change");
     const twice = changedScenario(changedScenario("spec: {}\n", [cut]), [cut]);
     const names = read(twice).spec.failures?.map((failure) => (failure as { name: string }).name);
-    expect(names).toEqual(["by-hand-1", "by-hand-2"]);
+    expect(names).toEqual(["manual-1", "manual-2"]);
   });
 });

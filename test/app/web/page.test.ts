@@ -57,8 +57,8 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
 
   /** The digest by policy, once the run is over. */
   async function digests(): Promise<Record<string, string>> {
-    await page.waitForSelector("code[data-policy], .mistakes", { timeout: 300_000 });
-    expect(await page.locator(".mistakes").allTextContents()).toEqual([]);
+    await page.waitForSelector("code[data-policy], .errors", { timeout: 300_000 });
+    expect(await page.locator(".errors").allTextContents()).toEqual([]);
     return page.evaluate(
       "Object.fromEntries([...document.querySelectorAll('code[data-policy]')].map((one) => [one.dataset.policy, one.textContent]))",
     );
@@ -80,15 +80,17 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
       given("web.yaml", `${deployment(3)}---\n${SERVICE}`),
     ]);
     const before = await digests();
-    await page.selectOption("select[aria-label='What fails']", "centre/zone-b");
+    await page.selectOption("select[aria-label='Failure target']", "centre/zone-b");
     await page.click("text=Turn its power off");
     await page.waitForSelector("text=With your change");
-    expect(await page.textContent(".sameness")).toMatch(/^Both runs are the same until \d+m(?: \d+s)?\. /);
+    expect(await page.innerText("main")).toMatch(/zone zone-b lost its power/);
+    expect(await page.textContent("option[value='centre/zone-b']")).toBe("zone zone-b");
+    expect(await page.textContent(".divergence")).toMatch(/^Both runs are identical until \d+m(?: \d+s)?\. /);
     const after = await digests();
     expect(after).not.toEqual(before);
     const [download] = await Promise.all([
       page.waitForEvent("download"),
-      page.click("text=Save with its files"),
+      page.click("text=Save with all files"),
     ]);
     for (const [path, text] of unzipped(readFileSync(await download.path())))
       workshop.write(`saved/${path}`, text);
@@ -106,19 +108,19 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
       FULL + deployment(9).replace(/^/gm, "        ").replace("        apiVersion", "      - apiVersion");
     await page.setInputFiles("input[type=file] >> nth=0", [given("full.yaml", text)]);
     await digests();
-    await page.selectOption("select[aria-label='What fails']", "node/b-web-0");
-    await page.waitForSelector(".beliefs .who >> text=node controller");
+    await page.selectOption("select[aria-label='Failure target']", "node/b-web-0");
+    await page.waitForSelector(".views .observer >> text=node controller");
     await page.locator("input[type=range]").focus();
     await page.keyboard.press("PageDown");
     await page.click("text=Why?");
     const told = await page.textContent("pre:visible");
-    const command = (await page.textContent("text=npx seatrial explain")) ?? "";
+    const command = (await page.textContent("text=seatrial explain")) ?? "";
     workshop.write("full.yaml", text);
     const words = command.slice(command.indexOf("explain")).split(" ");
     const { code, stdout } = await workshop.inProcess(...words, "--quiet");
     expect({ code, stdout }).toEqual({ code: 0, stdout: `${told}\n` });
     expect(told).toMatch(/^default\/web-\S+: pending/);
-    const who = await page.locator(".beliefs .who").allTextContents();
+    const who = await page.locator(".views .observer").allTextContents();
     const seen = await workshop.inProcess("believe", "full.yaml", "b-web-0");
     for (const one of who.slice(1)) expect(seen.stdout.split("\n")[0]).toContain(one);
     expect(who.length).toBe(6);
@@ -130,8 +132,8 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     const text = deployment(3).replace("replicas: 3", `replicas: "${hostile}"`);
     const told = async (name: string, content: string): Promise<string> => {
       await page.setInputFiles("input[type=file] >> nth=0", [given(name, content)]);
-      await page.waitForSelector(".mistakes");
-      return (await page.textContent(".mistakes")) ?? "";
+      await page.waitForSelector(".errors");
+      return (await page.textContent(".errors")) ?? "";
     };
     const line = text.split("\n").findIndex((one) => one.includes(hostile)) + 1;
     const first = await told("web.yaml", text);

@@ -7,9 +7,9 @@ import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
-The ranges are those of spec.network.addresses:
+The ranges come from spec.network.addresses, for example:
   network:
-    addresses: { pods: 10.244.0.0/16, services: 10.96.0.0/12, nodes: 192.168.0.0/16, nodeMask: 24 }
+    addresses: { pods: 10.244.0.0/16, services: 10.96.0.0/12, nodeMask: 24 }
 
 Examples:
   seatrial addresses scenario.yaml
@@ -22,12 +22,12 @@ interface Options {
 export function addAddressesCommand(program: Command, run: Run): void {
   program
     .command("addresses")
-    .summary("how many nodes, pods and Services a scenario's address ranges hold")
+    .summary("show the capacity of a scenario's IP ranges")
     .description(
-      "Checks a scenario's address ranges and shows how much fits, what is in use and what runs out first.",
+      "Checks a scenario's IP address ranges. Shows how many nodes, pods and Services they can hold, how many are in use, and which range runs out first.",
     )
-    .argument("<scenario>", "scenario file, or the name of a shipped one")
-    .option("--json", "as JSON")
+    .argument("<scenario>", "a scenario file, or the name of a shipped scenario")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", EXAMPLES)
     .action((file: string, options: Options) => run((terminal) => showAddresses(file, options, terminal)));
 }

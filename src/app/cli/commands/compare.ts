@@ -7,14 +7,25 @@ import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial compare scenario.yaml                                  the scenario's own policies
+  # Compare the policies that the scenario lists
+  seatrial compare scenario.yaml
+
+  # Compare a built-in policy with the default scheduler
   seatrial compare scenario.yaml --policy default --policy BestFit
-  seatrial compare scenario.yaml --policy default --policy ./mine.ts --policy ./scheduler.yaml
-  seatrial compare scenario.yaml --policy default --policy BestFit --first-difference
-  seatrial compare scenario.yaml --replications 30 --out results/thirty
-  seatrial compare scenario.yaml --replications 500 --resume      continue after it was stopped or killed
-  seatrial compare layouts                                        every shipped layout under each of its failures
-  seatrial compare one-zone.yaml three-zones.yaml                 the same for your own files`;
+
+  # Compare your own policy file with a KubeSchedulerConfiguration
+  seatrial compare scenario.yaml --policy ./mine.ts --policy ./scheduler.yaml
+
+  # Find the first pod that two policies place differently
+  seatrial compare scenario.yaml --policy default --policy BestFit \\
+    --first-difference
+
+  # Continue a comparison that was stopped or killed
+  seatrial compare scenario.yaml --replications 500 --resume
+
+  # Compare layouts under each of their failures: the shipped ones, or yours
+  seatrial compare layouts
+  seatrial compare one-zone.yaml three-zones.yaml`;
 
 interface Options extends RunOptions {
   /** The replication in which to look for the first difference. */
@@ -24,13 +35,13 @@ interface Options extends RunOptions {
 export function addCompareCommand(program: Command, run: Run): void {
   const command = program
     .command("compare")
-    .summary("compare policies on one scenario, or compare layouts")
+    .summary("compare scheduling policies or cluster layouts")
     .description(
       "Simulates a scenario under all its policies (or those named) with the same arrivals and failures. Prints them side by side with paired differences from the first, and writes CSV files.",
     )
     .argument(
       "<file...>",
-      "a scenario: a file, a folder with scenario.yaml, or a shipped name; several, or a folder of them, are compared as layouts",
+      "a scenario file, a folder with scenario.yaml, or the name of a shipped scenario; several scenarios, or a folder of them, are compared as layouts",
     )
     .option(
       "--policy <policy>",

@@ -14,11 +14,17 @@ import type { Run } from "../program.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial etcd scenarios/etcd-layouts/scenario.yaml
+  # Run a shipped study
+  seatrial etcd etcd-layouts
+
+  # Use more replications, and choose the results folder
   seatrial etcd study.yaml --replications 100 --out results/hundred
+
+  # Run the first of four shards
   seatrial etcd study.yaml --replications 100 --shard 1/4 --resume
-  seatrial etcd study.yaml --variant "preVote=false" --replication 3 --workers 0
-  seatrial etcd study.yaml --json`;
+
+  # Repeat one run of one variant
+  seatrial etcd study.yaml --variant "preVote=false" --replication 3`;
 
 export function addEtcdCommand(program: Command, run: Run): void {
   const command = program
@@ -27,7 +33,7 @@ export function addEtcdCommand(program: Command, run: Run): void {
     .description(
       "Simulates an etcd cluster with its clients and failures for every variant of the study. Prints the variants side by side and writes CSV files.",
     )
-    .argument("<file>", "a file of kind EtcdStudy")
+    .argument("<file>", "a file of kind EtcdStudy, or the name of a shipped one")
     .option("--variant <name>", "run only this variant, given by its name or counted from 0")
     .addOption(new Option("--cell <name>").hideHelp().conflicts("variant"))
     .option("--seed <text>", "random seed, in place of the study's")

@@ -9,16 +9,25 @@ import { addChangeOptions } from "../snapshot-options.js";
 import { type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
-Make the snapshot with, for instance:
-  kubectl get nodes,pods,namespaces,services,replicasets,statefulsets,pdb,priorityclasses,pv,pvc,sc -A -o json > cluster.json
+To take a snapshot:
+  kinds=nodes,pods,namespaces,services,replicasets,statefulsets,pdb
+  kubectl get $kinds,priorityclasses,pv,pvc,sc -A -o json > cluster.json
 
 Examples:
-  seatrial explain --snapshot cluster.json                             every pending pod
-  seatrial explain --snapshot cluster.json --pod shop/web-7d9f-x2k4p   one pod, pending or not
-  seatrial explain --snapshot cluster/ --pod shop/web-0 --node n17     one pod on one node
-  seatrial explain --snapshot cluster.json --drain node-4              what would be pending after a drain
-  seatrial explain --snapshot cluster.json --without-centre zone-a     ... and with a centre lost
-  seatrial explain --snapshot scenario.yaml --at 6m                    six minutes into a scenario's run
+  # Explain every Pending pod
+  seatrial explain --snapshot cluster.json
+
+  # Explain one pod, Pending or not, on one node
+  seatrial explain --snapshot cluster.json --pod shop/web-0 --node n17
+
+  # Explain the pods that would be Pending after a drain or the loss of a zone
+  seatrial explain --snapshot cluster.json --drain node-4
+  seatrial explain --snapshot cluster.json --without-zone zone-a
+
+  # Explain the Pending pods six minutes into a scenario's first run
+  seatrial explain --snapshot scenario.yaml --at 6m
+
+  # Read the snapshot from standard input
   kubectl get nodes,pods -A -o yaml | seatrial explain --snapshot - --json`;
 
 interface Options extends ExplainQuery {
@@ -29,26 +38,26 @@ interface Options extends ExplainQuery {
 export function addExplainCommand(program: Command, run: Run): void {
   const command = program
     .command("explain")
-    .summary("why a pod is pending, node by node, and what would change it")
+    .summary("explain why a pod is Pending and how to fix it")
     .description(
-      "Asks the scheduler about pods of a snapshot: which plugin refuses each node and why, or how the scores came about; and what would have to change.",
+      "Runs the scheduler on the pods of a snapshot. For each node, shows which plugin rejects it and why, or how it was scored. Suggests changes that would let a Pending pod be scheduled.",
     )
     .requiredOption(
       "--snapshot <path...>",
-      "output of kubectl get -o yaml or json: files, folders, - for the standard input; or a scenario",
+      "the output of kubectl get -o yaml or -o json (files, folders, or - for standard input), or a scenario",
     )
-    .option("--pod <namespace/name>", "this pod (default: every pending one)")
-    .option("--node <name>", "only this node")
+    .option("--pod <namespace/name>", "explain this pod (default: every Pending pod)")
+    .option("--node <name>", "show only this node")
     .option("--config <file>", "KubeSchedulerConfiguration (default: kube-scheduler's default profile)")
     .option(
       "--at <duration>",
-      "of a scenario: as it stands at this moment of its first run",
+      "for a scenario: use the state at this time of its first run",
       positiveDuration,
     );
   addChangeOptions(command)
-    .option("--json", "the answers as JSON on the standard output")
-    .option("--strict", "what decides about placement and is not modelled is an error, not a warning")
-    .option("--quiet", "no warnings; only errors")
+    .option("--json", "print the explanations as JSON")
+    .option("--strict", "fail instead of warning if the input uses a scheduling feature that is not modelled")
+    .option("--quiet", "do not print warnings")
     .addHelpText("after", EXAMPLES)
     .action((options: Options) => run(async (terminal) => explain(options, terminal)));
 }

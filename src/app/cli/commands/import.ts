@@ -1,5 +1,5 @@
 /** `seatrial import`: other people's files become a scenario's folder. */
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { importOpenb, type OpenbImportOptions } from "../../../analysis/import/openb.js";
 import { importSnapshot, type SnapshotImportOptions } from "../../../analysis/import/snapshot.js";
 import { importTrace, type TraceImportOptions } from "../../../analysis/import/trace.js";
@@ -13,9 +13,15 @@ import { positiveDuration, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import { type Terminal, warningsTo } from "../terminal.js";
 
+const EXAMPLES = `
+Examples:
+  seatrial import snapshot cluster.yaml --out my-cluster
+  seatrial import alibaba-2018 batch_task.csv --span 6h --out batch`;
+
 const SNAPSHOT_EXAMPLES = `
-Make the snapshot with, for instance:
-  kubectl get nodes,namespaces,priorityclasses,storageclasses,pv,pvc,deployments,statefulsets,daemonsets,jobs,services,pdb,pods \\
+To take a snapshot:
+  kinds=nodes,namespaces,priorityclasses,storageclasses,pv,pvc,services,pdb
+  kubectl get $kinds,deployments,statefulsets,daemonsets,jobs,pods \\
     -A -o yaml > cluster.yaml
 
 Examples:
@@ -24,43 +30,48 @@ Examples:
 
 const OPENB_EXAMPLES = `
 Examples:
-  seatrial import openb --nodes openb_node_list_all_node.csv --pods openb_pod_list_default.csv --out gpu
-  seatrial import openb --nodes nodes.csv --pods pods.csv --lifetimes --out gpu-lifetimes`;
+  seatrial import openb --nodes openb_node_list_all_node.csv \\
+    --pods openb_pod_list_default.csv --out gpu
+  seatrial import openb --nodes nodes.csv --pods pods.csv --lifetimes --out gpu`;
 
 export function addImportCommand(program: Command, run: Run): void {
   const command = program
     .command("import")
-    .summary("make a scenario of a cluster's snapshot or a published trace")
-    .description("Makes a scenario's folder of a cluster's snapshot or of a published trace.");
+    .summary("create a scenario from a snapshot or a trace")
+    .description("Creates a scenario folder from a cluster snapshot or a published workload trace.")
+    .addHelpText("after", EXAMPLES);
   command
     .command("snapshot")
-    .description(
-      "A running cluster, as kubectl get -o yaml (or json) shows it, becomes manifests and a scenario.",
-    )
+    .summary("a snapshot of a running cluster")
+    .description("Converts a snapshot of a running cluster to manifests and a scenario.")
     .argument(
       "<file...>",
-      "output of kubectl get -o yaml or -o json: files, folders, patterns, or - for the standard input",
+      "the output of kubectl get -o yaml or -o json (files, folders, glob patterns, or - for standard input)",
     )
-    .requiredOption("--out <dir>", "folder of the scenario")
-    .option("--owned", "keep pods that controllers own: the run starts from the snapshot's own placement")
-    .option("--force", "overwrite files that are there already")
+    .requiredOption("--out <dir>", "folder to write the scenario to")
+    .option(
+      "--owned",
+      "keep the pods that controllers own, so that the run starts from the snapshot's placement",
+    )
+    .option("--force", "overwrite existing files")
     .addHelpText("after", SNAPSHOT_EXAMPLES)
     .action((files: readonly string[], options: SnapshotImportOptions) =>
       run(async (terminal) => show(importSnapshot(files, options, warningsTo(terminal)), terminal)),
     );
   command
     .command("openb")
-    .description("The openb GPU trace becomes a scenario of placement alone.")
+    .summary("Alibaba's openb GPU trace")
+    .description("Converts the openb GPU trace to a scenario that simulates only scheduling.")
     .requiredOption("--nodes <file>", "node list (openb_node_list_*.csv)")
     .requiredOption("--pods <file>", "pod list (openb_pod_list_*.csv)")
-    .requiredOption("--out <dir>", "folder of the scenario")
+    .requiredOption("--out <dir>", "folder to write the scenario to")
     .option(
       "--lifetimes",
-      "pods come and go at the trace's own times; otherwise they arrive one by one and stay",
+      "create and delete pods at the times in the trace (default: they arrive one by one and keep running)",
     )
-    .option("--spacing <duration>", "between two arrivals (default: 100ms)", positiveDuration)
-    .addOption(wholeNumber("--limit <n>", "only the first so many pods", 1))
-    .option("--force", "overwrite files that are there already")
+    .option("--spacing <duration>", "time between two arrivals (default: 100ms)", positiveDuration)
+    .addOption(wholeNumber("--limit <n>", "import only the first n pods", 1))
+    .option("--force", "overwrite existing files")
     .addHelpText("after", OPENB_EXAMPLES)
     .action((options: OpenbImportOptions) =>
       run(async (terminal) => show(importOpenb(options, warningsTo(terminal)), terminal)),
@@ -74,26 +85,42 @@ function addTraceCommands(command: Command, run: Run): void {
       .command(format.name)
       .summary(format.description)
       .description(
-        `Makes a scenario of ${format.description}. Reads files of any size, packed with gzip or not, in little memory.`,
+        `Creates a scenario from ${format.description}. Files are streamed, so they can be of any size, and may be compressed with gzip.`,
       )
-      .argument("<file...>", `${format.tasks}: files in their order, or patterns`)
-      .requiredOption("--out <dir>", "folder of the scenario");
+      .argument("<file...>", `${format.tasks}: the files in order, or glob patterns`)
+      .requiredOption("--out <dir>", "folder to write the scenario to");
     if (format.types !== undefined) own.requiredOption("--types <file>", format.types.table);
     own
-      .option("--cpu <quantity>", "cores of a machine; shares in the trace are of it", cores, 64_000)
-      .option("--memory <quantity>", "memory of a machine; shares in the trace are of it", mebibytes, 262_144)
+      .addOption(
+        new Option("--cpu <quantity>", "CPU of a node; fractions in the trace are relative to it")
+          .argParser(cores)
+          .default(64_000, "64"),
+      )
+      .addOption(
+        new Option("--memory <quantity>", "memory of a node; fractions in the trace are relative to it")
+          .argParser(mebibytes)
+          .default(262_144, "256Gi"),
+      )
       .addOption(
         wholeNumber(
           "--nodes <n>",
-          "machines (default: so many that 70 % of their cores or memory is asked for)",
+          "number of nodes (default: as many as have 70 % of their CPU or memory requested)",
           1,
         ),
       )
-      .option("--from <duration>", "leave out what arrives before, e.g. 24h", positiveDuration)
-      .option("--span <duration>", "only what arrives within so long, e.g. 6h", positiveDuration)
-      .option("--fraction <percent>", "only so many of the tasks, evenly chosen, e.g. 1%", share)
-      .option("--skip-bad-rows", "leave out rows that are not as published, and name them")
-      .option("--force", "overwrite files that are there already")
+      .option("--from <duration>", "skip tasks that arrive before this time, e.g. 24h", positiveDuration)
+      .option(
+        "--span <duration>",
+        "import only the tasks that arrive within this period, e.g. 6h",
+        positiveDuration,
+      )
+      .option(
+        "--fraction <percent>",
+        "import only this fraction of the tasks, sampled evenly, e.g. 1%",
+        share,
+      )
+      .option("--skip-bad-rows", "skip malformed rows with a warning")
+      .option("--force", "overwrite existing files")
       .action((files: readonly string[], options: TraceImportOptions) =>
         run((terminal) => convertTrace(format, files, options, terminal)),
       );
@@ -143,5 +170,5 @@ function quantity(text: string): bigint {
 function share(text: string): number {
   const value = Number(text.replace(/%$/, "")) / (text.endsWith("%") ? 100 : 1);
   if (value > 0 && value <= 1) return value;
-  throw new InvalidArgumentError('Expected a share above 0, such as "1%".');
+  throw new InvalidArgumentError('Expected a fraction above 0 and up to 100%, such as "1%".');
 }

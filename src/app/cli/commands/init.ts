@@ -9,14 +9,19 @@ import { progressLine } from "../progress.js";
 import { type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
-Manifests may also be a running cluster's (kubectl get … -A -o yaml) or rendered ones:
-  helm template shop charts/shop | seatrial init -
-  kubectl kustomize overlays/production | seatrial init -
-
 Examples:
-  seatrial init                      from the manifests of this folder; without any, a small shop
+  # Use the manifests in this folder, or a sample shop if there are none
+  seatrial init
+
+  # Use the given files and folders
   seatrial init k8s/ redis.yaml
-  seatrial init cluster.yaml --out studies/first`;
+
+  # Use a snapshot of a running cluster (kubectl get ... -A -o yaml)
+  seatrial init cluster.yaml --out studies/first
+
+  # Use rendered manifests
+  helm template shop charts/shop | seatrial init -
+  kubectl kustomize overlays/production | seatrial init -`;
 
 interface Options {
   readonly out: string;
@@ -27,12 +32,12 @@ interface Options {
 export function addInitCommand(program: Command, run: Run): void {
   const command = program
     .command("init")
-    .summary("make a first scenario from your manifests")
+    .summary("create a scenario from your manifests")
     .description(
-      "Makes a scenario that runs at once: your manifests on nodes that hold them, users for every Service, a zone that fails, and promises that a trial has kept. Overwrites nothing.",
+      "Creates a scenario that is ready to run. It contains your manifests, enough nodes for them, traffic for every Service, a zone failure, and objectives that a trial run has met. Existing files are never overwritten.",
     )
-    .argument("[file...]", "manifests or a snapshot: files, folders, patterns, or - for the standard input")
-    .option("--out <dir>", "folder of the scenario", ".");
+    .argument("[file...]", "manifests or a snapshot (files, folders, glob patterns, or - for standard input)")
+    .option("--out <dir>", "folder to write the scenario to", ".");
   addWorkerOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((files: readonly string[], options: Options) =>
@@ -49,7 +54,7 @@ async function init(files: readonly string[], options: Options, terminal: Termin
     tell: warningsTo(terminal),
     onStart: (scenarioName) => {
       name = scenarioName;
-      terminal.status(`${name}: looking for nodes that hold it …`);
+      terminal.status(`${name}: sizing the nodes …`);
     },
     onNodes: () => {
       onProgress = progressLine(terminal, name);
@@ -60,7 +65,7 @@ async function init(files: readonly string[], options: Options, terminal: Termin
   const counts = [
     ...(nodes === 0 ? [] : [`${counted(nodes, "node")} in ${counted(zones, "zone")}`]),
     counted(objects, "object"),
-    `${counted(services, "service")} with users`,
+    `${counted(services, "Service")} with traffic`,
   ];
   terminal.out(`${counts.join(", ")}; next: seatrial run ${paths[0]}`);
   return EXIT.fine;

@@ -10,47 +10,64 @@ import { type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial isolation export scenario.yaml                          patches, as a kustomize component
-  seatrial isolation export scenario.yaml --out isolation          the same as a folder for \`components\`
-  seatrial isolation export scenario.yaml --manifests              the scenario's manifests with the fields in them`;
+  seatrial isolation check --snapshot cluster.yaml
+  seatrial isolation export scenario.yaml`;
+
+const EXPORT_EXAMPLES = `
+Examples:
+  # Print patches as a kustomize component
+  seatrial isolation export scenario.yaml
+
+  # Write the component to a folder
+  seatrial isolation export scenario.yaml --out isolation
+
+  # Print the scenario's manifests with the patches applied
+  seatrial isolation export scenario.yaml --manifests`;
 
 const CHECK_EXAMPLES = `
 Examples:
-  kubectl get nodes,namespaces,pods,replicasets,deployments,statefulsets -A -o json | seatrial isolation check --snapshot -
+  # Check a running cluster against its own manifests
+  kubectl get nodes,namespaces,pods,replicasets,deployments,statefulsets \\
+    -A -o json | seatrial isolation check --snapshot -
+
+  # Also check the rules of a scenario
   seatrial isolation check --snapshot cluster.yaml --rules scenario.yaml`;
 
 export function addIsolationCommand(program: Command, run: Run): void {
   const command = program
     .command("isolation")
-    .summary("audit a cluster's isolation now, or take a scenario's rules home")
-    .description("Who is kept apart from what: audits a snapshot, and writes rules as Kubernetes fields.");
+    .summary("audit or export isolation rules")
+    .description(
+      "Audits how the pods of a snapshot are spread and separated, or exports a scenario's isolation rules as Kubernetes fields.",
+    )
+    .addHelpText("after", EXAMPLES);
   command
     .command("check")
-    .summary("audit a snapshot: broken rules, and what the loss of one centre, rack or node would take")
+    .summary("find broken rules in a snapshot, and how many pods one zone, rack or node holds")
     .description(
-      "Holds the running pods of a snapshot to what their manifests ask for (spread constraints, anti-affinity, nodes), since Kubernetes no longer looks once a pod runs, and to a scenario's rules. Exits with 1 where a required one is broken.",
+      "Checks the running pods of a snapshot against the spread constraints, anti-affinity and node selection in their manifests, which Kubernetes enforces only during scheduling. Can also check a scenario's rules. Exits with 1 if a required rule is broken.",
     )
     .requiredOption(
       "--snapshot <path...>",
-      "output of kubectl get nodes,pods,deployments,… -A -o yaml or json: files, folders, - for the standard input",
+      "the output of kubectl get -o yaml or -o json (files, folders, or - for standard input)",
     )
-    .option("--rules <scenario>", "hold it to the rules of this scenario's spec.isolation, too")
-    .option("--json", "everything, as JSON")
-    .option("--quiet", "no warnings; only errors")
+    .option("--rules <scenario>", "also check the rules in this scenario's spec.isolation")
+    .option("--json", "print all findings as JSON")
+    .option("--quiet", "do not print warnings")
     .addHelpText("after", CHECK_EXAMPLES)
     .action((options: CheckOptions) => run(async (terminal) => check(options, terminal)));
   command
     .command("export")
-    .summary("write the rules of a scenario as patches for its manifests")
+    .summary("export a scenario's rules as manifest patches")
     .description(
-      "Writes the rules of spec.isolation as the fields by which kube-scheduler keeps them: a kustomize component with JSON patches for the scenario's workloads. What nodes need besides is told as kubectl commands.",
+      "Converts the rules in spec.isolation to the pod fields that make kube-scheduler enforce them. The result is a kustomize component with JSON patches for the scenario's workloads. Changes that the nodes need are printed as kubectl commands.",
     )
-    .argument("<scenario>", "scenario file, or the name of a shipped one")
-    .option("--manifests", "whole manifests with the fields in them, in place of patches")
-    .option("--out <folder>", "write kustomization.yaml (or manifests.yaml) there")
-    .option("--force", "overwrite files that are there")
+    .argument("<scenario>", "a scenario file, or the name of a shipped scenario")
+    .option("--manifests", "export complete manifests instead of patches")
+    .option("--out <folder>", "write kustomization.yaml (or manifests.yaml) to this folder")
+    .option("--force", "overwrite existing files")
     .option("--rack-label <key>", "node label that names racks (default: topology.seatrial.dev/rack)")
-    .addHelpText("after", EXAMPLES)
+    .addHelpText("after", EXPORT_EXAMPLES)
     .action((file: string, options: ExportOptions) =>
       run((terminal) => exportRules(file, options, terminal)),
     );
@@ -75,7 +92,7 @@ interface ExportOptions extends IsolationExportOptions {
 async function exportRules(file: string, options: ExportOptions, terminal: Terminal): Promise<number> {
   const { files, text, commands, warnings } = await exportIsolation(file, options);
   for (const warning of warnings) terminal.err(warning);
-  if (commands.length > 0) terminal.err("What stands in no manifest:");
+  if (commands.length > 0) terminal.err("Also run these commands, which the manifests do not cover:");
   for (const command of commands) terminal.err(`  ${command}`);
   const { out, force = false } = options;
   if (out === undefined) terminal.out(text.trimEnd());

@@ -7,14 +7,19 @@ import type { Run } from "../program.js";
 
 const EXAMPLES = `
 Examples:
+  # Run 20 shards on Kubernetes
   seatrial job study.yaml --parts 20 | kubectl apply -f -
+
+  # Run 20 shards on Slurm
   seatrial job study.yaml --parts 20 --on slurm > study.sh; sbatch study.sh
-  seatrial merge results/NAME                             after all shards have finished`;
+
+  # Combine the results after all shards have finished
+  seatrial merge results/NAME`;
 
 export function addJobCommand(program: Command, run: Run): void {
   program
     .command("job")
-    .summary("print a job that runs an experiment on many machines")
+    .summary("print a Kubernetes or Slurm job that runs shards")
     .description(
       "Prints a Kubernetes Indexed Job, with the input files in a ConfigMap, or a Slurm array script. Each task runs one shard and resumes it after a restart.",
     )

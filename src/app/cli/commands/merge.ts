@@ -7,8 +7,11 @@ import type { Run } from "../program.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial merge results/which-timer                              its folders shard-1-of-8 to shard-8-of-8
-  seatrial merge from-a/shard-1-of-2 from-b/shard-2-of-2 --out results/which-timer`;
+  # Combine the shard-i-of-n folders inside a results folder
+  seatrial merge results/which-timer
+
+  # Combine shards from different places
+  seatrial merge a/shard-1-of-2 b/shard-2-of-2 --out results/which-timer`;
 
 export function addMergeCommand(program: Command, run: Run): void {
   program

@@ -21,15 +21,24 @@ import { progressLine } from "../progress.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
-Every count is judged by the scenario's objectives over all its replications. Bisection needs "more is never worse";
-a few further counts are tried to see whether that holds. Results of each count are written below the folder.
+For one pool, each node count is evaluated against the scenario's objectives
+over all replications. The search is a bisection, which assumes that more nodes
+are never worse; a few extra counts are tried to check that assumption. The
+results of each count are written to the results folder.
 
 Examples:
-  seatrial plan scenario.yaml                                         as its spec.plan says
+  # Search as the scenario's spec.plan describes
+  seatrial plan scenario.yaml
+
+  # Size one pool
   seatrial plan scenario.yaml --pool production/web --min 4 --max 20
-  seatrial plan scenario.yaml --policy BestFit --json
-  seatrial plan scenario.yaml --survive anyCentre                     all pools at once: placed, then proven by simulation
-  seatrial plan scenario.yaml --survive anyCentre --growth 4% --fit shop/web --no-simulate`;
+
+  # Size all pools to survive the loss of any zone, verified by simulation
+  seatrial plan scenario.yaml --survive anyZone
+
+  # Estimate growth and headroom from placement only
+  seatrial plan scenario.yaml --survive anyZone --growth 4% --fit shop/web \\
+    --no-simulate`;
 
 interface Flags extends Omit<PlanOptions & StudyOptions, "policy"> {
   readonly policy?: string;
@@ -39,33 +48,57 @@ export function addPlanCommand(program: Command, run: Run): void {
   const command = program
     .command("plan")
     .summary("find the fewest nodes that meet the objectives")
-    .description("Finds the smallest node count of a pool with which every objective of the scenario is met.")
-    .argument("<file>", "scenario file with objectives, or a cluster's snapshot (kubectl get -o yaml)")
-    .option("--pool <centre/pool>", "whose nodes are counted (default: spec.plan.pool)")
+    .description(
+      "Finds the smallest node count of one pool that meets every objective of the scenario, or the cheapest node counts of all pools that survive a failure.",
+    )
+    .argument("<file>", "a scenario with objectives, or a cluster snapshot (kubectl get -o yaml)")
+    .option("--pool <centre/pool>", "the node pool to size (default: spec.plan.pool)")
     .addOption(wholeNumber("--min <n>", "fewest nodes to consider (default: spec.plan.min)", 0))
     .addOption(wholeNumber("--max <n>", "most nodes to consider (default: spec.plan.max)", 0))
     .addOption(
-      new Option("--survive <loss...>", "everything keeps running with any one of these lost")
+      new Option(
+        "--survive <loss...>",
+        "size all pools so that every pod still runs after any one such loss; anyZone and anyRegion mean anyCentre and anySite",
+      )
         .choices(SURVIVALS)
         .argParser(survivals),
     )
-    .option("--drained <n>", "... while so many nodes are drained for maintenance", wholeNumberOf)
-    .option("--growth <share>", "how many months the nodes last at such a growth a month, e.g. 4%", shareOf)
-    .option("--fit <workload...>", "how many more pods of a workload fit, now and with each loss")
-    .option("--sizes", "the fewest nodes of each pool name alone, alike in all centres")
-    .option("--replica <workload...>", "what one more replica of a workload costs")
     .option(
-      "--without-rules <workload...>",
-      "what it would cost without a workload's hard rules about other pods",
+      "--drained <n>",
+      "with --survive: assume that n nodes are also drained for maintenance",
+      wholeNumberOf,
     )
     .option(
-      "--until <share>",
-      "add replications while an interval holds the promised bound and half of it is more than this share, e.g. 5%",
+      "--growth <percent>",
+      "show how many months the current nodes last at this monthly growth, e.g. 4%",
       shareOf,
     )
-    .option("--no-simulate", "several pools: by placement alone, without the proof by simulation")
-    .addOption(new Option("--policy <policy>", "as for run; default: the scenario's first"))
-    .option("--out <dir>", "folder of the results (default: results/NAME-plan)");
+    .option("--fit <workload...>", "show how many more pods of a workload fit, now and after each loss")
+    .option(
+      "--sizes",
+      "for each pool name, show the fewest nodes if only those pools are used, with equal counts in every zone",
+    )
+    .option("--replica <workload...>", "show the cost of one more replica of a workload")
+    .option(
+      "--without-rules <workload...>",
+      "show the cost if a workload's required spread and pod affinity rules were only preferred",
+    )
+    .option(
+      "--until <percent>",
+      "add replications while a confidence interval contains an objective's target and its relative half-width is above this value, e.g. 5%",
+      shareOf,
+    )
+    .option(
+      "--no-simulate",
+      "when sizing all pools: use placement only and skip the verification by simulation",
+    )
+    .addOption(
+      new Option(
+        "--policy <policy>",
+        "scheduling policy, as for seatrial run (default: the scenario's first)",
+      ),
+    )
+    .option("--out <dir>", "folder for the results (default: results/NAME-plan)");
   addStudyOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((file: string, flags: Flags) => run((terminal) => plan(file, flags, terminal)));
@@ -87,7 +120,7 @@ function shareOf(text: string): number {
   const found = /^([0-9]+(?:\.[0-9]+)?)(%?)$/.exec(text);
   const share = found === null ? 0 : Number(found[1]) / (found[2] === "%" ? 100 : 1);
   if (share > 0 && share <= 10) return share;
-  throw new InvalidArgumentError('Expected a share above 0, such as "4%".');
+  throw new InvalidArgumentError('Expected a percentage above 0, such as "4%".');
 }
 
 async function plan(file: string, flags: Flags, terminal: Terminal): Promise<number> {

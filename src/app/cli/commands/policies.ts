@@ -7,22 +7,21 @@ import { EXIT } from "../exit.js";
 import type { Run } from "../program.js";
 
 const EXAMPLES = `
-A name of origin "research" is a policy by itself: the default filters, and this one alone scores. "kubernetes" are
-kube-scheduler's plugins; "default" is the scenario's own scheduler configuration.
+An entry with origin "research" is a complete policy: it uses the default
+filters and is the only scoring plugin. Entries with origin "kubernetes" are
+kube-scheduler's plugins. "default" is the scenario's scheduler configuration.
 
 Examples:
   seatrial policies
-  seatrial compare scenario.yaml --policy default --policy BestFit
-  seatrial policies --json`;
+  seatrial policies --json
+  seatrial compare scenario.yaml --policy default --policy BestFit`;
 
 export function addPoliciesCommand(program: Command, run: Run): void {
   program
     .command("policies")
-    .summary("list the shelf of policies")
-    .description(
-      "Lists every scheduling policy and plugin there is: its name, where it comes from, its rule.",
-    )
-    .option("--json", "as JSON")
+    .summary("list the built-in scheduling policies")
+    .description("Lists the built-in scheduling policies and plugins, each with its name, origin and rule.")
+    .option("--json", "print the list as JSON")
     .addHelpText("after", EXAMPLES)
     .action((options: { readonly json?: boolean }) =>
       run(async (terminal) => {
@@ -36,7 +35,11 @@ export function addPoliciesCommand(program: Command, run: Run): void {
             ? JSON.stringify(shelf, undefined, 2)
             : listLines([
                 ["NAME", "ORIGIN", "RULE"],
-                [DEFAULT_POLICY, "scenario", "The cluster's own scheduler configuration, all its profiles."],
+                [
+                  DEFAULT_POLICY,
+                  "scenario",
+                  "The scenario's scheduler configuration, with all its profiles.",
+                ],
                 ...shelf.map(({ name, origin, rule }) => [name, origin, rule]),
               ]).join("\n"),
         );

@@ -7,27 +7,38 @@ import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial run scenario.yaml                          its first policy, all replications, on all cores
-  seatrial run scenario.yaml --policy BestFit         another policy
-  seatrial run scenario.yaml --replication 3 --events the timeline of one replication, in events.csv
-  seatrial run scenario.yaml --nodes production/web=12 --json
-  seatrial run study.yaml                             a Study or EtcdStudy: every variant
-  seatrial run study.yaml --resume                    continue after it was stopped or killed
-  seatrial run study.yaml --shard 2/8                 the second of eight shards; seatrial merge combines them
-  seatrial run study.yaml --variant 3                 one variant, with the full results of a scenario`;
+  # Run a shipped scenario
+  seatrial run node-failure-defaults
+
+  # Run your own scenario with another policy, or with another node count
+  seatrial run scenario.yaml --policy BestFit
+  seatrial run scenario.yaml --nodes production/web=12
+
+  # Write the timeline of one replication to events.csv
+  seatrial run scenario.yaml --replication 3 --events
+
+  # Run every variant of a study, and continue after it was stopped or killed
+  seatrial run study.yaml
+  seatrial run study.yaml --resume
+
+  # Run the second of eight shards; seatrial merge combines them
+  seatrial run study.yaml --shard 2/8
+
+  # Run one variant, with the full results of a scenario
+  seatrial run study.yaml --variant 3`;
 
 type Options = Omit<RunOptions, "policy"> & { readonly policy?: string };
 
 export function addRunCommand(program: Command, run: Run): void {
   const command = program
     .command("run")
-    .summary("simulate a scenario under one policy, or a study")
+    .summary("simulate a scenario or a study")
     .description(
       "Simulates a scenario under its first policy (or the one named), or every variant of a study. Prints a summary and writes CSV files.",
     )
     .argument(
       "<file>",
-      "a Scenario, Study or EtcdStudy: a file, a folder with scenario.yaml, or a shipped name",
+      "a Scenario, Study or EtcdStudy file, a folder with scenario.yaml, or the name of a shipped scenario",
     )
     .option(
       "--policy <policy>",

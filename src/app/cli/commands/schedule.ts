@@ -17,13 +17,19 @@ import { type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial schedule --snapshot cluster.json                                 the pending pods, in the queue's order
-  seatrial schedule --snapshot cluster.json --add shop.yaml                 and those of new manifests
-  seatrial schedule --snapshot cluster.json --add-nodes 3 --like node-17    with three more nodes
-  seatrial schedule --snapshot cluster.json --drain node-4 --drain node-5   with two nodes drained
-  seatrial schedule --snapshot cluster.json --without-centre zone-a         with a centre lost
-  seatrial schedule --snapshot cluster.json --fit shop/web                  how many more pods of it fit, and where
-  seatrial schedule --snapshot cluster.json --add shop.yaml -o yaml         the placed pods as manifests`;
+  # Schedule the Pending pods in queue order
+  seatrial schedule --snapshot cluster.json
+
+  # Also schedule the pods of new manifests, and print them as YAML
+  seatrial schedule --snapshot cluster.json --add shop.yaml -o yaml
+
+  # Add three nodes, drain two nodes, or lose a zone
+  seatrial schedule --snapshot cluster.json --add-nodes 3 --like node-17
+  seatrial schedule --snapshot cluster.json --drain node-4 --drain node-5
+  seatrial schedule --snapshot cluster.json --without-zone zone-a
+
+  # Show how many more pods of a workload fit, and where
+  seatrial schedule --snapshot cluster.json --fit shop/web`;
 
 interface Options extends ScheduleQuery {
   readonly output: "table" | "yaml" | "csv" | "json";
@@ -35,26 +41,26 @@ interface Options extends ScheduleQuery {
 export function addScheduleCommand(program: Command, run: Run): void {
   const command = program
     .command("schedule")
-    .summary("where the pods of a snapshot would go: what if a node, a centre or manifests came or went")
+    .summary("show where a snapshot's pods go after a change")
     .description(
-      "Places the pending pods of a snapshot one after the other, as the scheduler would, after the changes asked for. No time passes: pods start and stop at once.",
+      "Applies the given changes to a snapshot, and then schedules its Pending pods one by one, as kube-scheduler would. Time is not simulated: pods start and stop instantly.",
     )
     .requiredOption(
       "--snapshot <path...>",
-      "output of kubectl get -o yaml or json: files, folders, - for the standard input; or a scenario",
+      "the output of kubectl get -o yaml or -o json (files, folders, or - for standard input), or a scenario",
     )
     .option("--config <file>", "KubeSchedulerConfiguration (default: kube-scheduler's default profile)");
   addChangeOptions(command)
-    .option("--no-preemption", "no pod is evicted for another")
+    .option("--no-preemption", "disable preemption")
     .addOption(
       new Option(
         "--tie-break <rule>",
-        "among equal nodes: a seeded draw, the first in node order, the lowest name",
+        "how to choose among nodes with the same score: at random, the first in node order, or the lowest name",
       )
         .choices(["random", "first", "name"])
         .default("random"),
     )
-    .option("--seed <text>", "root of the draws", "1")
+    .option("--seed <text>", "random seed", "1")
     .addOption(
       new Option("-o, --output <format>", "table, yaml (pods with nodeName), csv or json")
         .argParser(outputFormat)
@@ -62,12 +68,12 @@ export function addScheduleCommand(program: Command, run: Run): void {
     )
     .option(
       "--fit <pod>",
-      "how many more of it fit, and where: a manifest, or a workload of the snapshot as namespace/name (repeatable)",
+      "show how many more such pods fit, and where; takes a manifest, or a workload of the snapshot as namespace/name (repeatable)",
       collect,
     )
-    .option("--require-all", "exit with 1 where a pod is left pending")
-    .option("--strict", "what decides about placement and is not modelled is an error, not a warning")
-    .option("--quiet", "no warnings; only errors")
+    .option("--require-all", "exit with 1 if any pod stays Pending")
+    .option("--strict", "fail instead of warning if the input uses a scheduling feature that is not modelled")
+    .option("--quiet", "do not print warnings")
     .addHelpText("after", EXAMPLES)
     .action((options: Options) => run(async (terminal) => schedule(options, terminal)));
 }

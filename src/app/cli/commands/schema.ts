@@ -8,7 +8,8 @@ const EXAMPLES = `
 Examples:
   seatrial schema > seatrial.schema.json
   seatrial schema EtcdStudy > seatrial-etcd.schema.json
-  # then, as the first line of a scenario, for editors with the YAML language server:
+
+For editors that use the YAML language server, start a scenario with this line:
   # yaml-language-server: $schema=./seatrial.schema.json`;
 
 const SCHEMAS = { Scenario: scenarioJsonSchema, Study: studyJsonSchema, EtcdStudy: etcdStudyJsonSchema };
@@ -18,7 +19,7 @@ export function addSchemaCommand(program: Command, run: Run): void {
     .command("schema")
     .summary("print a file format as a JSON Schema")
     .description("Prints a file format as a JSON Schema (draft 2020-12), for editors and other tools.")
-    .addArgument(new Argument("[kind]", "of which files").choices(Object.keys(SCHEMAS)).default("Scenario"))
+    .addArgument(new Argument("[kind]", "the file format").choices(Object.keys(SCHEMAS)).default("Scenario"))
     .addHelpText("after", EXAMPLES)
     .action((kind: keyof typeof SCHEMAS) =>
       run(async (terminal) => {

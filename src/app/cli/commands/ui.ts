@@ -12,8 +12,11 @@ import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial ui                        opens the page
-  seatrial ui --out seatrial.html    one file to hand on: it needs neither Node.js nor a network`;
+  # Open the page
+  seatrial ui
+
+  # Save the page as one file that needs neither Node.js nor a network
+  seatrial ui --out seatrial.html`;
 
 interface Options {
   readonly out?: string;
@@ -23,12 +26,12 @@ interface Options {
 export function addUiCommand(program: Command, run: Run): void {
   program
     .command("ui")
-    .summary("open the simulator as a page in your browser")
+    .summary("open the simulator in your browser")
     .description(
-      "Opens the simulator as a page: drop manifests, look at the run, make things fail by hand. Nothing leaves your machine.",
+      "Opens the simulator as a web page, where you can drop in manifests, replay a run and inject failures. No data leaves your machine.",
     )
-    .option("--out <file>", "write the page into this file and open nothing")
-    .option("--force", "overwrite the file if it is there already")
+    .option("--out <file>", "write the page to this file instead of opening it")
+    .option("--force", "overwrite the file if it exists")
     .addHelpText("after", EXAMPLES)
     .action((options: Options) => run((terminal) => ui(options, terminal)));
 }
@@ -42,7 +45,7 @@ async function ui({ out, force }: Options, terminal: Terminal): Promise<number> 
     return EXIT.fine;
   }
   terminal.out(page);
-  if (!(await isOpened(page))) terminal.err("No browser could be started: open this file in one.");
+  if (!(await isOpened(page))) terminal.err("Could not start a browser. Open the file above manually.");
   return EXIT.fine;
 }
 

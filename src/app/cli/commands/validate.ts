@@ -8,8 +8,9 @@ import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
-A file is taken for what it says it is: a scenario, a study of etcd, a KubeSchedulerConfiguration, else Kubernetes
-manifests; .ts and .js are policy files. Folders and patterns are manifests.
+The kind field decides how a file is read: as a Scenario, a Study, an EtcdStudy
+or a KubeSchedulerConfiguration. Other YAML and JSON files, folders and glob
+patterns are read as Kubernetes manifests, and .ts and .js files as policies.
 
 Examples:
   seatrial validate scenario.yaml
@@ -24,16 +25,16 @@ interface Options {
 export function addValidateCommand(program: Command, run: Run): void {
   program
     .command("validate")
-    .summary("show every mistake in scenarios and manifests")
+    .summary("check scenarios and manifests for errors")
     .description(
-      "Reads the files and all that they name, and shows every mistake with its place. Runs nothing.",
+      "Reads the given files and the files they refer to, and reports every error with its location. Does not simulate anything.",
     )
     .argument(
       "<file...>",
-      "scenarios, manifests (files, folders, patterns), scheduler configurations, policies",
+      "scenarios, manifests (files, folders or glob patterns), scheduler configurations or policy files",
     )
-    .option("--traces <dir>", "folder with the files that the scenarios' traces name")
-    .option("--json", "the mistakes as JSON on the standard output")
+    .option("--traces <dir>", "folder that holds the scenarios' trace files")
+    .option("--json", "print the errors and warnings as JSON")
     .addHelpText("after", EXAMPLES)
     .action((files: readonly string[], options: Options) =>
       run((terminal) => validate(files, options, terminal)),
@@ -49,7 +50,7 @@ async function validate(files: readonly string[], options: Options, terminal: Te
     for (const problem of problems) terminal.err(formatProblem(problem));
     for (const { file, what, notes = [], problems: own } of checked) {
       if (own.hasErrors) continue;
-      terminal.out(`${file}: fine (${what})`);
+      terminal.out(`${file}: valid (${what})`);
       for (const note of notes) terminal.out(`  ${note}`);
     }
     if (errors > 0) terminal.err(counted(errors, "error"));

@@ -25,17 +25,17 @@ interface Options {
 export function addViewsCommand(program: Command, run: Run): void {
   program
     .command("views")
-    .summary("one node over time, as each part of the cluster sees it")
+    .summary("show how each component sees a node over time")
     .description(
-      "Plays one replication and prints how kubelet, node controller, scheduler, proxies and users see a node, each from what has reached it: a line for each change.",
+      "Simulates one replication and prints the state of a node as observed by the kubelet, the node controller, the scheduler, the proxies and the users, with one line for each change.",
     )
-    .argument("<file>", "scenario file, a folder with one, or the name of a shipped one")
+    .argument("<file>", "a scenario file, a folder with scenario.yaml, or the name of a shipped scenario")
     .argument("<node>", "the node's name")
-    .option("--policy <policy>", "as in seatrial run (default: the scenario's first)")
-    .option("--seed <text>", "root of all randomness, in place of the scenario's")
-    .addOption(wholeNumber("--replication <n>", "this replication, from 0", 0).default(0))
-    .option("--json", "the same as JSON")
-    .option("--quiet", "no warnings; only errors")
+    .option("--policy <policy>", "scheduling policy, as for seatrial run (default: the scenario's first)")
+    .option("--seed <text>", "random seed, in place of the scenario's")
+    .addOption(wholeNumber("--replication <n>", "the replication to simulate, counted from 0", 0).default(0))
+    .option("--json", "print the result as JSON")
+    .option("--quiet", "do not print warnings")
     .addHelpText("after", EXAMPLES)
     .action((file: string, node: string, options: Options) =>
       run((terminal) => showViews(file, node, options, terminal)),

@@ -14,20 +14,25 @@ interface Options extends StudyOptions {
 
 const EXAMPLES = `
 Examples:
-  seatrial worst scenario.yaml                      40 schedules each of one, two and three failures
+  # Try 40 schedules each of one, two and three failures
+  seatrial worst scenario.yaml
+
+  # Search more widely
   seatrial worst scenario.yaml --tries 200 --max-failures 4
-The schedule is written as a study: seatrial run results/worst.yaml --variant 0`;
+
+  # Run the schedule that was found
+  seatrial run results/worst.yaml --variant 0`;
 
 export function addWorstCommand(program: Command, run: Run): void {
   const command = program
     .command("worst")
-    .summary("find the shortest schedule of failures that breaks an objective")
+    .summary("find the fewest failures that break an objective")
     .description(
       "Replaces the scenario's failures with random schedules of one failure, then two, and so on. Shrinks the first schedule that breaks an objective and writes it as a file that can be run.",
     )
-    .argument("<file>", "a scenario: a file, a folder with scenario.yaml, or a shipped name");
+    .argument("<file>", "a scenario file, a folder with scenario.yaml, or the name of a shipped scenario");
   addStudyOptions(command)
-    .addOption(wholeNumber("--tries <n>", "schedules of each length", 1).default(40))
+    .addOption(wholeNumber("--tries <n>", "number of schedules to try for each length", 1).default(40))
     .addOption(wholeNumber("--max-failures <n>", "largest number of failures in a schedule", 1).default(3))
     .option("--out <file>", "file for the schedule", "results/worst.yaml")
     .addHelpText("after", EXAMPLES)
@@ -45,7 +50,7 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
   terminal.status("");
   switch (result.kind) {
     case "missedWithoutFailure":
-      terminal.out(`No failure is needed: ${result.detail}.`);
+      terminal.out(`An objective is missed even without a failure: ${result.detail}.`);
       return EXIT.missed;
     case "notFound":
       for (const { metric, of } of result.untested) {
@@ -64,7 +69,7 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
         ...failures.map((failure) => `  ${JSON.stringify(failure)}`),
         `${detail}.`,
         "",
-        `To see it: npx seatrial run ${options.out} --variant 0 --replications 1`,
+        `To reproduce it: seatrial run ${options.out} --variant 0 --replications 1`,
       ];
       terminal.out(lines.join("\n"));
       return EXIT.missed;

@@ -12,7 +12,7 @@ interface Row {
 }
 
 export class BeliefRows {
-  readonly root = element("div", "beliefs");
+  readonly root = element("div", "views");
   readonly #endSeconds: number;
   #rows: readonly Row[] = [];
 
@@ -31,7 +31,7 @@ export class BeliefRows {
       ...this.#rows.flatMap((row) => {
         const now = element("span", "now");
         now.append(row.key, row.words);
-        return [element("span", "who", row.lane.who), now, this.#strip(row)];
+        return [element("span", "observer", row.lane.who), now, this.#strip(row)];
       }),
     );
   }

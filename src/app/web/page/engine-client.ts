@@ -28,7 +28,7 @@ export class Engine {
       };
       worker.onerror = (event) => {
         this.#drop();
-        this.#end({ kind: "broken", error: event.message || "the simulator's worker died" });
+        this.#end({ kind: "internalError", error: event.message || "the simulator's worker died" });
       };
       worker.postMessage(request);
     });

@@ -71,15 +71,15 @@ function isFile(entry: FileSystemEntry): entry is FileSystemFileEntry {
 }
 
 async function contents(found: readonly Found[]): Promise<GivenFile[]> {
-  if (found.length === 0) throw new Refused("There are no YAML or JSON files among these.");
+  if (found.length === 0) throw new Refused("No YAML or JSON files were found.");
   if (found.length > FILES_MAX)
     throw new Refused(
-      `These are more than ${FILES_MAX} files. Take the folder with the manifests alone, or use the command line: npx seatrial init FOLDER`,
+      `There are more than ${FILES_MAX} files. Choose a folder that contains only the manifests, or use the command line: seatrial init FOLDER`,
     );
   const size = found.reduce((sum, { file }) => sum + file.size, 0);
   if (size > BYTES_MAX)
     throw new Refused(
-      `These files have ${Math.round(size / 1e6)} MB, more than the ${BYTES_MAX / 1e6} MB that a page can hold. The command line reads them: npx seatrial init FILE`,
+      `These files total ${Math.round(size / 1e6)} MB, and this page accepts at most ${BYTES_MAX / 1e6} MB. Use the command line instead: seatrial init FILE`,
     );
   return Promise.all(
     found.map(async ({ path, file }) => ({ path, bytes: new Uint8Array(await file.arrayBuffer()) })),

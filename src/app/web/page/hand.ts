@@ -5,10 +5,12 @@ import {
   FAILURE_KINDS,
   type FailureKindName,
 } from "../../../base/failures/failure-kinds.js";
+import { termFor } from "../../../base/topology-terms.js";
 import { element } from "../../../report/page/colours.js";
+import { sentence } from "../../../report/words.js";
 import { type Change, TIMERS, type TimerName } from "../changes.js";
 import type { Changeable } from "../messages.js";
-import type { Playback, Thing } from "../playback.js";
+import { elementText, type Playback, type Thing } from "../playback.js";
 
 /** More nodes than these are chosen on the map alone. */
 const NODES_LISTED = 500;
@@ -38,7 +40,7 @@ export class Hand {
       element(
         "p",
         "note",
-        "Each change happens at the moment shown above, and starts a new run beside this one.",
+        "A change takes effect at the time selected above. The scenario then runs again, and both results are shown.",
       ),
       this.#failures(),
     );
@@ -50,7 +52,7 @@ export class Hand {
   show(thing: Thing): void {
     const value = optionOf(thing);
     if (![...this.#things.options].some((option) => option.value === value))
-      this.#things.append(new Option(`${thing.kind} ${thing.name}`, value));
+      this.#things.append(new Option(elementText(thing, this.#options.playback), value));
     this.#things.value = value;
     this.#offer(thing);
   }
@@ -63,13 +65,15 @@ export class Hand {
     const group = (label: string, kind: Thing["kind"], all: readonly string[]): HTMLOptGroupElement => {
       const made = element("optgroup");
       made.label = label;
-      made.append(...all.map((name) => new Option(`${kind} ${name}`, optionOf({ kind, name }))));
+      made.append(
+        ...all.map((name) => new Option(elementText({ kind, name }, playback), optionOf({ kind, name }))),
+      );
       return made;
     };
-    this.#things.setAttribute("aria-label", "What fails");
+    this.#things.setAttribute("aria-label", "Failure target");
     const all = [
-      group("Centres", "centre", names("centre")),
-      group("Lines", "line", lines),
+      group(sentence(`${termFor("centre", playback.terms)}s`), "centre", names("centre")),
+      group("Links", "link", lines),
       group("Racks", "rack", names("rack")),
       group("Nodes", "node", nodes.length > NODES_LISTED ? [] : names("name")),
     ];
@@ -78,15 +82,15 @@ export class Hand {
     this.#span.append(
       new Option("for 1 minute", "60"),
       new Option("for 10 minutes", "600", true, true),
-      new Option("for good", ""),
+      new Option("permanently", ""),
     );
-    this.#span.setAttribute("aria-label", "For how long");
+    this.#span.setAttribute("aria-label", "Failure duration");
     const row = element("div", "controls");
     row.append(this.#things, this.#span, this.#deeds);
     this.#isLast.type = "checkbox";
     this.#isLast.checked = playback.failures.length > 0;
     const isLast = element("label", "");
-    isLast.append(this.#isLast, "nothing else fails later");
+    isLast.append(this.#isLast, "skip the scenario’s later failures");
     if (playback.failures.length > 0) row.append(isLast);
     if (this.#things.value !== "") this.#offer(thingOf(this.#things.value));
     return row;
@@ -99,13 +103,16 @@ export class Hand {
         this.#options.onChange({
           kind: "fail",
           failure,
-          scope: thing.kind === "line" ? { between: [from, to] } : { [thing.kind]: thing.name },
+          scope:
+            thing.kind === "link"
+              ? { between: [from, to] }
+              : { [termFor(thing.kind, this.#options.playback.terms)]: thing.name },
           atSeconds: this.#now(),
           forSeconds: this.#span.value === "" ? null : Number(this.#span.value),
           isLast: this.#isLast.checked,
         });
       });
-    const scope = thing.kind === "line" ? "between" : thing.kind;
+    const scope = thing.kind === "link" ? "between" : thing.kind;
     const buttons = FAILURE_KIND_NAMES.flatMap((name) => {
       const { button: text, scopes } = FAILURE_KINDS[name];
       return text !== undefined && scopes.includes(scope) ? [button(text, name)] : [];
@@ -141,12 +148,12 @@ export class Hand {
   }
 
   #joining(): HTMLElement {
-    const count = numberInput("More nodes", 1, 1);
+    const count = numberInput("Number of nodes to add", 1, 1);
     const choice = element("select");
-    choice.setAttribute("aria-label", "Like this node");
+    choice.setAttribute("aria-label", "Node to copy");
     choice.append(...this.#options.changeable.models.map((name) => new Option(name)));
     const row = element("div", "controls");
-    const apply = pressed("Add them", () => {
+    const apply = pressed("Add nodes", () => {
       if (!count.reportValidity()) return;
       const [like, atSeconds] = [choice.value, Math.max(1, this.#now())];
       this.#options.onChange({ kind: "nodes", like, count: Number(count.value), atSeconds });
@@ -157,13 +164,13 @@ export class Hand {
 
   #settings(): HTMLElement {
     const details = element("details");
-    details.append(element("summary", "", "Policy and timers"), this.#policy());
+    details.append(element("summary", "", "Scheduling policy and timeouts"), this.#policy());
     for (const timer of Object.keys(TIMERS) as TimerName[]) details.append(this.#timer(timer));
     details.append(
       element(
         "p",
         "note",
-        "A setting that changes during the run restarts its process, as on a real control plane: until one leads again, nobody does its work.",
+        "Changing a setting during the run restarts its component, as on a real control plane. The component does no work until it has a leader again.",
       ),
     );
     return details;
@@ -171,13 +178,13 @@ export class Hand {
 
   #policy(): HTMLElement {
     const choice = element("select");
-    choice.setAttribute("aria-label", "Pods are placed by");
+    choice.setAttribute("aria-label", "Scheduling policy");
     choice.append(...this.#options.changeable.policies.map((name) => new Option(name)));
     const row = element("div", "controls");
-    const apply = pressed("From now on", () =>
+    const apply = pressed("Apply at this time", () =>
       this.#options.onChange({ kind: "policy", policy: choice.value, atSeconds: this.#now() }),
     );
-    row.append(labelled("Pods are placed by", choice), apply);
+    row.append(labelled("Scheduling policy", choice), apply);
     return row;
   }
 
@@ -192,9 +199,9 @@ export class Hand {
       });
     row.append(
       labelled(`${text} (s)`, input),
-      ...(changesLater ? [apply("From now on", () => this.#now())] : []),
+      ...(changesLater ? [apply("Apply at this time", () => this.#now())] : []),
     );
-    row.append(apply("From the start", () => null));
+    row.append(apply("Apply from the start", () => null));
     return row;
   }
 

@@ -1,10 +1,20 @@
 /** What happened and was believed up to the moment shown: in the whole cluster, and of the thing that was clicked. */
+
 import { percentText } from "../../../base/metrics/metric-text.js";
+import { termFor } from "../../../base/topology-terms.js";
 import { element } from "../../../report/page/colours.js";
 import { timeText } from "../../../report/page/time.js";
 import { subjectText } from "../../../report/words.js";
 import { type Lane, lanesOf } from "../beliefs.js";
-import { NODE, type Playback, type PlayedEvent, POD, type Stage, type Thing } from "../playback.js";
+import {
+  elementText,
+  NODE,
+  type Playback,
+  type PlayedEvent,
+  POD,
+  type Stage,
+  type Thing,
+} from "../playback.js";
 import { BeliefRows } from "./belief-rows.js";
 import { pressed } from "./hand.js";
 
@@ -24,15 +34,11 @@ export class Known {
   readonly #stage: Stage;
   readonly #happened = new EventList();
   readonly #title = element("h3");
-  readonly #state = element(
-    "p",
-    "note",
-    "Click a node, a rack, a centre or a line to see what is known of it.",
-  );
+  readonly #state = element("p", "note");
   readonly #own = new EventList();
   readonly #beliefs: BeliefRows;
   readonly #believe: (node: string) => Promise<readonly Lane[] | undefined>;
-  readonly #ask = pressed("Ask each part of the cluster", () => void this.#askAll());
+  readonly #ask = pressed("Show each component’s view", () => void this.#askAll());
   #thing: Thing | undefined;
   #seconds = 0;
   /** Nodes of the thing. */
@@ -49,9 +55,10 @@ export class Known {
     this.#stage = stage;
     this.#believe = believe;
     this.#beliefs = new BeliefRows(playback.endSeconds);
+    this.#state.textContent = `Click a node, rack, ${termFor("centre", playback.terms)} or link to see its state.`;
     this.#ask.hidden = true;
     const happened = element("div");
-    happened.append(element("h3", "", "What happened last"), this.#happened.root);
+    happened.append(element("h3", "", "Recent events"), this.#happened.root);
     const about = element("div");
     about.append(this.#title, this.#state);
     const beside = element("div", "beside");
@@ -64,11 +71,11 @@ export class Known {
     const { nodes } = this.#playback;
     this.#thing = thing;
     this.#inside = nodes.flatMap((node, id) => {
-      const names = { node: node.name, rack: node.rack, centre: node.centre, line: undefined };
+      const names = { node: node.name, rack: node.rack, centre: node.centre, link: undefined };
       return names[thing.kind] === thing.name ? [id] : [];
     });
     this.#names = new Set([thing.name, ...this.#inside.map((id) => nodes[id]?.name ?? "")]);
-    this.#title.textContent = `${thing.kind} ${thing.name}`;
+    this.#title.textContent = elementText(thing, this.#playback);
     this.#beliefs.set(lanesOf(this.#playback, thing, this.#inside));
     this.#ask.hidden = thing.kind !== "node";
     if (thing.kind === "node" && nodes.length <= NODES_ASKED) void this.#askAll();
@@ -109,8 +116,8 @@ export class Known {
     const lost = this.#inside.filter((id) => this.#stage.nodeState[id] !== NODE.ready).length;
     const standing = [...counts].sort((a, b) => b[1] - a[1]);
     return [
-      ...(kind === "node" || kind === "line" ? [] : [`${this.#inside.length} nodes`]),
-      ...(lost === 0 ? [] : [kind === "node" ? "taken for lost" : `${lost} taken for lost`]),
+      ...(kind === "node" || kind === "link" ? [] : [`${this.#inside.length} nodes`]),
+      ...(lost === 0 ? [] : [kind === "node" ? "not Ready" : `${lost} not Ready`]),
       ...standing
         .slice(0, WORKLOADS_SHOWN)
         .map(([workload, count]) => `${count} × ${subjectText(workloads[workload] ?? "")}`),
@@ -123,9 +130,9 @@ export class Known {
 
 /** How many pods wait, and what the scheduler says of the first. */
 export function waitingText({ pods }: Playback, { waiting, podState }: Stage): string {
-  if (waiting === 0) return "No pod waits for a node.";
+  if (waiting === 0) return "No Pending pods.";
   const why = pods.complaint[podState.indexOf(POD.waiting)] ?? "";
-  return `${waiting} ${waiting === 1 ? "pod waits" : "pods wait"} for a node${why === "" ? "." : `: ${why}`}`;
+  return `${waiting} Pending ${waiting === 1 ? "pod" : "pods"}${why === "" ? "." : `: ${why}`}`;
 }
 
 /** A list that is written again only when it says something else. */
@@ -175,21 +182,21 @@ function lastOf(
 function eventText({ kind, subject, detail }: PlayedEvent): string {
   switch (kind) {
     case "Failure/begin":
-      return `${subject} strikes`;
+      return `failure ${subject} starts`;
     case "Failure/end":
-      return `${subject} is over`;
+      return `failure ${subject} ends`;
     case "Node/Ready":
       return detail === "True"
         ? `${subject} is Ready`
-        : `the control plane takes ${subject} for ${detail === "Unknown" ? "lost" : "not ready"}`;
+        : `${subject} is marked NotReady${detail === "Unknown" ? " (unreachable)" : ""}`;
     case "Node/taint added":
       return `${subject} is tainted ${detail}`;
     case "Node/taint removed":
-      return `${subject} loses the taint ${detail}`;
+      return `taint ${detail} is removed from ${subject}`;
     case "Leader":
-      return detail === "none" ? `nobody leads ${subject}` : `${subject} is led by ${detail}`;
+      return detail === "none" ? `${subject} has no leader` : `${subject} leader: ${detail}`;
     case "Availability":
-      return `${percentText(Number(detail))} of the requests to ${subject} are answered`;
+      return `success rate of ${subject}: ${percentText(Number(detail))}`;
     default:
       return `${subject}: ${detail}`;
   }

@@ -6,7 +6,7 @@ import type { Engine, FinalReply } from "./engine-client.js";
 /** One each, so that neither question ends the other. */
 export interface LookerEngines {
   readonly explain: Engine;
-  readonly believe: Engine;
+  readonly nodeViews: Engine;
 }
 
 export class Looker {
@@ -28,19 +28,19 @@ export class Looker {
 
   /** The node as each part of the cluster saw it; undefined where another question came first. */
   async believe(node: string): Promise<readonly Lane[] | undefined> {
-    const reply = await this.#ask({ kind: "believe", node });
-    return reply.kind === "believed" ? reply.lanes : undefined;
+    const reply = await this.#ask({ kind: "nodeViews", node });
+    return reply.kind === "lanes" ? reply.lanes : undefined;
   }
 
   /** The command line's question that has the same answer as {@link explain}. */
   explainCommand(atSeconds: number): string {
-    return `npx seatrial explain --snapshot ${this.#folder.path} --at ${atSeconds}s`;
+    return `seatrial explain --snapshot ${this.#folder.path} --at ${atSeconds}s`;
   }
 
   #ask(
     question:
       | { readonly kind: "explain"; readonly atSeconds: number }
-      | { readonly kind: "believe"; readonly node: string },
+      | { readonly kind: "nodeViews"; readonly node: string },
   ): Promise<FinalReply> {
     return this.#engines[question.kind].ask(
       { ...question, folder: this.#folder, choice: this.#choice },
@@ -50,6 +50,6 @@ export class Looker {
 }
 
 function wrongText(reply: FinalReply): string {
-  if (reply.kind === "mistakes") return reply.lines.join("\n");
-  return reply.kind === "broken" ? `This is a mistake in Seatrial: ${reply.error}` : "";
+  if (reply.kind === "invalid") return reply.lines.join("\n");
+  return reply.kind === "internalError" ? `Internal error in Seatrial: ${reply.error}` : "";
 }

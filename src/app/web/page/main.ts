@@ -22,7 +22,7 @@ document.head.append(style);
 const script = dataOf<string>("engine");
 const engine = new Engine(script);
 /** For questions about a run that is shown. */
-const looking = { explain: new Engine(script), believe: new Engine(script) };
+const looking = { explain: new Engine(script), nodeViews: new Engine(script) };
 const shipped = dataOf<readonly TextFile[]>("scenarios");
 const main = document.querySelector("main") ?? document.body;
 const header = element("header");
@@ -46,7 +46,7 @@ let redraw = (): void => {};
 
 header.append(
   element("p", "study", `Seatrial ${document.body.dataset.version ?? ""}`),
-  element("h1", "", "What do your users notice when a node, a zone or a line is lost?"),
+  element("h1", "", "What do your users notice when a node, a zone or a network link fails?"),
 );
 const start = startSection({
   shipped,
@@ -77,7 +77,7 @@ function putStartAside(): void {
   }
   const aside = element("details", "other");
   start.replaceWith(aside);
-  aside.append(element("summary", "", "Other files, or another scenario"), start);
+  aside.append(element("summary", "", "Open other files or another scenario"), start);
 }
 
 async function open(files: readonly GivenFile[]): Promise<void> {
@@ -121,18 +121,15 @@ async function ask(request: EngineRequest, head: string) {
   working.hidden = true;
   if (reply.kind === "opened" || reply.kind === "ran") return reply;
   if (reply.kind === "stopped") said.replaceChildren(element("p", "note", "Stopped."));
-  if (reply.kind === "mistakes") tellMistakes(reply.lines);
-  if (reply.kind === "broken")
-    tellMistakes(["This is a mistake in Seatrial, not in your files:", reply.error]);
+  if (reply.kind === "invalid") tellMistakes(reply.lines);
+  if (reply.kind === "internalError")
+    tellMistakes(["This is a bug in Seatrial, not an error in your files:", reply.error]);
   return undefined;
 }
 
 function tellMistakes(lines: readonly string[]): void {
-  const box = element("div", "mistakes");
-  box.append(
-    element("h2", "", lines.length === 1 ? "This did not work" : "These did not work"),
-    listOf(lines),
-  );
+  const box = element("div", "errors");
+  box.append(element("h2", "", lines.length === 1 ? "Error" : "Errors"), listOf(lines));
   said.replaceChildren(box);
   said.scrollIntoView({ block: "nearest" });
 }
@@ -174,7 +171,7 @@ function show(now: ShownRun, { folder, choice, before, notes }: Around): void {
     onThing: (thing) => current.select(thing),
     onChange: (change) => {
       if ((change.atSeconds ?? 0) >= ran.playback.endSeconds)
-        tellMistakes(["The run ends at the moment that is shown: move the slider to an earlier one."]);
+        tellMistakes(["The selected time is the end of the run. Move the slider to an earlier time."]);
       else void run(folder, [...changes, change], choice, now);
     },
   });
@@ -184,10 +181,10 @@ function show(now: ShownRun, { folder, choice, before, notes }: Around): void {
   question.tabIndex = -1;
   if (ran.question !== "") head.append(element("p", "study", ran.name));
   head.append(question, answers(now, before));
-  if (before !== undefined) head.append(element("p", "sameness", samenessText(now, before)));
+  if (before !== undefined) head.append(element("p", "divergence", samenessText(now, before)));
   head.append(over.root);
   if (changes.length > 0) {
-    const back = pressed("Take the last change back", () => void run(folder, changes.slice(0, -1), choice));
+    const back = pressed("Undo the last change", () => void run(folder, changes.slice(0, -1), choice));
     head.append(back);
   }
   const parts = [
@@ -200,7 +197,7 @@ function show(now: ShownRun, { folder, choice, before, notes }: Around): void {
   ];
   if (notes.length > 0) {
     const left = element("details", "notes");
-    left.append(element("summary", "", `What was left out or guessed (${notes.length})`), listOf(notes));
+    left.append(element("summary", "", `Warnings and assumptions (${notes.length})`), listOf(notes));
     parts.push(left);
   }
   player = current;

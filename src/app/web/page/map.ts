@@ -2,7 +2,7 @@
 
 import { hasTrait } from "../../../base/failures/failure-kinds.js";
 import { colourOf } from "../../../report/page/colours.js";
-import { NODE, type Playback, POD, type Stage, type Thing } from "../playback.js";
+import { elementText, NODE, type Playback, POD, type Stage, type Thing } from "../playback.js";
 
 interface Box {
   readonly thing: Thing;
@@ -47,7 +47,7 @@ export class ClusterMap {
     this.#struck = playback.failures.map(({ nodes }) => new Set(nodes));
     this.canvas = document.createElement("canvas");
     const pen = this.canvas.getContext("2d");
-    if (pen === null) throw new Error("this browser draws on no canvas");
+    if (pen === null) throw new Error("this browser does not support canvas");
     this.#pen = pen;
     this.canvas.addEventListener("click", ({ offsetX, offsetY }) => {
       const thing = this.#thingAt(offsetX, offsetY);
@@ -55,7 +55,7 @@ export class ClusterMap {
     });
     this.canvas.addEventListener("pointermove", ({ offsetX, offsetY }) => {
       const thing = this.#thingAt(offsetX, offsetY);
-      this.canvas.title = thing === undefined ? "" : `${thing.kind} ${thing.name}`;
+      this.canvas.title = thing === undefined ? "" : elementText(thing, playback);
     });
   }
 
@@ -115,7 +115,7 @@ export class ClusterMap {
 
   #markSelected(): void {
     const { kind, name } = this.#selected ?? {};
-    const boxes = { centre: this.#centres, rack: this.#racks, node: this.#nodes, line: [] }[kind ?? "line"];
+    const boxes = { centre: this.#centres, rack: this.#racks, node: this.#nodes, link: [] }[kind ?? "link"];
     const box = boxes.find(({ thing }) => thing.name === name);
     if (box === undefined) return;
     this.#pen.strokeStyle = "#56b4e9";

@@ -1,4 +1,5 @@
 /** Time to look at: the map with play, pause, speed, a slider and the next event that matters; what was known when. */
+import { termFor } from "../../../base/topology-terms.js";
 import { element, legend } from "../../../report/page/colours.js";
 import { timeText } from "../../../report/page/time.js";
 import { subjectText } from "../../../report/words.js";
@@ -41,7 +42,7 @@ export class Player {
   readonly #why = element("button", "", "Why?");
   readonly #explanation = element("div");
   readonly #known: Known;
-  readonly #lines = element("div", "lines");
+  readonly #lines = element("div", "links");
   #seconds = 0;
   #frame: number | undefined;
   #lastMs: number | undefined;
@@ -69,7 +70,7 @@ export class Player {
   }
 
   has({ kind, name }: Thing): boolean {
-    if (kind === "line") return this.#lineNames.includes(name);
+    if (kind === "link") return this.#lineNames.includes(name);
     const field = kind === "node" ? "name" : kind;
     return this.#playback.nodes.some((node) => node[field] === name);
   }
@@ -78,7 +79,7 @@ export class Player {
     this.#known.choose(thing);
     this.#map.select(thing);
     for (const button of this.#lines.querySelectorAll("button"))
-      button.setAttribute("aria-pressed", String(thing.kind === "line" && button.value === thing.name));
+      button.setAttribute("aria-pressed", String(thing.kind === "link" && button.value === thing.name));
     this.#tell();
     this.#onThing(thing);
   }
@@ -107,7 +108,7 @@ export class Player {
     this.#slider.type = "range";
     this.#slider.max = String(endSeconds);
     this.#slider.step = "any";
-    this.#slider.setAttribute("aria-label", "Time of the run");
+    this.#slider.setAttribute("aria-label", "Simulated time");
     this.#slider.addEventListener("input", () => this.goTo(Number(this.#slider.value)));
     this.#slider.addEventListener("keydown", (event) => {
       const step = { ArrowLeft: -1, ArrowRight: 1, PageDown: -60, PageUp: 60 }[event.key];
@@ -131,7 +132,7 @@ export class Player {
         const button = element("button", "", name);
         button.type = "button";
         button.value = name;
-        button.addEventListener("click", () => this.select({ kind: "line", name }));
+        button.addEventListener("click", () => this.select({ kind: "link", name }));
         return button;
       }),
     );
@@ -142,15 +143,15 @@ export class Player {
     this.#map.canvas.setAttribute("role", "img");
     this.#map.canvas.setAttribute(
       "aria-label",
-      "Centres, racks and nodes with their pods. The list below has the same things to choose.",
+      `Map of the ${termFor("centre", this.#playback.terms)}s, racks and nodes with their pods. The list below offers the same choices.`,
     );
     const names = workloads.slice(0, WORKLOADS_SHOWN).map(subjectText);
     this.root.append(
-      element("h2", "", "The run"),
+      element("h2", "", "Replay"),
       element(
         "p",
         "note",
-        "Grey: struck by a failure. Red frame: the control plane takes the node for lost. Pale: a pod that does not serve.",
+        "Grey node: affected by a failure. Red border: marked NotReady. Pale pod: not Ready.",
       ),
       controls,
       legend(workloads.length > WORKLOADS_SHOWN ? [...names, "other pods"] : names),
@@ -191,7 +192,11 @@ export class Player {
     const said = element("pre", "", text);
     said.tabIndex = 0;
     this.#explanation.replaceChildren(
-      element("p", "note", `At ${timeText(seconds)}. The same from ${this.#looker.explainCommand(seconds)}`),
+      element(
+        "p",
+        "note",
+        `At ${timeText(seconds)}. On the command line: ${this.#looker.explainCommand(seconds)}`,
+      ),
       said,
     );
   }
@@ -201,7 +206,7 @@ export class Player {
     if (this.#waiting.textContent !== text) this.#waiting.textContent = text;
     this.#why.hidden = this.#stage.waiting === 0;
     for (const button of this.#lines.children)
-      if (button instanceof HTMLButtonElement) button.classList.toggle("cut", this.#isCut(button.value));
+      if (button instanceof HTMLButtonElement) button.classList.toggle("down", this.#isCut(button.value));
     this.#known.show(this.#seconds);
   }
 

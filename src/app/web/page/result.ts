@@ -23,7 +23,7 @@ const CONDITIONS_SHOWN = 6;
 export function answers(now: ShownRun, before: ShownRun | undefined): HTMLElement {
   const root = element("div", "answers");
   if (before !== undefined) {
-    const old = answerPanel(before, before.changes.length === 0 ? "As it was" : "Before");
+    const old = answerPanel(before, before.changes.length === 0 ? "Original" : "Before");
     old.classList.add("before");
     root.append(old);
   }
@@ -57,9 +57,9 @@ export function listOf(texts: readonly string[], className = ""): HTMLElement {
 /** Up to when the run is the one before it, in words. */
 export function samenessText({ ran: now }: ShownRun, { ran: before }: ShownRun): string {
   const seconds = partsAt(before.playback, now.playback);
-  if (seconds === undefined) return "The change makes no difference: both runs are the same to the end.";
-  if (seconds < 1) return "The runs differ from the start, where this change begins to count.";
-  return `Both runs are the same until ${timeText(seconds)}. What differs from there on is the change’s doing.`;
+  if (seconds === undefined) return "The change has no effect: both runs are identical.";
+  if (seconds < 1) return "The runs differ from the start, because the change applies from the start.";
+  return `Both runs are identical until ${timeText(seconds)}. Any later difference is caused by the change.`;
 }
 
 /** Pictures in a section that is drawn anew for another width. */
@@ -92,7 +92,7 @@ export function course(now: ShownRun, before: ShownRun | undefined): Pictures {
   if (others.length === 0) return { root, draw: shown.draw };
   const rest = pictured(drawSeries, { ...data, series: others });
   const more = element("details");
-  more.append(element("summary", "", `${others.length} more over time`), rest.root);
+  more.append(element("summary", "", `More charts (${others.length})`), rest.root);
   more.addEventListener("toggle", rest.draw);
   root.append(more);
   return {
@@ -128,8 +128,8 @@ export function plots(now: ShownRun, before: ShownRun | undefined): Pictures {
     return pictures.draw;
   };
   const parts = [
-    ...(data.ledgers.length > 0 ? [part("Where the time of the recovery went", drawLedgers)] : []),
-    ...(data.comparison.length > 0 ? [part("The policies side by side", drawComparison)] : []),
+    ...(data.ledgers.length > 0 ? [part("Recovery time by stage", drawLedgers)] : []),
+    ...(data.comparison.length > 0 ? [part("Policy comparison", drawComparison)] : []),
   ];
   return {
     root,
@@ -170,11 +170,14 @@ export function scenarioFile({ ran }: ShownRun): HTMLElement {
   const copy = pressed("Copy", () => {
     navigator.clipboard.writeText(text).then(
       () => said.replaceChildren("Copied."),
-      () => said.replaceChildren("The browser did not allow it: open the text below and copy it by hand."),
+      () =>
+        said.replaceChildren(
+          "The browser blocked access to the clipboard. Open the file below and copy its text.",
+        ),
     );
   });
   const isAlone = folder.files.length === 1;
-  const save = pressed(isAlone ? "Save" : "Save with its files", () => {
+  const save = pressed(isAlone ? "Save" : "Save with all files", () => {
     const [data, file]: [BlobPart, string] = isAlone
       ? [text, "scenario.yaml"]
       : [zipOf(folder.files), `${name}.zip`];
@@ -195,10 +198,10 @@ export function scenarioFile({ ran }: ShownRun): HTMLElement {
       return [`${index === 0 ? "" : ", "}${policy} `, code];
     }),
   );
-  digest.append(". The command line finds the same, in manifest.json.");
+  digest.append(". The command line writes the same digest to manifest.json.");
   root.append(
-    element("h2", "", "The scenario’s file"),
-    element("p", "note", `It repeats all of this on the command line: npx seatrial run ${folder.path}`),
+    element("h2", "", "Scenario file"),
+    element("p", "note", `To reproduce this run on the command line: seatrial run ${folder.path}`),
     row,
     shown,
     digest,

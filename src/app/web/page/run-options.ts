@@ -20,18 +20,18 @@ export function runOptions(
   const other = element("select");
   other.setAttribute("aria-label", "Compared with");
   const others = changeable.policies.filter((name) => !policies.includes(name));
-  other.append(new Option("nothing else", ""), ...others.map((name) => new Option(name)));
-  const horizon = field("Length of the run", choice.horizon);
-  const runs = field("Runs with other draws", choice.runs);
+  other.append(new Option("none", ""), ...others.map((name) => new Option(name)));
+  const horizon = field("Run duration", choice.horizon);
+  const runs = field("Replications", choice.runs);
   const row = element("div", "controls");
   row.append(
     "Policy ",
     policy,
     " compared with ",
     other,
-    " until ",
+    " duration ",
     horizon,
-    " runs ",
+    " replications ",
     runs,
     pressed("Run again", () => {
       const chosen = { horizon: horizon.value.trim(), runs: runs.value.trim() };
@@ -42,8 +42,12 @@ export function runOptions(
   );
   const root = element("section");
   root.append(
-    element("h2", "", "Run it otherwise"),
-    element("p", "note", "All runs of all policies share this machine’s cores; Stop ends them at once."),
+    element("h2", "", "Compare policies"),
+    element(
+      "p",
+      "note",
+      "Run again with other policies, another duration or more replications. The runs share this machine’s CPU cores, and Stop cancels them.",
+    ),
     row,
   );
   return root;
@@ -53,7 +57,7 @@ function field(name: string, value: string): HTMLInputElement {
   const input = element("input");
   input.type = "text";
   input.size = 8;
-  input.placeholder = "as written";
+  input.placeholder = "default";
   input.value = value;
   input.setAttribute("aria-label", name);
   return input;

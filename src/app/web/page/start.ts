@@ -27,7 +27,7 @@ export function startSection({ shipped, onFiles, onScenario, onRefused }: StartO
     element(
       "p",
       "",
-      "A folder of Kubernetes manifests, what kubectl get -o yaml shows of your cluster, or a scenario. They stay on this machine: the page sends nothing.",
+      "Use a folder of Kubernetes manifests, the output of kubectl get -o yaml, or a scenario. Your files stay on this machine: the page uploads nothing.",
     ),
   );
   const pickers = element("div", "controls");
@@ -53,7 +53,7 @@ export function startSection({ shipped, onFiles, onScenario, onRefused }: StartO
   text.setAttribute("aria-label", "YAML or JSON");
   const paste = element("details");
   paste.append(
-    element("summary", "", "Paste"),
+    element("summary", "", "Paste YAML or JSON"),
     text,
     pressed("Use this text", () => onFiles([pastedFile(text.value)])),
   );
@@ -64,7 +64,7 @@ export function startSection({ shipped, onFiles, onScenario, onRefused }: StartO
 
 function shippedChoice(shipped: readonly TextFile[], onScenario: StartOptions["onScenario"]): HTMLElement {
   const choice = element("select");
-  choice.setAttribute("aria-label", "Shipped scenario");
+  choice.setAttribute("aria-label", "Example scenario");
   for (const { path, text } of shipped) {
     const [, name] = /^([^/]+)\/scenario\.yaml$/.exec(path) ?? [];
     if (name !== undefined && /^kind: Scenario$/m.test(text))
@@ -74,9 +74,9 @@ function shippedChoice(shipped: readonly TextFile[], onScenario: StartOptions["o
   choice.value = isFirst;
   const row = element("div", "controls");
   row.append(
-    element("span", "", "Or look at one that comes with Seatrial:"),
+    element("span", "", "Or try an example scenario:"),
     choice,
-    pressed("Run it", () => onScenario({ path: choice.value, files: shipped })),
+    pressed("Run", () => onScenario({ path: choice.value, files: shipped })),
   );
   return row;
 }

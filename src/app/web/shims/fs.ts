@@ -1,7 +1,7 @@
-/** In place of node:fs: a page opens no files by their path. What it was given comes through a FileSource (kube/read/texts.ts). */
+/** In place of node:fs: the web page has no file system by their path. What it was given comes through a FileSource (kube/read/texts.ts). */
 
 function refuse(): never {
-  throw new Error("a page opens no files");
+  throw new Error("the web page has no file system");
 }
 
 export const accessSync = refuse;

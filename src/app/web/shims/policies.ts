@@ -6,6 +6,6 @@ export class PolicyFileError extends Error {
 }
 
 export function loadPolicy(file: string): Promise<PluginFactory> {
-  const message = `policy file ${file}: a policy that is a program runs on the command line only (npx seatrial run)`;
+  const message = `policy file ${file}: policies written in code work only on the command line (seatrial run)`;
   return Promise.reject(new PolicyFileError(message));
 }
