@@ -248,7 +248,7 @@ export class ApiServers implements Api {
     const poweredNodes = new Set(
       model.topology.nodes.flatMap(({ id }) => (network.isNodePowered(id) ? [id] : [])),
     );
-    const history = present(this.#history, "who goes back has a history");
+    const history = present(this.#history, "a scenario with an etcd restore keeps a history");
     observer.restoring(true);
     if (written < this.written) history.rollBack(store, written, poweredNodes, sim.now);
     observer.restoring(false);

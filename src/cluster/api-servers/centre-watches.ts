@@ -24,7 +24,7 @@ interface CentreWatch {
   /** The server to which connections are open, even if they carry no traffic at the moment, or -1. */
   open: number;
   /** The centre is failing over to another server. Its watches back off and deliver nothing until then. */
-  searching: boolean;
+  failingOver: boolean;
   /**
    * When the server's process was killed, after which connections are refused and clients keep retrying. It
    * is -1 if the server is healthy or merely unresponsive, which clients take longer to notice.
@@ -53,7 +53,7 @@ export class CentreWatches {
       server: -1,
       last: -1,
       open: -1,
-      searching: false,
+      failingOver: false,
       refusedUs: -1,
       revision: 0,
       lastDeliveryUs: Number.NEGATIVE_INFINITY,
@@ -107,7 +107,7 @@ export class CentreWatches {
     server.revision = revision;
     for (let centre = 0; centre < this.#centres.length; centre++) {
       const watch = this.#watch(centre);
-      if (watch.server === server.id && !watch.searching) this.#scheduleDelivery(centre);
+      if (watch.server === server.id && !watch.failingOver) this.#scheduleDelivery(centre);
     }
   }
 
@@ -119,7 +119,7 @@ export class CentreWatches {
     const { sim, noise, network, model } = this.#core;
     const watch = this.#watch(centre);
     const server = this.#servers[watch.server];
-    assert(server !== undefined, "changes come from a server in use");
+    assert(server !== undefined, "a centre that receives changes has a server");
     if (server.revision <= watch.revision) return;
     const delay =
       noise.us("watch", model.controlPlane.apiServers.watchUs) + network.latencyUs(server.centre, centre);
@@ -132,7 +132,7 @@ export class CentreWatches {
     const watch = this.#watch(centre);
     const server = this.#servers[watch.server];
     // A broken watch delivers nothing. The missed changes are delivered after the centre has reconnected.
-    if (server === undefined || watch.searching) return;
+    if (server === undefined || watch.failingOver) return;
     if (!this.#core.network.connected(centre, server.centre)) return;
     this.#dispatch(centre, Math.min(revision, server.revision));
   }
@@ -141,7 +141,7 @@ export class CentreWatches {
     const watch = this.#watch(centre);
     while (watch.revision < revision) {
       const change = this.#core.store.changes[watch.revision++];
-      assert(change !== undefined, "a revision names a change");
+      assert(change !== undefined, "every revision has a change");
       this.#clients.dispatch(centre, change);
     }
   }
@@ -186,8 +186,8 @@ export class CentreWatches {
     // both leaders keep their leases).
     const last = this.#servers[watch.last];
     watch.server = last !== undefined && this.#canServe(last, centre) ? last.id : -1;
-    if (watch.searching) return;
-    watch.searching = true;
+    if (watch.failingOver) return;
+    watch.failingOver = true;
     const delay = noise.us("api-failover", model.controlPlane.apiServers.failoverUs);
     sim.after(delay, sim.kinds["api-attach"], centre);
   }
@@ -203,7 +203,7 @@ export class CentreWatches {
     if (watch.server < 0) return; // The next availability change retries.
     const serverRestarted = (this.#servers[watch.server]?.startedUs ?? -1) >= watch.refusedUs;
     watch.refusedUs = -1;
-    watch.searching = false;
+    watch.failingOver = false;
     this.#clients.serverAvailable(
       centre,
       serverRestarted,
@@ -219,7 +219,7 @@ export class CentreWatches {
   #relistDelayUs(centre: number, id: number): Micros {
     const { sim, store, model, network } = this.#core;
     const server = this.#servers[id];
-    assert(server !== undefined, "somebody answers the lists");
+    assert(server !== undefined, "the server that receives the relists exists");
     const poweredNodes = model.topology.nodes.filter(
       (node) => node.centre === centre && network.isNodePowered(node.id),
     );
@@ -237,7 +237,7 @@ export class CentreWatches {
   #attach(centre: number): void {
     const watch = this.#watch(centre);
     if (watch.refusedUs >= 0) return; // Refused connections are retried without a failover delay.
-    watch.searching = false;
+    watch.failingOver = false;
     if (watch.server < 0) {
       watch.open = -1;
       watch.server = this.#serverFor(centre);

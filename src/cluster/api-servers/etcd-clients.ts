@@ -15,11 +15,11 @@ export type Resource = (typeof RESOURCES)[number];
  * `down` means that no member's process is running. `unresponsive` means that the member is paused and its
  * connections are still open.
  */
-export type EtcdState = "there" | "gone" | "silent";
+export type EtcdState = "available" | "down" | "unresponsive";
 
 export class EtcdClients {
   readonly #sample: (outage: number, resource: number, nth: number) => number;
-  #state: EtcdState = "there";
+  #state: EtcdState = "available";
   #sinceUs: Micros = 0;
   #outages = 0;
   readonly #connectedAtUs: Micros[] = RESOURCES.map(() => 0);
@@ -29,14 +29,14 @@ export class EtcdClients {
   }
 
   isConnected(resource: Resource, now: Micros): boolean {
-    return this.#state === "there" && now >= (this.#connectedAtUs[RESOURCES.indexOf(resource)] as number);
+    return this.#state === "available" && now >= (this.#connectedAtUs[RESOURCES.indexOf(resource)] as number);
   }
 
   /**
    * Resets the connections for a new process, which connects without back-off as soon as etcd is available.
    */
   restart(now: Micros): void {
-    this.#state = "there";
+    this.#state = "available";
     this.#sinceUs = now;
     this.#connectedAtUs.fill(now);
   }
@@ -49,15 +49,15 @@ export class EtcdClients {
     const before = this.#state;
     if (state === before) return [];
     this.#state = state;
-    if (before === "there") {
+    if (before === "available") {
       this.#sinceUs = now;
       this.#outages++;
     }
-    if (state !== "there") return [];
+    if (state !== "available") return [];
     const { length } = RESOURCES;
     for (let resource = 0; resource < length; resource++) {
       const sample: SampleWait = (nth) => this.#sample(this.#outages, resource, nth);
-      this.#connectedAtUs[resource] = reconnectedUs(this.#sinceUs, now, before === "silent", sample);
+      this.#connectedAtUs[resource] = reconnectedUs(this.#sinceUs, now, before === "unresponsive", sample);
     }
     return this.#connectedAtUs;
   }

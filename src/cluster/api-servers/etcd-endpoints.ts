@@ -31,15 +31,15 @@ export class EtcdEndpoints {
     server.etcd.update(state, sim.now).forEach((at, resource) => {
       if (at > sim.now) sim.schedule(at, sim.kinds["api-dial"], server.id, resource);
     });
-    return state === "there";
+    return state === "available";
   }
 
   /** Returns undefined if the server cannot detect a change, in which case it keeps its previous view. */
   #state({ member }: Server, before: number): EtcdState | undefined {
     const { etcd, model } = this.#core;
-    if (member >= 0) return etcd.memberPaused(member) ? "silent" : "there";
-    if (before >= 0 && !etcd.memberUp(before)) return "gone";
-    return model.controlPlane.etcd.members.some((_, id) => etcd.memberUp(id)) ? undefined : "gone";
+    if (member >= 0) return etcd.memberPaused(member) ? "unresponsive" : "available";
+    if (before >= 0 && !etcd.memberUp(before)) return "down";
+    return model.controlPlane.etcd.members.some((_, id) => etcd.memberUp(id)) ? undefined : "down";
   }
 
   #canKeepMember(server: Server): boolean {

@@ -100,7 +100,7 @@ export class ListQueue {
     if (rounds === 0) return { rejectedFraction: 0, delayUs: 0 };
     this.#fullUntilUs = fromUs + withinUs + rounds * RETRY_AFTER_US;
     const rejectedFraction = queuedRounds > 0 ? 1 : 1 - roundUs / workUs;
-    return { rejectedFraction: rejectedFraction, delayUs: rounds * RETRY_AFTER_US };
+    return { rejectedFraction, delayUs: rounds * RETRY_AFTER_US };
   }
 }
 

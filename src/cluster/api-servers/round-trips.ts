@@ -143,7 +143,7 @@ export class RoundTrips {
     const { operation, webhooksCalled } = request;
     if (webhooks === undefined || operation.type !== "createPod" || webhooksCalled === true) return false;
     request.webhooksCalled = true;
-    const { isRefused, afterUs } = webhooks.ask(operation.pod, server.centre);
+    const { isRefused, afterUs } = webhooks.admit(operation.pod, server.centre);
     if (isRefused) request.outcome = "forbidden";
     if (afterUs === 0) return false;
     server.activeRequests++;

@@ -83,7 +83,7 @@ export class Webhooks {
    * Calls the webhooks for a pod that an API server in `centre` is creating. Returns whether the pod is
    * rejected, and how long the server waits for unresponsive webhooks.
    */
-  ask(pod: NewPod, centre: number): WebhookAnswer {
+  admit(pod: NewPod, centre: number): WebhookAnswer {
     let mutatingUs = 0;
     let validatingUs = 0;
     let rejecting: Webhook | undefined;

@@ -73,7 +73,7 @@ export class DaemonSetNodes {
     const podsWith = (oldest: number) => this.#slots.on(this.#store.pod(oldest).onlyNode);
     return updateStep(this.#set, this.#byAge, podsWith, {
       wanted: this.#byNode.with("wanted").size,
-      limit: limit,
+      limit,
     });
   }
 

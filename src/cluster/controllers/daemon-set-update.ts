@@ -30,14 +30,14 @@ export type UpdateMark =
    * The old pod is deleted now (`deleteNow`). Or the node should not run a pod at all, and its old pod is
    * deleted once enough others are available (`misplaced`).
    */
-  | "spent"
+  | "deleteNow"
   | "misplaced"
   /**
    * The node gets a new pod next to the old one, either immediately (`surgeNow`) or as `maxSurge` allows
    * (`surgeCandidate`).
    */
-  | "urgent"
-  | "due";
+  | "surgeNow"
+  | "surgeCandidate";
 
 export interface UpdateStep {
   readonly remove: readonly PodRecord[];
@@ -66,12 +66,12 @@ export function updateMarksOf(
   if (excess) return ["down", "surging"];
   if (old === undefined) return available(updated) ? ["serving"] : ["down"];
   if (updated !== undefined) {
-    const marks: UpdateMark[] = ["down", available(updated) ? "spent" : "surging"];
+    const marks: UpdateMark[] = ["down", available(updated) ? "deleteNow" : "surging"];
     return available(old) ? [...marks, "serving"] : marks;
   }
   return available(old)
-    ? ["oldUp", "serving", run ? "due" : "misplaced"]
-    : ["oldDown", "down", run ? "urgent" : "spent"];
+    ? ["oldUp", "serving", run ? "surgeCandidate" : "misplaced"]
+    : ["oldDown", "down", run ? "surgeNow" : "deleteNow"];
 }
 
 /**
@@ -83,21 +83,21 @@ export function updateStep(
   set: DaemonSetRecord,
   nodes: Marks<UpdateMark>,
   podsOf: (id: number) => readonly PodRecord[],
-  { wanted, limit: limit }: { readonly wanted: number; readonly limit: number },
+  { wanted, limit }: { readonly wanted: number; readonly limit: number },
 ): UpdateStep {
   const count = (mark: UpdateMark): number => nodes.with(mark).size;
   /** Returns the old pods of all nodes marked `all`, and of up to `more` nodes marked `some`. */
   const oldPods = (all: UpdateMark, some: UpdateMark, more: number): PodRecord[] => {
     const first = nodes.with(all).lowest(limit);
     return [...first, ...nodes.with(some).lowest(Math.min(more, limit - first.length))].map((id) =>
-      present(pairOn(set, podsOf(id)).old, "such a node has an old pod"),
+      present(pairOn(set, podsOf(id)).old, "a node with this mark has an old pod"),
     );
   };
   const surge = resolveIntOrPercent(set.maxSurge, wanted, "up");
   if (surge > 0) {
     return {
-      remove: oldPods("spent", "misplaced", count("serving") - wanted),
-      create: oldPods("urgent", "due", surge - count("surging")).map(({ onlyNode }) => onlyNode),
+      remove: oldPods("deleteNow", "misplaced", count("serving") - wanted),
+      create: oldPods("surgeNow", "surgeCandidate", surge - count("surging")).map(({ onlyNode }) => onlyNode),
     };
   }
   // The API server rejects a DaemonSet whose maxSurge and maxUnavailable are both 0. If one gets here anyway,

@@ -100,7 +100,7 @@ export class DaemonSetController implements Controller {
       return;
     }
     const { now } = this.#core.sim;
-    const nodes = present(this.#nodes[id], "who syncs has started");
+    const nodes = present(this.#nodes[id], "the controller has started before it syncs");
     const { missing, surplus } = nodes.manage(now, BURST_REPLICAS);
     this.#loop.createPods(
       id,
@@ -128,7 +128,7 @@ export class DaemonSetController implements Controller {
   }
 
   #slotsOf({ id }: DaemonSetRecord): PodSlots {
-    return present(this.#slots[id], "each set's pods are followed");
+    return present(this.#slots[id], "every DaemonSet has pod slots");
   }
 
   #eligibility(set: DaemonSetRecord, node: number): DaemonEligibility {

@@ -26,7 +26,7 @@ type Mark =
   | "missing"
   | "present"
   /** The ordinal has a pod that is not terminating. */
-  | "staying"
+  | "notTerminating"
   /** The non-terminating pod has succeeded or failed. */
   | "ended"
   /** The non-terminating pod has another revision than the StatefulSet. */
@@ -70,7 +70,7 @@ export class StatefulSetOrdinals {
     const pod = this.#slots.on(ordinal).at(-1);
     if (pod === undefined) return ["missing", "down"];
     if (isTerminating(pod)) return ["present", "unhealthy", "down"];
-    const marks: Mark[] = ["present", "staying"];
+    const marks: Mark[] = ["present", "notTerminating"];
     if (isTerminal(pod)) marks.push("ended");
     if (pod.revision !== this.#set.revision) marks.push("old");
     if (pod.phase !== "Running" || !pod.ready) marks.push("unhealthy", "down");
@@ -88,7 +88,7 @@ export class StatefulSetOrdinals {
     if (ordinals.length > 0) return { kind: "create", ordinals };
     return (
       this.#deletion(this.#marks.with("ended").lowest(ALL, replicas)) ??
-      this.#deletion(this.#marks.with("staying").highest(ALL, replicas))
+      this.#deletion(this.#marks.with("notTerminating").highest(ALL, replicas))
     );
   }
 
@@ -106,7 +106,7 @@ export class StatefulSetOrdinals {
     const marks = this.#marks;
     const [highest] = marks.with("present").highest(1, replicas);
     if (highest === undefined) return undefined;
-    if (!marks.has(highest, "staying")) return WAIT;
+    if (!marks.has(highest, "notTerminating")) return WAIT;
     // The controller waits for an unavailable pod, unless it is the first unhealthy one.
     const firstUnhealthy =
       marks.has(highest, "unhealthy") && marks.with("unhealthy").highest(1, replicas, highest).length === 0;
@@ -142,7 +142,7 @@ export class StatefulSetOrdinals {
   /** Returns the action that deletes the ordinals' pods, or undefined if there are none. */
   #deletion(ordinals: readonly number[]): Action | undefined {
     const pods = ordinals.map((ordinal) =>
-      present(this.#slots.on(ordinal).at(-1), "what is deleted is there"),
+      present(this.#slots.on(ordinal).at(-1), "an ordinal to delete has a pod"),
     );
     return pods.length > 0 ? { kind: "delete", pods } : undefined;
   }

@@ -60,7 +60,9 @@ export class StatefulSetController implements Controller {
 
   #sync(id: number, done: (ok: boolean) => void): void {
     const set = this.#core.store.statefulSet(id);
-    const action = present(this.#ordinals[id], "each set has its ordinals").nextAction(this.#core.sim.now);
+    const action = present(this.#ordinals[id], "every StatefulSet has ordinals").nextAction(
+      this.#core.sim.now,
+    );
     const finish = (ok: boolean): void => (ok ? this.#writeStatus(set, done) : done(false));
     switch (action.kind) {
       case "create": {
@@ -83,7 +85,7 @@ export class StatefulSetController implements Controller {
   }
 
   #writeStatus(set: StatefulSetRecord, done: (ok: boolean) => void): void {
-    const slots = present(this.#slots[set.id], "each set's pods are followed");
+    const slots = present(this.#slots[set.id], "every StatefulSet has pod slots");
     const { ready } = slots;
     const updated = slots.nonTerminatingOfRevision(set.revision);
     let { currentRevision } = set.status;

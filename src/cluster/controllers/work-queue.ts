@@ -164,7 +164,7 @@ export class WorkQueue {
   /** Starts the sync of a key on a free worker. */
   #take(key: number): void {
     const state = this.#state(key);
-    assert(state.dirty && !state.processing, "a key is worked on once at a time, and only when it was added");
+    assert(state.dirty && !state.processing, "a key is synced only if it is dirty and idle");
     state.dirty = false;
     state.processing = true;
     this.#busy++;
@@ -183,7 +183,7 @@ export class WorkQueue {
   }
 
   #done(key: number, state: KeyState, ok: boolean): void {
-    assert(state.processing, "a sync ends once");
+    assert(state.processing, "a sync calls done only once");
     state.processing = false;
     this.#busy--;
     if (ok) state.failures = 0;

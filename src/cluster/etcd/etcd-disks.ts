@@ -44,7 +44,7 @@ export class SlowDisks {
   undoSlow(member: number, factor: number): void {
     const memberFactors = this.#factorsOf(member);
     const index = memberFactors.indexOf(factor);
-    assert(index >= 0, "a disk recovers from what made it slow");
+    assert(index >= 0, "only an active slowdown is undone");
     memberFactors.splice(index, 1);
     this.#updateFsync(member);
   }
@@ -99,6 +99,6 @@ export class SlowDisks {
   }
 
   #factorsOf(member: number): number[] {
-    return present(this.#factors[member], "a member of etcd");
+    return present(this.#factors[member], "the etcd member exists");
   }
 }

@@ -155,7 +155,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   }
 
   memberCentre(member: number): number {
-    return present(this.#core.model.controlPlane.etcd.members[member], "a member of etcd").centre;
+    return present(this.#core.model.controlPlane.etcd.members[member], "the etcd member exists").centre;
   }
 
   leader(): number {
@@ -411,7 +411,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     for (const { number: from } of members) {
       const centre = this.memberCentre(from);
       for (const { number: to } of members) {
-        const link = present(this.#links[from * members.length + to], "a line between two members");
+        const link = present(this.#links[from * members.length + to], "every two members have a link");
         const [a, b] = [centre, this.memberCentre(to)];
         const isCut = this.#network.isCut(a, b);
         if (isCut && !link.isCut) this.#tcp.partition(from, to);

@@ -32,9 +32,12 @@ export class AutoscalingInvariants {
       const isWithin = to >= minReplicas && to <= maxReplicas;
       assert(
         isWithin,
-        `${target.workload} is scaled to ${minReplicas} to ${maxReplicas} replicas, not ${to}`,
+        `${target.workload} is scaled to ${to} replicas, outside ${minReplicas} to ${maxReplicas}`,
       );
-      assert(from > 0 || scaledToZero.has(scaled), `${target.workload}: 0 replicas stay 0`);
+      assert(
+        from > 0 || scaledToZero.has(scaled),
+        `${target.workload} is scaled up from 0 replicas that its autoscaler did not set`,
+      );
       if (to === 0) scaledToZero.add(scaled);
       else scaledToZero.delete(scaled);
     });
@@ -43,16 +46,13 @@ export class AutoscalingInvariants {
   check(): void {
     for (const { model, size } of this.#cluster.nodeGroups?.groups ?? []) {
       const isWithin = size >= model.minSize && size <= model.maxSize;
-      assert(isWithin, `pool ${model.name} has ${model.minSize} to ${model.maxSize} nodes, not ${size}`);
+      assert(isWithin, `pool ${model.name} has ${size} nodes, outside ${model.minSize} to ${model.maxSize}`);
     }
     for (const { name, attempts } of this.#cluster.load?.services ?? []) {
       const { arrived, answered, failed } = attempts.totals;
       const lost = arrived - answered - failed - attempts.waiting;
       const isBalanced = Math.abs(lost) <= ROUNDING * Math.max(1, arrived);
-      assert(
-        isBalanced,
-        `${name}: each request is answered, given up or waits; ${lost} of ${arrived} are lost`,
-      );
+      assert(isBalanced, `${name}: ${lost} of ${arrived} requests are neither answered, failed nor waiting`);
     }
   }
 }

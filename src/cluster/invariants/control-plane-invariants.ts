@@ -80,7 +80,7 @@ export class ControlPlaneInvariants {
     if (this.#quorumLostUs !== undefined) this.checkQuorum();
     assert(
       this.#quorumLostUs === undefined || now() - this.#quorumLostUs <= IN_FLIGHT_US,
-      `nothing is written while etcd has no majority (${change.type})`,
+      `a write is applied while etcd has no quorum (${change.type})`,
     );
     if (change.type === "nodeTaints") this.#checkEvictionRate(change.node);
   }
@@ -123,13 +123,13 @@ export class ControlPlaneInvariants {
     const { parts, now, model } = this.#cluster;
     if (parts === undefined || model.controlPlane.mode === "ideal") return;
     const order = this.#order.get(change) ?? 0;
-    assert(order > 0, "a watcher hears what the store has done, and no more");
+    assert(order > 0, "a watcher receives a change that the store never made");
     assert(
       order > (this.#delivered.get(centre) ?? 0),
-      `centre ${centre} hears changes in order, once (${now()})`,
+      `centre ${centre} receives a change twice or out of order (${now()})`,
     );
     this.#delivered.set(centre, order);
-    assert(parts.network.isCentrePowered(centre), `centre ${centre} hears nothing without power`);
+    assert(parts.network.isCentrePowered(centre), `centre ${centre} receives a change while it has no power`);
   }
 
   /**
@@ -151,7 +151,7 @@ export class ControlPlaneInvariants {
       this.#noneReadyUs === undefined ||
         now() - this.#noneReadyUs <= DETECTION_US ||
         hasRecentlyResumedProcess(this.#cluster),
-      "no node is given up while none at all is Ready",
+      "a node gets a NoExecute taint while no node is Ready",
     );
     const centre = model.topology.nodes[node]?.centre ?? -1;
     const { nodeEvictionRate } = model.controlPlane.controllerManager;
@@ -164,7 +164,7 @@ export class ControlPlaneInvariants {
       (stalledUs / SECOND) * nodeEvictionRate + (hasRecentlyResumedProcess(this.#cluster) ? 1 : 0);
     assert(
       left >= -TOKEN_TOLERANCE - allowance,
-      `nodes of centre ${centre} are given up one after the other`,
+      `nodes of centre ${centre} are tainted faster than the eviction rate`,
     );
     this.#tokens.set(centre, { left, atUs: now() });
   }

@@ -104,14 +104,14 @@ export class Invariants {
       const name = this.#cluster.model.topology.nodes[node]?.name;
       assert(
         this.#cluster.now() - sinceUs <= SWAP_MAX_US,
-        `${name}: NoExecute not-ready and unreachable exclude each other`,
+        `${name}: the not-ready and unreachable NoExecute taints must exclude each other`,
       );
     }
   }
 
   #onChange(change: ApiChange): void {
     const { store } = this.#cluster;
-    assert(store.revision === this.#revision + 1, "revisions grow by one, change by change");
+    assert(store.revision === this.#revision + 1, "each change must increase the revision by one");
     this.#revision = store.revision;
     this.#controlPlane.onChange(change);
     this.#pods.onChange(change);
@@ -132,7 +132,7 @@ export class Invariants {
         for (const id of change.pods) {
           assert(
             store.pod(id).services.includes(change.service) && store.pod(id).readyUs >= 0,
-            `endpoint ${store.pod(id).name} is a pod of its service that was Ready once`,
+            `endpoint ${store.pod(id).name} must be a pod of its Service and have been Ready`,
           );
         }
         break;
@@ -142,19 +142,25 @@ export class Invariants {
   }
 
   #podBound(pod: PodRecord): void {
-    assert(!this.#boundTo.has(pod.id), `${pod.name}: spec.nodeName is set at most once`);
+    assert(!this.#boundTo.has(pod.id), `${pod.name}: spec.nodeName must be set at most once`);
     this.#boundTo.set(pod.id, pod.node);
     // The scheduler may not have seen recent bindings. The kubelet rejects pods that overcommit a node for
     // that reason (node-admission.ts).
     const bound = this.#cluster.now() - STALE_US;
     this.#checkCapacity(pod.node, (other) => other === pod || other.boundUs <= bound);
-    assert(pod.onlyNode < 0 || pod.onlyNode === pod.node, `${pod.name} is bound to the node it is made for`);
+    assert(
+      pod.onlyNode < 0 || pod.onlyNode === pod.node,
+      `${pod.name} must be bound to the node it is pinned to`,
+    );
     this.#dirtyNodes.add(pod.node);
   }
 
   #podStatus(pod: PodRecord): void {
     const before = this.#terminal.get(pod.id);
-    assert(before === undefined || before === pod.phase, `${pod.name}: phase ${before} is for good`);
+    assert(
+      before === undefined || before === pod.phase,
+      `${pod.name}: the terminal phase ${before} must not change`,
+    );
     if (pod.phase === "Succeeded" || pod.phase === "Failed") this.#terminal.set(pod.id, pod.phase);
     assert(!(pod.ready && pod.node < 0), `${pod.name} is Ready without a node`);
     if (pod.node >= 0) this.#dirtyNodes.add(pod.node);
@@ -170,7 +176,7 @@ export class Invariants {
     for (const other of this.#cluster.store.statefulSet(pod.owner.id).pods) {
       if (other.ordinal === pod.ordinal) objects++;
     }
-    assert(objects === 1, `${pod.name}: a StatefulSet has one object an ordinal`);
+    assert(objects === 1, `${pod.name}: a StatefulSet must have one pod per ordinal`);
   }
 
   /** Checks that the running pods fit on the node, and tracks whether it has both NoExecute taints. */
@@ -202,7 +208,10 @@ export class Invariants {
     sums.set("pods", pods);
     for (const [name, sum] of sums) {
       const limit = machine.allocatable[name] ?? 0n;
-      assert(sum <= limit, `${machine.name}: ${name} requested ${sum} ≤ allocatable ${limit} (nano-units)`);
+      assert(
+        sum <= limit,
+        `${machine.name}: ${name} requested ${sum} exceeds allocatable ${limit} (nano-units)`,
+      );
     }
   }
 
@@ -218,7 +227,7 @@ export class Invariants {
 
   #checkLeaders(): void {
     for (const election of this.#cluster.elections) {
-      assert(election.leaders().length <= 1, "at most one active leader a lease");
+      assert(election.leaders().length <= 1, "a lease must have at most one active leader");
     }
   }
 

@@ -95,7 +95,7 @@ export class PodInvariants {
     const { store } = this.#cluster;
     switch (change.type) {
       case "podAdded":
-        assert(!this.#ids.has(change.pod.id), `${change.pod.name}: an identity is used once`);
+        assert(!this.#ids.has(change.pod.id), `${change.pod.name}: a pod id must be used only once`);
         this.#ids.add(change.pod.id);
         this.#checkDeployment(change.pod);
         break;
@@ -136,7 +136,7 @@ export class PodInvariants {
       else
         assert(
           now() - sinceUs <= SURPLUS_US,
-          `${this.#cluster.store.deployment(id).workload} keeps more pods than its size and surge`,
+          `${this.#cluster.store.deployment(id).workload} keeps more pods than replicas plus maxSurge`,
         );
     }
     if (parts === undefined) return;
@@ -185,7 +185,7 @@ export class PodInvariants {
       );
       assert(
         clash === undefined,
-        `${pod.name} and ${other.name} have host port ${clash?.hostPort} of ${node}`,
+        `${pod.name} and ${other.name} both use host port ${clash?.hostPort} on ${node}`,
       );
     }
   }
@@ -211,7 +211,7 @@ export class PodInvariants {
   #checkStatus(pod: PodRecord): void {
     const now = this.#cluster.now();
     const before = this.#restarts.get(pod.id);
-    assert(pod.restarts >= (before?.restarts ?? 0), `${pod.name}: restarts are not taken back`);
+    assert(pod.restarts >= (before?.restarts ?? 0), `${pod.name}: the restart count must not decrease`);
     if (pod.restarts > (before?.restarts ?? 0)) {
       // The back-off resets after a container has run for 10 minutes, so only later restarts count.
       const isNew = before !== undefined && now - before.reportedUs >= BACKOFF_RESET_US - REPORT_US;
@@ -222,14 +222,14 @@ export class PodInvariants {
       const minimumUs = this.#lostPower.has(pod.node) ? 0 : minimumBackoffUs(pod.restarts - from);
       assert(
         before === undefined || now - sinceUs >= minimumUs - REPORT_US,
-        `${pod.name}: restart ${pod.restarts} keeps to the back-off`,
+        `${pod.name}: restart ${pod.restarts} comes before its back-off has ended`,
       );
       this.#restarts.set(pod.id, { restarts: pod.restarts, reportedUs: now, from, sinceUs });
     }
     const offSinceUs = this.#offSinceUs.get(pod.node);
     if (pod.ready && pod.readyChangedUs === now) {
       const wasConnected = offSinceUs === undefined || now - offSinceUs <= REPORT_US;
-      assert(wasConnected, `${pod.name} is called Ready by a node that reaches nobody`);
+      assert(wasConnected, `${pod.name} is reported Ready by a node that is off the network`);
       this.#checkExclusive(pod);
     }
     if (pod.owner.kind === "Job") this.#checkJob(pod.owner.id);
@@ -264,7 +264,7 @@ export class PodInvariants {
     const { succeeded, failed, workload } = this.#cluster.store.job(id);
     const before = this.#jobs.get(id) ?? { succeeded: 0, failed: 0 };
     const grows = succeeded >= before.succeeded && failed >= before.failed;
-    assert(grows, `${workload}: what a Job has counted stays counted`);
+    assert(grows, `${workload}: a Job's counts must not decrease`);
     this.#jobs.set(id, { succeeded, failed });
   }
 
@@ -290,7 +290,7 @@ export class PodInvariants {
     if (taints.length === 0 || hasRecentlyResumedProcess(this.#cluster)) return;
     assert(
       now >= Math.min(...dueUs) - UNOBSERVED_US,
-      `${pod.name} is evicted before its toleration has run out`,
+      `${pod.name} is evicted before its toleration has expired`,
     );
   }
 
@@ -313,7 +313,10 @@ export class PodInvariants {
       const healthy = [...store.livePods].filter(
         (pod) => pod.namespace === namespace && matches(pod.template.labels) && pod.ready && isActive(pod),
       ).length;
-      assert(healthy >= floor, `${evicted.name} is evicted though ${name} wants ${floor} and has ${healthy}`);
+      assert(
+        healthy >= floor,
+        `${evicted.name} is evicted although ${name} requires ${floor} healthy pods and has ${healthy}`,
+      );
     }
   }
 
@@ -326,10 +329,7 @@ export class PodInvariants {
     if (parts === undefined || pod.node < 0 || pod.gracePeriodUs === 0) return;
     const isOut = store.node(pod.node).taints.some(({ key }) => key === TAINT_OUT_OF_SERVICE);
     const runs = parts.kubelets.isServing(pod) && parts.network.isNodePowered(pod.node);
-    assert(
-      !runs || isOut || !store.node(pod.node).exists,
-      `${pod.name} is taken off while its containers run`,
-    );
+    assert(!runs || isOut || !store.node(pod.node).exists, `${pod.name} is removed while its containers run`);
   }
 
   /**
@@ -344,7 +344,7 @@ export class PodInvariants {
     );
     assert(
       this.#cluster.now() - Math.max(atUs, pod.endedUs) <= STALE_US + this.#longestPartitionUs,
-      `endpoint ${pod.name} has not been Ready for long`,
+      `endpoint ${pod.name} is still listed long after it stopped being Ready`,
     );
   }
 }

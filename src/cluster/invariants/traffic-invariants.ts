@@ -27,17 +27,20 @@ export class TrafficInvariants {
       for (const { centre, fraction } of traffic.entriesOf(id)) {
         assert(
           fraction >= 0 && network.isCentrePowered(centre),
-          `users of ${name} enter where there is power`,
+          `users of ${name} must enter through a powered centre`,
         );
         sum += fraction;
         servedByStandby ||= fraction > 0 && standby.includes(centre);
       }
-      assert(sum <= 1 + TOLERANCE, `users of ${name} enter once`);
+      assert(sum <= 1 + TOLERANCE, `the entry fractions of users of ${name} add up to more than 1`);
     }
     for (const service of traffic.services) {
-      const share = traffic.successRate(service);
-      assert(share >= 0 && share <= 1 + TOLERANCE, `${share} of the requests are answered`);
-      assert(share === 0 || servedByStandby || this.#isServed(service), "who answers requests serves");
+      const rate = traffic.successRate(service);
+      assert(rate >= 0 && rate <= 1 + TOLERANCE, `the success rate ${rate} is outside 0 to 1`);
+      assert(
+        rate === 0 || servedByStandby || this.#isServed(service),
+        "requests succeed although no pod is serving",
+      );
     }
   }
 

@@ -16,7 +16,7 @@ export interface ContainerStart {
   readonly admittedUs: Micros;
   readonly startedUs: Micros;
   /** When the kubelet observes that the container is running. */
-  readonly seenUs: Micros;
+  readonly observedUs: Micros;
   /** When the application starts to respond. */
   readonly listeningUs: Micros;
 }
@@ -36,7 +36,7 @@ export interface ProbeOutcome {
  * one of them is.
  */
 export function podProbeOutcome(containers: readonly Container[], start: ContainerStart): ProbeOutcome {
-  let readyUs = start.seenUs;
+  let readyUs = start.observedUs;
   let killedUs = Number.POSITIVE_INFINITY;
   for (const container of containers) {
     const outcome = containerProbeOutcome(container, start);
@@ -70,8 +70,9 @@ export function startupProbeOutcome(
   { startupProbe }: Container,
   start: ContainerStart,
 ): { readonly startupDoneUs: Micros; readonly killedUs: Micros } {
-  if (startupProbe === undefined) return { startupDoneUs: start.seenUs, killedUs: Number.POSITIVE_INFINITY };
-  const { succeededUs, killedUs } = firstSuccessOrKill(startupProbe, start, start.seenUs);
+  if (startupProbe === undefined)
+    return { startupDoneUs: start.observedUs, killedUs: Number.POSITIVE_INFINITY };
+  const { succeededUs, killedUs } = firstSuccessOrKill(startupProbe, start, start.observedUs);
   return { startupDoneUs: succeededUs, killedUs };
 }
 

@@ -38,7 +38,7 @@ export function initStep(
     return { endUs: startedUs + sample("duration", duration) + relistDelayUs, failed: false, readyUs: 0 };
   }
   const listeningUs = startedUs + sample("readiness", start.readinessUs);
-  const times = { admittedUs, startedUs, seenUs: startedUs + relistDelayUs, listeningUs };
+  const times = { admittedUs, startedUs, observedUs: startedUs + relistDelayUs, listeningUs };
   const { startupDoneUs, killedUs } = startupProbeOutcome(container, times);
   const failed = killedUs < startupDoneUs;
   const { readyUs } = containerProbeOutcome(container, times);

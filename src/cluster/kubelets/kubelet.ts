@@ -20,7 +20,7 @@ const REGISTER_RETRY_US: Micros = 7 * SECOND;
 /** The assumed time from the last container's exit until the machine is off. */
 const SHUTDOWN_US: Micros = 2 * SECOND;
 
-interface NodeAgent {
+interface KubeletState {
   /** The kubelet is running. */
   up: boolean;
   /** The kubelet has not listed its pods since it started or reconnected. */
@@ -36,27 +36,27 @@ interface NodeAgent {
    * disconnect it only from the API servers. Both persist across a power cycle.
    */
   isolated: boolean;
-  apiCuts: number;
+  apiOutages: number;
   /**
    * The kubelet started while no API server accepted new connections. This counts as one of the `apiOutages`.
    */
-  shutOut: boolean;
+  lockedOut: boolean;
   /** The number of active failures that make the kubelet report NotReady. */
-  complaints: number;
+  notReadyCauses: number;
   /** During a graceful shutdown, the step that runs when the pods being stopped have terminated. */
   shutdown: (() => void) | undefined;
   /**
    * When the cloud provider delivered the machine, which overrides the topology's `joinsAtUs`. Infinity if
    * the machine was released.
    */
-  delivered: Micros | undefined;
+  deliveredUs: Micros | undefined;
 }
 
 export class Kubelets {
   readonly #core: ClusterCore;
   readonly #leases: NodeLeases;
   readonly #workers: PodWorkers;
-  readonly #nodes: NodeAgent[];
+  readonly #nodes: KubeletState[];
   /** The centre of each node, in a flat array because it is read for every pod change in every centre. */
   readonly #centres: Int32Array;
 
@@ -75,11 +75,11 @@ export class Kubelets {
       statusDue: false,
       client: undefined,
       isolated: false,
-      apiCuts: 0,
-      shutOut: false,
-      complaints: 0,
+      apiOutages: 0,
+      lockedOut: false,
+      notReadyCauses: 0,
       shutdown: undefined,
-      delivered: undefined,
+      deliveredUs: undefined,
     }));
     this.handlers = {
       ...this.#workers.handlers,
@@ -109,7 +109,7 @@ export class Kubelets {
     for (const { id, joinsAtUs } of model.topology.nodes) {
       if (joinsAtUs === undefined) continue;
       // Without the node lifecycle controller, the new Node's not-ready taint would never be removed.
-      assert(model.controlPlane.mode === "full", "nodes join a full control plane");
+      assert(model.controlPlane.mode === "full", "nodes can join only in the full control-plane mode");
       const kubelet = this.#node(id);
       kubelet.up = false;
       this.#leases.stop(id);
@@ -189,7 +189,7 @@ export class Kubelets {
     const kubelet = this.#node(node);
     const u = streams.counted("kubelet/boot").uniform(node, kubelet.boots++);
     const boot = Math.max(0, Math.round(quantile(model.kubelet.bootUs, u)));
-    const joinsAtUs = kubelet.delivered ?? model.topology.nodes[node]?.joinsAtUs ?? 0;
+    const joinsAtUs = kubelet.deliveredUs ?? model.topology.nodes[node]?.joinsAtUs ?? 0;
     const at = Math.max(sim.now + boot, joinsAtUs);
     kubelet.generation++;
     if (Number.isFinite(at)) sim.schedule(at, sim.kinds["kubelet-boot"], node, kubelet.generation);
@@ -199,14 +199,14 @@ export class Kubelets {
   deliver(node: number): void {
     const { sim } = this.#core;
     const kubelet = this.#node(node);
-    kubelet.delivered = sim.now;
+    kubelet.deliveredUs = sim.now;
     sim.after(0, sim.kinds["kubelet-boot"], node, ++kubelet.generation);
   }
 
   /** Releases the machine to the cloud provider. It stays off until it is delivered again. */
   withdraw(node: number): void {
     this.powerOff(node);
-    this.#node(node).delivered = Number.POSITIVE_INFINITY;
+    this.#node(node).deliveredUs = Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -237,14 +237,14 @@ export class Kubelets {
    * Disconnects the kubelet from the API servers. The rest of the node's network and its pods keep working.
    */
   disconnectFromApi(node: number): void {
-    this.#node(node).apiCuts++;
+    this.#node(node).apiOutages++;
     this.#leases.setOnNetwork(node, false);
   }
 
   reconnectToApi(node: number): void {
     const kubelet = this.#node(node);
-    assert(kubelet.apiCuts > 0, "a kubelet finds the API again that it had lost");
-    kubelet.apiCuts--;
+    assert(kubelet.apiOutages > 0, "only a disconnected kubelet reconnects to the API");
+    kubelet.apiOutages--;
     this.#rejoin(node);
   }
 
@@ -254,14 +254,14 @@ export class Kubelets {
    */
   setHealthy(node: number, isHealthy: boolean): void {
     const kubelet = this.#node(node);
-    kubelet.complaints += isHealthy ? -1 : 1;
-    assert(kubelet.complaints >= 0, "a node that is well again had been unwell");
-    if (kubelet.up && kubelet.complaints === (isHealthy ? 0 : 1)) this.#postStatus(node);
+    kubelet.notReadyCauses += isHealthy ? -1 : 1;
+    assert(kubelet.notReadyCauses >= 0, "only an unhealthy node becomes healthy");
+    if (kubelet.up && kubelet.notReadyCauses === (isHealthy ? 0 : 1)) this.#postStatus(node);
   }
 
   #isReady(node: number): boolean {
-    const { shutdown, complaints } = this.#node(node);
-    return shutdown === undefined && complaints === 0 && this.addresses.hasRange(node);
+    const { shutdown, notReadyCauses } = this.#node(node);
+    return shutdown === undefined && notReadyCauses === 0 && this.addresses.hasRange(node);
   }
 
   /** Returns whether the kubelet's process is running. */
@@ -270,7 +270,7 @@ export class Kubelets {
   }
 
   reachesApi(node: number): boolean {
-    return this.#node(node).apiCuts === 0 && this.#core.network.nodeOnNetwork(node);
+    return this.#node(node).apiOutages === 0 && this.#core.network.nodeOnNetwork(node);
   }
 
   /** Takes the node off the network. Its pods keep running. */
@@ -290,7 +290,7 @@ export class Kubelets {
 
   #rejoin(node: number): void {
     const kubelet = this.#node(node);
-    if (kubelet.isolated || kubelet.apiCuts > 0) return;
+    if (kubelet.isolated || kubelet.apiOutages > 0) return;
     this.#leases.setOnNetwork(node, true);
     if (!kubelet.up) return;
     kubelet.listing = true;
@@ -361,13 +361,13 @@ export class Kubelets {
     const { api, model } = this.#core;
     const kubelet = this.#node(node);
     const centre = model.topology.nodes[node]?.centre ?? -1;
-    const shutOut = api.attached(centre) >= 0 && !api.acceptsConnections(centre);
-    if (shutOut === kubelet.shutOut) return;
-    kubelet.shutOut = shutOut;
+    const lockedOut = api.attached(centre) >= 0 && !api.acceptsConnections(centre);
+    if (lockedOut === kubelet.lockedOut) return;
+    kubelet.lockedOut = lockedOut;
     const of = `node/${model.topology.nodes[node]?.name}`;
     const fact = { of, condition: "shutOut", cause: null, amount: 1, unit: "nodes", detail: "" } as const;
-    this.#core.observer.condition(`shut-out/${node}`, shutOut ? fact : undefined);
-    if (shutOut) this.disconnectFromApi(node);
+    this.#core.observer.condition(`shut-out/${node}`, lockedOut ? fact : undefined);
+    if (lockedOut) this.disconnectFromApi(node);
     else this.reconnectToApi(node);
   }
 
@@ -396,7 +396,7 @@ export class Kubelets {
 
   #listWaiting(): void {
     this.#nodes.forEach((kubelet, node) => {
-      if (kubelet.shutOut) this.#connect(node);
+      if (kubelet.lockedOut) this.#connect(node);
       if (kubelet.listing) this.#list(node);
     });
   }
@@ -460,7 +460,7 @@ export class Kubelets {
     return kubelet.client;
   }
 
-  #node(node: number): NodeAgent {
-    return this.#nodes[node] as NodeAgent;
+  #node(node: number): KubeletState {
+    return this.#nodes[node] as KubeletState;
   }
 }

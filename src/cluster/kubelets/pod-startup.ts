@@ -56,9 +56,9 @@ export class PodStartup {
    */
   #createSandbox(worker: PodWorker): void {
     if (!this.#deps.addresses.allocate(worker.pod)) {
-      worker.stage = "unaddressed";
-      const draw = this.#core.noise.uniform("kubelet/no-address");
-      this.#workers.setTimer(worker, "kubelet-stage", this.#deps.addresses.retryUs(draw));
+      worker.stage = "awaitingAddress";
+      const random = this.#core.noise.uniform("kubelet/no-address");
+      this.#workers.setTimer(worker, "kubelet-stage", this.#deps.addresses.retryUs(random));
       return;
     }
     const { sandboxUs, imagePullUs, containerUs } = this.#core.model.kubelet.start;
@@ -85,7 +85,7 @@ export class PodStartup {
         this.run(worker);
         this.#startProbes(worker);
         return;
-      case "unaddressed":
+      case "awaitingAddress":
         this.#createSandbox(worker);
         return;
       case "running":
@@ -140,14 +140,14 @@ export class PodStartup {
     if (worker.startFails) worker.status.restarts++;
     const { name } = container;
     const { restarts } = worker.status;
-    const lasts = initContainers?.get(`${workload}/${name}`) ?? start.initContainerUs;
-    const draw = (part: string, variate: Variate): Micros =>
+    const duration = initContainers?.get(`${workload}/${name}`) ?? start.initContainerUs;
+    const sample = (part: string, variate: Variate): Micros =>
       this.#workers.sampleUs(worker, `init/${name}/${restarts}/${part}`, variate);
-    const step = initStep(container, worker.admittedUs, sim.now, lasts, start, draw);
+    const step = initStep(container, worker.admittedUs, sim.now, duration, start, sample);
     let remainingUs = step.endUs - sim.now;
     worker.startFails = step.failed;
     if (step.failed) {
-      remainingUs += draw("termination", model.kubelet.terminationUs) + backOff(worker);
+      remainingUs += sample("termination", model.kubelet.terminationUs) + backOff(worker);
     } else {
       worker.initialised++;
       worker.sidecarsReadyUs = Math.max(worker.sidecarsReadyUs, step.readyUs);
@@ -171,8 +171,8 @@ export class PodStartup {
     const { pod, admittedUs, startedUs } = worker;
     const { relistUs, readinessUs } = this.#core.model.kubelet.start;
     const listeningUs = startedUs + this.#workers.sampleUs(worker, "readiness", readinessUs);
-    const seenUs = startedUs + this.#workers.sampleUs(worker, "relist", relistUs);
-    const start = { admittedUs, startedUs, seenUs, listeningUs };
+    const observedUs = startedUs + this.#workers.sampleUs(worker, "relist", relistUs);
+    const start = { admittedUs, startedUs, observedUs, listeningUs };
     const verdict = podProbeOutcome(pod.template.spec.containers, start);
     worker.probes = {
       readyUs: Math.max(verdict.readyUs, worker.sidecarsReadyUs),
@@ -181,7 +181,7 @@ export class PodStartup {
     // A pod without a Service receives no requests, so it needs no event for this.
     if (pod.services.length === 0) worker.listening = true;
     else this.#workers.setTimer(worker, "pod-listening", listeningUs - startedUs);
-    this.#workers.setTimer(worker, "kubelet-stage", seenUs - startedUs);
+    this.#workers.setTimer(worker, "kubelet-stage", observedUs - startedUs);
     if (Number.isFinite(pod.durationUs)) this.#workers.setTimer(worker, "pod-completed", pod.durationUs);
   }
 

@@ -55,7 +55,7 @@ export class PodTermination {
       if (totalUs === 0) this.end(worker, phase);
       else {
         // The sidecars are stopped next. The pod ends when they have exited.
-        worker.stage = "closing";
+        worker.stage = "stoppingSidecars";
         worker.outcome = phase;
         worker.status.phase = "Running";
         this.#workers.setTimer(worker, "kubelet-terminated", totalUs);
@@ -75,7 +75,7 @@ export class PodTermination {
 
   /** Starts the pod's graceful termination and returns how long it takes. */
   terminate(worker: PodWorker, limitUs = Number.POSITIVE_INFINITY): Micros {
-    if (worker.stage === "ending" || worker.stage === "closing") return 0;
+    if (worker.stage === "terminating" || worker.stage === "stoppingSidecars") return 0;
     if (worker.stage === "ended") {
       worker.status.canBeDeleted = true;
       this.#deps.statuses.write(worker.status);
@@ -84,7 +84,7 @@ export class PodTermination {
     const { pod } = worker;
     const graceUs = pod.deletingUs >= 0 ? pod.gracePeriodUs : gracePeriodUs(pod.template.spec);
     const { containersUs, totalUs } = this.#terminationTimes(worker, Math.min(limitUs, graceUs));
-    worker.stage = "ending";
+    worker.stage = "terminating";
     worker.sidecarsStopUs = totalUs - containersUs;
     this.#deps.images?.forget(worker.pod);
     this.#workers.cancelTimers(worker);
@@ -119,8 +119,8 @@ export class PodTermination {
     const worker = this.#workers.current(pod, generation);
     if (worker === undefined) return;
     this.stop(worker);
-    if (worker.stage === "ending" && worker.sidecarsStopUs > 0) {
-      worker.stage = "closing";
+    if (worker.stage === "terminating" && worker.sidecarsStopUs > 0) {
+      worker.stage = "stoppingSidecars";
       this.#workers.setTimer(worker, "kubelet-terminated", worker.sidecarsStopUs);
       return;
     }

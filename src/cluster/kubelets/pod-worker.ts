@@ -28,15 +28,15 @@ const RESTART_RESET_US = 10 * MINUTE;
  */
 type Stage =
   | "mounting"
-  | "unaddressed"
+  | "awaitingAddress"
   | "pulling"
   | "initialising"
   | "starting"
   | "running"
   | "waiting"
   | "killed"
-  | "ending"
-  | "closing"
+  | "terminating"
+  | "stoppingSidecars"
   | "ended";
 
 const NO_PROBE_OUTCOME: ProbeOutcome = {
@@ -87,7 +87,7 @@ export class PodWorker {
 
 /** Returns whether the pod is terminating or has ended. */
 export function isTerminatingOrEnded({ stage }: PodWorker): boolean {
-  return stage === "ending" || stage === "closing" || stage === "ended";
+  return stage === "terminating" || stage === "stoppingSidecars" || stage === "ended";
 }
 
 /** Returns the delay before the next restart, and increases the back-off. */

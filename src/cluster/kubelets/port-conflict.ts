@@ -7,8 +7,8 @@ import type { PodRecord } from "../store/records.js";
  * containers have exited by then.
  */
 export function hasPortConflict({ template }: PodRecord): boolean {
-  const { initContainers, containers: own } = template.spec;
-  const containers = initContainers.length === 0 ? own : [...sidecarsOf(template.spec), ...own];
+  const { initContainers, containers: regular } = template.spec;
+  const containers = initContainers.length === 0 ? regular : [...sidecarsOf(template.spec), ...regular];
   if (containers.length < 2) return false;
   const taken = new Set<string>();
   for (const { ports } of containers) {

@@ -107,7 +107,7 @@ export class NodeLeases {
   removeClockFault(node: number, fault: ClockFault): void {
     const clock = this.#clocks.get(node);
     const index = clock?.faults.indexOf(fault) ?? -1;
-    assert(clock !== undefined && index >= 0, "a clock is mended after it failed");
+    assert(clock !== undefined && index >= 0, "only an active clock fault is removed");
     const faults = clock.faults.filter((_, nth) => nth !== index);
     const offsetUs = faults.length === 0 ? 0 : offsetAt(clock, this.#core.sim.now) - fault.byUs;
     this.#setClock(node, faults, offsetUs);

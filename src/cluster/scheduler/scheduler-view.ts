@@ -158,7 +158,7 @@ export class SchedulerView {
     const framework = this.#frameworks.get(info.shape.schedulerName);
     if (framework === undefined) {
       this.#setup.warnings.add(
-        `${pod.workload}: no profile is named "${info.shape.schedulerName}", so no scheduler looks at its pods`,
+        `${pod.workload}: no profile is named "${info.shape.schedulerName}", so its pods are never scheduled`,
       );
       return;
     }
@@ -168,7 +168,7 @@ export class SchedulerView {
 
   /** Moves the pod to the active queue if its last scheduling gate was removed. */
   #podGates(pod: PodRecord): void {
-    if (this.queue.find(pod.id)?.place !== "gated") return;
+    if (this.queue.find(pod.id)?.subQueue !== "gated") return;
     const info = this.#infoOf(pod);
     if (this.framework(info).preEnqueue(info) === undefined) this.queue.ungate(pod.id, info);
   }

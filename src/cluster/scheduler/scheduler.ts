@@ -173,7 +173,7 @@ export class Scheduler {
   }
 
   get #leaderView(): SchedulerView {
-    return present(this.#view, "who schedules leads");
+    return present(this.#view, "only a leading scheduler schedules");
   }
 
   #wake(): void {
@@ -312,7 +312,7 @@ export class Scheduler {
     const { record, pod } = waiting;
     const { nominator, queue } = this.#leaderView;
     observer.unschedulable(record, decision.message, decision.filterMessage);
-    if (waiting.place === "gone") {
+    if (waiting.subQueue === "gone") {
       // The pod was deleted, or bound by an earlier attempt, during this attempt. It is not nominated and
       // preempts nothing.
       this.#next();

@@ -22,7 +22,14 @@ export interface QueueLimits {
   readonly popFromBackoff: boolean;
 }
 
-export type Place = "active" | "backoff" | "errorBackoff" | "unschedulable" | "gated" | "inFlight" | "gone";
+export type SubQueue =
+  | "active"
+  | "backoff"
+  | "errorBackoff"
+  | "unschedulable"
+  | "gated"
+  | "inFlight"
+  | "gone";
 
 /** A pod in the scheduling queue. */
 export interface WaitingPod extends QueuedPod {
@@ -32,7 +39,7 @@ export interface WaitingPod extends QueuedPod {
    * counts from it.
    */
   timestampUs: Micros;
-  place: Place;
+  subQueue: SubQueue;
   /** Incremented whenever the pod moves. Heap entries with an older stamp are stale. */
   stamp: number;
   /** The number of attempts that found no node (UnschedulableCount). */
@@ -80,7 +87,7 @@ export class SchedulingQueue {
    */
   readonly #unschedulable = new Map<string, Set<WaitingPod>>();
   readonly #pods = new IdMap<WaitingPod>();
-  readonly #counts: Record<Place, number> = {
+  readonly #counts: Record<SubQueue, number> = {
     active: 0,
     backoff: 0,
     errorBackoff: 0,
@@ -136,7 +143,7 @@ export class SchedulingQueue {
       pod: info,
       sequence: this.#nextSequence++,
       timestampUs: now,
-      place: "gone",
+      subQueue: "gone",
       stamp: 0,
       rejections: 0,
       errors: 0,
@@ -152,7 +159,7 @@ export class SchedulingQueue {
   /** Activates a pod whose scheduling gates were removed, and replaces its pod info with `info`. */
   ungate(podId: number, info: PodInfo): void {
     const gated = this.#pods.get(podId);
-    if (gated?.place !== "gated") return;
+    if (gated?.subQueue !== "gated") return;
     this.#moveTo(gated, "gone");
     const pod = { ...gated, pod: info };
     this.#pods.set(podId, pod);
@@ -191,7 +198,7 @@ export class SchedulingQueue {
       this.failed(pod, now);
       return;
     }
-    if (pod.place !== "inFlight") return;
+    if (pod.subQueue !== "inFlight") return;
     pod.rejections++;
     pod.errors = 0;
     pod.rejectedBy = plugins;
@@ -206,7 +213,7 @@ export class SchedulingQueue {
    * events.
    */
   failed(pod: WaitingPod, now: Micros): void {
-    if (pod.place !== "inFlight") return;
+    if (pod.subQueue !== "inFlight") return;
     pod.errors++;
     this.#restamp(pod, now);
     this.#requeue(pod, now);
@@ -239,13 +246,13 @@ export class SchedulingQueue {
     }
   }
 
-  #flush(heap: Heap<Entry>, place: "backoff" | "errorBackoff", now: Micros): void {
+  #flush(heap: Heap<Entry>, subQueue: "backoff" | "errorBackoff", now: Micros): void {
     for (;;) {
       const top = heap.peek();
       if (top === undefined) return;
-      if (isFresh(top, place) && this.#isBackingOff(top.pod, now)) return;
+      if (isFresh(top, subQueue) && this.#isBackingOff(top.pod, now)) return;
       heap.pop();
-      if (isFresh(top, place)) this.#toActive(top.pod);
+      if (isFresh(top, subQueue)) this.#toActive(top.pod);
     }
   }
 
@@ -271,16 +278,16 @@ export class SchedulingQueue {
   #requeue(pod: WaitingPod, now: Micros): void {
     if (pod.preempting) {
       // A preemptor stays in the unschedulable pool until its victims have been evicted.
-      if (pod.place !== "unschedulable") this.#toUnschedulable(pod);
+      if (pod.subQueue !== "unschedulable") this.#toUnschedulable(pod);
       return;
     }
     if (!this.#isBackingOff(pod, now)) {
       this.#toActive(pod);
       return;
     }
-    const place = pod.rejectedBy.size === 0 ? "errorBackoff" : "backoff";
-    this.#moveTo(pod, place);
-    (place === "backoff" ? this.#backoff : this.#errorBackoff).push({ pod, stamp: pod.stamp });
+    const subQueue = pod.rejectedBy.size === 0 ? "errorBackoff" : "backoff";
+    this.#moveTo(pod, subQueue);
+    (subQueue === "backoff" ? this.#backoff : this.#errorBackoff).push({ pod, stamp: pod.stamp });
   }
 
   #toActive(pod: WaitingPod): void {
@@ -296,34 +303,37 @@ export class SchedulingQueue {
     else group.add(pod);
   }
 
-  /** Records that the pod moves to `place`. The caller adds it to the corresponding heap or pool. */
-  #moveTo(pod: WaitingPod, place: Place): void {
-    if (pod.place === "unschedulable") {
+  /** Records that the pod moves to `subQueue`. The caller adds it to the corresponding heap or pool. */
+  #moveTo(pod: WaitingPod, subQueue: SubQueue): void {
+    if (pod.subQueue === "unschedulable") {
       const key = groupOf(pod);
       const group = this.#unschedulable.get(key);
       group?.delete(pod);
       if (group?.size === 0) this.#unschedulable.delete(key);
     }
-    this.#counts[pod.place]--;
-    this.#counts[place]++;
-    assert(pod.place === "gone" || this.#counts[pod.place] >= 0, "each place counts its pods");
-    pod.place = place;
+    this.#counts[pod.subQueue]--;
+    this.#counts[subQueue]++;
+    assert(
+      pod.subQueue === "gone" || this.#counts[pod.subQueue] >= 0,
+      "a sub-queue's pod count is not negative",
+    );
+    pod.subQueue = subQueue;
     pod.stamp++;
   }
 
-  #take(heap: Heap<Entry>, place: Place): WaitingPod | undefined {
+  #take(heap: Heap<Entry>, subQueue: SubQueue): WaitingPod | undefined {
     for (;;) {
       const entry = heap.pop();
-      if (entry === undefined || isFresh(entry, place)) return entry?.pod;
+      if (entry === undefined || isFresh(entry, subQueue)) return entry?.pod;
     }
   }
 }
 
-function isFresh({ pod, stamp }: Entry, place: Place): boolean {
-  return pod.stamp === stamp && pod.place === place;
+function isFresh({ pod, stamp }: Entry, subQueue: SubQueue): boolean {
+  return pod.stamp === stamp && pod.subQueue === subQueue;
 }
 
 /** Returns the key shared by the pods of one profile that the same plugins rejected. */
-function groupOf({ pod, rejectedBy: rejectedBy }: WaitingPod): string {
+function groupOf({ pod, rejectedBy }: WaitingPod): string {
   return `${pod.shape.schedulerName}:${[...rejectedBy].sort().join(",")}`;
 }

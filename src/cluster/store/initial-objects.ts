@@ -222,7 +222,7 @@ class InitialObjects {
       this.#addReplicaSet(object, -1, subjectOf(object), 1);
       return;
     }
-    const deployment = present(this.#tables.deployments[id], "an owner that was found");
+    const deployment = present(this.#tables.deployments[id], "the owning Deployment is in the store");
     const annotated = annotatedRevision(object);
     const taken = deployment.replicaSets.map((replicaSet) => this.#store.replicaSet(replicaSet).revision);
     const revision = annotated > 0 && !taken.includes(annotated) ? annotated : Math.max(0, ...taken) + 1;

@@ -76,7 +76,7 @@ export class ClusterStore {
    * go through `apply`.
    */
   tablesToFill(): StoreTables {
-    assert(this.#log.listeners.length === 0, "nobody listens yet to a store that is being filled");
+    assert(this.#log.listeners.length === 0, "a store has no listeners while it is filled");
     return this.#tables;
   }
 

@@ -16,8 +16,8 @@ describe("progressAfter", () => {
 
   it.each([
     ["a new pod", counts(1, 5, 4)],
-    ["one old pod less", counts(0, 3, 3)],
-    ["one more that is Ready", counts(0, 4, 5, 4)],
+    ["one old pod fewer", counts(0, 3, 3)],
+    ["one more Ready pod", counts(0, 4, 5, 4)],
   ])("restarts the deadline after %s", (_, now) => {
     const after = progressAfter(begun, now, 4, DEADLINE, 90);
     expect(after).toMatchObject({ reason: "ReplicaSetUpdated", sinceUs: 90 });
@@ -70,12 +70,12 @@ spec:
       ready: pods.filter(({ ready }) => ready).length,
     };
   };
-  return { cluster, look: stateAt };
+  return { cluster, stateAt };
 }
 
 describe("a rollout whose new pod does not fit", () => {
   it("is reported after progressDeadlineSeconds, and nothing else changes", () => {
-    const { cluster, look: stateAt } = stuck("");
+    const { cluster, stateAt } = stuck("");
     const waiting = { revisions: [1, 1, 1, 1, 2], ready: 4 };
     expect(stateAt(4)).toEqual({ reason: "NewReplicaSetAvailable", revisions: [1, 1, 1, 1], ready: 4 });
     expect(stateAt(6.9)).toEqual({ reason: "ReplicaSetUpdated", ...waiting });
@@ -91,7 +91,7 @@ describe("a rollout whose new pod does not fit", () => {
   });
 
   it("is undone by an operator who sees it fail, which makes the old ReplicaSet the new one again", () => {
-    const { cluster, look: stateAt } = stuck(
+    const { cluster, stateAt } = stuck(
       "{ name: on-call, when: { rolloutFailed: deployment/web }, after: 1m, do: [{ rolloutUndo: deployment/web }] }",
     );
     expect(stateAt(7.5).revisions).toHaveLength(5);
@@ -103,7 +103,7 @@ describe("a rollout whose new pod does not fit", () => {
   });
 
   it("cannot be undone if there is no previous revision", () => {
-    const { look: stateAt } = stuck("{ name: early, at: 2m, do: [{ rolloutUndo: deployment/web }] }");
+    const { stateAt } = stuck("{ name: early, at: 2m, do: [{ rolloutUndo: deployment/web }] }");
     expect(stateAt(4)).toMatchObject({ revisions: [1, 1, 1, 1], ready: 4 });
   });
 });

@@ -100,7 +100,7 @@ describe("an incremental sync", () => {
       const set = store.statefulSet(0);
       const lead = () => {
         const [slots] = PodSlots.track(store, "StatefulSet") as [PodSlots];
-        return { places: slots, ordinals: new StatefulSetOrdinals(set, slots) };
+        return { slots, ordinals: new StatefulSetOrdinals(set, slots) };
       };
       let leader = lead();
       for (let step = 0; step < STEPS; step++) {
@@ -111,7 +111,7 @@ describe("an incremental sync", () => {
           world.write({ type: "scale", kind: "StatefulSet", id: 0, replicas: world.below(SLOTS) });
         else if (choice === 4) leader = lead();
         else if (choice < 9) continue;
-        if (step % 2 === 0) expectCounts(leader.places, set, world.now);
+        if (step % 2 === 0) expectCounts(leader.slots, set, world.now);
         const action = leader.ordinals.nextAction(world.now);
         expect(plain(action)).toEqual(plain(referenceStatefulSetSync(set, world.now)));
         if (action.kind === "create")

@@ -84,7 +84,7 @@ function versionOf({ template, revision }: Pick<PodRecord, "template" | "revisio
 
 describe("controllers create and delete pods in the same rounds as the real ones", () => {
   it.each(readStories())("$line", async (story) => {
-    expect(await runStory(new SimulatedControlPlane(story), story)).toEqual(story.told);
+    expect(await runStory(new SimulatedControlPlane(story), story)).toEqual(story.recorded);
   });
 });
 

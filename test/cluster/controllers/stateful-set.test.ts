@@ -58,8 +58,8 @@ describe("the StatefulSet controller", () => {
   });
 
   it.each([
-    ["a RollingUpdate that says nothing more: from the old template", undefined, 1],
-    ["a partition of 0, which is the default: from the new one", 0, 2],
+    ["the old template if the strategy has no rollingUpdate settings", undefined, 1],
+    ["the new template with the default partition of 0", 0, 2],
   ] as const)("recreates a pod that is lost before the update has reached it from %s", (_, partition, revision) => {
     const { partition: _without, ...object } = statefulSet("db", 3, { minReadySeconds: 30 });
     const given = partition === undefined ? object : { ...object, partition };
@@ -118,7 +118,7 @@ describe("the StatefulSet controller", () => {
     ["OrderedReady", { percent: 50 }, 3, [5, 4, 3, 2, 1, 0]],
     ["OrderedReady", { percent: 10 }, 1, [5, 4, 3, 2, 1, 0]],
     ["Parallel", { absolute: 2 }, 2, [5, 4, 3, 2, 1, 0]],
-  ] as const)("updates up to maxUnavailable pods at a time with the feature gate: %s, %j", (podManagementPolicy, maxUnavailable, most, order) => {
+  ] as const)("updates up to maxUnavailable pods at a time with the feature gate: %s, %j", (podManagementPolicy, maxUnavailable, limit, order) => {
     const object = statefulSet("db", 6, { podManagementPolicy, maxUnavailable });
     const harness = new Harness({ objects: [object], maxUnavailableStatefulSet: true }).start();
     harness.runFor(MINUTE);
@@ -132,7 +132,7 @@ describe("the StatefulSet controller", () => {
     harness.runFor(2 * MINUTE);
     expect(alive(harness).every(({ revision, ready }) => revision === 2 && ready)).toBe(true);
     expect(deleted).toEqual(order);
-    expect(fewest).toBe(6 - most);
+    expect(fewest).toBe(6 - limit);
   });
 
   it("counts an already unavailable pod against maxUnavailable, and does not update pods below the partition", () => {

@@ -121,7 +121,7 @@ describe("an event recorder", () => {
     const waiting: ((outcome: RequestOutcome) => void)[] = [];
     let sent = 0;
     const recorder = new EventRecorder({
-      submit: () => expect.fail("an Event is no write"),
+      submit: () => expect.fail("an Event must not be submitted as a write"),
       submitNoop: (done) => {
         sent++;
         if (done !== undefined) waiting.push(done);

@@ -27,11 +27,11 @@ interface Fixture {
     leaders?: number[];
     onNetwork?: boolean;
     serving?: boolean;
-    /** `place` and `allocations` apply to all pods, and `share` applies to all Services. */
-    place?: number;
+    /** `offset` and `allocations` apply to all pods, and `successRate` applies to all Services. */
+    offset?: number;
     allocations?: number;
     connected?: (a: number, b: number) => boolean;
-    share?: number;
+    successRate?: number;
     entries?: readonly CentreFraction[];
     dispatch?: (centre: number, change: ApiChange) => void;
   };
@@ -81,11 +81,11 @@ function fixture(): Fixture {
   // Wraps a real component and overrides some of its members.
   const overriding = <Component extends object>(
     component: Component,
-    own: Partial<Record<string, unknown>>,
+    members: Partial<Record<string, unknown>>,
   ): Component =>
     new Proxy(component, {
       get: (target, key) => {
-        if (typeof key === "string" && key in own) return own[key];
+        if (typeof key === "string" && key in members) return members[key];
         const value: unknown = Reflect.get(target, key, target);
         return typeof value === "function" ? value.bind(target) : value;
       },
@@ -110,7 +110,7 @@ function fixture(): Fixture {
     now: () => now,
     pods: {
       addresses: overriding(kubelets.addresses, {
-        offsetOf: (pod: PodRecord) => overrides.place ?? kubelets.addresses.offsetOf(pod),
+        offsetOf: (pod: PodRecord) => overrides.offset ?? kubelets.addresses.offsetOf(pod),
         allocationsOf: (pod: PodRecord) => overrides.allocations ?? kubelets.addresses.allocationsOf(pod),
       }),
       routes: overriding(traffic.outcomes.routes, {
@@ -120,7 +120,7 @@ function fixture(): Fixture {
     },
     parts: {
       traffic: overriding(traffic, {
-        successRate: (service: number) => overrides.share ?? traffic.successRate(service),
+        successRate: (service: number) => overrides.successRate ?? traffic.successRate(service),
         entriesOf: (home: number) => overrides.entries ?? traffic.entriesOf(home),
       }),
       network: overriding(network, {
@@ -161,197 +161,203 @@ const taint = (key: string) =>
   ({ key: `node.kubernetes.io/${key}`, value: "", effect: "NoExecute" }) as const;
 
 /** Each case has a description, an action that violates an invariant, and the expected message. */
-const VIOLATIONS: readonly (readonly [rule: string, broken: (fixture: Fixture) => void, says: RegExp])[] = [
+const VIOLATIONS: readonly (readonly [rule: string, violate: (fixture: Fixture) => void, message: RegExp])[] =
   [
-    "1: a revision is left out",
-    ({ pod, emit, skipRevision }) => {
-      skipRevision();
-      emit({ type: "podStatus", pod: pod("web") });
-    },
-    /revisions grow by one/,
-  ],
-  [
-    "3: a write without a majority",
-    ({ overrides, check, later, pod, emit }) => {
-      overrides.memberUp = false;
-      check();
-      later(5 * SECOND);
-      emit({ type: "podStatus", pod: pod("web") });
-    },
-    /nothing is written while etcd has no majority/,
-  ],
-  [
-    "4: two leaders",
-    ({ overrides, check }) => {
-      overrides.leaders = [0, 1];
-      check();
-    },
-    /at most one active leader/,
-  ],
-  [
-    "5: an identity twice",
-    ({ pod, emit }) => emit({ type: "podAdded", pod: pod("web") }),
-    /identity is used once/,
-  ],
-  [
-    "5: bound twice",
-    ({ pod, emit }) => emit({ type: "podBound", pod: { ...pod("web"), id: pod("web").id } }),
-    /nodeName is set at most once|bound/,
-  ],
-  [
-    "6: bound in spite of a taint",
-    ({ pod, emit, cluster, later }) => {
-      const own = pod("web");
-      Object.assign(cluster.store.node(own.node), { taints: [{ ...taint("x"), effect: "NoSchedule" }] });
-      emit({ type: "nodeTaints", node: own.node });
-      later(MINUTE);
-      emit({ type: "podBound", pod: { ...own, id: 1_000 } });
-    },
-    /whose taint node.kubernetes.io\/x it does not tolerate/,
-  ],
-  [
-    "7: a host port twice",
-    ({ pod, emit }) => emit({ type: "podBound", pod: { ...pod("edge"), id: 1_000, name: "other" } }),
-    /have host port 80/,
-  ],
-  [
-    "8: an ordinal runs twice",
-    ({ emit, cluster, overrides }) => {
-      overrides.serving = true;
-      const [first, second] = cluster.store.pods.filter(({ owner }) => owner.kind === "StatefulSet");
-      if (first === undefined || second === undefined) throw new Error("db has two pods");
-      Object.assign(second, { ordinal: first.ordinal, node: (first.node + 1) % 3 });
-      const now = cluster.sim.now;
-      emit({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: now }) });
-    },
-    /runs twice/,
-  ],
-  [
-    "9: a volume on two nodes",
-    ({ emit, cluster, overrides }) => {
-      overrides.serving = true;
-      const [first, second] = cluster.store.pods.filter(({ owner }) => owner.kind === "StatefulSet");
-      if (first === undefined || second === undefined) throw new Error("db has two pods");
-      Object.assign(second, { node: (first.node + 1) % 3 });
-      emit({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: cluster.sim.now }) });
-    },
-    /is attached to two nodes/,
-  ],
-  [
-    "10: an endpoint that is not Ready",
-    ({ pod, emit, later }) => {
-      const own = pod("web");
-      Object.assign(own, { ready: false });
-      later(MINUTE + 2 * MINUTE);
-      emit({ type: "endpoints", service: 0, pods: [own.id] });
-    },
-    /has not been Ready for long/,
-  ],
-  [
-    "11: both NoExecute taints",
-    ({ emit, cluster, later, check }) => {
-      Object.assign(cluster.store.node(0), { taints: [taint("not-ready"), taint("unreachable")] });
-      emit({ type: "nodeTaints", node: 0 });
-      check();
-      later(MINUTE);
-      check();
-    },
-    /exclude each other/,
-  ],
-  [
-    "12: nodes given up all at once",
-    ({ emit, cluster }) => {
-      for (const node of [0, 1]) {
-        Object.assign(cluster.store.node(node), { taints: [taint("unreachable")] });
-        emit({ type: "nodeTaints", node });
-      }
-    },
-    /given up one after the other/,
-  ],
-  [
-    "13: evicted too early",
-    ({ pod, emit, cluster, later }) => {
-      const own = pod("web");
-      Object.assign(cluster.store.node(own.node), { taints: [taint("unreachable")] });
-      emit({ type: "nodeTaints", node: own.node });
-      later(100 * SECOND);
-      emit({ type: "podDeleting", pod: Object.assign(own, { disruptionReason: "DeletionByTaintManager" }) });
-    },
-    /before its toleration has run out/,
-  ],
-  [
-    "14: evicted against its budget",
-    ({ pod, emit, cluster }) => {
-      const gone = { deletingUs: cluster.sim.now, disruptionReason: "EvictionByEvictionAPI" };
-      emit({ type: "podDeleting", pod: Object.assign(pod("web"), gone) });
-    },
-    /is evicted though web wants 2 and has 1/,
-  ],
-  [
-    "15: more pods than size and surge",
-    ({ pod, emit, cluster, check, later }) => {
-      Object.assign(cluster.store.deployments[0] ?? {}, { replicas: 0 });
-      emit({ type: "podAdded", pod: { ...pod("web"), id: 1_000 } });
-      check();
-      later(3 * MINUTE);
-      check();
-    },
-    /keeps more pods than its size and surge/,
-  ],
-  [
-    "16: taken off while it runs",
-    ({ pod, emit }) => {
-      // With a deletion that gives it time, as every orderly one.
-      Object.assign(pod("web"), { gracePeriodUs: 30 * SECOND });
-      emit({ type: "podRemoved", pod: pod("web") });
-    },
-    /is taken off while its containers run/,
-  ],
-  [
-    "17: restarts without a pause",
-    ({ pod, emit, later }) => {
-      for (const restarts of [5, 6]) {
-        later(SECOND);
-        emit({ type: "podStatus", pod: Object.assign(pod("web"), { restarts }) });
-      }
-    },
-    /keeps to the back-off/,
-  ],
-  [
-    "18: a phase that was for good",
-    ({ pod, emit }) => {
-      for (const phase of ["Failed", "Running"] as const)
-        emit({ type: "podStatus", pod: Object.assign(pod("web"), { phase, ready: false }) });
-    },
-    /phase Failed is for good/,
-  ],
-  [
-    "20: a Job that forgets",
-    ({ pod, emit, cluster }) => {
-      for (const succeeded of [2, 1]) {
-        Object.assign(cluster.store.jobs[0] ?? {}, { succeeded });
-        emit({ type: "podStatus", pod: pod("sums") });
-      }
-    },
-    /stays counted/,
-  ],
-  [
-    "21: a watcher hears of what never was",
-    ({ pod, overrides }) => overrides.dispatch?.(0, { type: "podStatus", pod: pod("web") }),
-    /hears what the store has done/,
-  ],
-  [
-    "22: a node speaks across a cut",
-    ({ pod, emit, overrides, check, later, cluster }) => {
-      overrides.onNetwork = false;
-      check();
-      later(MINUTE);
-      const atUs = cluster.sim.now + MINUTE;
-      emit({ type: "podStatus", pod: Object.assign(pod("web"), { readyChangedUs: atUs }) });
-    },
-    /called Ready by a node that reaches nobody/,
-  ],
-];
+    [
+      "a revision is skipped",
+      ({ pod, emit, skipRevision }) => {
+        skipRevision();
+        emit({ type: "podStatus", pod: pod("web") });
+      },
+      /must increase the revision by one/,
+    ],
+    [
+      "a write without a quorum",
+      ({ overrides, check, later, pod, emit }) => {
+        overrides.memberUp = false;
+        check();
+        later(5 * SECOND);
+        emit({ type: "podStatus", pod: pod("web") });
+      },
+      /a write is applied while etcd has no quorum/,
+    ],
+    [
+      "two leaders",
+      ({ overrides, check }) => {
+        overrides.leaders = [0, 1];
+        check();
+      },
+      /at most one active leader/,
+    ],
+    [
+      "a pod id is reused",
+      ({ pod, emit }) => emit({ type: "podAdded", pod: pod("web") }),
+      /pod id must be used only once/,
+    ],
+    [
+      "a pod is bound twice",
+      ({ pod, emit }) => emit({ type: "podBound", pod: { ...pod("web"), id: pod("web").id } }),
+      /nodeName must be set at most once|bound/,
+    ],
+    [
+      "a pod is bound despite a taint",
+      ({ pod, emit, cluster, later }) => {
+        const subject = pod("web");
+        Object.assign(cluster.store.node(subject.node), {
+          taints: [{ ...taint("x"), effect: "NoSchedule" }],
+        });
+        emit({ type: "nodeTaints", node: subject.node });
+        later(MINUTE);
+        emit({ type: "podBound", pod: { ...subject, id: 1_000 } });
+      },
+      /whose taint node.kubernetes.io\/x it does not tolerate/,
+    ],
+    [
+      "a host port is used twice",
+      ({ pod, emit }) => emit({ type: "podBound", pod: { ...pod("edge"), id: 1_000, name: "other" } }),
+      /both use host port 80/,
+    ],
+    [
+      "an ordinal runs twice",
+      ({ emit, cluster, overrides }) => {
+        overrides.serving = true;
+        const [first, second] = cluster.store.pods.filter(({ owner }) => owner.kind === "StatefulSet");
+        if (first === undefined || second === undefined) throw new Error("db has two pods");
+        Object.assign(second, { ordinal: first.ordinal, node: (first.node + 1) % 3 });
+        const now = cluster.sim.now;
+        emit({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: now }) });
+      },
+      /runs twice/,
+    ],
+    [
+      "a volume on two nodes",
+      ({ emit, cluster, overrides }) => {
+        overrides.serving = true;
+        const [first, second] = cluster.store.pods.filter(({ owner }) => owner.kind === "StatefulSet");
+        if (first === undefined || second === undefined) throw new Error("db has two pods");
+        Object.assign(second, { node: (first.node + 1) % 3 });
+        emit({ type: "podStatus", pod: Object.assign(first, { readyChangedUs: cluster.sim.now }) });
+      },
+      /is attached to two nodes/,
+    ],
+    [
+      "an endpoint that is not Ready",
+      ({ pod, emit, later }) => {
+        const subject = pod("web");
+        Object.assign(subject, { ready: false });
+        later(MINUTE + 2 * MINUTE);
+        emit({ type: "endpoints", service: 0, pods: [subject.id] });
+      },
+      /still listed long after it stopped being Ready/,
+    ],
+    [
+      "both NoExecute taints",
+      ({ emit, cluster, later, check }) => {
+        Object.assign(cluster.store.node(0), { taints: [taint("not-ready"), taint("unreachable")] });
+        emit({ type: "nodeTaints", node: 0 });
+        check();
+        later(MINUTE);
+        check();
+      },
+      /exclude each other/,
+    ],
+    [
+      "nodes are tainted all at once",
+      ({ emit, cluster }) => {
+        for (const node of [0, 1]) {
+          Object.assign(cluster.store.node(node), { taints: [taint("unreachable")] });
+          emit({ type: "nodeTaints", node });
+        }
+      },
+      /tainted faster than the eviction rate/,
+    ],
+    [
+      "a pod is evicted too early",
+      ({ pod, emit, cluster, later }) => {
+        const subject = pod("web");
+        Object.assign(cluster.store.node(subject.node), { taints: [taint("unreachable")] });
+        emit({ type: "nodeTaints", node: subject.node });
+        later(100 * SECOND);
+        emit({
+          type: "podDeleting",
+          pod: Object.assign(subject, { disruptionReason: "DeletionByTaintManager" }),
+        });
+      },
+      /before its toleration has expired/,
+    ],
+    [
+      "an eviction violates a budget",
+      ({ pod, emit, cluster }) => {
+        const gone = { deletingUs: cluster.sim.now, disruptionReason: "EvictionByEvictionAPI" };
+        emit({ type: "podDeleting", pod: Object.assign(pod("web"), gone) });
+      },
+      /is evicted although web requires 2 healthy pods and has 1/,
+    ],
+    [
+      "more pods than replicas plus maxSurge",
+      ({ pod, emit, cluster, check, later }) => {
+        Object.assign(cluster.store.deployments[0] ?? {}, { replicas: 0 });
+        emit({ type: "podAdded", pod: { ...pod("web"), id: 1_000 } });
+        check();
+        later(3 * MINUTE);
+        check();
+      },
+      /keeps more pods than replicas plus maxSurge/,
+    ],
+    [
+      "a running pod is removed",
+      ({ pod, emit }) => {
+        // A graceful deletion has a grace period.
+        Object.assign(pod("web"), { gracePeriodUs: 30 * SECOND });
+        emit({ type: "podRemoved", pod: pod("web") });
+      },
+      /is removed while its containers run/,
+    ],
+    [
+      "restarts without back-off",
+      ({ pod, emit, later }) => {
+        for (const restarts of [5, 6]) {
+          later(SECOND);
+          emit({ type: "podStatus", pod: Object.assign(pod("web"), { restarts }) });
+        }
+      },
+      /before its back-off has ended/,
+    ],
+    [
+      "a terminal phase changes",
+      ({ pod, emit }) => {
+        for (const phase of ["Failed", "Running"] as const)
+          emit({ type: "podStatus", pod: Object.assign(pod("web"), { phase, ready: false }) });
+      },
+      /terminal phase Failed must not change/,
+    ],
+    [
+      "a Job's count decreases",
+      ({ pod, emit, cluster }) => {
+        for (const succeeded of [2, 1]) {
+          Object.assign(cluster.store.jobs[0] ?? {}, { succeeded });
+          emit({ type: "podStatus", pod: pod("sums") });
+        }
+      },
+      /counts must not decrease/,
+    ],
+    [
+      "a watcher receives a change that never happened",
+      ({ pod, overrides }) => overrides.dispatch?.(0, { type: "podStatus", pod: pod("web") }),
+      /a change that the store never made/,
+    ],
+    [
+      "a node reports across a partition",
+      ({ pod, emit, overrides, check, later, cluster }) => {
+        overrides.onNetwork = false;
+        check();
+        later(MINUTE);
+        const atUs = cluster.sim.now + MINUTE;
+        emit({ type: "podStatus", pod: Object.assign(pod("web"), { readyChangedUs: atUs }) });
+      },
+      /reported Ready by a node that is off the network/,
+    ],
+  ];
 
 /** Returns a function that alternates between true and false. */
 function everyOther(): () => boolean {
@@ -360,45 +366,42 @@ function everyOther(): () => boolean {
 }
 
 /** Invariants of the pod network and the request path, each with an override that violates it. */
-const OVERRIDE_CASES: readonly (readonly [rule: string, lie: Fixture["overrides"], says: RegExp])[] = [
-  ["an address for two pods", { place: 7 }, /every pod has an address of its own/],
-  ["an address for a container", { allocations: 2 }, /addresses are given to pods, not to containers/],
+const OVERRIDE_CASES: readonly (readonly [rule: string, override: Fixture["overrides"], message: RegExp])[] =
   [
-    "a wall that lets packets through one way alone",
-    { connected: everyOther() },
-    /all pods are in one network/,
-  ],
-  ["more answers than requests", { share: 1.1 }, /1.1 of the requests are answered/],
-  ["answers of pods that are dead", { serving: false }, /who answers requests serves/],
-  [
-    "users who enter twice",
-    { entries: [0.6, 0.6].map((fraction) => ({ centre: 0, fraction })) },
-    /enter once/,
-  ],
-];
+    ["two pods share an address", { offset: 7 }, /every pod has an address of its own/],
+    ["a container has its own address", { allocations: 2 }, /addresses are given to pods, not to containers/],
+    ["packets pass in only one direction", { connected: everyOther() }, /all pods are in one network/],
+    ["a success rate above 1", { successRate: 1.1 }, /success rate 1.1 is outside/],
+    ["requests succeed without a serving pod", { serving: false }, /although no pod is serving/],
+    [
+      "entry fractions above 1",
+      { entries: [0.6, 0.6].map((fraction) => ({ centre: 0, fraction })) },
+      /add up to more than 1/,
+    ],
+  ];
 
 describe("a violated network or traffic invariant", () => {
   it.each(OVERRIDE_CASES)("is caught: %s", (_, override, message) => {
-    const own = fixture();
-    Object.assign(own.overrides, override);
-    Object.assign(own.cluster.kubelets.addresses, { changes: -2 });
-    expect(() => own.check()).toThrow(message);
+    const subject = fixture();
+    Object.assign(subject.overrides, override);
+    Object.assign(subject.cluster.kubelets.addresses, { changes: -2 });
+    expect(() => subject.check()).toThrow(message);
   });
 });
 
 it("two containers of a running pod that use the same port are caught", () => {
-  const own = fixture();
-  const pod = own.pod("web");
+  const subject = fixture();
+  const pod = subject.pod("web");
   const { template } = pod;
   const containers = template.spec.containers.flatMap((one) => [one, { ...one, name: "other" }]);
   Object.assign(pod, { template: { ...template, spec: { ...template.spec, containers } } });
-  Object.assign(own.cluster.kubelets.addresses, { changes: -2 });
-  expect(() => own.check()).toThrow(/share one address and its ports/);
+  Object.assign(subject.cluster.kubelets.addresses, { changes: -2 });
+  expect(() => subject.check()).toThrow(/share one address and its ports/);
 });
 
 describe("a violated invariant", () => {
   it.each(VIOLATIONS)("is caught: %s", (_, violate, message) => {
-    const own = fixture();
-    expect(() => violate(own)).toThrow(message);
+    const subject = fixture();
+    expect(() => violate(subject)).toThrow(message);
   });
 });

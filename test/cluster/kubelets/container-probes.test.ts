@@ -32,7 +32,7 @@ function container(probes: Probes): Container {
  * seconds after the start.
  */
 function outcome(containers: readonly Probes[], listening: number): readonly [ready: number, killed: number] {
-  const start = { admittedUs: 0, startedUs: 4 * SECOND, seenUs: 4.5 * SECOND };
+  const start = { admittedUs: 0, startedUs: 4 * SECOND, observedUs: 4.5 * SECOND };
   const { readyUs, killedUs } = podProbeOutcome(containers.map(container), {
     ...start,
     listeningUs: (4 + listening) * SECOND,
@@ -44,35 +44,40 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 describe("a starting pod", () => {
   it.each([
-    ["without probes is Ready as soon as it is seen running, though nobody answers yet", [{}], 30, 4.5],
+    ["without probes is Ready as soon as it is observed running, even before it responds", [{}], 30, 4.5],
     [
-      "is Ready at once where the application answers when it is first asked",
+      "is Ready immediately if the application responds to the first probe",
       [{ readinessProbe: {} }],
       0.2,
       4.5,
     ],
-    ["is Ready at the first tick after the application answers", [{ readinessProbe: {} }], 1, 14.5],
     [
-      "counts successes at the ticks, two at the first look",
+      "is Ready at the first probe after the application starts to respond",
+      [{ readinessProbe: {} }],
+      1,
+      14.5,
+    ],
+    [
+      "gets two successes from the initial probes and then one per period",
       [{ readinessProbe: { successThreshold: 3 } }],
       0,
       14.5,
     ],
     [
-      "counts one success a tick later on",
+      "gets one success per period if the initial probes fail",
       [{ readinessProbe: { periodSeconds: 30, successThreshold: 3 } }],
       2,
       94.5,
     ],
     [
-      "skips ticks within initialDelaySeconds: the longer of delay and application decides, not their sum",
+      "skips probes within initialDelaySeconds, which overlaps with the start-up time",
       [{ readinessProbe: { initialDelaySeconds: 20, periodSeconds: 5 } }],
       18,
       24.5,
     ],
     ["is Ready when all of its containers are", [{}, { readinessProbe: { periodSeconds: 7 } }], 2, 11.5],
     [
-      "is asked for readiness once its startup probe has succeeded, at a tick counted from the pod's admission",
+      "is probed for readiness after its startup probe succeeds, whose period counts from admission",
       [{ startupProbe: { periodSeconds: 3 }, readinessProbe: {} }],
       3.5,
       9,

@@ -58,8 +58,8 @@ describe("the node lifecycle controller", () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const optimised = simulateSeed(seed, false);
       const unoptimised = simulateSeed(seed, true);
-      expect(optimised.harness.rows, `life ${seed}`).toEqual(unoptimised.harness.rows);
-      expect(optimised.events, `life ${seed} takes fewer events`).toBeLessThan(unoptimised.events - 10_000);
+      expect(optimised.harness.rows, `seed ${seed}`).toEqual(unoptimised.harness.rows);
+      expect(optimised.events, `seed ${seed} takes fewer events`).toBeLessThan(unoptimised.events - 10_000);
       seen += optimised.harness.rows.map(([, what]) => what).join("\n");
     }
     // Check that the runs covered every behaviour that the optimisations could affect.

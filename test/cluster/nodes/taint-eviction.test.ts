@@ -25,17 +25,27 @@ describe("the time for which a pod tolerates its node's taints", () => {
   const b: Taint = { key: "b", value: "", effect: "NoExecute" };
 
   it.each([
-    ["no taint: for ever", [], [], Number.POSITIVE_INFINITY],
-    ["one taint without toleration: not at all", [toleration("a")], [a, b], 0],
-    ["all for ever: for ever", [toleration("a"), toleration("b")], [a, b], Number.POSITIVE_INFINITY],
+    ["is unlimited without taints", [], [], Number.POSITIVE_INFINITY],
+    ["is zero if one taint is not tolerated", [toleration("a")], [a, b], 0],
     [
-      "the shortest of those used",
+      "is unlimited if all tolerations are",
+      [toleration("a"), toleration("b")],
+      [a, b],
+      Number.POSITIVE_INFINITY,
+    ],
+    [
+      "is that of the shortest matching toleration",
       [toleration("a", 60), toleration("b", 20), toleration("c", 1)],
       [a, b],
       20 * SECOND,
     ],
-    ["zero or less: not at all", [toleration("a", -5)], [a], 0],
-    ["the first that matches is used", [toleration("a", 60), toleration("a", 5)], [a], 60 * SECOND],
+    ["is zero for a negative tolerationSeconds", [toleration("a", -5)], [a], 0],
+    [
+      "comes from the first toleration that matches a taint",
+      [toleration("a", 60), toleration("a", 5)],
+      [a],
+      60 * SECOND,
+    ],
   ] as const)("%s", (_, podTolerations, taints, expected) => {
     expect(toleratedUs(podTolerations, taints)).toBe(expected);
   });
@@ -53,7 +63,7 @@ describe("a real taint eviction controller", () => {
     ...more,
   });
   const NEVER = Number.POSITIVE_INFINITY;
-  it.each<[after: number, own: Toleration[]]>([
+  it.each<[after: number, podTolerations: Toleration[]]>([
     [0, []],
     [0, [of("other", 5)]],
     [0, [of("a", 0)]],

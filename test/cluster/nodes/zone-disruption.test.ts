@@ -24,13 +24,13 @@ describe("the disruption change at the end of a pass", () => {
   const P: ZoneState = "PartialDisruption";
   const F: ZoneState = "FullDisruption";
   it.each([
-    ["nothing", [N, N], [N, N], { kind: "none" }],
-    ["one zone", [N, N, N], [N, P, N], { kind: "zones", changed: [1] }],
-    ["the last zone falls", [F, P], [F, F], { kind: "enterMasterDisruption" }],
-    ["all fall at once", [N, N], [F, F], { kind: "enterMasterDisruption" }],
-    ["all stay lost", [F, F], [F, F], { kind: "none" }],
-    ["a first node is back", [F, F], [F, P], { kind: "leaveMasterDisruption" }],
-    ["a first pass", ["Initial", "Initial"], [N, F], { kind: "zones", changed: [0, 1] }],
+    ["no zone changes", [N, N], [N, N], { kind: "none" }],
+    ["one zone changes", [N, N, N], [N, P, N], { kind: "zones", changed: [1] }],
+    ["the last zone is lost", [F, P], [F, F], { kind: "enterMasterDisruption" }],
+    ["all zones are lost at once", [N, N], [F, F], { kind: "enterMasterDisruption" }],
+    ["all zones stay lost", [F, F], [F, F], { kind: "none" }],
+    ["the first node returns", [F, F], [F, P], { kind: "leaveMasterDisruption" }],
+    ["the first pass", ["Initial", "Initial"], [N, F], { kind: "zones", changed: [0, 1] }],
   ] as const)("%s", (_, before, after, expected) => {
     expect(disruptionChange(before, after)).toEqual(expected);
   });

@@ -55,11 +55,11 @@ function queueWith(limits: Partial<typeof LIMITS> = {}) {
   /** Pops a pod and rejects it. */
   const reject = (now: number, plugins: ReadonlySet<string> = FIT): WaitingPod => {
     const pod = queue.pop();
-    if (pod === undefined) throw new Error("there is a pod to refuse");
+    if (pod === undefined) throw new Error("there is a pod to reject");
     queue.rejected(pod, plugins, now);
     return pod;
   };
-  return { queue, add, popped, refuse: reject };
+  return { queue, add, popped, reject };
 }
 
 describe("the scheduling queue", () => {
@@ -72,7 +72,7 @@ describe("the scheduling queue", () => {
   });
 
   it("keeps a rejected pod until an event that one of its plugins has registered for", () => {
-    const { queue, add, popped, refuse: reject } = queueWith();
+    const { queue, add, popped, reject } = queueWith();
     add(1, 0);
     reject(10);
     queue.moveOn(RETAINTED, 20);
@@ -82,7 +82,7 @@ describe("the scheduling queue", () => {
   });
 
   it("checks whether an event helps the particular pod, not only the kind of event", () => {
-    const { queue, add, refuse: reject } = queueWith();
+    const { queue, add, reject } = queueWith();
     add(NEVER_HELPED, 0);
     reject(10);
     queue.moveOn(DELETED, 20);
@@ -96,10 +96,10 @@ describe("the scheduling queue", () => {
     const first = queue.pop() as WaitingPod;
     queue.moveOn(DELETED, 5);
     queue.rejected(first, FIT, 10);
-    expect(first.place).toBe("backoff");
+    expect(first.subQueue).toBe("backoff");
     const second = queue.pop() as WaitingPod;
     queue.rejected(second, FIT, 20);
-    expect(second.place).toBe("unschedulable");
+    expect(second.subQueue).toBe("unschedulable");
   });
 
   it.each([
@@ -110,7 +110,7 @@ describe("the scheduling queue", () => {
     [5, 10],
     [9, 10],
   ])("backs off after %d rejections for %d s, rounded down to whole seconds", (rejections, seconds) => {
-    const { queue, add, refuse: reject } = queueWith();
+    const { queue, add, reject } = queueWith();
     add(1, 0);
     let now = 0;
     for (let n = 1; n < rejections; n++) {
@@ -121,17 +121,17 @@ describe("the scheduling queue", () => {
     now += 300 * MILLISECOND;
     const pod = reject(now);
     queue.moveOn(DELETED, now);
-    expect(pod.place).toBe("backoff");
+    expect(pod.subQueue).toBe("backoff");
     expect(pod.backoffUntilUs).toBe(now + seconds * SECOND - 300 * MILLISECOND);
     // The back-off lasts until the end of the second in which it expires (isPodBackingoff).
     queue.flushBackoff(pod.backoffUntilUs);
-    expect(pod.place).toBe("backoff");
+    expect(pod.subQueue).toBe("backoff");
     queue.flushBackoff(pod.backoffUntilUs + SECOND);
-    expect(pod.place).toBe("active");
+    expect(pod.subQueue).toBe("active");
   });
 
   it("pops from the back-off queue while no pod is active, ordered by whole seconds and then by priority", () => {
-    const { queue, add, popped, refuse: reject } = queueWith();
+    const { queue, add, popped, reject } = queueWith();
     add(1, 0);
     add(2, 1);
     add(3, 2, 5);
@@ -143,7 +143,7 @@ describe("the scheduling queue", () => {
   });
 
   it("neither rounds the back-off nor pops from it early without SchedulerPopFromBackoffQ", () => {
-    const { queue, add, popped, refuse: reject } = queueWith({ popFromBackoff: false });
+    const { queue, add, popped, reject } = queueWith({ popFromBackoff: false });
     add(1, 0);
     const pod = reject(300 * MILLISECOND);
     queue.moveOn(DELETED, 400 * MILLISECOND);
@@ -156,7 +156,7 @@ describe("the scheduling queue", () => {
   });
 
   it("counts errors separately from rejections, and never pops a pod early after an error", () => {
-    const { queue, add, popped, refuse: reject } = queueWith();
+    const { queue, add, popped, reject } = queueWith();
     add(1, 0);
     for (let n = 0; n < 3; n++) {
       reject(n * MINUTE);
@@ -164,7 +164,7 @@ describe("the scheduling queue", () => {
     }
     const pod = queue.pop() as WaitingPod;
     queue.failed(pod, 4 * MINUTE);
-    expect([pod.place, pod.backoffUntilUs]).toEqual(["errorBackoff", 4 * MINUTE + SECOND]);
+    expect([pod.subQueue, pod.backoffUntilUs]).toEqual(["errorBackoff", 4 * MINUTE + SECOND]);
     expect(popped()).toBe(-1);
     queue.flushBackoff(4 * MINUTE + 2 * SECOND);
     expect(popped()).toBe(1);
@@ -174,19 +174,19 @@ describe("the scheduling queue", () => {
   });
 
   it("treats an attempt that no plugin rejected (because there are no nodes) as an error", () => {
-    const { add, refuse: reject } = queueWith();
+    const { add, reject } = queueWith();
     add(1, 0);
-    expect(reject(0, new Set()).place).toBe("errorBackoff");
+    expect(reject(0, new Set()).subQueue).toBe("errorBackoff");
   });
 
   it("activates a pod that has been unschedulable for more than five minutes", () => {
-    const { queue, add, refuse: reject } = queueWith();
+    const { queue, add, reject } = queueWith();
     add(1, 0);
     const pod = reject(SECOND);
     queue.flushUnschedulable(5 * MINUTE + SECOND);
-    expect(pod.place).toBe("unschedulable");
+    expect(pod.subQueue).toBe("unschedulable");
     queue.flushUnschedulable(5 * MINUTE + SECOND + 1);
-    expect(pod.place).toBe("active");
+    expect(pod.subQueue).toBe("active");
   });
 
   it("holds gated pods until their gates are removed, and keeps their position by arrival", () => {
@@ -208,14 +208,14 @@ describe("the scheduling queue", () => {
     queue.moveOn(DELETED, 1);
     queue.rejected(pod, FIT, 2);
     queue.moveOn(DELETED, 3);
-    expect([pod.place, popped()]).toEqual(["unschedulable", -1]);
+    expect([pod.subQueue, popped()]).toEqual(["unschedulable", -1]);
     pod.preempting = false;
     queue.moveOn(DELETED, 4);
     expect(popped()).toBe(1);
   });
 
   it("deletes a pod from any sub-queue, and ignores later results for it", () => {
-    const { queue, add, popped, refuse: reject } = queueWith();
+    const { queue, add, popped, reject } = queueWith();
     add(1, 0);
     const pod = queue.pop() as WaitingPod;
     queue.delete(1);
@@ -236,12 +236,12 @@ describe("the scheduling queue", () => {
 type Step =
   | { readonly do: "add"; readonly id: number; readonly priority: number; readonly gated: boolean }
   | { readonly do: "pop" }
-  | { readonly do: "refuse"; readonly plugin: string; readonly preempting: boolean }
+  | { readonly do: "reject"; readonly plugin: string; readonly preempting: boolean }
   | { readonly do: "fail" }
   | { readonly do: "event"; readonly event: QueueEvent }
   | { readonly do: "flush" }
-  | { readonly do: "lookThrough" }
-  | { readonly do: "delete" | "ungate" | "told"; readonly id: number };
+  | { readonly do: "flushUnschedulable" }
+  | { readonly do: "delete" | "ungate" | "victimsEvicted"; readonly id: number };
 
 const id = fc.integer({ min: 10, max: 16 });
 const plugin = fc.constantFrom("Fit", "Fit", "Taint", "Taint", "");
@@ -259,7 +259,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   {
     weight: 4,
     arbitrary: fc.record({
-      do: fc.constant("refuse" as const),
+      do: fc.constant("reject" as const),
       plugin,
       preempting: fc.nat(5).map((one) => one === 0),
     }),
@@ -270,8 +270,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     arbitrary: fc.record({ do: fc.constant("event" as const), event: fc.constantFrom(DELETED, RETAINTED) }),
   },
   { weight: 4, arbitrary: fc.record({ do: fc.constant("flush" as const) }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant("lookThrough" as const) }) },
-  { weight: 2, arbitrary: fc.record({ do: fc.constantFrom("delete", "ungate", "told"), id }) },
+  { weight: 1, arbitrary: fc.record({ do: fc.constant("flushUnschedulable" as const) }) },
+  { weight: 2, arbitrary: fc.record({ do: fc.constantFrom("delete", "ungate", "victimsEvicted"), id }) },
 );
 
 /** A pod in the reference implementation. */
@@ -279,11 +279,11 @@ interface ReferencePod {
   readonly id: number;
   readonly priority: number;
   readonly order: number;
-  place: string;
+  subQueue: string;
   since: number;
   rejections: number;
   errors: number;
-  refusedBy: string;
+  rejectedBy: string;
   preempting: boolean;
 }
 
@@ -300,23 +300,23 @@ class ReferenceQueue {
       id,
       priority,
       order: this.#orders++,
-      place: gated ? "gated" : "active",
+      subQueue: gated ? "gated" : "active",
       since: now,
       rejections: 0,
       errors: 0,
-      refusedBy: "",
+      rejectedBy: "",
       preempting: false,
     });
   }
 
   pop(): ReferencePod | undefined {
-    const active = this.pods.filter(({ place }) => place === "active").sort(byPriority);
+    const active = this.pods.filter(({ subQueue }) => subQueue === "active").sort(byPriority);
     const backoff = this.pods
-      .filter(({ place }) => place === "backoff")
+      .filter(({ subQueue }) => subQueue === "backoff")
       .sort((a, b) => endOf(a) - endOf(b) || byPriority(a, b));
     const pod = active[0] ?? backoff[0];
     if (pod === undefined) return undefined;
-    pod.place = "inFlight";
+    pod.subQueue = "inFlight";
     this.#events = [];
     return pod;
   }
@@ -328,46 +328,47 @@ class ReferenceQueue {
     }
     pod.rejections++;
     pod.errors = 0;
-    pod.refusedBy = plugin;
+    pod.rejectedBy = plugin;
     pod.since = now;
-    pod.place = "unschedulable";
+    pod.subQueue = "unschedulable";
     if (this.#events.some((event) => helps(pod, event))) this.#move(pod, now);
   }
 
   fail(pod: ReferencePod, now: number): void {
     pod.errors++;
-    pod.refusedBy = "";
+    pod.rejectedBy = "";
     pod.since = now;
-    pod.place = "unschedulable";
+    pod.subQueue = "unschedulable";
     this.#move(pod, now);
   }
 
   event(event: QueueEvent, now: number): void {
     this.#events.push(event);
-    for (const pod of this.pods) if (pod.place === "unschedulable" && helps(pod, event)) this.#move(pod, now);
+    for (const pod of this.pods)
+      if (pod.subQueue === "unschedulable" && helps(pod, event)) this.#move(pod, now);
   }
 
   flush(now: number): void {
     for (const pod of this.pods) {
-      if (pod.place.endsWith("ackoff") && endOf(pod) < wholeSecond(now)) pod.place = "active";
+      if (pod.subQueue.endsWith("ackoff") && endOf(pod) < wholeSecond(now)) pod.subQueue = "active";
     }
   }
 
   flushUnschedulable(now: number): void {
     for (const pod of this.pods) {
-      if (pod.place === "unschedulable" && now - pod.since > 5 * MINUTE) this.#move(pod, now);
+      if (pod.subQueue === "unschedulable" && now - pod.since > 5 * MINUTE) this.#move(pod, now);
     }
   }
 
   #move(pod: ReferencePod, now: number): void {
     if (pod.preempting) return;
-    if (endOf(pod) < wholeSecond(now)) pod.place = "active";
-    else pod.place = pod.refusedBy === "" ? "errorBackoff" : "backoff";
+    if (endOf(pod) < wholeSecond(now)) pod.subQueue = "active";
+    else pod.subQueue = pod.rejectedBy === "" ? "errorBackoff" : "backoff";
   }
 }
 
 function helps(pod: ReferencePod, event: QueueEvent): boolean {
-  return pod.id !== NEVER_HELPED && REGISTERED_EVENTS[pod.refusedBy] === event.kind;
+  return pod.id !== NEVER_HELPED && REGISTERED_EVENTS[pod.rejectedBy] === event.kind;
 }
 
 function wholeSecond(at: number): number {
@@ -397,9 +398,10 @@ describe("the scheduling queue and its reference implementation", () => {
         for (const [waitMs, action] of script) {
           now += waitMs * MILLISECOND;
           inFlight = applyStep(queue, reference, inFlight, action, now);
-          const places = reference.pods.map((pod) => [pod.id, pod.place]);
-          expect(reference.pods.map((pod) => [pod.id, queue.find(pod.id)?.place])).toEqual(places);
-          const count = (place: string): number => reference.pods.filter((pod) => pod.place === place).length;
+          const subQueues = reference.pods.map((pod) => [pod.id, pod.subQueue]);
+          expect(reference.pods.map((pod) => [pod.id, queue.find(pod.id)?.subQueue])).toEqual(subQueues);
+          const count = (subQueue: string): number =>
+            reference.pods.filter((pod) => pod.subQueue === subQueue).length;
           expect([queue.activeCount, queue.backoffCount, queue.unschedulableCount, queue.gatedCount]).toEqual(
             [
               count("active"),
@@ -424,7 +426,7 @@ function applyStep(
   now: number,
 ): WaitingPod | undefined {
   const referencePod = reference.pods.find(
-    (pod) => pod.id === inFlight?.record.id && pod.place === "inFlight",
+    (pod) => pod.id === inFlight?.record.id && pod.subQueue === "inFlight",
   );
   switch (action.do) {
     case "add": {
@@ -439,7 +441,7 @@ function applyStep(
       expect(popped?.record.id).toBe(reference.pop()?.id);
       return popped;
     }
-    case "refuse":
+    case "reject":
       if (inFlight === undefined) return undefined;
       inFlight.preempting = action.preempting;
       if (referencePod !== undefined) referencePod.preempting = action.preempting;
@@ -459,7 +461,7 @@ function applyStep(
       queue.flushBackoff(now);
       reference.flush(now);
       return inFlight;
-    case "lookThrough":
+    case "flushUnschedulable":
       queue.flushUnschedulable(now);
       reference.flushUnschedulable(now);
       return inFlight;
@@ -468,12 +470,12 @@ function applyStep(
       reference.pods = reference.pods.filter((pod) => pod.id !== action.id);
       return inFlight;
     case "ungate": {
-      const gated = reference.pods.find((pod) => pod.id === action.id && pod.place === "gated");
+      const gated = reference.pods.find((pod) => pod.id === action.id && pod.subQueue === "gated");
       queue.ungate(action.id, podOf(action.id, gated?.priority).info);
-      if (gated !== undefined) gated.place = "active";
+      if (gated !== undefined) gated.subQueue = "active";
       return inFlight;
     }
-    case "told": {
+    case "victimsEvicted": {
       const waiting = queue.find(action.id);
       const pod = reference.pods.find((one) => one.id === action.id);
       if (waiting !== undefined && pod !== undefined) {

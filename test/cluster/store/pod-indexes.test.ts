@@ -57,7 +57,7 @@ describe("the pod indexes", () => {
     });
     cluster.sim.run(600_000_000);
     expect(store.pods.length, "pods were replaced").toBeGreaterThan(12);
-    expect(new Set(fingerprints.values()).size, "other endpoints, another fingerprint").toBe(
+    expect(new Set(fingerprints.values()).size, "different endpoints have different fingerprints").toBe(
       fingerprints.size,
     );
   });

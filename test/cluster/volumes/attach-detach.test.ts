@@ -101,10 +101,10 @@ describe("a block volume", () => {
 describe("whether a volume attaches to one node at a time", () => {
   it.each([
     ["a block device", "ReadWriteOnce", "ebs.csi.aws.com", true],
-    ["a share that many may write", "ReadWriteMany", "ebs.csi.aws.com", false],
-    ["a share for one", "ReadWriteOnce", "efs.csi.aws.com", false],
-    ["an NFS share by an old provisioner", "ReadWriteOnce", "cluster.local/nfs-client", false],
-    ["a directory of the node", "ReadWriteOnce", "rancher.io/local-path", false],
+    ["a volume for many writers", "ReadWriteMany", "ebs.csi.aws.com", false],
+    ["a network share for one writer", "ReadWriteOnce", "efs.csi.aws.com", false],
+    ["an NFS share from an external provisioner", "ReadWriteOnce", "cluster.local/nfs-client", false],
+    ["a local directory", "ReadWriteOnce", "rancher.io/local-path", false],
   ] as const)("%s: %s of %s: %s", (_, accessMode, provisioner, attached) => {
     const volumes = new AttachableVolumes([storageClass(provisioner), claim(accessMode, "block")]);
     const pod = new NodeHarness({ zones: [1] }).pod(0, DATA);

@@ -21,7 +21,7 @@ if (server === undefined) throw new Error("usage: record.ts URL");
 const nodes = new FakeKubelets(server, NODES);
 await nodes.start();
 const stories = readStories().filter(({ line }) => line.includes(word));
-const told = new Map(readStories().map((story) => [story.line, story.told]));
+const recorded = new Map(readStories().map((story) => [story.line, story.recorded]));
 
 async function recordStories(): Promise<void> {
   for (let story = stories.shift(); story !== undefined; story = stories.shift()) {
@@ -31,7 +31,7 @@ async function recordStories(): Promise<void> {
       `story-${stories.length}-${Date.now()}`,
       story.manifest,
     );
-    told.set(story.line, await runStory(controlPlane, story));
+    recorded.set(story.line, await runStory(controlPlane, story));
     await controlPlane.remove();
   }
 }
@@ -53,6 +53,6 @@ await nodes.stop();
 const lines = readFileSync(STORIES, "utf8")
   .split("\n")
   .filter((line) => !line.startsWith("  "))
-  .flatMap((line) => [line, ...(told.get(line) ?? []).map((one) => `  ${one}`)]);
+  .flatMap((line) => [line, ...(recorded.get(line) ?? []).map((one) => `  ${one}`)]);
 writeFileSync(STORIES, lines.join("\n"));
 process.exit();

@@ -13,7 +13,7 @@ export interface Story {
   readonly manifest: Manifest;
   readonly steps: readonly Step[];
   /** The recorded result, with one line per step. */
-  readonly told: readonly string[];
+  readonly recorded: readonly string[];
 }
 
 export interface Step {
@@ -50,14 +50,14 @@ const ROUND_MS = 1_250;
 const SETTLE_MS = { Job: 13_000, other: 8_500 };
 
 export function readStories(): Story[] {
-  const stories: { line: string; told: string[] }[] = [];
+  const stories: { line: string; recorded: string[] }[] = [];
   for (const line of readFileSync(STORIES, "utf8").split("\n")) {
-    if (line.startsWith("  ")) stories.at(-1)?.told.push(line.trim());
-    else if (line !== "" && !line.startsWith("#")) stories.push({ line, told: [] });
+    if (line.startsWith("  ")) stories.at(-1)?.recorded.push(line.trim());
+    else if (line !== "" && !line.startsWith("#")) stories.push({ line, recorded: [] });
   }
-  return stories.map(({ line, told }) => {
+  return stories.map(({ line, recorded }) => {
     const [manifest = "", ...steps] = line.split(" | ");
-    return { line, told, manifest: manifestOf(manifest), steps: [CREATE, ...steps.map(stepOf)] };
+    return { line, recorded, manifest: manifestOf(manifest), steps: [CREATE, ...steps.map(stepOf)] };
   });
 }
 
@@ -65,7 +65,7 @@ const CREATE: Step = { afterMs: undefined, what: "create", amount: 0 };
 
 function stepOf(text: string): Step {
   const found = /^(?:after ([0-9]+)s )?(roll out|undo|scale|fail|evict)(?: (?:to )?([0-9]+))?$/.exec(text);
-  if (found === null) throw new Error(`no step of a story: ${text}`);
+  if (found === null) throw new Error(`not a valid story step: ${text}`);
   const [, after, what, amount = "0"] = found;
   return {
     afterMs: after === undefined ? undefined : Number(after) * 1000,
@@ -87,7 +87,7 @@ export async function runStory(controlPlane: ControlPlane, { manifest, steps }: 
   }
   await waitUntilSettled(controlPlane, isJob);
   const versions = [...new Set(controlPlane.changes().map(({ version }) => version))];
-  const told = starts.map((start, nth) => {
+  const recorded = starts.map((start, nth) => {
     const end = starts[nth + 1] ?? Number.POSITIVE_INFINITY;
     const stepChanges = controlPlane.changes().filter(({ atMs }) => atMs >= start && atMs < end);
     const rounds = roundsOf(stepChanges).map((round) =>
@@ -95,7 +95,7 @@ export async function runStory(controlPlane: ControlPlane, { manifest, steps }: 
     );
     return rounds.length === 0 ? "nothing" : rounds.join(", then ");
   });
-  return isJob ? [...told, await controlPlane.outcome()] : told;
+  return isJob ? [...recorded, await controlPlane.outcome()] : recorded;
 }
 
 async function waitUntilSettled(controlPlane: ControlPlane, isJob: boolean): Promise<void> {
