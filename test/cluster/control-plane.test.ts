@@ -1,11 +1,14 @@
-/** The control plane's rates and take-overs against what a real one was measured to do (docs/concepts/control-plane.md, sections 4, 5 and 11). */
+/**
+ * Compares the control plane's rate limits and failovers with measurements of a real one
+ * (docs/concepts/control-plane.md).
+ */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { clusterOf, studyOf, threeCentresStudy } from "./scenarios.js";
 
 const AT = 180 * SECOND;
 
-/** One centre of `nodes` large nodes with one member; `workload` goes below spec. */
+/** Builds one centre with `nodes` large nodes and one etcd member. `workload` is inserted into the spec. */
 function oneCentre(nodes: number, workload: string, horizon = "5m"): string {
   return `
 apiVersion: seatrial.dev/v1alpha1
@@ -41,7 +44,7 @@ function burst(count: number, file = "pod.yaml", name = "burst", at = 60): strin
   return `      - { name: ${name}, pods: ${file}, process: { times: [${times}] } }`;
 }
 
-describe("the scheduler's client limit", () => {
+describe("the scheduler's client rate limit", () => {
   it("binds a burst of 500 in (500 − 100)/50 s (measured: 8.1 to 8.3 s)", () => {
     const study = studyOf(oneCentre(100, `  workload:\n    arrivals:\n${burst(500)}`), {
       "pod.yaml": podYaml("10m"),
@@ -57,7 +60,7 @@ describe("the scheduler's client limit", () => {
     expect(hundredth).toBeLessThan(1);
   });
 
-  it("stalls decisions behind the binds queued before an unschedulable pod's patch", () => {
+  it("stalls scheduling while an unschedulable pod's status patch waits behind queued bindings", () => {
     const workload = `  workload:\n    arrivals:\n${burst(400)}\n${burst(1, "big.yaml", "big")}\n${burst(1, "pod.yaml", "late", 61)}`;
     const study = studyOf(oneCentre(100, workload), {
       "pod.yaml": podYaml("10m"),
@@ -66,7 +69,8 @@ describe("the scheduler's client limit", () => {
     const { cluster } = clusterOf(study);
     cluster.sim.run(study.model.horizonUs);
     const late = cluster.store.pods.find((pod) => pod.workload.includes("late"));
-    // The patch waits behind about 300 binds at 50 a second; the pod created meanwhile waits with it.
+    // The patch waits behind about 300 bindings at 50 per second, and so does a pod that is created in the
+    // meantime.
     const waited = ((late?.boundUs ?? 0) - 61 * SECOND) / SECOND;
     expect(waited).toBeGreaterThan(3.5);
     expect(waited).toBeLessThan(8);
@@ -77,7 +81,7 @@ describe("the scheduler's client limit", () => {
     );
   });
 
-  it("preempts: victims end, then the preemptor is bound to the nominated node", () => {
+  it("binds a preemptor to its nominated node after the victims have terminated", () => {
     const manifests = `
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
@@ -102,7 +106,7 @@ value: 1000
 });
 
 describe("leader election", () => {
-  it("takes over 13 to 24 s after a crash, about 17 in the middle", () => {
+  it("fails over 13 to 24 s after a crash, with a median of about 17 s", () => {
     const study = threeCentresStudy(
       "    - { kind: crash, scope: { controllerManager: production }, at: 3m }",
       {
@@ -126,7 +130,7 @@ describe("leader election", () => {
     expect(waits[15]).toBeLessThan(18.7);
   });
 
-  it("a leader whose writes fail gives up 10 to 12 s after its last renewal", () => {
+  it("makes a leader whose writes fail give up 10 to 12 s after its last renewal", () => {
     const study = threeCentresStudy("    - { kind: isolate, scope: { centre: production }, at: 3m }", {
       horizon: "4m",
     });

@@ -1,9 +1,12 @@
-/** Drawn times without bound: a repair or a run of centuries is one that does not end in sight. */
+/**
+ * Tests unbounded distributions. A repair or a pod duration of centuries must behave like one that never
+ * ends.
+ */
 import { describe, expect, it } from "vitest";
 import { clusterOf, studyOf } from "./scenarios.js";
 
-describe("a heavy tail", () => {
-  it("may draw repairs and durations that no clock can show", () => {
+describe("a heavy-tailed distribution", () => {
+  it("may yield repair times and durations beyond the range of the clock", () => {
     const heavy = "{ weibull: { scale: 100000h, shape: 0.15 } }";
     const study = studyOf(
       `

@@ -1,4 +1,7 @@
-/** Nodes that join while the run goes on, and pods whose gates go: the whole cluster, invariants after every event. */
+/**
+ * Tests nodes that join during a run, and the removal of scheduling gates, with invariants checked after
+ * every event.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { Model, ScenarioModel } from "../../src/cluster/model.js";
@@ -6,7 +9,10 @@ import { clusterOf, studyOf } from "./scenarios.js";
 
 const JOINS_US = 2 * MINUTE;
 
-/** Three nodes of 2 CPUs, of which the last joins after two minutes; a DaemonSet, a pod for each of two nodes, a gated one. */
+/**
+ * Builds three nodes of 2 CPUs, the last of which joins after two minutes. They run a DaemonSet, three pods
+ * that each need their own node, and a gated pod.
+ */
 function study(failures = "[]"): ScenarioModel {
   const found = studyOf(
     `
@@ -70,7 +76,7 @@ function podsOn(store: ReturnType<typeof clusterOf>["cluster"]["store"], workloa
 }
 
 describe("a node that joins", () => {
-  it("is nowhere before: no taint, no Unknown, no DaemonSet pod, no place for anybody", () => {
+  it("has no taints or pods before it joins, and does not count in its zone", () => {
     const { cluster } = clusterOf(study());
     cluster.sim.run(JOINS_US - SECOND);
     expect(cluster.store.node(2)).toMatchObject({ exists: false, taints: [] });
@@ -79,18 +85,18 @@ describe("a node that joins", () => {
     expect(cluster.controllerManager.nodeLifecycle.zoneStates).toEqual(["Normal"]);
   });
 
-  it("loses its not-ready taint within a second, gets its DaemonSet pod, and takes who waited", () => {
+  it("loses its not-ready taint promptly, and gets its DaemonSet pod and the Pending pod", () => {
     const { cluster } = clusterOf(study());
     cluster.sim.run(JOINS_US + 2 * SECOND);
     expect(cluster.store.node(2)).toMatchObject({ exists: true, ready: "True", taints: [] });
     expect(podsOn(cluster.store, "daemonset/default/agent")).toEqual([0, 1, 2]);
     expect(podsOn(cluster.store, "deployment/default/web")).toEqual([0, 1, 2]);
     cluster.sim.run(10 * MINUTE);
-    // Its lease is renewed like anybody's.
+    // The node renews its lease like any other.
     expect(cluster.store.node(2)).toMatchObject({ ready: "True", taints: [] });
   });
 
-  it("registers after a power cut that it met before it had joined, and not before its time", () => {
+  it("registers on time, and not earlier, if it was power-cycled before joining", () => {
     const { cluster } = clusterOf(study());
     cluster.sim.run(MINUTE);
     cluster.kubelets.powerOff(2);
@@ -103,7 +109,7 @@ describe("a node that joins", () => {
 });
 
 describe("a gated pod", () => {
-  it("waits however long, and is bound as soon as its gates go", () => {
+  it("is never attempted while gated, and is bound as soon as its gates are removed", () => {
     const { cluster } = clusterOf(study());
     const attempts: string[] = [];
     cluster.scheduler.onAttempt = ({ name }) => attempts.push(name);

@@ -1,4 +1,4 @@
-/** Nodes, kubelets and the controllers that look after nodes, over an API that can be switched off. */
+/** A test harness with nodes, kubelets and the node controllers, on a fake API that can be switched off. */
 
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -33,31 +33,34 @@ export const constant = (value: number): Variate => ({ kind: "constant", value }
 
 export interface HarnessOptions {
   readonly seed?: string;
-  /** Nodes of each zone, one centre a zone. */
+  /** The number of nodes in each zone. Each zone is one centre. */
   readonly zones: readonly number[];
   readonly graceSeconds?: number;
   readonly periodSeconds?: number;
   readonly requestUs?: Variate;
-  /** The model's, for what is looked up in them; nothing is applied. */
+  /** The model's objects, for lookups only. They are not applied to the store. */
   readonly objects?: readonly KubernetesObject[];
-  /** A third of it for critical pods. */
+  /** A third of it is reserved for critical pods. */
   readonly shutdownGraceSeconds?: number;
-  /** A container's start until it answers; default 0.5 s. */
+  /** The time from a container's start until it responds; 0.5 s by default. */
   readonly readinessUs?: Micros;
   readonly taints?: readonly Taint[];
-  /** The node lifecycle controller visits every node in every pass, and its worker has every tick. */
+  /**
+   * Use the reference implementation of the node lifecycle controller, which visits every node in every pass
+   * and runs every tick.
+   */
   readonly literal?: boolean;
-  /** Of each node, in nano-units; default: what pods ask for is there. */
+  /** The allocatable resources of each node, in nano-units. By default every pod fits. */
   readonly allocatable?: ResourceList;
 }
 
-/** One row of what happened: second, what. */
+/** One entry of the harness's log: the time in seconds and a description. */
 export type Row = readonly [seconds: number, what: string];
 
 export class NodeHarness {
   readonly sim = new Simulation<EventName>(EVENT_NAMES);
   readonly store = new ClusterStore();
-  readonly lit: boolean[];
+  readonly powered: boolean[];
   readonly joined: boolean[];
   readonly rows: Row[] = [];
   readonly core: ClusterCore;
@@ -67,7 +70,7 @@ export class NodeHarness {
   readonly lifecycle: NodeLifecycle;
   readonly eviction: TaintEviction;
   readonly gc: PodGc;
-  /** Centres whose API can be written. */
+  /** For each centre, whether its API accepts writes. */
   readonly #writable: boolean[];
   readonly #requestUs: Variate;
   #availability: (() => void)[] = [];
@@ -78,7 +81,7 @@ export class NodeHarness {
   constructor(options: HarnessOptions) {
     const model = modelOf(options);
     const nodes = model.topology.nodes;
-    this.lit = nodes.map(() => true);
+    this.powered = nodes.map(() => true);
     this.joined = nodes.map(() => true);
     this.#writable = options.zones.map(() => true);
     this.#requestUs = options.requestUs ?? constant(8 * MILLISECOND);
@@ -94,7 +97,7 @@ export class NodeHarness {
         pods: new Set(),
       });
     }
-    // Somebody asks every pod.
+    // One Service selects every pod.
     this.store.tablesToFill().services.push({
       id: 0,
       namespace: "default",
@@ -150,30 +153,30 @@ export class NodeHarness {
 
   readonly #script: (() => void)[] = [];
 
-  /** Does something at a moment of the run. */
+  /** Runs an action at a given time. */
   at(seconds: number, action: () => void): void {
     this.#script.push(action);
     this.sim.schedule(Math.round(seconds * SECOND), this.sim.kinds.arrival, this.#script.length - 1);
   }
 
-  /** The controllers start, as under a new leader. */
+  /** Starts the controllers, as a new leader would. */
   lead(): void {
     this.leading = true;
     for (const controller of [this.lifecycle, this.eviction, this.gc, this.volumes]) controller.start(0);
   }
 
-  abdicate(): void {
+  stopLeading(): void {
     this.leading = false;
     for (const controller of [this.lifecycle, this.eviction, this.gc, this.volumes]) controller.stop();
   }
 
   powerOff(node: number): void {
-    this.lit[node] = false;
+    this.powered[node] = false;
     this.kubelets.powerOff(node);
   }
 
   powerOn(node: number): void {
-    this.lit[node] = true;
+    this.powered[node] = true;
     this.kubelets.powerOn(node);
   }
 
@@ -192,7 +195,7 @@ export class NodeHarness {
     for (const listener of this.#availability) listener();
   }
 
-  /** Makes a pod and binds it, without waiting. */
+  /** Creates a pod and binds it immediately. */
   pod(node: number, template: Partial<PodTemplate["spec"]> = {}, more: PodMore = {}): PodRecord {
     const outcome = this.store.apply(
       {
@@ -218,7 +221,7 @@ export class NodeHarness {
     return pod;
   }
 
-  /** Applies at once what nobody asks the API for, e.g. the test's own hand. */
+  /** Applies a write to the store immediately, bypassing the API. */
   apply(operation: ApiWrite): void {
     this.store.apply(operation, this.sim.now);
   }
@@ -227,7 +230,7 @@ export class NodeHarness {
     this.sim.run(Math.round(seconds * SECOND));
   }
 
-  /** Moments in seconds of rows that contain the text. */
+  /** Returns the times, in seconds, of the log entries that contain the text. */
   when(text: string): number[] {
     return this.rows.filter(([, what]) => what.includes(text)).map(([at]) => at);
   }
@@ -282,8 +285,8 @@ export class NodeHarness {
       connected: () => true,
       isCut: () => false,
       isCentrePowered: () => true,
-      isNodePowered: (node) => this.lit[node] === true,
-      nodeOnNetwork: (node) => this.lit[node] === true && this.joined[node] === true,
+      isNodePowered: (node) => this.powered[node] === true,
+      nodeOnNetwork: (node) => this.powered[node] === true && this.joined[node] === true,
       nodesConnected: () => true,
       latencyUs: () => 0,
       roundTripLoss: () => (model.topology.nodes.length > 0 ? 0 : 1),
@@ -377,7 +380,7 @@ const SILENT: Observer = {
   unschedulable: () => {},
 };
 
-/** A toleration of both of the controller's taints. */
+/** Returns tolerations for the not-ready and unreachable taints. */
 export function tolerations(seconds: number | undefined): Toleration[] {
   return ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].map((key) => ({
     key,

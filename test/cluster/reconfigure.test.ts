@@ -1,4 +1,4 @@
-/** Settings and nodes that change while the run goes on: nothing before that moment, and what they are for after it. */
+/** Tests settings and nodes that change during a run. */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
@@ -7,7 +7,7 @@ import { loadScenario } from "../../src/scenario/compile/compile.js";
 
 const MINUTE = 60e6;
 
-/** Three centres of three nodes; `more` are further lines of the spec. */
+/** Builds three centres of three nodes. `more` holds further lines of the spec. */
 function loaded(more: string, replicas = 9, joining = "") {
   const centre = (name: string) =>
     `          - { name: ${name}, nodePools: [{ name: web, count: 3, allocatable: { cpu: "4", memory: 8Gi } }] }\n`;
@@ -45,20 +45,20 @@ function run(more: string, replicas?: number, joining?: string) {
   return simulate(study.model, policy, 0, { events: true, checkInvariants: true });
 }
 
-describe("while the run goes on", () => {
-  it("the scheduler changes over to another policy, for pods that come later", () => {
+describe("during a run", () => {
+  it("the scheduler switches to another policy for later pods", () => {
     const nodesOfLate = (policy: string): number => {
       const more = `  actors: [{ name: ops, at: 2m, do: [{ reconfigure: { policy: ${policy} } }] }]`;
       const late = run(more).pods.filter(({ createdUs }) => createdUs > 3 * MINUTE);
       expect(late).toHaveLength(6);
       return new Set(late.map(({ node }) => node)).size;
     };
-    // Best fit fills up nodes that have three of four cores left, one after the other; worst fit spreads.
+    // BestFit fills nodes with three free cores one after another, whereas WorstFit spreads the pods.
     expect(nodesOfLate("BestFit")).toBe(2);
     expect(nodesOfLate("WorstFit")).toBe(6);
   });
 
-  it("the node controller waits less for a silent node, after its process has restarted", () => {
+  it("the node controller uses a shorter grace period after it is reconfigured and restarted", () => {
     const lostAfter = (more: string): number => {
       const { events } = run(
         `  failures: [{ name: dark, kind: power, scope: { node: a-web-0 }, at: 5m }]\n${more}`,
@@ -75,10 +75,10 @@ describe("while the run goes on", () => {
     expect(after).toBeLessThan(26);
   });
 
-  it("nodes join, with the labels of their centre, and take the pods that found no room", () => {
+  it("nodes join with the labels of their centre, and take the Pending pods", () => {
     const waiting = (pods: ReturnType<typeof run>["pods"]) =>
       pods.filter(({ scheduledUs }) => scheduledUs === null);
-    // 36 cores for 38 pods.
+    // There are 36 cores for 38 pods.
     expect(waiting(run("", 32).pods)).toHaveLength(2);
     const { pods } = run("", 32, "{ name: more, at: 6m, count: 2, like: a-web-0, centre: b }");
     expect(waiting(pods)).toEqual([]);
@@ -92,7 +92,7 @@ describe("while the run goes on", () => {
     });
   });
 
-  it("names that are not there are mistakes with their lines", () => {
+  it("unknown names are validation errors with line numbers", () => {
     const lines = (result: ReturnType<typeof loaded>): string[] => result.problems.list().map(formatProblem);
     const [policy] = lines(
       loaded("  actors: [{ name: ops, at: 2m, do: [{ reconfigure: { policy: BestFti } }] }]"),

@@ -1,4 +1,4 @@
-/** Small scenarios, written as a user writes them, for tests that run the whole cluster. */
+/** Small scenario files for tests that run the whole cluster. */
 import { Cluster } from "../../src/cluster/cluster.js";
 import { Invariants } from "../../src/cluster/invariants/invariants.js";
 import type { ScenarioModel } from "../../src/cluster/model.js";
@@ -8,7 +8,10 @@ import { registryWith } from "../../src/policies/registry.js";
 import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 
-/** Compiles a scenario text; `files` are the other files it names. Throws with every problem. */
+/**
+ * Compiles a scenario. `files` holds the other files that it references. Throws an error that lists all
+ * problems.
+ */
 export function studyOf(text: string, files: Readonly<Record<string, string>> = {}): ScenarioModel {
   const all: Readonly<Record<string, string>> = { ...files, "scenario.yaml": text };
   const from = { readFile: (path: string) => all[path], list: () => undefined };
@@ -24,7 +27,7 @@ export function studyOf(text: string, files: Readonly<Record<string, string>> = 
   return compiled.study;
 }
 
-/** A started cluster with every invariant checked after every event, unless `check` is false. */
+/** Returns a started cluster that checks every invariant after every event, unless `check` is false. */
 export function clusterOf(
   study: ScenarioModel,
   replication = 0,
@@ -48,7 +51,10 @@ export function clusterOf(
   return { cluster, invariants };
 }
 
-/** Three centres of `nodes` nodes each over two sites, members 2+2+1, a Deployment spread over zones with users everywhere. */
+/**
+ * Returns a scenario with three centres of `nodes` nodes in two sites, 2+2+1 etcd members, a Deployment
+ * spread over the zones, and traffic in every centre.
+ */
 export function threeCentres(
   failures: string,
   { nodes = 4, replicas = 9, tolerationSeconds = 30, horizon = "10m" } = {},
@@ -111,7 +117,7 @@ spec: { selector: { app: web }, ports: [{ port: 80 }] }
 `;
 }
 
-/** The study of {@link threeCentres}. */
+/** Compiles {@link threeCentres}. */
 export function threeCentresStudy(
   failures: string,
   options: Parameters<typeof threeCentres>[1] = {},

@@ -1,4 +1,4 @@
-/** Two clusters: what users have of the second one while the first is gone. */
+/** Tests a standby cluster that serves users while the primary cluster is down. */
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { MINUTE } from "../../src/base/units/time.js";
@@ -27,8 +27,8 @@ ${more}
   failures: [${failures}]`);
 }
 
-/** Share of the users' requests that is answered at a moment; moments are asked for in order. */
-function answered(failures: string): (atMinutes: number) => number {
+/** Returns a function that gives the success rate at a time. It must be called with increasing times. */
+function successRateUnder(failures: string): (atMinutes: number) => number {
   const study = studyWith(failures);
   const { cluster } = clusterOf(study);
   expect(study.model.controlPlane.etcd.members.map(({ centre }) => centre)).toEqual([0, 0, 0]);
@@ -38,31 +38,33 @@ function answered(failures: string): (atMinutes: number) => number {
   };
 }
 
-describe("a second cluster that stands ready", () => {
-  it("answers the users of the first once they are sent there, and sends them back when it is well", () => {
-    const share = answered("{ kind: power, scope: { centre: first }, at: 5m, for: 5m }");
-    expect([4.9, 5.9, 6.1, 10.5].map(share)).toEqual([1, 0, 1, 1]);
-    // Back where pods run anew.
-    expect(share(19)).toBe(1);
+describe("a standby cluster", () => {
+  it("serves the primary's users after the failover, until they fail back", () => {
+    const successRateAt = successRateUnder("{ kind: power, scope: { centre: first }, at: 5m, for: 5m }");
+    expect([4.9, 5.9, 6.1, 10.5].map(successRateAt)).toEqual([1, 0, 1, 1]);
+    // The users are back on the primary, whose pods have restarted.
+    expect(successRateAt(19)).toBe(1);
   });
 
-  it("is nobody's concern while the first is well, and does not answer without power", () => {
-    expect([5.1, 8].map(answered("{ kind: power, scope: { centre: second }, at: 5m }"))).toEqual([1, 1]);
+  it("has no effect while the primary is healthy, and serves nothing without power", () => {
+    expect([5.1, 8].map(successRateUnder("{ kind: power, scope: { centre: second }, at: 5m }"))).toEqual([
+      1, 1,
+    ]);
     const both = "{ kind: power, scope: { all: [{ centre: first }, { centre: second }] }, at: 5m }";
-    expect(answered(both)(8)).toBe(0);
+    expect(successRateUnder(both)(8)).toBe(0);
   });
 
-  it("answers users whose requests are reckoned by load, too", () => {
+  it("also serves users under the load model", () => {
     const load = "    load: [{ of: deployment/default/web, cpu: 10ms, serviceTime: 10ms, concurrency: 8 }]";
     const { model, policies } = studyWith("{ kind: power, scope: { centre: first }, at: 5m }", load);
     const { metrics } = simulate(model, present(policies[0], "a study has a policy"), 0);
     const lost = metrics.find(({ metric }) => metric === "requestsLost")?.value;
-    // 10 a second for a minute.
+    // 10 requests per second are lost for one minute.
     expect(lost).toBeGreaterThan(550);
     expect(lost).toBeLessThan(650);
   });
 
-  it("has nothing of the first one in its centre", () => {
+  it("must be in a centre without nodes or processes of the primary", () => {
     const study = (more: string) => () =>
       studyOf(`
 apiVersion: seatrial.dev/v1alpha1

@@ -1,4 +1,4 @@
-/** The scheduling queue's order against a list that is sorted whenever somebody comes. */
+/** Compares the scheduling queue's heap with a list that is sorted before each removal. */
 import { expect, it } from "vitest";
 import { Heap } from "../../src/cluster/scheduler/heap.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -8,23 +8,25 @@ interface Entry {
   readonly id: number;
 }
 
-it.each([0, 0.02, 0.5])("hands out the least entry first where a share of %d comes out of order", (share) => {
-  const chance = new RandomStreams(`order/${share}`).stream("entries");
+it.each([
+  0, 0.02, 0.5,
+])("pops the smallest entry first if a fraction %d of the entries arrives out of order", (fraction) => {
+  const random = new RandomStreams(`order/${fraction}`).stream("entries");
   let isReversed = false;
   const compare = (a: Entry, b: Entry): number =>
     (isReversed ? b.rank - a.rank : a.rank - b.rank) || a.id - b.id;
   const heap = new Heap<Entry>((a, b) => compare(a, b) < 0);
   const expected: Entry[] = [];
   for (let id = 0; id < 12_000; id++) {
-    const rank = chance.uniform() < share ? chance.below(id + 1) : id;
+    const rank = random.uniform() < fraction ? random.below(id + 1) : id;
     heap.push({ rank, id });
     expected.push({ rank, id });
     if (id === 7_000) {
       isReversed = true;
       heap.reorder();
     }
-    // First more come than leave, then the other way round.
-    for (let i = chance.below(id < 6_000 ? 2 : 4); i > 0; i--) {
+    // The queue grows in the first half and shrinks in the second.
+    for (let i = random.below(id < 6_000 ? 2 : 4); i > 0; i--) {
       expected.sort(compare);
       expect(heap.peek()).toEqual(expected[0]);
       expect(heap.pop()).toEqual(expected.shift());

@@ -1,6 +1,7 @@
 /**
- * A cluster in small for tests of controllers: an API that applies a write a few milliseconds after its client's token
- * comes up, one watch, a scheduler that takes the emptiest node, kubelets that start and stop pods in constant time.
+ * A minimal cluster for controller tests. Its API applies a write a few milliseconds after the client's rate
+ * limiter allows it. There is one watch, the scheduler picks the emptiest node, and kubelets start and stop
+ * pods in constant time.
  */
 
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
@@ -48,7 +49,7 @@ import { layOutTopology, type PlacedNodeSpec } from "../../src/topology/topology
 export interface HarnessOptions {
   readonly seed?: string;
   readonly objects?: readonly KubernetesObject[];
-  /** Nodes of each centre: production, recovery (one site) and remote (another). */
+  /** The number of nodes in each centre: production and recovery in one site, and remote in another. */
   readonly nodes?: readonly number[];
   readonly nodeSpec?: (name: string) => Partial<PlacedNodeSpec>;
   readonly startUs?: Micros;
@@ -56,7 +57,7 @@ export interface HarnessOptions {
   readonly syncUs?: Variate;
   readonly requestUs?: Variate;
   readonly qps?: number;
-  /** Feature gate MaxUnavailableStatefulSet. */
+  /** The MaxUnavailableStatefulSet feature gate. */
   readonly maxUnavailableStatefulSet?: true;
   readonly endpointRetryShare?: number;
   readonly proxySyncUs?: Variate;
@@ -69,19 +70,18 @@ export interface HarnessOptions {
   readonly traffic?: readonly TrafficModel[];
   readonly arrivals?: readonly ArrivalModel[];
   readonly rollouts?: readonly RolloutModel[];
-  /** Share of requests that the API refuses or leaves unanswered. */
+  /** The fraction of requests that the API rejects or lets time out. */
   readonly errorShare?: number;
 }
 
 interface Request {
   readonly operation: ApiWrite;
   readonly done: ((outcome: RequestOutcome) => void) | undefined;
-  /** The process that sent it lives. */
+  /** Whether the process that sent the request is still alive. */
   readonly isCurrent: () => boolean;
   readonly where: () => number;
 }
 
-/** A constant number of µs. */
 export function constant(value: Micros): Variate {
   return { kind: "constant", value };
 }
@@ -99,17 +99,17 @@ export class Harness implements ClusterCore {
   readonly queues: WorkQueues;
   readonly controllers: readonly Controller[];
 
-  readonly darkCentres = new Set<number>();
+  readonly downCentres = new Set<number>();
   readonly isolatedNodes = new Set<number>();
-  /** `a-b`: both directions are cut. */
+  /** The links that are down in both directions, as `a-b`. */
   readonly cutLinks = new Set<string>();
   loss = 0;
-  /** Kubelets of these nodes say and do nothing. */
+  /** The nodes whose kubelets do nothing. */
   readonly silentNodes = new Set<number>();
-  /** Pods whose containers run and answer. */
+  /** The pods whose containers run and serve requests. */
   readonly serving = new Set<PodRecord>();
   readonly servingListeners: ((pod: PodRecord) => void)[] = [];
-  /** Each write as it was applied, with its moment. */
+  /** Every applied write, with its time. */
   readonly writes: { readonly atUs: Micros; readonly operation: ApiWrite; readonly client: string }[] = [];
   apiUp = true;
 
@@ -143,7 +143,7 @@ export class Harness implements ClusterCore {
     );
   }
 
-  /** Wires the handlers (with those of further parts) and lets a controller manager lead in centre 0. */
+  /** Installs the event handlers, including those of `parts`, and starts the controllers in centre 0. */
   start(parts: readonly Partial<Record<EventName, Handler>>[] = []): this {
     const idle = Object.fromEntries(EVENT_NAMES.map((name) => [name, refuse(name)])) as Record<
       EventName,
@@ -168,7 +168,7 @@ export class Harness implements ClusterCore {
     return this;
   }
 
-  /** A controller manager leads in the centre, or none (-1). */
+  /** Starts the controllers in a centre, or stops them for -1. */
   lead(centre: number): void {
     this.#leading = centre;
     for (const controller of this.controllers) {
@@ -181,7 +181,7 @@ export class Harness implements ClusterCore {
     this.sim.run(this.sim.now + span);
   }
 
-  /** Applies a write now, as somebody else's. */
+  /** Applies a write immediately, as if from another client. */
   write(operation: ApiWrite): void {
     this.#record(operation, "test");
   }
@@ -221,7 +221,7 @@ export class Harness implements ClusterCore {
     else if (!unlucky) done?.(this.#record(operation, client));
     else if (this.noise.uniform("api-error-kind") < 0.5) done?.("unavailable");
     else {
-      // Unanswered, but done all the same.
+      // The request times out but is applied anyway.
       this.#record(operation, client);
       done?.("timeout");
     }
@@ -233,7 +233,7 @@ export class Harness implements ClusterCore {
       if (change === undefined) return;
       for (const listener of this.#dispatch) {
         for (const { id } of this.model.topology.centres) {
-          if (!this.darkCentres.has(id) && this.network.connected(0, id)) listener(id, change);
+          if (!this.downCentres.has(id) && this.network.connected(0, id)) listener(id, change);
         }
       }
       if (this.#leading >= 0) for (const controller of this.controllers) controller.onChange(change);
@@ -325,17 +325,17 @@ export class Harness implements ClusterCore {
   }
 
   #makeNetwork(): Network {
-    const lit = (centre: number): boolean => !this.darkCentres.has(centre);
+    const isPowered = (centre: number): boolean => !this.downCentres.has(centre);
     const connected = (a: number, b: number): boolean =>
-      lit(a) && lit(b) && !this.cutLinks.has(`${Math.min(a, b)}-${Math.max(a, b)}`);
+      isPowered(a) && isPowered(b) && !this.cutLinks.has(`${Math.min(a, b)}-${Math.max(a, b)}`);
     const centreOf = (node: number): number => this.model.topology.nodes[node]?.centre ?? never();
-    const onNetwork = (node: number): boolean => lit(centreOf(node)) && !this.isolatedNodes.has(node);
+    const onNetwork = (node: number): boolean => isPowered(centreOf(node)) && !this.isolatedNodes.has(node);
     return {
       carries: connected,
       connected,
       isCut: () => false,
-      isCentrePowered: lit,
-      isNodePowered: (node) => lit(centreOf(node)),
+      isCentrePowered: isPowered,
+      isNodePowered: (node) => isPowered(centreOf(node)),
       nodeOnNetwork: onNetwork,
       nodesConnected: (a, b) => onNetwork(a) && onNetwork(b) && connected(centreOf(a), centreOf(b)),
       latencyUs: () => 0,
@@ -379,7 +379,7 @@ function modelOf(options: HarnessOptions): Model {
     ...(options.maxUnavailableStatefulSet === undefined ? {} : { maxUnavailableStatefulSet: true }),
   };
   const apiServers = { instances: names.map((name, index) => ({ name, centre: index })) };
-  // Only what these parts read; the rest of the model belongs to others' tests.
+  // The model has only the fields that these components read.
   return {
     name: "test",
     seed: "test",

@@ -2,26 +2,26 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type CapacityResult, findCapacity } from "../../../src/analysis/capacity/bisection.js";
 
-/** A search over a known answer for each count; also how often each was asked. */
+/** Runs a search over a known predicate, and records the counts that it evaluated. */
 async function search(
   min: number,
   max: number,
   met: (count: number) => boolean,
 ): Promise<CapacityResult & { asked: number[] }> {
-  const asked: number[] = [];
+  const evaluated: number[] = [];
   const result = await findCapacity({
     min,
     max,
     evaluate: async (count) => {
-      asked.push(count);
+      evaluated.push(count);
       return { met: met(count), detail: `${count} nodes` };
     },
   });
-  return { ...result, asked };
+  return { ...result, asked: evaluated };
 }
 
 describe("the capacity search", () => {
-  it("finds what trying every count finds, with the proof on both sides", async () => {
+  it("finds the same count as a linear scan, with the evaluations on both sides of it", async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 0, max: 40 }),
@@ -45,48 +45,48 @@ describe("the capacity search", () => {
     );
   });
 
-  it("asks a handful of counts out of a thousand, and lists them ascending", async () => {
-    const { count, asked, evaluations } = await search(1, 1_000, (n) => n >= 618);
+  it("evaluates only a few of a thousand counts, and lists them in ascending order", async () => {
+    const { count, asked: evaluated, evaluations } = await search(1, 1_000, (n) => n >= 618);
     expect(count).toBe(618);
-    expect(asked.length).toBeLessThanOrEqual(17);
-    expect(evaluations.map((one) => one.count)).toEqual([...asked].sort((a, b) => a - b));
+    expect(evaluated.length).toBeLessThanOrEqual(17);
+    expect(evaluations.map((one) => one.count)).toEqual([...evaluated].sort((a, b) => a - b));
   });
 
-  it("says so when no count will do", async () => {
+  it("returns null if no count passes", async () => {
     const result = await search(3, 20, () => false);
     expect(result).toMatchObject({ count: null, enough: null, tooFew: null, nonMonotone: [] });
     expect(result.evaluations.map((one) => one.count)).toEqual([3, 11, 20]);
   });
 
-  it("reports that more was worse, and takes the smaller count it came across", async () => {
-    // Kept from 50 on, but also at 48 (tried as the count two below the answer).
+  it("reports a non-monotonic result, and returns the smaller passing count that it found", async () => {
+    // Counts from 50 on pass, and so does 48, which is probed because it is two below the answer.
     const result = await search(1, 100, (n) => n >= 50 || n === 48);
     expect(result.count).toBe(48);
     expect(result.tooFew).toMatchObject({ count: 47, met: false });
     expect(result.nonMonotone).toEqual([{ kept: 48, broken: 49 }]);
   });
 
-  it("reports a larger count that breaks the promise", async () => {
+  it("reports a larger count that fails", async () => {
     const result = await search(1, 100, (n) => n >= 50 && n !== 51);
     expect(result.count).toBe(50);
     expect(result.nonMonotone).toContainEqual({ kept: 50, broken: 51 });
   });
 
-  it("looks further when the largest count does not do, and reports it", async () => {
+  it("keeps searching if the largest count fails, and reports it", async () => {
     const result = await search(1, 9, (n) => n >= 4 && n <= 6);
     expect(result.count).toBe(4);
     expect(result.nonMonotone).toContainEqual({ kept: 6, broken: 9 });
   });
 
-  it("tells of every evaluation as it comes, and passes on an evaluation's error", async () => {
-    const told: number[] = [];
+  it("reports each evaluation as it finishes, and propagates an evaluation's error", async () => {
+    const reported: number[] = [];
     await findCapacity({
       min: 1,
       max: 4,
       evaluate: async (count) => ({ met: count >= 3, detail: "" }),
-      onEvaluated: ({ count }) => told.push(count),
+      onEvaluated: ({ count }) => reported.push(count),
     });
-    expect(told.slice(0, 2)).toEqual([4, 1]);
+    expect(reported.slice(0, 2)).toEqual([4, 1]);
     const broken = findCapacity({
       min: 1,
       max: 2,

@@ -1,6 +1,6 @@
 /**
- * `plan` with its proof against simulating every combination of nodes under every loss, over random small estates.
- * `SEATRIAL_CASES=50` plays more of them, as `npm run nightly` does.
+ * Compares `plan` with simulating every combination of node counts under every loss, on small random
+ * clusters. `SEATRIAL_CASES=50` runs more cases, as `npm run nightly` does.
  */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -23,17 +23,19 @@ const NODES_MAX = 3;
 const shop = new Workshop();
 afterAll(() => shop.remove());
 
-interface Estate {
+interface PlanCase {
   readonly text: string;
   readonly prices: readonly number[];
   readonly survive: readonly Survival[];
 }
 
-/** One to three centres with a pool each, one or two Deployments, one kind of loss or none. */
-function estateOf(seed: number): Estate {
-  const draws = new RandomStreams("plan against brute force").counted("estates");
-  let drawn = 0;
-  const below = (count: number): number => Math.floor(draws.uniform(seed, drawn++) * count);
+/**
+ * Generates one to three centres with one pool each, one or two Deployments, and at most one kind of loss.
+ */
+function randomCase(seed: number): PlanCase {
+  const random = new RandomStreams("plan against brute force").counted("estates");
+  let counter = 0;
+  const below = (count: number): number => Math.floor(random.uniform(seed, counter++) * count);
   const pick = <Item>(items: readonly Item[]): Item => items[below(items.length)] as Item;
   const survive = pick<readonly Survival[]>([[], ["anyNode"], ["anyCentre"]]);
   const machines = Array.from({ length: 1 + below(3) }, () => pick(["2", "3", "4"]));
@@ -64,8 +66,11 @@ ${deployments.join("\n")}
   return { text, prices, survive };
 }
 
-/** The least cost at which every loss leaves all pods running and somebody in charge; null: none of the combinations. */
-async function leastCost(parsed: ScenarioFile, { prices, survive }: Estate): Promise<number | null> {
+/**
+ * Returns the lowest cost at which all pods run and the control plane has leaders after every loss, or null
+ * if no combination does.
+ */
+async function leastCost(parsed: ScenarioFile, { prices, survive }: PlanCase): Promise<number | null> {
   const costOf = (counts: readonly number[]): number =>
     counts.reduce((sum, count, index) => sum + count * (prices[index] ?? 0), 0);
   const named = (counts: readonly number[]) =>
@@ -80,13 +85,13 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: Estate): Pro
   for (const counts of all) {
     if (costOf(counts) === 0) continue;
     const scenario = withCounts(parsed.scenario, named(counts));
-    if (await outlives({ ...parsed, scenario }, [undefined, ...estate.losses(named(counts))], base))
+    if (await survivesAll({ ...parsed, scenario }, [undefined, ...estate.losses(named(counts))], base))
       return costOf(counts);
   }
   return null;
 }
 
-async function outlives(
+async function survivesAll(
   parsed: ScenarioFile,
   losses: readonly (Loss | undefined)[],
   { model }: ScenarioModel,
@@ -117,9 +122,9 @@ interface Printed {
   readonly proofs: readonly { readonly met: boolean; readonly replay?: string }[];
 }
 
-describe("a plan proven by simulation", () => {
-  it.each([...Array(CASES).keys()])("costs what brute force finds: estate %i", async (seed) => {
-    const estate = estateOf(seed);
+describe("a plan verified by simulation", () => {
+  it.each([...Array(CASES).keys()])("has the same cost as a brute-force search: cluster %i", async (seed) => {
+    const estate = randomCase(seed);
     const file = shop.write(`estate-${seed}.yaml`, estate.text);
     const out = `plan-${seed}`;
     const { stdout } = await shop.inProcess("plan", file, "--json", "--workers", "0", "--out", out);
@@ -128,7 +133,7 @@ describe("a plan proven by simulation", () => {
     if (scenario === undefined) throw new Error("the case is a scenario");
     const found = plan.search.counts === null ? null : plan.search.cost;
     expect(found, estate.text).toBe(await leastCost(scenario, estate));
-    // Each counter-example shows by itself what is wrong with it.
+    // Running a counter-example by itself must show the failure.
     const replay = proofs
       .find(({ met }) => !met)
       ?.replay?.split(" ")

@@ -1,4 +1,4 @@
-/** The cheapest nodes of several pools are those that trying every combination finds; growth and losses are as written. */
+/** Tests the multi-pool search against trying every combination, and the growth and loss options. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { monthsLeft, scaleWorkloads } from "../../../src/analysis/capacity/growth.js";
@@ -19,7 +19,10 @@ interface Work {
   readonly spread: boolean;
 }
 
-/** A centre a pool, with one node each; Deployments of these sizes. */
+/**
+ * Builds one centre with a one-node pool for each entry of `pools`, and one Deployment for each entry of
+ * `work`.
+ */
 function modelOf(pools: readonly string[], work: readonly Work[]): Model {
   const centres = pools.map(
     (cpu, index) =>
@@ -46,12 +49,13 @@ ${objects.join("\n")}
   return study.model;
 }
 
-function estateOf(model: Model, survive: readonly Survival[]): PlanCluster {
+function planClusterOf(model: Model, survive: readonly Survival[]): PlanCluster {
   return new PlanCluster(model, { profiles: [{ ...defaultProfile(), tieBreak: "first" }], survive });
 }
 
-it("names the rule that no room would satisfy, not the cpu that full nodes lack", () => {
-  // Spread over zones without nodeTaintsPolicy: the dead zone counts, so that the others may have one pod more each.
+it("reports the constraint that more capacity would not fix, and not the cpu that full nodes lack", () => {
+  // Without nodeTaintsPolicy: Honor, the lost zone still counts as a domain, so each other zone may have only
+  // one pod.
   const model = modelOf(["1", "2"], [{ replicas: 4, cpu: "500m", spread: true }]);
   const objects = model.objects.map((object) => {
     if (object.kind !== "Deployment") return object;
@@ -62,17 +66,22 @@ it("names the rule that no room would satisfy, not the cpu that full nodes lack"
     }));
     return { ...object, template: { ...object.template, spec: { ...spec, topologySpreadConstraints } } };
   });
-  const { left, lost } = estateOf({ ...model, objects }, ["anyCentre"]).answer({ "c0/p": 1, "c1/p": 1 });
+  const { left, lost } = planClusterOf({ ...model, objects }, ["anyCentre"]).answer({ "c0/p": 1, "c1/p": 1 });
   expect(lost).toBe("centre c0");
   expect(constraintsOf(left)[0]?.kind).toBe("spread");
 });
 
-it("never says that one more replica costs less than none", () => {
-  const estate = estateOf(modelOf(["2", "4"], [{ replicas: 6, cpu: "1", spread: false }]), []);
+it("never gives an extra replica a negative cost", () => {
+  const planCluster = planClusterOf(modelOf(["2", "4"], [{ replicas: 6, cpu: "1", spread: false }]), []);
   const pools = ["c0/p", "c1/p"].map((name) => ({ name, min: 0, max: 4, price: 1 }));
   const task = { pools, ratios: [], now: { "c0/p": 1, "c1/p": 1 } };
-  // Two of the large nodes would do for eight; three small ones hold six.
-  const price = priceOfReplica(estate, task, { counts: { "c0/p": 3, "c1/p": 0 }, cost: 3 }, "default/w0");
+  // Two large nodes would hold eight pods, and three small ones hold six.
+  const price = priceOfReplica(
+    planCluster,
+    task,
+    { counts: { "c0/p": 3, "c1/p": 0 }, cost: 3 },
+    "default/w0",
+  );
   expect(price).toEqual({ workload: "default/w0", free: 0, next: 0 });
 });
 
@@ -92,13 +101,13 @@ const cases = fc.record({
 
 const MAX = 4;
 
-describe("a plan of several pools", () => {
-  it("costs what the cheapest of all combinations costs", () => {
+describe("a plan for several pools", () => {
+  it("has the cost of the cheapest of all combinations", () => {
     let found = 0;
     fc.assert(
       fc.property(cases, ({ pools: machines, prices, work, survive }) => {
-        const estate = estateOf(modelOf(machines, work), survive);
-        const pools = estate.pools.map((name, index) => ({
+        const planCluster = planClusterOf(modelOf(machines, work), survive);
+        const pools = planCluster.pools.map((name, index) => ({
           name,
           min: 0,
           max: MAX,
@@ -112,9 +121,9 @@ describe("a plan of several pools", () => {
         }
         const costOf = (counts: Readonly<Record<string, number>>): number =>
           pools.reduce((sum, { name, price }) => sum + price * (counts[name] ?? 0), 0);
-        const costs = all.filter((counts) => estate.answer(counts).fits).map(costOf);
+        const costs = all.filter((counts) => planCluster.answer(counts).fits).map(costOf);
         const now = Object.fromEntries(pools.map(({ name }) => [name, 1]));
-        const { search } = planStatic({ pools, ratios: [], now }, new FitCache(estate));
+        const { search } = planStatic({ pools, ratios: [], now }, new FitCache(planCluster));
         expect(search.proven).toBe(true);
         if (costs.length === 0) expect(search.counts).toBeNull();
         else {
@@ -127,14 +136,14 @@ describe("a plan of several pools", () => {
     expect(found).toBeGreaterThan(25);
   });
 
-  it("names the loss and the pods that are too much with one node less", () => {
-    const estate = estateOf(modelOf(["3", "3", "3"], [{ replicas: 12, cpu: "1", spread: false }]), [
+  it("reports the loss and the Pending pods with one node fewer", () => {
+    const planCluster = planClusterOf(modelOf(["3", "3", "3"], [{ replicas: 12, cpu: "1", spread: false }]), [
       "anyCentre",
     ]);
-    const pools = estate.pools.map((name) => ({ name, min: 0, max: 4, price: 1 }));
-    const now = Object.fromEntries(estate.pools.map((name) => [name, 1]));
-    const { search, oneLess } = planStatic({ pools, ratios: [], now }, new FitCache(estate));
-    // Two centres of two nodes of three cores hold the twelve.
+    const pools = planCluster.pools.map((name) => ({ name, min: 0, max: 4, price: 1 }));
+    const now = Object.fromEntries(planCluster.pools.map((name) => [name, 1]));
+    const { search, oneLess } = planStatic({ pools, ratios: [], now }, new FitCache(planCluster));
+    // Two centres with two nodes of three cores each hold the twelve pods.
     expect(search.counts).toEqual({ "c0/p": 2, "c1/p": 2, "c2/p": 2 });
     expect(oneLess).toHaveLength(3);
     for (const { answer } of oneLess) {
@@ -145,7 +154,7 @@ describe("a plan of several pools", () => {
 });
 
 describe("the search", () => {
-  it("goes on where more is worse for a while, and says so", () => {
+  it("finds the optimum when more nodes are sometimes worse, and reports that", () => {
     const pools = [{ name: "a/p", min: 0, max: 9, price: 1 }];
     const isEnough = ({ "a/p": count = 0 }) => count === 2 || count >= 5;
     expect(cheapest({ pools, isEnough })).toMatchObject({
@@ -167,11 +176,11 @@ describe("the search", () => {
 });
 
 describe("growth", () => {
-  it("makes more pods, compounded by the month, until one finds no node", () => {
+  it("adds pods at a compound monthly rate until one is unschedulable", () => {
     const model = modelOf(["4"], [{ replicas: 2, cpu: "1", spread: false }]);
     expect(scaleWorkloads(model.objects, 1.5)[0]).toMatchObject({ replicas: 3 });
-    const estate = estateOf(model, []);
-    // 2 × 1.25^n rounds to 3, 3, 4, 5: four fit.
-    expect(monthsLeft(estate, {}, 0.25)).toMatchObject({ months: 3, after: { left: [{}] } });
+    const planCluster = planClusterOf(model, []);
+    // 2 × 1.25^n rounds to 3, 3, 4, 5, and the node holds four pods.
+    expect(monthsLeft(planCluster, {}, 0.25)).toMatchObject({ months: 3, after: { left: [{}] } });
   });
 });

@@ -1,11 +1,11 @@
-/** What binds pending pods, from kube-scheduler's own messages. */
+/** Tests finding the blocking constraint from kube-scheduler's messages. */
 import { describe, expect, it } from "vitest";
 import { bindingConstraints, parseReasons } from "../../../src/analysis/snapshot/binding-from-messages.js";
 
 const TAINTED = "1 node(s) had untolerated taint {dedicated: gpu}";
 
-describe("what a message counts", () => {
-  it("is told apart from what it says of preemption", () => {
+describe("parsing a FailedScheduling message", () => {
+  it("separates the Filter reasons from the preemption part", () => {
     const message = `0/5 nodes are available: ${TAINTED}, 4 Insufficient cpu. preemption: 0/5 nodes are available: 5 Preemption is not helpful for scheduling.`;
     expect(parseReasons(message).filters).toEqual([
       { nodes: 1, reason: "node(s) had untolerated taint {dedicated: gpu}" },
@@ -13,13 +13,13 @@ describe("what a message counts", () => {
     ]);
   });
 
-  it("holds for every node where there is no number", () => {
+  it("applies a reason without a count to every node", () => {
     const message = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found";
     expect(parseReasons(message).filters[0]?.nodes).toBe(3);
   });
 });
 
-describe("the constraint that binds", () => {
+describe("the blocking constraint", () => {
   it.each([
     [`${TAINTED}, 4 Insufficient cpu`, "resource", true],
     ["3 Insufficient nvidia.com/gpu", "resource", true],
@@ -39,17 +39,18 @@ describe("the constraint that binds", () => {
     expect(binding).toMatchObject({ kind, moreNodesHelp, pods: 1 });
   });
 
-  it("is not the cpu of nodes that a rule would refuse with room on them, too", () => {
-    const message = (withRoom: string) =>
-      `0/60 nodes are available: 22 ${TAINTED.slice(2)}, 2 Insufficient cpu, 36 node(s) didn't match pod topology spread constraints. preemption: 0/60 nodes are available: 22 Preemption is not helpful for scheduling, ${withRoom}.`;
-    const kindOf = (withRoom: string) => bindingConstraints([{ message: message(withRoom) }])[0]?.kind;
+  it("is not cpu if a spread constraint would reject the full nodes anyway", () => {
+    const message = (afterPreemption: string) =>
+      `0/60 nodes are available: 22 ${TAINTED.slice(2)}, 2 Insufficient cpu, 36 node(s) didn't match pod topology spread constraints. preemption: 0/60 nodes are available: 22 Preemption is not helpful for scheduling, ${afterPreemption}.`;
+    const kindOf = (afterPreemption: string) =>
+      bindingConstraints([{ message: message(afterPreemption) }])[0]?.kind;
     expect(kindOf("38 node(s) didn't match pod topology spread constraints")).toBe("spread");
     const unknown =
       "36 node(s) didn't match pod topology spread constraints, 2 No preemption victims found for incoming pod";
     expect(kindOf(unknown)).toBe("resource");
   });
 
-  it("comes with its pods, most of them first", () => {
+  it("is reported with its number of pods, largest first", () => {
     const of = (reason: string) => ({ message: `0/2 nodes are available: 2 ${reason}.` });
     const cpu = of("Insufficient cpu");
     const found = bindingConstraints([of("Insufficient memory"), cpu, cpu, { message: "" }]);

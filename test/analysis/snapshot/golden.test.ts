@@ -1,4 +1,4 @@
-/** What `explain` says, against the words of the real kube-scheduler in its recorded decisions. */
+/** Compares the output of `explain` with recorded decisions of the real kube-scheduler. */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
@@ -19,13 +19,13 @@ import { objectsOf } from "./support.js";
 const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url);
 const names = readdirSync(FOLDER).filter((name) => /^[0-2][0-9]-.*\.json\.gz$/.test(name));
 
-/** Failed attempts looked at in each file: enough for every family's words. */
+/** The number of failed attempts to check in each file, which is enough to cover every kind of message. */
 const ATTEMPTS_MAX = 15;
 
-describe("as kube-scheduler v1.34.1 put it", () => {
+describe("explain, compared with kube-scheduler v1.34.1", () => {
   let compared = 0;
 
-  it.each(names.sort())("every failed attempt of %s", (name) => {
+  it.each(names.sort())("matches the failed attempts of %s", (name) => {
     const recording = readRecording(readFileSync(new URL(name, FOLDER)));
     for (const { step, explanation } of failedAttempts(recording)) {
       compared++;
@@ -45,7 +45,7 @@ describe("as kube-scheduler v1.34.1 put it", () => {
     }
   });
 
-  it("in enough attempts to mean something", () => {
+  it("has compared a meaningful number of attempts", () => {
     expect(compared).toBeGreaterThan(200);
   });
 });
@@ -59,7 +59,7 @@ function expectNodes({ nodes, preFilter }: RecordedStep, answers: Explanation["n
   }
 }
 
-/** The recorded preemption and the verdict say the same. */
+/** Checks that the verdict agrees with the recorded preemption. */
 function expectVerdict(
   { postFilter, nodes, preFilter }: RecordedStep,
   verdict: Explanation["verdict"],
@@ -76,7 +76,7 @@ function expectVerdict(
   }
 }
 
-/** 2025-06-01T00:00:00Z in seconds: what the corpus starts its pods at. */
+/** The start time of the recordings' pods: 2025-06-01T00:00:00Z, in seconds. */
 const START_SECONDS = 1_748_736_000;
 
 /** Replays the recording's own choices and explains the attempts that failed. */
@@ -92,7 +92,7 @@ function* failedAttempts(recording: Recording): Iterable<{ step: RecordedStep; e
   let attempts = 0;
   for (const step of recording.steps) {
     const pod = arrivals.get(step.pod) as Pod;
-    // A pod that names its node does not wait for one: here it is on it, if the node takes it.
+    // A pod with spec.nodeName bypasses the scheduler, and is on that node if the node admitted it.
     if (pod.spec.nodeName !== undefined) {
       if (step.outcome === "scheduled") cluster.addPod(pod);
       continue;
@@ -113,7 +113,7 @@ function apply(cluster: PlacementCluster, step: RecordedStep): void {
     cluster.bind(step.pod, step.chosen ?? "");
   } else if (step.outcome === "nominated") {
     for (const victim of step.postFilter?.victims ?? []) cluster.removePod(victim);
-    // Given up after the fourth attempt, with its nomination.
+    // The recording drops the pod and its nomination after the fourth attempt.
     if (step.attempt < 4) cluster.nominate(info, cluster.nodeId(step.postFilter?.nominated ?? ""));
     else cluster.removePod(step.pod);
   } else cluster.removePod(step.pod);
@@ -124,7 +124,7 @@ function objectsIn(cluster: Recording["cluster"]): KubernetesObject[] {
   return objectsOf([...namespaces, ...services, ...podDisruptionBudgets, ...nodes, ...pods], /hostPort$/);
 }
 
-/** Of a controller only the selector is recorded. */
+/** The recordings hold only the selector of a controller. */
 function ownersOf({ cluster }: Recording): KubernetesObject[] {
   const owner = (kind: "ReplicaSet" | "StatefulSet" | "ReplicationController") => (json: Json) => {
     const { metadata, spec } = json as {
@@ -147,10 +147,10 @@ function ownersOf({ cluster }: Recording): KubernetesObject[] {
 
 function profileOf(recording: Recording): ProfileSpec {
   const place = { document: { file: recording.name, positionOf: () => ({ line: 1, column: 1 }) }, at: [] };
-  const shelf = new Set(registryWith().keys());
-  const read = readSchedulerConfiguration(recording.schedulerConfig, place, shelf, new Problems());
+  const pluginNames = new Set(registryWith().keys());
+  const read = readSchedulerConfiguration(recording.schedulerConfig, place, pluginNames, new Problems());
   const [profile] = read?.profiles ?? [];
   if (profile === undefined) throw new Error(`${recording.name}: expected a profile`);
-  // The recorded texts leave out what DynamicResources adds to each of them.
+  // The recorded messages omit the text that DynamicResources adds.
   return { ...profile, plugins: profile.plugins.filter(({ name }) => name !== "DynamicResources") };
 }

@@ -1,4 +1,4 @@
-/** 5,000 nodes and 50,000 pods: an answer in under two seconds of one core, once they are in the cache. */
+/** With 5,000 nodes and 50,000 pods in the cache, an explanation must take less than two CPU-seconds. */
 import { describe, expect, it } from "vitest";
 import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
 import { Explainer } from "../../../src/analysis/snapshot/explain.js";
@@ -13,7 +13,7 @@ const LIMIT_MS = 2_000;
 describe("a large snapshot", () => {
   const cluster = PlacementCluster.of(snapshot(), { profiles: [defaultProfile()] });
 
-  it.each(["wants-cpu", "wants-spread"])("is asked about %s in time", (name) => {
+  it.each(["wants-cpu", "wants-spread"])("explains %s within the time limit", (name) => {
     const before = process.cpuUsage();
     const { message, suggestions, nodes } = new Explainer(cluster).explain(`default/${name}`);
     const { user } = process.cpuUsage(before);
@@ -24,9 +24,12 @@ describe("a large snapshot", () => {
   });
 });
 
-/** Nodes in three zones, nearly full of pods of 200 workloads; every tenth has rules about the others. */
+/**
+ * Builds nodes in three zones that are nearly full of pods of 200 workloads. Every tenth workload has
+ * anti-affinity and spread constraints.
+ */
 function snapshot(): KubernetesObject[] {
-  const ruled = (app: string) => ({
+  const constraintsFor = (app: string) => ({
     affinity: {
       podAntiAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: [
@@ -48,7 +51,7 @@ function snapshot(): KubernetesObject[] {
       cpu: "1500m",
       memory: "5Gi",
       labels: { app: `app-${app}` },
-      ...(app % 10 === 0 ? { spec: ruled(`app-${app}`) } : {}),
+      ...(app % 10 === 0 ? { spec: constraintsFor(`app-${app}`) } : {}),
       namespace: `template-${app}`,
     }),
   );
@@ -63,7 +66,7 @@ function snapshot(): KubernetesObject[] {
   const pods = Array.from({ length: PODS }, (_, id): Pod => {
     const pod = read[id % read.length] as Pod;
     const metadata = { ...pod.metadata, name: `pod-${id}`, namespace: "default" };
-    // A spec of its own for each pod, as from a file.
+    // Each pod gets its own spec object, as it would when read from a file.
     return {
       ...pod,
       metadata,
@@ -73,7 +76,7 @@ function snapshot(): KubernetesObject[] {
   });
   const pending = objectsOf([
     podJson("wants-cpu", { cpu: "2" }),
-    podJson("wants-spread", { cpu: "2", labels: { app: "app-0" }, spec: ruled("app-0") }),
+    podJson("wants-spread", { cpu: "2", labels: { app: "app-0" }, spec: constraintsFor("app-0") }),
   ]);
   return [...nodes, ...pods, ...pending];
 }

@@ -1,4 +1,4 @@
-/** Policies that order the queue, over a cluster that stands still. */
+/** Tests policies that order the scheduling queue, on a static cluster. */
 import { describe, expect, it } from "vitest";
 import { schedulePending } from "../../../src/analysis/snapshot/schedule.js";
 import { profileOf } from "../../../src/policies/profiles.js";
@@ -11,7 +11,7 @@ const pod = (namespace: string, name: string, requests: Json, labels: Json = {})
   spec: { containers: [{ name: "c", image: "c", resources: { requests } }] },
 });
 
-/** Names of the placed pods, in the order in which they came to their nodes. */
+/** Returns the names of the scheduled pods, in the order in which they were bound. */
 function placedBy(policy: string, items: readonly Json[]): string[] {
   const cluster = clusterOf(objectsOf(items), { profiles: [{ ...profileOf(policy), tieBreak: "name" }] });
   const { placements } = schedulePending(cluster);
@@ -19,25 +19,26 @@ function placedBy(policy: string, items: readonly Json[]): string[] {
 }
 
 describe("DominantResourceFairness", () => {
-  // The example of the paper (NSDI 2011, section 4.1): 9 CPUs and 18 GB; tasks of A take 1 CPU and 4 GB, of B 3 CPUs and 1 GB.
+  // The example from the paper (NSDI 2011, section 4.1) has 9 CPUs and 18 GB. A's tasks need 1 CPU and 4 GB,
+  // and B's need 3 CPUs and 1 GB.
   const users = [
     ...Array.from({ length: 6 }, (_, i) => pod("b", `b${i}`, { cpu: "3", memory: "1Gi" })),
     ...Array.from({ length: 6 }, (_, i) => pod("a", `a${i}`, { cpu: "1", memory: "4Gi" })),
   ];
   const node = nodeJson("n", { cpu: "9", memory: "18Gi" });
 
-  it("gives both users two thirds of what they need most, in the order of the paper's table 1", () => {
+  it("gives both users two thirds of their dominant resource, in the order of the paper's table 1", () => {
     const placed = placedBy("DominantResourceFairness", [node, ...users]);
     expect(placed).toEqual(["b/b0", "a/a0", "a/a1", "b/b1", "a/a2"]);
   });
 
-  it("differs from the default, by which the first comer takes all", () => {
+  it("differs from the default order, in which the first user takes everything", () => {
     expect(placedBy("PrioritySort", [node, ...users])).toEqual(["b/b0", "b/b1", "b/b2"]);
   });
 });
 
 describe("Coscheduling", () => {
-  it("leaves the room of a group that does not fit to the next one", () => {
+  it("releases the nodes of a group that does not fit to the next group", () => {
     const group = (name: string, minMember: number): Json => ({
       apiVersion: "scheduling.x-k8s.io/v1alpha1",
       kind: "PodGroup",

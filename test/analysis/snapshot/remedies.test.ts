@@ -1,4 +1,7 @@
-/** What is proposed for a pending pod is what people do about it, and holds for all that wait for the same. */
+/**
+ * Tests that the suggestions for a Pending pod are those an operator would choose, and that they cover all
+ * identical pods.
+ */
 import { describe, expect, it } from "vitest";
 import { describeChanges } from "../../../src/analysis/snapshot/change-text.js";
 import { Explainer, type Explanation } from "../../../src/analysis/snapshot/explain.js";
@@ -24,7 +27,7 @@ const spread = (topologyKey: string, more: Json = {}): Json => ({
   ],
 });
 
-/** Replicas of one ReplicaSet; a node each, or none. */
+/** Builds replicas of one ReplicaSet, each bound to the given node or Pending. */
 function replicas(nodes: readonly (string | undefined)[], spec: Json): Json[] {
   const owner = { kind: "ReplicaSet", name: "web" };
   return nodes.map((node, index) =>
@@ -38,7 +41,9 @@ function explained(items: readonly Json[]): Explanation {
   return first;
 }
 
-/** Suggestions in words, with how many pods they place where that is not all. */
+/**
+ * Returns the suggestions as text, with the number of pods that each schedules if that is not all of them.
+ */
 function remedies({ suggestions }: Explanation): string[] {
   return suggestions.map(({ changes, places }) => {
     const partly =
@@ -47,10 +52,10 @@ function remedies({ suggestions }: Explanation): string[] {
   });
 }
 
-describe("a spread that counts a domain which takes no pod", () => {
+describe("a spread constraint that counts a domain which cannot take pods", () => {
   const workers = ["w-1", "w-2", "w-3"];
 
-  it("is mended by nodeTaintsPolicy: Honor first, and names the tainted node", () => {
+  it("gets nodeTaintsPolicy: Honor as its first suggestion, and the tainted node is named", () => {
     const found = explained([
       nodeJson("cp-1", { taints: [CONTROL_PLANE] }),
       ...workers.map((name) => nodeJson(name)),
@@ -60,15 +65,15 @@ describe("a spread that counts a domain which takes no pod", () => {
     expect(found.causes).toEqual([
       `cp-1 counts as a domain of ${HOSTNAME} with 0 of these pods but cannot take any (node cp-1 has the taint ${CONTROL_PLANE.key}), so that no other may have more than 1`,
     ]);
-    const said = remedies(found);
-    expect(said[0]).toBe(`nodeTaintsPolicy: Honor in the spread constraint over ${HOSTNAME}`);
-    // Seven over four nodes need 2/2/2 and one on the tainted one, which maxSkew 2 leaves pending.
-    expect(said).toContain(`maxSkew 2 in the spread constraint over ${HOSTNAME} (3 of 4)`);
-    expect(said).toContain("4 more nodes like w-1");
-    expect(said.join()).not.toContain("gone from node");
+    const texts = remedies(found);
+    expect(texts[0]).toBe(`nodeTaintsPolicy: Honor in the spread constraint over ${HOSTNAME}`);
+    // With maxSkew 2, the three workers take two pods each, so the seventh stays Pending.
+    expect(texts).toContain(`maxSkew 2 in the spread constraint over ${HOSTNAME} (3 of 4)`);
+    expect(texts).toContain("4 more nodes like w-1");
+    expect(texts.join()).not.toContain("gone from node");
   });
 
-  it("is never mended by a pod bound to a dead node", () => {
+  it("never gets a suggestion to tolerate a failed node", () => {
     const found = explained([
       nodeJson("a", { zone: "a" }),
       nodeJson("b", { zone: "b" }),
@@ -76,15 +81,15 @@ describe("a spread that counts a domain which takes no pod", () => {
       ...replicas(["a", "b", undefined], spread(ZONE)),
     ]);
     expect(found.suggestions.flatMap(({ nodes }) => nodes)).toContain("a");
-    const said = remedies(found).join("\n");
-    expect(said).toContain("nodeTaintsPolicy: Honor");
-    expect(said).toContain("node c healthy again");
-    expect(said).not.toContain("a toleration for node.kubernetes.io");
+    const texts = remedies(found).join("\n");
+    expect(texts).toContain("nodeTaintsPolicy: Honor");
+    expect(texts).toContain("node c healthy again");
+    expect(texts).not.toContain("a toleration for node.kubernetes.io");
   });
 });
 
-describe("a spread over domains that are not there", () => {
-  it("asks for a node in another zone where minDomains counts too few", () => {
+describe("a spread constraint over missing domains", () => {
+  it("suggests a node in another zone if there are fewer domains than minDomains", () => {
     const found = explained([
       nodeJson("a-1", { zone: "a" }),
       nodeJson("a-2", { zone: "a" }),
@@ -96,7 +101,7 @@ describe("a spread over domains that are not there", () => {
     expect(remedies(found)).toContain(`one more node like a-1 in another domain (${ZONE}=another)`);
   });
 
-  it("asks for the label where no node has it", () => {
+  it("suggests the label if no node has it", () => {
     const found = explained([
       nodeJson("n-1"),
       nodeJson("n-2"),
@@ -107,8 +112,8 @@ describe("a spread over domains that are not there", () => {
   });
 });
 
-describe("room", () => {
-  it("comes together when running pods move, each checked where it goes", () => {
+describe("a lack of free capacity", () => {
+  it("is resolved by moving running pods, each to a node on which it fits", () => {
     const gpus = (count: string) => ({ requests: { "example.com/gpu": count } });
     const node = (name: string) => nodeJson(name, { more: { "example.com/gpu": "4" } });
     const found = explained([
@@ -119,7 +124,7 @@ describe("room", () => {
       podJson("three", { node: "g-3", ...gpus("3") }),
       podJson("train", gpus("4")),
     ]);
-    // One goes to g-3, so that the pair can go to g-1, and g-2 is free.
+    // Moving "one" to g-3 lets "pair" move to g-1, which frees g-2.
     expect(remedies(found)).toContain(
       "pod default/one moved from node g-1 to g-3, and pod default/pair moved from node g-2 to g-1",
     );
@@ -128,7 +133,7 @@ describe("room", () => {
     ]);
   });
 
-  it("is made for a DaemonSet's pod by a priority, as its node alone can take it", () => {
+  it("is resolved by a higher priority for a DaemonSet pod, which can run on only one node", () => {
     const pin = { key: "metadata.name", operator: "In", values: ["n-1"] };
     const required = { nodeSelectorTerms: [{ matchFields: [pin] }] };
     const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };

@@ -1,4 +1,4 @@
-/** Every suggestion, applied by itself to the objects, makes the pod schedulable. */
+/** A property test: applying any one suggestion to the objects makes the pod schedulable. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { applyChanges, type Change } from "../../../src/analysis/snapshot/changes.js";
@@ -53,7 +53,7 @@ const requirement = fc.constantFrom<Json>(
   { key: "rank", operator: "Lt", values: ["2"] },
 );
 
-/** What may be wrong with a pod, each part seldom. */
+/** Random scheduling constraints of a pod, each of which is optional. */
 const specs = fc
   .record(
     {
@@ -114,7 +114,7 @@ const pods = fc.record({
   labels,
   priority: fc.constantFrom(0, 0, 10),
   spec: specs,
-  /** Where a bound pod goes, whether or not it belongs there. */
+  /** The node of a bound pod, whether or not it satisfies the pod's constraints. */
   at: fc.nat(),
   daemon: fc.oneof({ weight: 5, arbitrary: fc.constant(false) }, fc.constant(true)),
 });
@@ -176,7 +176,7 @@ describe("a suggestion", () => {
           for (const { changes, nodes: opened, evicts } of suggestions) {
             for (const { kind } of changes) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
             if (evicts !== undefined) {
-              // With a higher priority it is preemption that makes the room.
+              // With a higher priority, the capacity is freed by preemption.
               const after = applyChanges(applyChanges(objects, changes), evicts.map(gone));
               expect(feasibleAfter(after, [], key)).toEqual(expect.arrayContaining([...opened]));
               continue;
@@ -185,7 +185,7 @@ describe("a suggestion", () => {
             expect(feasibleAfter(objects, changes, key)).toEqual(expect.arrayContaining([...opened]));
             for (const change of changes) {
               const others = changes.filter((other) => other !== change);
-              // Without it, one of those nodes at least is closed.
+              // Without this change, at least one of the nodes is infeasible.
               expect(feasibleAfter(objects, others, key)).not.toEqual(expect.arrayContaining([...opened]));
             }
           }
@@ -193,7 +193,7 @@ describe("a suggestion", () => {
       }),
       { numRuns: 40, seed: 7 },
     );
-    // The search finds a way for nearly every pod, and every kind of change is met.
+    // The search finds a suggestion for nearly every pod, and all these kinds of change occur.
     expect(unschedulable).toBeGreaterThan(40);
     expect(helped / unschedulable).toBeGreaterThan(0.95);
     expect([...kinds.keys()].sort()).toEqual([
@@ -220,7 +220,7 @@ describe("a suggestion", () => {
   });
 });
 
-/** Names of the nodes that take the pod after the changes, sorted; none while it is gated. */
+/** Returns the sorted names of the feasible nodes after the changes. A gated pod has none. */
 function feasibleAfter(
   objects: ReturnType<typeof objectsOf>,
   changes: Parameters<typeof applyChanges>[1],

@@ -6,15 +6,15 @@ import { defaultProfile } from "../../../src/policies/profiles.js";
 
 export type Json = Readonly<Record<string, unknown>>;
 
-/** Objects as Seatrial reads them. `forgiven`: paths whose mistakes do not count. */
-export function objectsOf(items: readonly Json[], forgiven?: RegExp): KubernetesObject[] {
+/** Reads objects as Seatrial does. Errors at paths that match `ignoredPaths` are ignored. */
+export function objectsOf(items: readonly Json[], ignoredPaths?: RegExp): KubernetesObject[] {
   const problems = new Problems();
   const data = { apiVersion: "v1", kind: "List", items };
   const document = { file: "snapshot.json", data, positionOf: () => ({ line: 1, column: 1 }) };
   const objects = readManifests([document], problems, { isSnapshot: true });
   const errors = problems
     .list()
-    .filter(({ severity, path }) => severity === "error" && forgiven?.test(path) !== true);
+    .filter(({ severity, path }) => severity === "error" && ignoredPaths?.test(path) !== true);
   if (errors.length > 0) throw new Error(errors.slice(0, 10).map(formatProblem).join("\n"));
   return objects;
 }

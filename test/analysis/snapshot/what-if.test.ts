@@ -1,4 +1,6 @@
-/** Nodes that die stay listed, a drain asks the budgets, claims are as controllers make them, and room is counted. */
+/**
+ * Tests changes to a snapshot: lost zones, drains with disruption budgets, StatefulSet claims and headroom.
+ */
 import { describe, expect, it } from "vitest";
 import { headroomFor } from "../../../src/analysis/snapshot/headroom.js";
 import {
@@ -15,16 +17,16 @@ import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js
 
 const ZONE = "topology.kubernetes.io/zone";
 
-function played(
+function scheduleWith(
   items: readonly Json[],
-  doings: SnapshotChanges,
+  changes: SnapshotChanges,
 ): ScheduledChanges & Pick<ChangedSnapshot, "stranded"> {
-  const aftermath = whatIf(objectsOf(items), doings, new Problems());
-  const cluster = clusterOf(aftermath.objects, { volumes: aftermath.volumes });
-  return { ...scheduleAfterChanges(cluster, aftermath), stranded: aftermath.stranded };
+  const changed = whatIf(objectsOf(items), changes, new Problems());
+  const cluster = clusterOf(changed.objects, { volumes: changed.volumes });
+  return { ...scheduleAfterChanges(cluster, changed), stranded: changed.stranded };
 }
 
-/** `name: node`, or the kind of outcome. */
+/** Returns each pod with its node, or with the kind of outcome if it has none. */
 function outcomes({ placements }: ScheduledChanges): string[] {
   return placements.map(
     ({ pod, outcome }) => `${pod} ${outcome.kind === "placed" ? outcome.node : outcome.kind}`,
@@ -36,7 +38,7 @@ const running = (pod: Json): Json => ({
   status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
 });
 
-describe("a centre that is lost", () => {
+describe("a lost zone", () => {
   const spec = {
     topologySpreadConstraints: [
       {
@@ -54,14 +56,14 @@ describe("a centre that is lost", () => {
     podJson("db-0", { node: "c", owner: { kind: "StatefulSet", name: "db" } }),
   ];
 
-  it("counts in a spread as long as its nodes are listed, so that the pod waits", () => {
-    const result = played(items, { withoutZones: ["c"] });
+  it("still counts as a spread domain while its Node objects exist, so the pod stays Pending", () => {
+    const result = scheduleWith(items, { withoutZones: ["c"] });
     expect(outcomes(result)).toEqual(["default/web-c pending"]);
     expect([...result.stranded]).toEqual([["default/db-0", "c"]]);
   });
 
-  it("does not once its Node objects are deleted", () => {
-    const result = played(items, { withoutZones: ["c"], nodesDeleted: true });
+  it("stops counting once its Node objects are deleted", () => {
+    const result = scheduleWith(items, { withoutZones: ["c"], nodesDeleted: true });
     expect(outcomes(result).sort()).toEqual([
       expect.stringMatching(/^default\/db-0 [ab]$/),
       expect.stringMatching(/^default\/web-c [ab]$/),
@@ -80,9 +82,9 @@ describe("a drain", () => {
   });
   const web = (name: string, node: string) => running(podJson(name, { node, owner, labels: { app: "web" } }));
 
-  it("never ends where a budget allows no disruption", () => {
+  it("never finishes if a budget allows no disruption", () => {
     const items = [nodeJson("d-1"), nodeJson("d-2"), web("web-0", "d-1"), budget(1, 0)];
-    const { held, placements } = played(items, { drain: ["d-1"] });
+    const { held, placements } = scheduleWith(items, { drain: ["d-1"] });
     expect(placements).toEqual([]);
     expect(held.get("default/web-0")).toEqual({
       node: "d-1",
@@ -91,9 +93,9 @@ describe("a drain", () => {
     });
   });
 
-  it("goes on pod by pod as replacements run", () => {
+  it("evicts one pod at a time as the replacements become Ready", () => {
     const items = [nodeJson("d-1"), nodeJson("d-2"), web("web-0", "d-1"), web("web-1", "d-1"), budget(1)];
-    const result = played(items, { drain: ["d-1"] });
+    const result = scheduleWith(items, { drain: ["d-1"] });
     expect(outcomes(result)).toEqual(["default/web-0 d-2", "default/web-1 d-2"]);
     expect(result.held.size).toBe(0);
   });
@@ -101,17 +103,17 @@ describe("a drain", () => {
   it("counts the pods of a lost zone as unhealthy", () => {
     const nodes = [nodeJson("d-1", { zone: "a" }), nodeJson("d-2", { zone: "b" })];
     const items = [...nodes, web("web-0", "d-1"), web("web-1", "d-2"), budget(1, 1)];
-    expect([...played(items, { drain: ["d-1"] }).held.keys()]).toEqual([]);
-    expect([...played(items, { withoutZones: ["b"], drain: ["d-1"] }).held.keys()]).toEqual([
+    expect([...scheduleWith(items, { drain: ["d-1"] }).held.keys()]).toEqual([]);
+    expect([...scheduleWith(items, { withoutZones: ["b"], drain: ["d-1"] }).held.keys()]).toEqual([
       "default/web-0",
     ]);
   });
 
-  it("stops where a replacement finds no room", () => {
+  it("stops if a replacement is unschedulable", () => {
     const small = nodeJson("d-2", { pods: "1" });
     const items = [nodeJson("d-1"), small, ...["0", "1", "2"].map((n) => web(`web-${n}`, "d-1")), budget(2)];
-    const result = played(items, { drain: ["d-1"] });
-    // The first replacement runs on d-2, the second is pending: the third must stay.
+    const result = scheduleWith(items, { drain: ["d-1"] });
+    // The first replacement runs on d-2 and the second is Pending, so the third pod cannot be evicted.
     expect(outcomes(result)).toEqual(["default/web-0 d-2", "default/web-1 pending"]);
     expect([...result.held.keys()]).toEqual(["default/web-2"]);
   });
@@ -144,15 +146,15 @@ describe("a StatefulSet's claims", () => {
     provisioner: "csi.example.com",
   };
 
-  it("are provisioned at once with an immediate class, and wait without any class", () => {
+  it("are provisioned at once with an Immediate class, and stay Pending without a class", () => {
     const nodes = [nodeJson("n-1")];
-    expect(outcomes(played(nodes, { add: objectsOf([set, fast]) }))).toEqual(["default/db-0 n-1"]);
-    expect(outcomes(played(nodes, { add: objectsOf([set]) }))).toEqual(["default/db-0 pending"]);
+    expect(outcomes(scheduleWith(nodes, { add: objectsOf([set, fast]) }))).toEqual(["default/db-0 n-1"]);
+    expect(outcomes(scheduleWith(nodes, { add: objectsOf([set]) }))).toEqual(["default/db-0 pending"]);
   });
 });
 
-describe("how many more fit", () => {
-  it("counts by node until one is refused, and leaves the cluster as it is", () => {
+describe("headroom", () => {
+  it("counts the extra pods by node until one is unschedulable, without changing the cluster", () => {
     const taints = [{ key: "dedicated", effect: "NoSchedule" }];
     const items = [
       nodeJson("n-1", { cpu: "1" }),

@@ -1,4 +1,4 @@
-// `npx vitest run test/base/metrics/docs.test.ts -u` writes the generated tables again.
+// `npx vitest run test/base/metrics/docs.test.ts -u` regenerates the tables.
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

@@ -6,7 +6,7 @@ import { SeriesRecorder } from "../../../src/base/metrics/series.js";
 import { Tally } from "../../../src/base/metrics/tally.js";
 
 describe("a tally", () => {
-  it("has the textbook's mean and sample variance", () => {
+  it("computes the mean and the sample variance", () => {
     const tally = new Tally();
     for (const value of [2, 4, 4, 4, 5, 5, 7, 9]) tally.add(value);
     // mean 40/8; squares 9+1+1+1+0+0+4+16 = 32, over 7
@@ -14,7 +14,7 @@ describe("a tally", () => {
     expect(tally.variance).toBeCloseTo(32 / 7, 14);
   });
 
-  it("says nothing about nothing, and no variance of one value", () => {
+  it("has no statistics without values, and no variance for a single value", () => {
     const tally = new Tally();
     expect([tally.count, tally.mean, tally.variance, tally.min, tally.max]).toEqual([
       0,
@@ -24,7 +24,7 @@ describe("a tally", () => {
     expect([tally.mean, tally.variance]).toEqual([3, undefined]);
   });
 
-  it("does not cancel where the values are large and close together", () => {
+  it("stays accurate for large values that are close together", () => {
     const tally = new Tally();
     for (const value of [1e15 + 4, 1e15 + 7, 1e15 + 13, 1e15 + 16]) tally.add(value);
     expect(tally.variance).toBe(30); // 36 + 9 + 9 + 36 over 3
@@ -32,7 +32,7 @@ describe("a tally", () => {
 });
 
 describe("a level", () => {
-  it("is weighted by the time it lasted", () => {
+  it("weights each value by its duration", () => {
     const level = new Level();
     level.set(10, 4); // 0 for 10 µs
     level.add(30, -1); // 4 for 20 µs, then 3
@@ -42,7 +42,7 @@ describe("a level", () => {
     expect(level.max).toBe(4);
   });
 
-  it("counts from the warm-up's end, where it takes the level as it stands", () => {
+  it("starts counting at the end of the warm-up, with the value that it has then", () => {
     const level = new Level(100, 7);
     level.set(50, 9);
     level.set(90, 2);
@@ -53,7 +53,7 @@ describe("a level", () => {
     expect(level.max).toBe(6);
   });
 
-  it("takes no notice of a value that lasted no time", () => {
+  it("ignores a value that lasted for no time", () => {
     const level = new Level();
     level.set(5, 1_000);
     level.set(5, 1);
@@ -61,7 +61,7 @@ describe("a level", () => {
     expect(level.integral(10)).toBe(5);
   });
 
-  it("does not go back in time", () => {
+  it("rejects times that go backwards", () => {
     const level = new Level();
     level.set(5, 1);
     expect(() => level.set(4, 2)).toThrow("past");
@@ -70,7 +70,7 @@ describe("a level", () => {
 });
 
 describe("quantiles", () => {
-  it("are linear between the nearest values", () => {
+  it("interpolate linearly between the nearest values", () => {
     const quantiles = new Quantiles();
     for (const value of [40, 10, 30, 20]) quantiles.add(value);
     // positions 0, 0.75, 1.5, 2.7, 3
@@ -79,7 +79,7 @@ describe("quantiles", () => {
     expect(quantiles.quantile(0.5)).toBe(20);
   });
 
-  it("hold for any number of values in any order", () => {
+  it("are correct for any number of values in any order", () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: -1e6, max: 1e6 }), { minLength: 1, maxLength: 300 }),
@@ -97,7 +97,7 @@ describe("quantiles", () => {
     );
   });
 
-  it("of nothing are undefined, and shares beyond 0 to 1 refused", () => {
+  it("are undefined without values, and reject NaN and fractions outside 0 to 1", () => {
     expect(new Quantiles().quantile(0.5)).toBeUndefined();
     expect(() => quantileSorted([1], 1.1)).toThrow("between 0 and 1");
     expect(() => new Quantiles().add(Number.NaN)).toThrow("NaN");
@@ -105,7 +105,7 @@ describe("quantiles", () => {
 });
 
 describe("a series", () => {
-  it("has each level's time-weighted mean in each interval", () => {
+  it("has the time-weighted mean of each column in each interval", () => {
     const series = new SeriesRecorder(10, ["a", "b"]);
     series.set(0, 5, 8); // a: 0 for 5, then 8
     series.add(0, 27, -6); // … until 27, then 2
@@ -118,12 +118,12 @@ describe("a series", () => {
         [4, 1],
         [8, 1],
         [(8 * 7 + 2 * 3) / 10, 3],
-        [2, 3], // four µs of it
+        [2, 3], // the last interval is only 4 µs long
       ],
     });
   });
 
-  it("agrees with a level over the whole span, however the changes fall", () => {
+  it("has the same integral as a Level, for any sequence of changes", () => {
     const changes = fc.array(fc.tuple(fc.nat({ max: 40 }), fc.integer({ min: -5, max: 9 })), {
       maxLength: 40,
     });
@@ -149,7 +149,7 @@ describe("a series", () => {
     );
   });
 
-  it("refuses columns it does not have, names used twice, and times that go back", () => {
+  it("rejects unknown columns, duplicate names and times that go backwards", () => {
     expect(() => new SeriesRecorder(10, ["a"]).set(1, 0, 1)).toThrow("no column 1");
     expect(() => new SeriesRecorder(10, ["a", "a"])).toThrow("names");
     expect(() => new SeriesRecorder(0, [])).toThrow("interval");

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { sortTexts } from "../../../src/base/units/lists.js";
 
-it("sorts few and many texts as sort() does", () => {
+it("sortTexts sorts short and long lists as sort() does", () => {
   const texts = fc.array(fc.string({ unit: fc.constantFrom(..."019 aZé"), maxLength: 3 }), { maxLength: 12 });
   fc.assert(
     fc.property(texts, (some) => {

@@ -12,7 +12,7 @@ import {
 const GIGA = 1_000_000_000n;
 const NANO_EXPONENT = 9;
 
-/** Suffix → factor as a fraction of whole numbers. */
+/** The factor of each suffix, as a numerator and a denominator. */
 const SUFFIXES: readonly (readonly [suffix: string, up: bigint, down: bigint])[] = [
   ["n", 1n, GIGA],
   ["u", 1n, 1_000_000n],
@@ -54,7 +54,7 @@ describe("Kubernetes quantities", () => {
     ["007", 7n * GIGA],
     ["1n", 1n],
     ["1u", 1000n],
-    // Finer than nano: away from zero.
+    // Values finer than a nano-unit are rounded away from zero.
     ["0.1n", 1n],
     ["-0.1n", -1n],
     ["0.0000000001", 1n],
@@ -87,11 +87,11 @@ describe("Kubernetes quantities", () => {
     "--1",
     "1e1001",
     "１",
-  ])("refuses %j", (text) => {
+  ])("rejects %j", (text) => {
     expect(parseQuantity(text)).toBeUndefined();
   });
 
-  it("agrees with fractions of whole numbers, rounding away from zero below a nano", () => {
+  it("agrees with exact rational arithmetic, rounding away from zero below a nano-unit", () => {
     const mantissa = fc.tuple(fc.bigInt({ min: 0n, max: 10n ** 21n }), fc.integer({ min: 0, max: 20 }));
     fc.assert(
       fc.property(
@@ -111,7 +111,7 @@ describe("Kubernetes quantities", () => {
     );
   });
 
-  it("reads an exponent as that power of ten", () => {
+  it("reads an exponent as a power of ten", () => {
     fc.assert(
       fc.property(
         fc.bigInt({ min: 0n, max: 10n ** 12n }),
@@ -123,7 +123,7 @@ describe("Kubernetes quantities", () => {
     );
   });
 
-  it("writes what reads back as the same quantity", () => {
+  it("formats a quantity so that it parses to the same value", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), (quantity) => {
         expect(parseQuantity(formatQuantity(quantity))).toBe(quantity);
@@ -153,7 +153,7 @@ describe("Kubernetes quantities", () => {
     expect(wholeValue(-1n)).toBe(-1);
   });
 
-  it("rounds up never by a whole unit or more", () => {
+  it("rounds up by less than one milli-unit", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 53n * 1_000_000n }), (quantity) => {
         const milli = BigInt(milliValue(quantity)) * 1_000_000n;

@@ -9,7 +9,7 @@ import {
 
 const TEXT = "# Köln €\r\nname: 😀\n";
 
-/** As a program saves it: `mark` says whether with a byte-order mark. */
+/** Encodes the text, with a byte order mark if `mark` is true. */
 function saved(text: string, encoding: Encoding, mark: boolean): Uint8Array {
   const marked = mark ? `\uFEFF${text}` : text;
   if (encoding === "utf-8") return new TextEncoder().encode(marked);
@@ -26,16 +26,16 @@ function saved(text: string, encoding: Encoding, mark: boolean): Uint8Array {
   return new Uint8Array(view.buffer);
 }
 
-describe("A file's text", () => {
+describe("decoding a file", () => {
   const encodings = ["utf-8", "utf-16le", "utf-16be", "utf-32le", "utf-32be"] as const;
   it.each(
     encodings,
-  )("is the same from %s, with and without a byte-order mark, at once and in pieces", (encoding) => {
+  )("gives the same text from %s, with or without a byte order mark, whole or in chunks", (encoding) => {
     for (const mark of [true, false]) {
       const bytes = saved(TEXT, encoding, mark);
       expect(decodeText(bytes)).toBe(TEXT);
       for (const size of [1, 3, 1000]) {
-        // One buffer for all pieces, as reading from a file has it.
+        // All chunks share one buffer, as they do when a file is read.
         const buffer = new Uint8Array(size);
         const pieces = function* () {
           for (let at = 0; at < bytes.length; at += size) {
@@ -51,8 +51,8 @@ describe("A file's text", () => {
     }
   });
 
-  it("keeps the place and value of a byte that is no UTF-8", () => {
-    // "Zürich" as Windows-1252 has it, behind well-formed characters.
+  it("keeps the offset and value of a byte that is invalid in UTF-8", () => {
+    // "Zürich" in Windows-1252, after valid UTF-8.
     const bytes = new Uint8Array([
       ...new TextEncoder().encode("€: Z"),
       0xfc,
@@ -63,7 +63,7 @@ describe("A file's text", () => {
       expect(findInvalidByte(text)).toEqual({ offset: 4, byte: 0xfc });
     }
     expect(findInvalidByte(TEXT)).toBeUndefined();
-    // Overlong, a surrogate's half, beyond Unicode, cut short: none of them is UTF-8.
+    // These are invalid: an overlong form, a surrogate, a code point beyond Unicode and a truncated sequence.
     for (const wrong of [
       [0xc0, 0xaf],
       [0xed, 0xa0, 0x80],

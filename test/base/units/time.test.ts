@@ -21,7 +21,7 @@ describe("Durations", () => {
     ["-5m", -5 * MINUTE],
     ["+5m", 5 * MINUTE],
     ["1m30.25s", 90_250_000],
-    // Sums of decimal fractions land on the microsecond meant.
+    // Decimal fractions are rounded to the intended microsecond.
     ["0.1s", 100_000],
     ["2501999h", 2_501_999 * HOUR],
   ])("reads %s", (text, micros) => {
@@ -43,11 +43,11 @@ describe("Durations", () => {
     "1w",
     "--5s",
     "2562047h",
-  ])("refuses %j", (text) => {
+  ])("rejects %j", (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 
-  it("writes what reads back as the same span", () => {
+  it("formats a duration so that it parses to the same value", () => {
     const span = fc.integer({ min: -1_000 * DAY, max: 1_000 * DAY });
     fc.assert(
       fc.property(span, (micros) => {
@@ -64,7 +64,7 @@ describe("Durations", () => {
     [90 * MINUTE, "1h30m"],
     [DAY + SECOND, "1d1s"],
     [-MINUTE, "-1m"],
-    // Rounding goes up into the next unit, never to 60s or 1000ms.
+    // Rounding carries into the next unit, so it never gives 60s or 1000ms.
     [MINUTE - 1, "1m"],
     [SECOND - 1, "999.999ms"],
     [HOUR - 1, "1h"],
@@ -74,7 +74,7 @@ describe("Durations", () => {
   });
 });
 
-/** Spans of a second and more are shown to the millisecond. */
+/** Durations of a second or more are rounded to milliseconds. */
 function roundedAsShown(micros: number): number {
   if (Math.abs(micros) < SECOND) return micros;
   return Math.sign(micros) * Math.round(Math.abs(micros) / 1000) * 1000;

@@ -92,7 +92,7 @@ function lastChanges(
 }
 
 const loseProduction = ({ harness }: ReturnType<typeof setUp>): unknown =>
-  harness.darkCentres.add(PRODUCTION);
+  harness.downCentres.add(PRODUCTION);
 
 describe("a VRRP address", () => {
   it("moves to the backup three advertisement intervals plus the skew time after the master's last advertisement", () => {
@@ -137,9 +137,9 @@ describe("a VRRP address", () => {
 
   it("stays with the backup under nopreempt when the master restarts", () => {
     const { harness, inject, where } = setUp([{ ...VRRP, preempt: false }]);
-    inject(() => harness.darkCentres.add(PRODUCTION));
+    inject(() => harness.downCentres.add(PRODUCTION));
     harness.runFor(MINUTE);
-    inject(() => harness.darkCentres.delete(PRODUCTION));
+    inject(() => harness.downCentres.delete(PRODUCTION));
     harness.runFor(10 * MINUTE);
     expect(where()).toEqual([{ centre: RECOVERY, fraction: 1 }]);
   });
@@ -148,7 +148,7 @@ describe("a VRRP address", () => {
 describe("an address announced by BGP", () => {
   it("loses the dead host's half of the traffic for 100 to 243 s with a hold time of 240 s", () => {
     const setup = setUp([BGP]);
-    setup.inject(() => setup.harness.darkCentres.add(PRODUCTION));
+    setup.inject(() => setup.harness.downCentres.add(PRODUCTION));
     expect(setup.traffic.successRate(0)).toBe(0.5);
     const seconds = lastChanges([BGP], loseProduction);
     expect(seconds[0]).toBeGreaterThan(100);
@@ -198,7 +198,7 @@ describe("a BGP route over a flapping link", () => {
 describe("a DNS name", () => {
   it("moves users evenly over one TTL after three health checks have failed", () => {
     const { harness, successRates, inject, traffic } = setUp([NAME]);
-    const atUs = inject(() => harness.darkCentres.add(PRODUCTION));
+    const atUs = inject(() => harness.downCentres.add(PRODUCTION));
     harness.runFor(3 * MINUTE);
     const [, first] = successRates;
     const last = successRates.at(-1);
@@ -226,7 +226,7 @@ describe("a DNS name", () => {
 
   it("leads users to the surviving centre when it is in front of a VRRP address", () => {
     const { harness, inject, where, traffic } = setUp([NAME, VRRP]);
-    inject(() => harness.darkCentres.add(PRODUCTION));
+    inject(() => harness.downCentres.add(PRODUCTION));
     harness.runFor(3 * MINUTE);
     expect(where()).toEqual([{ centre: RECOVERY, fraction: 1 }]);
     expect(traffic.successRate(0)).toBe(1);

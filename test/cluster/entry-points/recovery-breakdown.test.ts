@@ -9,7 +9,7 @@ import type { EntryPointModel, HealthCheck } from "../../../src/cluster/entry-po
 import type { FailureModel, NetworkModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { randomLife } from "../fuzz/random-life.js";
+import { randomStudy } from "../fuzz/random-study.js";
 
 /**
  * These seeds run with a random chain of entry points, and GENERATED_PATH_SEEDS with the network that the
@@ -32,7 +32,7 @@ describe("the users' recovery breakdown", () => {
     const stages = new Set<string>();
     let recoveries = 0;
     for (const seed of [...SEEDS, ...GENERATED_PATH_SEEDS]) {
-      const { model, policies } = randomLife(seed);
+      const { model, policies } = randomStudy(seed);
       const network = { ...model.network, doors: randomEntryPoints(seed), ...podNetwork(seed) };
       const [policy] = policies;
       if (policy === undefined) throw new Error("a study has a policy");

@@ -1,4 +1,7 @@
-/** A centre lost with etcd members 2+2+1, against what a real one was measured to do (docs/concepts/control-plane.md, sections 3 to 7). */
+/**
+ * Compares the loss of a centre, with 2+2+1 etcd members, with measurements of a real cluster
+ * (docs/concepts/control-plane.md).
+ */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
@@ -8,8 +11,8 @@ const LOCAL_DR = 1;
 const REMOTE_DR = 2;
 const AT = 180 * SECOND;
 
-describe("a centre lost with members 2+2+1", () => {
-  it("moves etcd's leader when it was there, then the controllers, and marks the centre's nodes and no other", () => {
+describe("the loss of a centre with 2+2+1 etcd members", () => {
+  it("fails over the etcd leader and then the controllers, and marks only that centre's nodes Unknown", () => {
     const study = threeCentresStudy("    - { kind: power, scope: { centre: production }, at: 3m }");
     const { cluster, invariants } = clusterOf(study);
     const { sim, etcd, store } = cluster;
@@ -47,7 +50,7 @@ describe("a centre lost with members 2+2+1", () => {
     expect(web?.minShare).toBeLessThan(0.7);
   });
 
-  it("loses no write when the centre held followers only", () => {
+  it("does not interrupt writes if the centre had only followers", () => {
     const { cluster } = clusterOf(
       threeCentresStudy("    - { kind: power, scope: { centre: local-dr }, at: 3m }"),
     );
@@ -63,7 +66,7 @@ describe("a centre lost with members 2+2+1", () => {
     expect(cluster.controllerElection.leaders()).toEqual([PRODUCTION]);
   });
 
-  it("with the majority lost: writes stop, running services go on, nothing is marked or evicted", () => {
+  it("stops writes if quorum is lost, while pods keep running and nothing is marked or evicted", () => {
     const failures = `
     - { kind: power, scope: { centre: production }, at: 3m, for: 5m }
     - { kind: power, scope: { centre: local-dr }, at: 3m, for: 5m }`;
@@ -78,7 +81,7 @@ describe("a centre lost with members 2+2+1", () => {
     sim.run(AT + 290 * SECOND);
     expect(store.revision).toBe(revision);
     expect(store.nodes.every((node) => node.ready === "True" && node.taints.length === 0)).toBe(true);
-    // Users in the remote centre are still answered by its own third of the endpoints, and only by it.
+    // Users in the remote centre are served only by the third of the endpoints that run there.
     expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1 / 3, 6);
     const remote = [...store.livePods].filter(
       (pod) => study.model.topology.nodes[pod.node]?.centre === REMOTE_DR,
@@ -86,15 +89,15 @@ describe("a centre lost with members 2+2+1", () => {
     expect(remote).toHaveLength(3);
     expect(remote.every((pod) => cluster.kubelets.isServing(pod))).toBe(true);
 
-    // The centres come back: a leader, the API, the controllers, all endpoints.
+    // When the centres return, etcd elects a leader and all endpoints recover.
     sim.run(study.model.horizonUs);
     expect(etcd.leader()).toBeGreaterThanOrEqual(0);
     expect(store.service(0).endpoints).toHaveLength(9);
     expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
   });
 
-  it("with the quorum's processes lost and nodes well: no node, taint, pod or endpoint changes, nor afterwards", () => {
-    // True of every outage of 5 to 120 s that was measured.
+  it("changes no node, taint, pod or endpoint if only the etcd processes of the quorum are down", () => {
+    // This held for every measured outage, from 5 to 120 s.
     const members = ["production-0", "production-1", "local-dr-0"];
     const failures = members
       .map((name) => `    - { kind: crash, scope: { etcdMember: etcd-${name} }, at: 3m, for: 2m }`)
@@ -113,7 +116,7 @@ describe("a centre lost with members 2+2+1", () => {
     expect(store.changes.slice(before).map((change) => change.type)).toEqual([]);
   });
 
-  it("cut off instead of dark: its pods go on, its users reach what is inside, and the rest takes over", () => {
+  it("keeps an isolated centre's pods serving its own users while the other centres take over", () => {
     const study = threeCentresStudy(
       "    - { kind: isolate, scope: { centre: production }, at: 3m, for: 4m }",
       {
@@ -126,7 +129,7 @@ describe("a centre lost with members 2+2+1", () => {
     expect([LOCAL_DR, REMOTE_DR]).toContain(etcd.memberCentre(etcd.leader()));
     expect(cluster.api.writable(PRODUCTION)).toBe(false);
     expect(cluster.api.writable(LOCAL_DR)).toBe(true);
-    // Inside nothing is heard of the outside: its proxies still send to all nine, and reach three.
+    // The isolated centre gets no updates, so its proxies still send to all nine endpoints and reach three.
     expect(cluster.traffic.successRateAt(0, PRODUCTION)).toBeCloseTo(1 / 3, 6);
     expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1, 6);
 
@@ -134,7 +137,7 @@ describe("a centre lost with members 2+2+1", () => {
     expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
     expect(store.service(0).endpoints).toHaveLength(9);
     expect(store.nodes.every((node) => node.ready === "True" && node.taints.length === 0)).toBe(true);
-    // Deleted pods that went on running in the cut-off centre have ended.
+    // The deleted pods that kept running in the isolated centre have terminated.
     expect([...store.livePods].filter((pod) => pod.deletingUs >= 0)).toEqual([]);
   });
 });

@@ -1,4 +1,7 @@
-/** Certificates that expire: TLS looks at them when a connection is made, the API server at those of clients with each request. */
+/**
+ * Tests expired certificates. TLS checks a certificate when a connection is opened, and the API server checks
+ * client certificates on every request.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
@@ -8,7 +11,7 @@ import { clusterOf, threeCentresStudy } from "../scenarios.js";
 
 const AT = 3 * MINUTE;
 
-function struck(...failures: string[]): Cluster {
+function clusterWith(...failures: string[]): Cluster {
   const lines = failures.map((failure) => `    - { ${failure} }`).join("\n");
   return clusterOf(threeCentresStudy(lines, { horizon: "12m" })).cluster;
 }
@@ -21,9 +24,9 @@ const SERVERS = ["production", "local-dr", "remote-dr"].map(
   (centre) => `{ apiServer: kube-apiserver-${centre}-0 }`,
 );
 
-describe("the certificate of a kubelet", () => {
-  it("keeps it from the API: the node turns Unknown after the grace period, and is Ready once it is renewed", () => {
-    const cluster = struck("kind: certificate, scope: { node: production-web-1 }, at: 3m, for: 2m");
+describe("an expired kubelet certificate", () => {
+  it("makes the node Unknown after the grace period, and Ready again after the renewal", () => {
+    const cluster = clusterWith("kind: certificate, scope: { node: production-web-1 }, at: 3m, for: 2m");
     const node = () => cluster.store.node(1).ready;
     cluster.sim.run(AT + 39 * SECOND);
     expect(node()).toBe("True");
@@ -34,18 +37,20 @@ describe("the certificate of a kubelet", () => {
   });
 });
 
-describe("the certificate of a controller manager or scheduler", () => {
-  it("ends its lease after the renew deadline; another one leads once the lease has run out", () => {
-    const cluster = struck("kind: certificate, scope: { controllerManager: production }, at: 3m, for: 2m");
+describe("an expired controller manager or scheduler certificate", () => {
+  it("stops the leader, and another instance takes over when the lease expires", () => {
+    const cluster = clusterWith(
+      "kind: certificate, scope: { controllerManager: production }, at: 3m, for: 2m",
+    );
     cluster.sim.run(AT + 9 * SECOND);
     expect(cluster.controllerElection.leaders()).toEqual([]);
     cluster.sim.run(AT + 24 * SECOND);
     expect(cluster.controllerElection.leaders()).toEqual([1]);
   });
 
-  it("leaves nobody to lead where all have expired, until they are renewed", () => {
-    const all = [0, 1].map((nth) => `{ scheduler: ${["production", "local-dr"][nth]} }`);
-    const cluster = struck(`kind: certificate, scope: { all: [${all}] }, at: 3m, for: 2m`);
+  it("leaves no leader if all instances are affected, until the renewal", () => {
+    const all = [0, 1].map((index) => `{ scheduler: ${["production", "local-dr"][index]} }`);
+    const cluster = clusterWith(`kind: certificate, scope: { all: [${all}] }, at: 3m, for: 2m`);
     cluster.sim.run(AT + 110 * SECOND);
     expect(cluster.schedulerElection.leaders()).toEqual([]);
     cluster.sim.run(AT + 2 * MINUTE + 10 * SECOND);
@@ -53,16 +58,16 @@ describe("the certificate of a controller manager or scheduler", () => {
   });
 });
 
-describe("the certificates of API servers", () => {
+describe("expired API server certificates", () => {
   const expired = `kind: certificate, scope: { all: [${SERVERS}] }, at: 3m, for: 5m`;
 
-  it("change nothing for who is connected, and let nobody in who comes later", () => {
-    const cluster = struck(expired, "kind: crash, scope: { node: production-web-1 }, at: 4m, for: 10s");
+  it("keep existing connections working, and reject new ones", () => {
+    const cluster = clusterWith(expired, "kind: crash, scope: { node: production-web-1 }, at: 4m, for: 10s");
     cluster.sim.run(AT + 50 * SECOND);
     expect(cluster.api.writable(0)).toBe(true);
     expect(cluster.api.acceptsConnections(0)).toBe(false);
     expect(cluster.store.nodes.every(({ ready }) => ready === "True")).toBe(true);
-    // The node has booted, and its kubelet finds no API server that it trusts.
+    // The node has rebooted, and its kubelet finds no API server with a valid certificate.
     cluster.sim.run(AT + 4 * MINUTE + 55 * SECOND);
     const lost = cluster.store.nodes.filter(({ ready }) => ready !== "True").map(({ id }) => id);
     expect(lost).toEqual([1]);
@@ -70,8 +75,8 @@ describe("the certificates of API servers", () => {
     expect(cluster.store.nodes.every(({ ready }) => ready === "True")).toBe(true);
   });
 
-  it("shut everybody out once the servers were restarted", () => {
-    const cluster = struck(expired, `kind: crash, scope: { all: [${SERVERS}] }, at: 4m, for: 5s`);
+  it("lock out all clients once the servers have restarted", () => {
+    const cluster = clusterWith(expired, `kind: crash, scope: { all: [${SERVERS}] }, at: 4m, for: 5s`);
     cluster.sim.run(AT + 4 * MINUTE);
     expect([0, 1, 2].map((centre) => cluster.api.writable(centre))).toEqual([false, false, false]);
     cluster.sim.run(AT + 8 * MINUTE);
@@ -79,7 +84,7 @@ describe("the certificates of API servers", () => {
   });
 });
 
-it("people who come while the API servers' certificates have expired are told to have been kept out", () => {
+it("an operator who is blocked by expired API server certificates is reported as a noAccess condition", () => {
   const failure = `    - { kind: certificate, scope: { all: [${SERVERS}] }, at: 3m, for: 5m }`;
   const { model, policies } = threeCentresStudy(failure, { horizon: "12m" });
   const [policy] = policies;
@@ -92,27 +97,30 @@ it("people who come while the API servers' certificates have expired are told to
     steps: [{ kind: "cordon", nodes: [{ kind: "node", node: 0 }] }],
   };
   const { conditions = [] } = simulate({ ...model, actors: [cordon] }, policy, 0);
-  const kept = conditions.find(({ condition }) => condition === "noAccess");
-  expect(kept).toMatchObject({ cause: "expired" });
-  expect(kept?.fromUs).toBeLessThan(4 * MINUTE + 2 * SECOND);
-  expect(kept?.untilUs).toBeGreaterThan(8 * MINUTE);
+  const blocked = conditions.find(({ condition }) => condition === "noAccess");
+  expect(blocked).toMatchObject({ cause: "expired" });
+  expect(blocked?.fromUs).toBeLessThan(4 * MINUTE + 2 * SECOND);
+  expect(blocked?.untilUs).toBeGreaterThan(8 * MINUTE);
 });
 
-describe("the certificates of etcd's members among themselves", () => {
+describe("expired etcd peer certificates", () => {
   const members = ["production-0", "production-1", "local-dr-0", "local-dr-1", "remote-dr-0"].map(
     (name) => `{ etcdMember: etcd-${name} }`,
   );
   const expired = `kind: certificate, scope: { all: [${members}] }, at: 3m, for: 5m`;
 
-  it("break nothing by themselves", () => {
-    const cluster = struck(expired);
+  it("have no effect while the connections last", () => {
+    const cluster = clusterWith(expired);
     cluster.sim.run(AT + 4 * MINUTE);
     expect(cluster.etcd.leader()).toBe(0);
     expect(cluster.api.writable(2)).toBe(true);
   });
 
-  it("keep a member out that was started again, and whose API server asks another one", () => {
-    const cluster = struck(expired, "kind: crash, scope: { etcdMember: etcd-remote-dr-0 }, at: 4m, for: 5s");
+  it("keep a restarted member from rejoining, and its API server uses another member", () => {
+    const cluster = clusterWith(
+      expired,
+      "kind: crash, scope: { etcdMember: etcd-remote-dr-0 }, at: 4m, for: 5s",
+    );
     cluster.sim.run(AT + 3 * MINUTE);
     expect(cluster.etcd.isShutOut(4)).toBe(true);
     expect(cluster.api.writable(2)).toBe(true);
@@ -120,11 +128,11 @@ describe("the certificates of etcd's members among themselves", () => {
     expect(cluster.etcd.isShutOut(4)).toBe(false);
   });
 
-  it("cost the majority when most were started again, one by one, until they are renewed", () => {
+  it("cause a loss of quorum when most members have restarted, until the renewal", () => {
     const restarts = [0, 1, 2].map(
-      (nth) => `kind: crash, scope: { all: [${members[nth]}] }, at: ${4 * 60 + 30 * nth}s, for: 5s`,
+      (index) => `kind: crash, scope: { all: [${members[index]}] }, at: ${4 * 60 + 30 * index}s, for: 5s`,
     );
-    const cluster = struck(expired, ...restarts);
+    const cluster = clusterWith(expired, ...restarts);
     cluster.sim.run(AT + 2 * MINUTE + 30 * SECOND);
     expect(cluster.etcd.leader()).toBe(-1);
     cluster.sim.run(AT + 5 * MINUTE + 10 * SECOND);

@@ -1,11 +1,17 @@
-/** Clocks of nodes: a lease counts only where its time is later than what the node controller has seen before. */
+/**
+ * Tests node clock skew. A lease renewal counts only if its timestamp is later than the last one that the
+ * node controller saw.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
 
-/** Seconds of the run, each tenth one, in which node 1 is not Ready while its clock is wrong from 3 to 7 min, and after. */
-function unheard(fault: string): number[] {
+/**
+ * Skews the clock of node 1 from minute 3 to 7, and returns the seconds (sampled every 2 s) at which it is
+ * not Ready.
+ */
+function notReadySeconds(fault: string): number[] {
   const failure = `    - { kind: clock, scope: { node: production-web-1 }, at: 3m, for: 4m, ${fault} }`;
   const { cluster } = clusterOf(threeCentresStudy(failure, { horizon: "12m" }));
   const seconds: number[] = [];
@@ -16,30 +22,30 @@ function unheard(fault: string): number[] {
   return seconds;
 }
 
-const PUT_RIGHT = (7 * MINUTE) / SECOND;
+const CORRECTED_AT_SECONDS = (7 * MINUTE) / SECOND;
 
 describe("a clock that drifts", () => {
-  it("harms nothing while it is fast, and sets the node back by what it gained when it is put right", () => {
-    const seconds = unheard("rate: 1.5");
-    expect(seconds[0]).toBeGreaterThan(PUT_RIGHT + 40);
-    // 2 min ahead: its renewals count again 2 min after they did last.
-    expect(seconds.at(-1)).toBeLessThan(PUT_RIGHT + 135);
+  it("does no harm while it is fast, but makes the node Unknown when it is corrected backwards", () => {
+    const seconds = notReadySeconds("rate: 1.5");
+    expect(seconds[0]).toBeGreaterThan(CORRECTED_AT_SECONDS + 40);
+    // The clock was 2 min ahead, so renewals count again 2 min after the correction.
+    expect(seconds.at(-1)).toBeLessThan(CORRECTED_AT_SECONDS + 135);
   });
 
-  it("harms nothing at all where it gains less than the grace period", () => {
-    expect(unheard("rate: 1.1")).toEqual([]);
-    expect(unheard("rate: 0.9")).toEqual([]);
+  it("does no harm if it drifts by less than the grace period", () => {
+    expect(notReadySeconds("rate: 1.1")).toEqual([]);
+    expect(notReadySeconds("rate: 0.9")).toEqual([]);
   });
 
-  it("keeps the node from renewing in time where it is slow enough", () => {
-    const seconds = unheard("rate: 0.1");
+  it("makes the node renew its lease too late if it is slow enough", () => {
+    const seconds = notReadySeconds("rate: 0.1");
     expect(seconds.length).toBeGreaterThan(0);
     expect(seconds[0]).toBeGreaterThan(3 * 60 + 40);
-    expect(seconds.at(-1)).toBeLessThan(PUT_RIGHT + 30);
+    expect(seconds.at(-1)).toBeLessThan(CORRECTED_AT_SECONDS + 30);
   });
 });
 
-it("nodes whose clocks were set back are told with that cause", () => {
+it("nodes whose clocks were set back are reported with the cause clock", () => {
   const failure = "    - { kind: clock, scope: { node: production-web-1 }, at: 3m, back: 5m }";
   const { model, policies } = threeCentresStudy(failure, { horizon: "12m" });
   const [policy] = policies;

@@ -1,11 +1,11 @@
-/** Failures inside of pods: a container that crashes, and a sandbox that is lost with all that shares it. */
+/** Tests failures inside pods: a container crash, and the loss of the sandbox. */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "../../scenario/support.js";
 
-function play(scope: string, manifest = WEB_MANIFEST) {
+function runCrash(scope: string, manifest = WEB_MANIFEST) {
   const text = SMALL_SCENARIO.replace("kind: power", "kind: crash")
     .replace("{ centre: production }", `{ ${scope} }`)
     .replace("      for: 1m\n", "")
@@ -23,8 +23,8 @@ function play(scope: string, manifest = WEB_MANIFEST) {
 }
 
 describe("a crash in a pod", () => {
-  it("has its containers started again, on their node and under their name", () => {
-    const { run, starts, pods } = play("containersOf: deployment/web");
+  it("restarts the containers on the same node and in the same pod", () => {
+    const { run, starts, pods } = runCrash("containersOf: deployment/web");
     expect(starts).toHaveLength(2);
     expect(pods).toHaveLength(2);
     const [row] = run.failures;
@@ -32,15 +32,15 @@ describe("a crash in a pod", () => {
     expect(row?.rtoUs).toBeLessThan(20e6);
   });
 
-  it("takes longer with the sandbox, which is made anew", () => {
-    const first = ({ starts }: ReturnType<typeof play>): number =>
+  it("takes longer if the sandbox has to be recreated", () => {
+    const first = ({ starts }: ReturnType<typeof runCrash>): number =>
       Math.min(...starts.map(({ atUs }) => atUs));
-    expect(first(play("sandboxesOf: deployment/web"))).toBeGreaterThan(
-      first(play("containersOf: deployment/web")),
+    expect(first(runCrash("sandboxesOf: deployment/web"))).toBeGreaterThan(
+      first(runCrash("containersOf: deployment/web")),
     );
   });
 
-  it("of the sandbox stops containers in their own time, or kills them with it where they share its processes", () => {
+  it("stops the containers gracefully if the sandbox dies, or at once if they share its process namespace", () => {
     const spec = "      containers:\n";
     const hook = "          lifecycle: { preStop: { sleep: { seconds: 7 } } }\n";
     const image = "          image: web:1\n";
@@ -49,7 +49,7 @@ describe("a crash in a pod", () => {
     const shared = graceful.replace(spec, `      shareProcessNamespace: true\n${spec}`);
     expect(shared).toContain("shareProcessNamespace");
     const stops = (manifest: string): number[] =>
-      play("sandboxesOf: deployment/web", manifest)
+      runCrash("sandboxesOf: deployment/web", manifest)
         .run.events.filter(({ kind, atUs }) => kind === "Pod/stopped" && atUs >= 120e6)
         .map(({ atUs }) => atUs - 120e6);
     // The hook takes 7 s, and SIGTERM comes after it.
@@ -57,11 +57,11 @@ describe("a crash in a pod", () => {
     expect(stops(shared)).toEqual([0, 0]);
   });
 
-  it("never ends where two containers want one port: the pod is not Ready", () => {
+  it("never leaves the pod Ready if two of its containers use the same port", () => {
     const container = "        - name: web\n          image: web:1\n";
     const twice = `${container}          ports: [{ containerPort: 80 }]\n`;
     const manifest = WEB_MANIFEST.replace(container, twice.replace("name: web", "name: other") + twice);
-    const { pods } = play("containersOf: deployment/web", manifest);
+    const { pods } = runCrash("containersOf: deployment/web", manifest);
     expect(pods.map(({ outcome }) => outcome)).toEqual(["NotReady", "NotReady"]);
   });
 });

@@ -1,4 +1,4 @@
-/** Control-plane processes that are paused, asked to end, or overtaken. */
+/** Tests control plane processes that are paused, terminated or replaced as leader. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
@@ -6,11 +6,13 @@ import { clusterOf, threeCentresStudy } from "../scenarios.js";
 
 const AT = 3 * MINUTE;
 
-function struck(failure: string): Cluster {
+function clusterWith(failure: string): Cluster {
   return clusterOf(threeCentresStudy(`    - { ${failure}, at: 3m }`, { horizon: "6m" })).cluster;
 }
 
-/** Pods made within 300 ms of the deletion of one pod of the Deployment, by force, at `atUs`. */
+/**
+ * Force-deletes one pod of the Deployment at `atUs`, and returns the number of pods created within 300 ms.
+ */
 function replacementsAt(cluster: Cluster, atUs: number): number {
   cluster.sim.run(atUs);
   const [victim] = [...cluster.store.livePods].filter((pod) => pod.ready && pod.deletingUs < 0);
@@ -22,8 +24,8 @@ function replacementsAt(cluster: Cluster, atUs: number): number {
 }
 
 describe("a paused controller manager", () => {
-  it("goes on as if nothing had been when its lease still holds", () => {
-    const cluster = struck("kind: pause, scope: { controllerManager: production }, for: 6s");
+  it("continues normally if its lease has not expired", () => {
+    const cluster = clusterWith("kind: pause, scope: { controllerManager: production }, for: 6s");
     cluster.sim.run(AT + 3 * SECOND);
     expect(replacementsAt(cluster, AT + 4 * SECOND)).toBe(0);
     cluster.sim.run(AT + MINUTE);
@@ -31,8 +33,8 @@ describe("a paused controller manager", () => {
     expect([...cluster.store.livePods].filter((pod) => pod.ready)).toHaveLength(9);
   });
 
-  it("works on for 10 s beside the one that overtook it, so that deleted pods are replaced twice (measured)", () => {
-    const cluster = struck("kind: pause, scope: { controllerManager: production }, for: 30s");
+  it("keeps working for 10 s alongside its successor, so deleted pods are replaced twice (measured)", () => {
+    const cluster = clusterWith("kind: pause, scope: { controllerManager: production }, for: 30s");
     cluster.sim.run(AT + 29 * SECOND);
     expect(cluster.controllerElection.leaders()).toEqual([1]);
     const during = [32, 34, 36, 38].map((second) => replacementsAt(cluster, AT + second * SECOND));
@@ -43,12 +45,12 @@ describe("a paused controller manager", () => {
   });
 });
 
-describe("a controller manager that waited for the lease while the API was away", () => {
-  it("lists everything as soon as it leads: its informers start only then", () => {
+describe("a standby controller manager that acquires the lease after an API outage", () => {
+  it("lists all objects immediately, because its informers start only then", () => {
     const servers = ["production", "local-dr", "remote-dr"].map(
       (centre) => `{ apiServer: kube-apiserver-${centre}-0 }`,
     );
-    const cluster = struck(`kind: crash, scope: { all: [${servers}] }, for: 60s`);
+    const cluster = clusterWith(`kind: crash, scope: { all: [${servers}] }, for: 60s`);
     let second = 60;
     while (cluster.controllerElection.leaders().length === 0) cluster.sim.run(AT + ++second * SECOND);
     expect(second).toBeLessThan(70);
@@ -57,12 +59,12 @@ describe("a controller manager that waited for the lease while the API was away"
   });
 });
 
-describe("a process that is asked to end", () => {
+describe("a process that receives SIGTERM", () => {
   it.each([
     ["scheduler", 0, 4.5],
     ["controllerManager", 13, 24],
-  ] as const)("%s: the next one leads after %d to %d s (measured)", (process, least, most) => {
-    const cluster = struck(`kind: terminate, scope: { ${process}: production }`);
+  ] as const)("%s: the next instance leads after %d to %d s (measured)", (process, least, most) => {
+    const cluster = clusterWith(`kind: terminate, scope: { ${process}: production }`);
     const election = process === "scheduler" ? cluster.schedulerElection : cluster.controllerElection;
     cluster.sim.run(AT + least * SECOND);
     expect(election.leaders()).toEqual([]);
@@ -71,9 +73,9 @@ describe("a process that is asked to end", () => {
   });
 });
 
-describe("etcd members that stand still", () => {
-  it("one leader: another is elected, and it follows when it wakes", () => {
-    const cluster = struck("kind: pause, scope: { etcdMember: etcd-production-0 }, for: 30s");
+describe("a paused etcd leader", () => {
+  it("is replaced by a new leader, and becomes a follower when it resumes", () => {
+    const cluster = clusterWith("kind: pause, scope: { etcdMember: etcd-production-0 }, for: 30s");
     cluster.sim.run(AT);
     expect(cluster.etcd.leader()).toBe(0);
     cluster.sim.run(AT + 10 * SECOND);
@@ -84,9 +86,9 @@ describe("etcd members that stand still", () => {
   });
 });
 
-describe("a node that its kubelet calls not ready", () => {
-  it("keeps its pods in service until they are evicted, and is Ready again at once", () => {
-    const cluster = struck("kind: notReady, scope: { centre: remote-dr }, for: 20s");
+describe("a node whose kubelet reports NotReady", () => {
+  it("keeps its pods in service until they are evicted, and is Ready immediately after the repair", () => {
+    const cluster = clusterWith("kind: notReady, scope: { centre: remote-dr }, for: 20s");
     const remote = cluster.store.nodes.filter(
       ({ id }) => cluster.core.model.topology.nodes[id]?.centre === 2,
     );
@@ -98,9 +100,9 @@ describe("a node that its kubelet calls not ready", () => {
   });
 });
 
-describe("an API server that stands still", () => {
-  it("keeps its clients waiting for 45 s; then they use another one", () => {
-    const cluster = struck("kind: pause, scope: { apiServer: kube-apiserver-local-dr-0 }, for: 90s");
+describe("a paused API server", () => {
+  it("keeps its clients waiting for 45 s, after which they use another server", () => {
+    const cluster = clusterWith("kind: pause, scope: { apiServer: kube-apiserver-local-dr-0 }, for: 90s");
     cluster.sim.run(AT + 44 * SECOND);
     expect([cluster.api.writable(1), cluster.api.attached(1)]).toEqual([false, 1]);
     cluster.sim.run(AT + 46 * SECOND);
@@ -110,8 +112,8 @@ describe("an API server that stands still", () => {
     expect(cluster.store.nodes.every(({ ready }) => ready === "True")).toBe(true);
   });
 
-  it("answers late what it was asked, when it goes on soon", () => {
-    const cluster = struck("kind: pause, scope: { apiServer: kube-apiserver-local-dr-0 }, for: 4s");
+  it("answers its pending requests if it resumes soon", () => {
+    const cluster = clusterWith("kind: pause, scope: { apiServer: kube-apiserver-local-dr-0 }, for: 4s");
     cluster.sim.run(AT + SECOND);
     const outcomes: [number, string][] = [];
     const client = cluster.api.client("test", () => 1, 0, 0);
@@ -123,12 +125,12 @@ describe("an API server that stands still", () => {
   });
 });
 
-describe("an API server with etcd members of its own (stacked)", () => {
+describe("an API server that uses only its local etcd members (stacked topology)", () => {
   const AFTER_LOSS = { all: true, ownCentre: false };
   it.each([
     ["all", "its centre goes on with another one within half a minute"],
     ["ownCentre", "its centre writes nothing until the member is back"],
-  ] as const)("loses them; clients: %s: %s", (clients, _) => {
+  ] as const)("loses those members, with clients %s: %s", (clients, _) => {
     const failure = "    - { kind: crash, scope: { etcdMember: etcd-remote-dr-0 }, at: 3m, for: 1m }";
     const study = threeCentresStudy(failure, { horizon: "6m" });
     const { controlPlane } = study.model;

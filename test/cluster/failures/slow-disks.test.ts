@@ -1,4 +1,4 @@
-/** Disks of etcd members that take longer for each sync. */
+/** Tests etcd members whose disk syncs are slow. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -26,8 +26,8 @@ spec:
 const slow = (member: string, latency: number, more = "") =>
   `{ kind: slow, scope: { etcdMember: etcd-${member}-0 }, latency: ${latency}, at: 2m, for: 3m${more} }`;
 
-describe("a slow disk of etcd's leader", () => {
-  it("costs it its place when a sync takes longer than the others wait, and not before", () => {
+describe("a slow disk on the etcd leader", () => {
+  it("causes a leader change only if a sync outlasts the election timeout", () => {
     const bearable = cluster(slow("a", 300));
     expect([bearable.leaderAt(1.9), bearable.leaderAt(4)]).toEqual([0, 0]);
     const unbearable = cluster(slow("a", 4000));
@@ -35,13 +35,13 @@ describe("a slow disk of etcd's leader", () => {
     expect(unbearable.leaderAt(4)).toBeGreaterThan(0);
   });
 
-  it("adds up where two failures overlap", () => {
+  it("combines the slowdowns of two overlapping failures", () => {
     const { leaderAt } = cluster([slow("a", 70), slow("a", 70, ", name: other")].join(", "));
     expect(leaderAt(1.9)).toBe(0);
     expect(leaderAt(4)).toBeGreaterThan(0);
   });
 
-  it("leaves nobody to lead where all are slow, for that reason, until the repair", () => {
+  it("leaves etcd without a leader until the repair if all disks are slow, with the cause slowDisk", () => {
     const own = cluster(
       "{ kind: slow, scope: { all: [{ etcdMember: etcd-a-0 }, { etcdMember: etcd-b-0 }, { etcdMember: etcd-c-0 }] }, latency: 60000, at: 2m, for: 3m }",
     );
@@ -50,7 +50,7 @@ describe("a slow disk of etcd's leader", () => {
     expect(own.rows()).toMatchObject([{ of: "etcd", condition: "noLeader", cause: "slowDisk" }]);
   });
 
-  it("is refused with a loss of packets", () => {
+  it("cannot be combined with packet loss", () => {
     expect(() => cluster(slow("a", 3, ", loss: 0.1"))).toThrow(/expected latency alone/);
   });
 });

@@ -1,4 +1,4 @@
-/** Lines that carry on, worse: for the API, for etcd, and for users. */
+/** Tests degraded links, and their effect on the API, etcd and user requests. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -23,8 +23,8 @@ spec:
   return { at, cluster };
 }
 
-describe("a slow line", () => {
-  it("takes so many times as long and loses more, in one direction or both, until it is repaired", () => {
+describe("a slow link", () => {
+  it("multiplies the latency and adds packet loss, in one or both directions, until the repair", () => {
     const one = cluster("{ kind: slow, scope: { link: { from: a, to: b } }, latency: 10, at: 1m, for: 2m }");
     expect([one.at(0.5), one.at(2), one.at(4)]).toEqual([
       [2_000, 2_000, false],
@@ -38,14 +38,14 @@ describe("a slow line", () => {
     ]);
   });
 
-  it("adds up where two failures overlap, and each takes back its own part", () => {
+  it("combines two overlapping failures, and each repair undoes only its own", () => {
     const slow = (at: string, length: string, latency: number) =>
       `{ kind: slow, scope: { between: [a, b] }, latency: ${latency}, at: ${at}, for: ${length} }`;
     const { at } = cluster([slow("1m", "4m", 3), slow("2m", "1m", 5)].join(", "));
     expect([at(1.5), at(2.5), at(3.5), at(6)].map(([there]) => there)).toEqual([6_000, 30_000, 6_000, 2_000]);
   });
 
-  it("lets the control plane write again after it, even where answers came later than etcd's timers wait", () => {
+  it("lets the control plane write again after the repair, even if the latency exceeded etcd's timeouts", () => {
     const { cluster: own } = cluster(
       "{ kind: slow, scope: { between: [a, b] }, latency: 400, at: 2m, for: 3m }",
     );
@@ -56,8 +56,8 @@ describe("a slow line", () => {
   });
 });
 
-describe("published rates", () => {
-  it("differ by what fails, and bring their repairs along", () => {
+describe("published failure rates", () => {
+  it("depend on what fails, and include a default repair time", () => {
     const { model } = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -1,56 +1,59 @@
-/** Random cluster lives: every invariant after every event, then heal and demand progress. */
+/**
+ * Fuzzes whole clusters. It checks every invariant after every event, and then that the cluster recovers once
+ * all failures are repaired.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
 import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf } from "../scenarios.js";
-import { FUZZED_FAILURES, kindOf, randomLife, SLOW_DISK } from "./random-life.js";
-import { WAY_FAILURES } from "./random-way.js";
+import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
+import { FUZZED_FAILURES, kindOf, randomStudy, SLOW_DISK } from "./random-study.js";
 
-/** `npm run nightly` plays more. */
-const LIVES = Number(process.env.SWARM_LIVES ?? 200);
+/** `npm run nightly` uses more runs. */
+const FUZZ_RUNS = Number(process.env.SWARM_LIVES ?? 200);
 const TIMES_MIN = 10;
 
-describe("the swarm", () => {
+describe("the cluster fuzzer", () => {
   it(
-    `keeps every invariant after every event of ${LIVES} random lives, and heals once failures stop`,
+    `keeps every invariant after every event of ${FUZZ_RUNS} random runs, and recovers once failures stop`,
     () => {
-      const struck = new Map<string, number>();
-      const wrong: string[] = [];
+      const injected = new Map<string, number>();
+      const failed: string[] = [];
       let checks = 0;
-      for (let seed = 0; seed < LIVES; seed++) {
+      for (let seed = 0; seed < FUZZ_RUNS; seed++) {
         try {
-          const study = randomLife(seed);
+          const study = randomStudy(seed);
           const { cluster, invariants } = clusterOf(study);
           cluster.sim.run(study.model.horizonUs);
           checks += invariants.checks;
-          expectHealed(cluster, study);
+          expectRecovered(cluster, study);
           for (const failure of study.model.failures) {
-            struck.set(kindOf(failure), (struck.get(kindOf(failure)) ?? 0) + 1);
+            injected.set(kindOf(failure), (injected.get(kindOf(failure)) ?? 0) + 1);
           }
         } catch (cause) {
-          wrong.push(`randomLife(${seed}) in test/cluster/fuzz/random-life.ts: ${cause}`);
-          console.error(wrong.at(-1), cause instanceof Error ? cause.stack : "");
+          failed.push(`randomLife(${seed}) in test/cluster/fuzz/random-study.ts: ${cause}`);
+          console.error(failed.at(-1), cause instanceof Error ? cause.stack : "");
         }
       }
-      expect(wrong, "lives that went wrong").toEqual([]);
-      const counts = FUZZED_FAILURES.map((kind) => `${kind} ${struck.get(kind) ?? 0}`).join(", ");
-      console.log(`swarm: ${LIVES} lives, ${checks} events checked; ${counts}`);
-      for (const kind of [...FUZZED_FAILURES, SLOW_DISK, ...WAY_FAILURES]) {
-        expect(struck.get(kind) ?? 0, `${kind} occurred`).toBeGreaterThanOrEqual(TIMES_MIN);
+      expect(failed, "lives that went wrong").toEqual([]);
+      const counts = FUZZED_FAILURES.map((kind) => `${kind} ${injected.get(kind) ?? 0}`).join(", ");
+      console.log(`swarm: ${FUZZ_RUNS} lives, ${checks} events checked; ${counts}`);
+      for (const kind of [...FUZZED_FAILURES, SLOW_DISK, ...REQUEST_PATH_FAILURES]) {
+        expect(injected.get(kind) ?? 0, `${kind} occurred`).toBeGreaterThanOrEqual(TIMES_MIN);
       }
     },
-    LIVES * 2_000,
+    FUZZ_RUNS * 2_000,
   );
 
-  it("catches a scheduler that forgets to look at free resources", () => {
-    expect(() => livesWithout("NodeResourcesFit")).toThrow(/requested \d+ ≤ allocatable/);
+  it("catches a scheduler that does not check free resources", () => {
+    expect(() => fuzzWithoutFilter("NodeResourcesFit")).toThrow(/requested \d+ ≤ allocatable/);
   });
 
-  it("gives the same digest twice, and another for another seed", () => {
+  it("gives the same digest for the same seed, and a different one for another seed", () => {
     const digest = (seed: number, replication: number): string => {
-      const { model, policies } = randomLife(seed);
+      const { model, policies } = randomStudy(seed);
       const policy = policies[0];
       if (policy === undefined) throw new Error("a study has a policy");
       return simulate(model, policy, replication).digest;
@@ -61,8 +64,11 @@ describe("the swarm", () => {
   });
 });
 
-/** After the last repair: a leader, nodes Ready and untainted, workloads whole where they fit, nothing stuck. */
-function expectHealed(cluster: Cluster, { model }: ScenarioModel): void {
+/**
+ * Checks the state after the last repair: there are leaders, nodes are Ready and untainted, workloads have
+ * all pods that fit, and no pod is stuck.
+ */
+function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
   const { store, etcd, api } = cluster;
   expect(etcd.leader(), "etcd has a leader").toBeGreaterThanOrEqual(0);
   expect(cluster.controllerElection.leaders(), "a controller manager leads").toHaveLength(1);
@@ -93,7 +99,7 @@ function expectHealed(cluster: Cluster, { model }: ScenarioModel): void {
   for (const { workload, replicas } of store.statefulSets) {
     const own = [...store.livePods].filter((pod) => pod.workload === workload && pod.deletingUs < 0);
     const there = own.filter((pod) => pod.ready || pod.message !== "");
-    // Behind one that waits for room none is made.
+    // A StatefulSet creates no pods after one that is Pending.
     const waiting = there.find(({ node }) => node < 0);
     const least = waiting === undefined ? replicas : waiting.ordinal + 1;
     expect(there.length, `${workload} has its pods`).toBeGreaterThanOrEqual(least);
@@ -108,14 +114,14 @@ function expectHealed(cluster: Cluster, { model }: ScenarioModel): void {
     (pod) => pod.services.includes(0) && pod.ready && pod.deletingUs < 0,
   );
   expect([...serving].sort(), "endpoints are the ready pods").toEqual(ready.map((pod) => pod.id).sort());
-  // Nobody is asked where none has room.
+  // Requests can only succeed if every service has a pod that fits.
   if (store.services.every(({ endpoints }) => endpoints.length > 0))
     expect(cluster.traffic.successRate(0), "users are answered").toBeGreaterThan(0.98);
 }
 
-function livesWithout(plugin: string): void {
+function fuzzWithoutFilter(plugin: string): void {
   for (let seed = 0; seed < 20; seed++) {
-    const study = randomLife(seed);
+    const study = randomStudy(seed);
     const policies = study.policies.map((policy) => ({
       ...policy,
       profiles: policy.profiles.map((profile) => ({

@@ -34,7 +34,7 @@ function script(harness: NodeHarness, zones: readonly number[], stream: CounterB
   }
   const change = 300 + stream.uniform(0, 1_002) * 600;
   harness.at(0, () => harness.lead());
-  harness.at(change, () => harness.abdicate());
+  harness.at(change, () => harness.stopLeading());
   harness.at(change + 20, () => harness.lead());
 }
 

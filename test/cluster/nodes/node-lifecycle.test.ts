@@ -274,7 +274,7 @@ describe("a new leader", () => {
     const harness = new NodeHarness({ zones: [10] });
     harness.lead();
     harness.at(100, () => harness.powerOff(3));
-    harness.at(120, () => harness.abdicate());
+    harness.at(120, () => harness.stopLeading());
     harness.at(137, () => harness.lead());
     harness.run(250);
     const unknown = harness.when("node 3 Unknown");
@@ -290,7 +290,7 @@ describe("a new leader", () => {
     harness.at(63, () => {
       for (let node = 0; node < 12; node++) harness.powerOff(node);
     });
-    harness.at(175, () => harness.abdicate());
+    harness.at(175, () => harness.stopLeading());
     harness.run(192);
     const had = harness.store.nodes.filter((node) => node.taints.length === 2).map((node) => node.id);
     expect(had.length).toBeGreaterThanOrEqual(5);

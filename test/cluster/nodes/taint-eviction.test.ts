@@ -130,7 +130,7 @@ describe("the taint eviction controller", () => {
     harness.pod(1, { tolerations: [toleration("maintenance", 30)] });
     harness.lead();
     harness.at(10, () => taint(harness, 1, [MAINTENANCE]));
-    harness.at(25, () => harness.abdicate());
+    harness.at(25, () => harness.stopLeading());
     harness.at(42, () => harness.lead());
     harness.run(100);
     expect(harness.when("podDeleting")[0]).toBeCloseTo(72.024, 3);

@@ -1,4 +1,4 @@
-/** Long runs with drawn failures come out as theory has them, where there is one. */
+/** Compares long runs with random failures against closed-form availability. */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { studyOf } from "../scenarios.js";
@@ -6,7 +6,10 @@ import { studyOf } from "../scenarios.js";
 const DAYS = 3;
 const RUNS = [0, 1, 2, 3];
 
-/** Machines and members that fail and are repaired on their own; nobody moves anything, and a start takes no time. */
+/**
+ * Nodes and etcd members fail and are repaired independently. Pods are never evicted, and startup takes no
+ * time.
+ */
 function longRun(failure: string, replication: number) {
   const study = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
@@ -33,16 +36,16 @@ spec:
 function meanOf(runs: readonly number[]): { mean: number; halfWidth: number } {
   const mean = runs.reduce((sum, value) => sum + value, 0) / runs.length;
   const variance = runs.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (runs.length - 1);
-  // Four standard errors: a true model fails this once in some thousand seeds, and the seed is fixed.
+  // The interval is four standard errors wide on each side. The seed is fixed, so the test is not flaky.
   return { mean, halfWidth: 4 * Math.sqrt(variance / runs.length) };
 }
 
 describe("availability over a long run", () => {
   it("of one machine is MTTF / (MTTF + MTTR)", () => {
-    const drawn =
+    const randomTimes =
       "timeToFailure: { exponential: { mean: 54m } }, timeToRepair: { exponential: { mean: 6m } }";
     const runs = RUNS.map((replication) =>
-      longRun(`{ kind: power, scope: { node: a-w-0 }, ${drawn} }`, replication)("availability"),
+      longRun(`{ kind: power, scope: { node: a-w-0 }, ${randomTimes} }`, replication)("availability"),
     );
     const { mean, halfWidth } = meanOf(runs);
     expect(halfWidth).toBeLessThan(0.06);
@@ -50,12 +53,15 @@ describe("availability over a long run", () => {
   });
 
   it("of two of three members is 3A² − 2A³", () => {
-    const drawn =
+    const randomTimes =
       "timeToFailure: { exponential: { mean: 40m } }, timeToRepair: { exponential: { mean: 10m } }";
     const runs = RUNS.map(
       (replication) =>
         1 -
-        longRun(`{ kind: crash, scope: { eachEtcdMember: true }, ${drawn} }`, replication)("writesStopped") /
+        longRun(
+          `{ kind: crash, scope: { eachEtcdMember: true }, ${randomTimes} }`,
+          replication,
+        )("writesStopped") /
           (DAYS * 86_400),
     );
     const { mean, halfWidth } = meanOf(runs);

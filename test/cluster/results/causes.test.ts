@@ -1,4 +1,7 @@
-/** What the results say of controllers, schedulers and CronJobs that did not do their work, and of pods that had to make room. */
+/**
+ * Tests the conditions that report leaderless components, missed CronJob runs, preemptions and duplicate
+ * pods.
+ */
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
@@ -25,7 +28,7 @@ spec: { replicas: ${replicas}, selector: { matchLabels: { app: ${name} } }, temp
 `;
 }
 
-function played(more: string, manifests: string): Replication {
+function runWith(more: string, manifests: string): Replication {
   const { model, policies } = studyOf(
     `
 apiVersion: seatrial.dev/v1alpha1
@@ -48,13 +51,13 @@ function found({ conditions = [] }: Replication, condition: ConditionRow["condit
   return conditions.filter((row) => row.condition === condition);
 }
 
-describe("a controller manager that is gone for half an hour", () => {
-  const run = played(
+describe("a controller manager that is down for half an hour", () => {
+  const run = runWith(
     "  failures: [{ at: 15m, kind: crash, scope: { controllerManager: a }, for: 30m }]",
     CRON,
   );
 
-  it("is told with its cause, though its failure touched no workload", () => {
+  it("is reported with its cause, although the failure affected no workload", () => {
     expect(run.failures).toEqual([]);
     expect(run.unfelt).toMatchObject([{ kind: "crash", atUs: 15 * MINUTE, endedUs: 45 * MINUTE }]);
     const [gap] = found(run, "noLeader");
@@ -62,16 +65,16 @@ describe("a controller manager that is gone for half an hour", () => {
     expect(gap?.untilUs).toBeGreaterThan(45 * MINUTE);
   });
 
-  it("costs the runs that were due meanwhile, where their deadline is over when it is back", () => {
+  it("misses the CronJob runs whose starting deadline passed in the meantime", () => {
     expect(found(run, "missedRuns")).toMatchObject([
       { of: "cronjob/default/backup", cause: "noControllers", amount: 3, fromUs: 20 * MINUTE },
     ]);
   });
 });
 
-it("an etcd that loses its leader again and again is told once, with how often", () => {
+it("repeated losses of the etcd leader are reported as one row with a count", () => {
   const members = ["a", "b", "c"].map((centre) => `{ etcdMember: etcd-${centre}-0 }`);
-  const run = played(
+  const run = runWith(
     `  failures: [{ at: 5m, kind: slow, latency: 4000, for: 15m, scope: { all: [${members}] } }]`,
     CRON,
   );
@@ -81,14 +84,14 @@ it("an etcd that loses its leader again and again is told once, with how often",
   expect(rows[0]?.amount).toBeGreaterThan(3);
 });
 
-it("pods that were preempted are told with those that took their places", () => {
+it("preempted pods are reported with the workloads that preempted them", () => {
   const high = `---
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata: { name: high }
 value: 1000
 `;
-  const run = played(
+  const run = runWith(
     "  actors: [{ name: release, at: 5m, do: [{ scale: { of: deployment/default/new, replicas: 2 } }] }]",
     high + deployment("old", 3) + deployment("new", 0, "priorityClassName: high,"),
   );
@@ -97,8 +100,8 @@ value: 1000
   ]);
 });
 
-it("pods that stayed Ready through short cuts are not missing at the end, though nothing happened since", () => {
-  const run = played(
+it("pods that stayed Ready through short partitions are not missing at the end, even without later events", () => {
+  const run = runWith(
     "  failures: [{ every: 1m, start: 5m, count: 5, kind: isolate, scope: { node: a-w-1 }, for: 20s }]",
     deployment("web", 3),
   );
@@ -106,22 +109,22 @@ it("pods that stayed Ready through short cuts are not missing at the end, though
   expect(run.failures.map(({ capacity }) => capacity?.missingPods)).toEqual([0, 0, 0, 0, 0]);
 });
 
-it("a database that is deleted by force while its node is only cut off runs twice", () => {
+it("a StatefulSet pod runs twice if it is force-deleted while its node is only isolated", () => {
   const database = `---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: db }
 spec: { serviceName: db, replicas: 1, selector: { matchLabels: { app: db } }, template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: c, image: c }] } } }
 `;
-  const strike = (kind: string): Replication =>
-    played(
+  const runFailure = (kind: string): Replication =>
+    runWith(
       `  failures: [{ at: 5m, kind: ${kind}, scope: { nodeOf: statefulset/default/db }, for: 20m }]
   actors: [{ name: on-call, when: { podTerminatingFor: 2m }, do: [{ deletePods: { force: true } }] }]`,
       database,
     );
-  const [twice] = found(strike("isolate"), "ranTwice");
+  const [twice] = found(runFailure("isolate"), "ranTwice");
   expect(twice).toMatchObject({ of: "statefulset/default/db", detail: "db-0" });
   expect(twice?.fromUs).toBeGreaterThan(12 * MINUTE);
   expect(twice?.untilUs).toBeLessThan(26 * MINUTE);
-  expect(found(strike("power"), "ranTwice")).toEqual([]);
+  expect(found(runFailure("power"), "ranTwice")).toEqual([]);
 });

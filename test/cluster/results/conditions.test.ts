@@ -1,4 +1,4 @@
-/** What was not as it should be, and why: each kind by a small scenario whose cause is known. */
+/** Tests each kind of condition with a small scenario whose cause is known. */
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import { SECOND } from "../../../src/base/units/time.js";
@@ -9,14 +9,14 @@ interface Parts {
   readonly centres?: string;
   readonly controlPlane?: string;
   readonly pod?: string;
-  /** More fields of its container. */
+  /** Further fields of the container. */
   readonly container?: string;
   readonly replicas?: number;
   readonly more?: string;
-  /** More objects, as items of the list. */
+  /** Further objects, as YAML list items. */
   readonly objects?: readonly string[];
   readonly warmUp?: string;
-  /** Requests a second. */
+  /** Requests per second. */
   readonly rate?: number;
   readonly seed?: string;
 }
@@ -70,11 +70,11 @@ ${more}`);
 }
 
 describe("conditions", () => {
-  it("are none where all is well", () => {
+  it("are empty in a healthy run", () => {
     expect(conditions({})).toEqual([]);
   });
 
-  it("tell of a drain how long it took, or which budget holds it up", () => {
+  it("report the duration of a drain, or the budget that blocks it", () => {
     const drain = "  failures: [{ kind: drain, scope: { node: a-w-0 }, at: 5m }]";
     expect(conditions({ more: drain })).toEqual([
       expect.objectContaining({ of: "node/a-w-0", condition: "drain", cause: null, fromUs: 300 * SECOND }),
@@ -87,7 +87,7 @@ describe("conditions", () => {
     ]);
   });
 
-  it("follow a workload to the node where it runs, and say nothing is lost that a drain leaves alone", () => {
+  it("report only the blocked drain, and no loss, when the drain targets the node of a workload", () => {
     const more = "  failures: [{ kind: drain, scope: { nodeOf: deployment/web }, at: 5m }]";
     const objects = [
       "{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { minAvailable: 1, selector: { matchLabels: { app: web } } } }",
@@ -96,7 +96,7 @@ describe("conditions", () => {
     expect(rows).toMatchObject([{ condition: "drain", cause: "budget", amount: 1, untilUs: null }]);
   });
 
-  it("name the pod elsewhere that a drain would wait for, where it finds a node without pods", () => {
+  it("name the pod on another node whose budget would block a drain, if the drained node is empty", () => {
     const objects = [
       "{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { minAvailable: 1, selector: { matchLabels: { app: web } } } }",
     ];
@@ -113,7 +113,7 @@ describe("conditions", () => {
     });
   });
 
-  it("say that no node is Ready where all kubelets lose the API, and that their pods are healthy", () => {
+  it("report all nodes as NotReady, and no lost pods, if all kubelets lose the API", () => {
     const rows = conditions({
       more: "  failures: [{ name: balancer, kind: loseApi, scope: { centre: a }, at: 3m, for: 10m }]",
     });
@@ -122,7 +122,7 @@ describe("conditions", () => {
     ]);
   });
 
-  it("count the requests that go to pods which ended before the proxies knew, and none with a preStop sleep", () => {
+  it("count the requests sent to pods that exited before the proxies synced, and none with a preStop sleep", () => {
     const rollout = "    rollouts: [{ at: 3m, deployment: default/web, change: template }]";
     const early = (container: string) =>
       conditions({ more: rollout, container, rate: 100, seed: "c2" }).filter(
@@ -134,7 +134,7 @@ describe("conditions", () => {
     expect(early(", lifecycle: { preStop: { sleep: { seconds: 8 } } }")).toEqual([]);
   });
 
-  it("do not blame pods that were told to go for requests that a cut line loses", () => {
+  it("do not blame terminating pods for requests that a network partition loses", () => {
     const rows = conditions({
       centres: `{ name: a, nodePools: [{ name: w, count: 3, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 2, ${NODES} }] }`,
       rate: 100,
@@ -145,7 +145,7 @@ describe("conditions", () => {
     expect(Math.max(0, ...lost)).toBeLessThan(5 * 2 * 100);
   });
 
-  it("tell how long a StatefulSet waited for its node, once that is back", () => {
+  it("report how long a StatefulSet waited for its node to return", () => {
     const statefulSet =
       "{ apiVersion: apps/v1, kind: StatefulSet, metadata: { name: db }, spec: { replicas: 1, serviceName: db, selector: { matchLabels: { app: db } }, template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: c, image: c }] } } } }";
     const rows = conditions({
@@ -157,7 +157,7 @@ describe("conditions", () => {
     expect(wait?.untilUs).toBeGreaterThan(11 * 60 * SECOND);
   });
 
-  it("name the volume that a pod waits for while a dead node has it", () => {
+  it("name the volume that a pod waits for while it is attached to a failed node", () => {
     const preference =
       "{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: [a-w-0] }] }";
     const affinity = `{ nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: ${preference} }] } }`;
@@ -180,7 +180,7 @@ describe("conditions", () => {
     expect(((held?.untilUs ?? 0) - (held?.fromUs ?? 0)) / SECOND).toBeCloseTo(362, -1);
   });
 
-  it("name the lost quorum of etcd, from the fault to the end", () => {
+  it("report the loss of etcd's quorum from the fault until the end of the run", () => {
     const rows = conditions({
       centres: `{ name: a, nodePools: [{ name: w, count: 2, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 2, ${NODES} }] }`,
       controlPlane: "  controlPlane: { etcd: { members: { a: 2, b: 1 } } }",
@@ -198,7 +198,7 @@ describe("conditions", () => {
     expect(rows.find(({ condition }) => condition === "unanswered")?.amount).toBeGreaterThan(0.2);
   });
 
-  it("say that evictions are held back where most of a small zone is lost", () => {
+  it("report that evictions are stopped if most nodes of a small zone are lost", () => {
     const failures = [0, 1, 2, 3].map((node) => `{ kind: power, scope: { node: a-w-${node} }, at: 3m }`);
     const rows = conditions({
       centres: `{ name: a, nodePools: [{ name: w, count: 5, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 5, ${NODES} }] }`,
@@ -209,11 +209,11 @@ describe("conditions", () => {
     expect(rows).toMatchObject([
       { condition: "notReplaced", cause: "evictionsHeldBack", detail: "4 of 5 nodes of a are not Ready" },
     ]);
-    // At most one node is tainted before the zone's state is known.
+    // At most one node is tainted before the zone is found to be unhealthy.
     expect(rows[0]?.amount).toBeGreaterThanOrEqual(3);
   });
 
-  it("count healthy nodes that the control plane lost sight of, and not those that a failure struck", () => {
+  it("count healthy nodes that were marked NotReady, but not the nodes that failed", () => {
     const rows = conditions({
       centres: `{ name: a, nodePools: [{ name: w, count: 2, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 3, ${NODES} }] }`,
       controlPlane: "  controlPlane: { etcd: { members: { a: 3 } }, apiServers: { a: 1 } }",
@@ -224,19 +224,19 @@ describe("conditions", () => {
     ]);
   });
 
-  it("tell of kubelets that hang on a dead API server behind a slow load balancer", () => {
+  it("report kubelets that hang on a dead API server because failover is slow", () => {
     const rows = conditions({
       centres: `{ name: a, nodePools: [{ name: w, count: 2, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 3, ${NODES} }] }`,
       controlPlane:
         "  controlPlane: { etcd: { members: { a: 3 } }, apiServers: { a: 1, b: 1 }, apiServer: { failover: 5m } }",
       more: "  failures: [{ name: host, kind: crash, scope: { apiServer: kube-apiserver-b-0 }, at: 3m }]",
     });
-    const [unheard] = rows.filter(({ condition }) => condition === "notReady");
-    expect(unheard).toMatchObject({ cause: "unheard", amount: 3, detail: "host" });
-    expect(((unheard?.untilUs ?? 0) - (unheard?.fromUs ?? 0)) / SECOND).toBeGreaterThan(200);
+    const [notReady] = rows.filter(({ condition }) => condition === "notReady");
+    expect(notReady).toMatchObject({ cause: "unheard", amount: 3, detail: "host" });
+    expect(((notReady?.untilUs ?? 0) - (notReady?.fromUs ?? 0)) / SECOND).toBeGreaterThan(200);
   });
 
-  it("keep the scheduler's words for pods that never got a node", () => {
+  it("keep the scheduler's message for pods that were never scheduled", () => {
     const rows = conditions({ pod: 'nodeSelector: { disk: "none" }' });
     expect(rows).toMatchObject([
       { of: "deployment/default/web", condition: "unscheduled", cause: "message", amount: 5 },
@@ -245,19 +245,19 @@ describe("conditions", () => {
     expect(rows[0]?.detail).toContain("0/5 nodes are available");
   });
 
-  it("tell a cold start from an outage", () => {
+  it("distinguish a cold start from an outage", () => {
     const [row] = conditions({ warmUp: "0s" });
     expect(row).toMatchObject({ of: "service/default/web", condition: "notStarted", fromUs: 0 });
     expect(row?.untilUs).toBeGreaterThan(SECOND);
   });
 
-  /** Pods of `app`, and the Service that leads to them. */
+  /** Returns a Deployment and its Service. */
   const app = (name: string, namespace = "default", pod = "") => [
     `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name}, namespace: ${namespace} }, spec: { replicas: 1, selector: { matchLabels: { app: ${name} } }, template: { metadata: { labels: { app: ${name} } }, spec: { ${pod} containers: [{ name: c, image: c }] } } } }`,
     `{ apiVersion: v1, kind: Service, metadata: { name: ${name}, namespace: ${namespace} }, spec: { selector: { app: ${name} }, ports: [{ port: 80 }] } }`,
   ];
 
-  it("name the Service that was made after its callers, and not one that they do not need", () => {
+  it("name a required Service that was created after its callers, but not an unrelated one", () => {
     const calls = (by: string) =>
       conditions({
         objects: [...app("back"), ...app("other")],
@@ -267,20 +267,20 @@ describe("conditions", () => {
     const [byName] = calls("address");
     expect(byName).toMatchObject({ of: "service/default/web", untilUs: 180 * SECOND });
     expect(byName?.detail).toBe("default/back at 3m");
-    // Their containers know the address only once they are started anew.
+    // Environment variables give the callers the address only after their containers restart.
     const [byVariable] = calls("environment");
     expect(byVariable?.detail).toBe("default/back at 3m by environment");
     expect(byVariable?.untilUs).toBeGreaterThan(360 * SECOND);
   });
 
-  it("count the nodes for which the pods' addresses have no range left", () => {
+  it("count the nodes that got no pod CIDR because the range is exhausted", () => {
     const more = "  network: { addresses: { pods: 10.244.0.0/23 } }";
     expect(conditions({ more }).filter(({ condition }) => condition === "noRange")).toMatchObject([
       { of: "nodes", amount: 3, unit: "nodes", untilUs: null, detail: "2" },
     ]);
   });
 
-  it("tell for how long no pod of the cluster's DNS answered", () => {
+  it("report how long the cluster DNS had no working pod", () => {
     const rows = conditions({
       objects: [...app("kube-dns", "kube-system", "nodeName: a-w-1,"), ...app("back")],
       more: `    calls: [{ from: deployment/default/web, to: back }]
@@ -290,7 +290,7 @@ describe("conditions", () => {
     expect(rows[0]?.untilUs).toBeGreaterThan(300 * SECOND);
   });
 
-  it("say of a new version without a readiness probe that its pods got requests before they answered", () => {
+  it("report a rollout whose pods get requests early because they have no readiness probe", () => {
     const rollout = "    rollouts: [{ at: 3m, deployment: default/web, change: template }]";
     const unprobed = (rows: readonly ConditionRow[]) =>
       rows.filter(({ condition }) => condition === "unprobed");
@@ -300,7 +300,7 @@ describe("conditions", () => {
     expect(unprobed(conditions({}))).toEqual([]);
   });
 
-  it("see a roll-out that a dead node keeps from ending", () => {
+  it("report pods that are not replaced because they tolerate their failed node", () => {
     const rows = conditions({
       more: "  failures: [{ kind: power, scope: { node: a-w-1 }, at: 3m }]",
       pod: "tolerations: [{ operator: Exists }]",

@@ -1,11 +1,14 @@
-/** What a failure costs in acknowledged writes: exact, since writes are a constant rate. */
+/**
+ * Tests the acknowledged writes that a failure loses. The values are exact because writes have a constant
+ * rate.
+ */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { studyOf } from "../scenarios.js";
 
 const NODES = 'nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory: 8Gi } }]';
 
-/** Data of a database in `a` with a copy in `b`, 100 writes a second, over 20 minutes. */
+/** Runs a database in `a` with a replica in `b`, at 100 writes per second for 20 minutes. */
 function run(copies: string, failures: readonly string[], members = "{ a: 1, b: 1, c: 1 }") {
   const study = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
@@ -25,8 +28,8 @@ spec:
   const [policy] = study.policies;
   if (policy === undefined) throw new Error("a study has a policy");
   const { metrics, conditions = [] } = simulate(study.model, policy, 0);
-  const of = (metric: string, thing = "statefulset/default/db") => {
-    const found = metrics.find((one) => one.metric === metric && one.of === thing);
+  const of = (metric: string, subject = "statefulset/default/db") => {
+    const found = metrics.find((one) => one.metric === metric && one.of === subject);
     return found?.censored === true ? `> ${found.value}` : found?.value;
   };
   return { of, losses: conditions.filter(({ condition }) => condition === "dataLost") };
@@ -35,33 +38,33 @@ spec:
 const CUT = "{ kind: cut, scope: { between: [a, b] }, at: 5m, for: 1m }";
 const LOST = "{ kind: power, scope: { centre: a }, at: 330s }";
 
-describe("data with a copy", () => {
-  it("lacks what an asynchronous copy is behind, and what came while the line was cut", () => {
+describe("replicated data", () => {
+  it("loses the lag of an asynchronous replica, and the writes made during a partition", () => {
     const alone = run("mode: async, lag: 2s", [LOST]);
     expect([alone.of("rpo"), alone.of("writesLost"), alone.of("writesStopped")]).toEqual([2, 200, 870]);
     expect(run("mode: async, lag: 2s", [CUT, LOST]).of("rpo")).toBe(32);
   });
 
-  it("lacks nothing with a synchronous copy, whose loss stops the writes", () => {
+  it("loses nothing with a synchronous replica, but stops writes while it is unreachable", () => {
     const cut = run("mode: sync", [CUT]);
     expect([cut.of("rpo"), cut.losses.length]).toEqual([0, 0]);
-    // The line carries again at TCP's next retransmission.
+    // The link carries traffic again only from TCP's next retransmission.
     expect(cut.of("writesStopped")).toBeGreaterThanOrEqual(60);
     expect(run("mode: sync", [CUT, LOST]).of("writesLost")).toBe(0);
   });
 
-  it("goes on alone after the time limit of a semi-synchronous copy", () => {
+  it("continues without a semi-synchronous replica after the timeout", () => {
     const both = run("mode: semiSync, timeout: 10s", [CUT, LOST]);
     expect([both.of("rpo"), both.of("writesStopped")]).toEqual([20, 880]);
     expect(run("mode: semiSync", [LOST]).of("rpo")).toBe(0);
   });
 
-  it("is gone where no copy is left, and back with its centre", () => {
+  it("is lost entirely if no replica survives, until its centre returns", () => {
     const { of, losses } = run("mode: async", [
       "{ kind: power, scope: { all: [{ centre: a }, { centre: b }] }, at: 10m, for: 5m }",
     ]);
     expect(of("rpo")).toBe("> 600");
-    expect(losses.find(({ of: whose }) => whose !== "etcd")).toMatchObject({
+    expect(losses.find(({ of: subject }) => subject !== "etcd")).toMatchObject({
       cause: "noCopy",
       untilUs: 900e6,
     });
@@ -69,7 +72,7 @@ describe("data with a copy", () => {
 });
 
 describe("etcd's data", () => {
-  it("lacks nothing while a majority runs; else what is one line behind at the survivors, or all", () => {
+  it("loses nothing with a quorum, one link latency of writes without one, and everything without survivors", () => {
     expect(run("mode: async", [LOST]).of("rpo", "etcd")).toBe(0);
     const majority = run("mode: async", [LOST], "{ a: 2, b: 1 }").of("rpo", "etcd");
     expect(majority).toBeGreaterThan(0.0001);

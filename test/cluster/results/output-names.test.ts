@@ -1,4 +1,4 @@
-/** The manual and the tables that it is generated from list what a run writes. */
+/** Checks that the manual and the tables from which it is generated list what a run writes. */
 
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -15,7 +15,7 @@ import { subjectPrefixes } from "../../../src/scenario/objectives.js";
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const page = readFileSync(`${root}docs/reference/output-files.md`, "utf8");
 
-/** First cells of the table that begins with this heading; names stand between backquotes. */
+/** Returns the backquoted names in the first column of the table that has this heading. */
 function names(heading: string): string[] {
   const from = page.indexOf(heading);
   expect(from, `docs/reference/output-files.md has the table ${heading}`).toBeGreaterThan(0);
@@ -24,7 +24,10 @@ function names(heading: string): string[] {
   return rows.map((row) => /^\| `([^`]+)` \|/.exec(row)?.[1] ?? row);
 }
 
-/** The run that has everything: users, evictions, a lost and a returning centre, all three leaders lost. */
+/**
+ * Simulates a run with traffic, evictions, a centre that is lost and returns, and the loss of all three
+ * leaders.
+ */
 function richRun() {
   const file = `${root}scenarios/production-centre-lost/scenario.yaml`;
   const { study, problems } = loadScenario(file, fileSource(), {});
@@ -36,7 +39,7 @@ function richRun() {
 describe("docs/reference/output-files.md", () => {
   const { metrics, events } = richRun();
 
-  it("rests on a metric table that has the unit and the kind of subject of every value", () => {
+  it("is based on a metric table that has the unit and the kind of subject of every value", () => {
     expect(metrics.length).toBeGreaterThan(30);
     for (const { metric, of, unit } of metrics) {
       const definition = METRICS.Scenario.find(metric);
@@ -45,15 +48,15 @@ describe("docs/reference/output-files.md", () => {
     }
   });
 
-  it("lists the stages of both ledgers, the conditions and their causes, as the program words them", () => {
-    for (const [heading, shelf] of [
+  it("lists the recovery stages, conditions and causes with the descriptions from the source", () => {
+    for (const [heading, descriptions] of [
       ["| stage of `users` | ends when |", USER_STAGES],
       ["| stage of `capacity` | ends when |", CAPACITY_STAGES],
       ["| condition | its `amount` |", CONDITIONS],
       ["| cause | meaning |", CAUSES],
     ] as const) {
-      expect(names(heading)).toEqual(Object.keys(shelf));
-      for (const [name, meaning] of Object.entries(shelf))
+      expect(names(heading)).toEqual(Object.keys(descriptions));
+      for (const [name, meaning] of Object.entries(descriptions))
         expect(page).toContain(`| \`${name}\` | ${meaning} |`);
     }
   });

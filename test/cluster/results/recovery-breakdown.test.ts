@@ -1,4 +1,4 @@
-/** Where the time of a recovery went: two ledgers, each adding up, whatever fails. */
+/** Tests that the two recovery breakdowns add up to their totals under any failure. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js";
@@ -13,7 +13,7 @@ function run({ model, policies }: ReturnType<typeof studyOf>, replication = 0): 
   return simulate(model, policy, replication);
 }
 
-/** The end of spans that follow each other without a gap from 0 on. */
+/** Checks that the spans are consecutive from 0, and returns their end. */
 function endOf(spans: readonly StageSpan[]): number {
   let at = 0;
   for (const { fromUs, toUs } of spans) {
@@ -27,8 +27,8 @@ function endOf(spans: readonly StageSpan[]): number {
 const seconds = (spans: readonly StageSpan[] = []) =>
   Object.fromEntries(spans.map(({ stage, fromUs, toUs }) => [stage, Math.round((toUs - fromUs) / SECOND)]));
 
-describe("both ledgers", () => {
-  it("add up exactly to the RTO and to full replicas, over random failures", () => {
+describe("the users and capacity breakdowns", () => {
+  it("add up exactly to the RTO and the time to full capacity, under random failures", () => {
     const scope = fc.constantFrom(
       "{ node: production-web-0 }",
       "{ node: remote-dr-web-1 }",
@@ -70,7 +70,10 @@ describe("both ledgers", () => {
   });
 });
 
-/** Three nodes; a StatefulSet and a Deployment, each with users, have a pod on each. */
+/**
+ * Builds three nodes, each with one pod of a StatefulSet and one of a Deployment. Both workloads receive
+ * traffic.
+ */
 function oneNodeLost(repaired: string): string {
   const workload = (kind: string, name: string): string => `
       - apiVersion: apps/v1
@@ -106,10 +109,11 @@ describe("users and capacity after the loss of a node", () => {
   const rowsOf = (replication: Replication) =>
     Object.fromEntries(replication.failures.map((row): [string, FailureRow] => [row.workload, row]));
 
-  it("part ways: users wait for the grace period, a Deployment's pod for its toleration, a StatefulSet's for its node", () => {
+  it("differ: users wait for the grace period, a Deployment's pod for its toleration, a StatefulSet's for its node", () => {
     const replication = run(studyOf(oneNodeLost("")));
     const { "deployment/default/site": site, "statefulset/default/queue": queue } = rowsOf(replication);
-    // 50 s of grace since the last renewal, at most 10 s before the fault; 300 s of toleration (docs/concepts/control-plane.md, sections 5 and 6).
+    // The grace period of 50 s runs from the last renewal, at most 10 s before the fault. The toleration is
+    // 300 s.
     expect(seconds(site?.users).noticed).toBeGreaterThanOrEqual(40);
     expect(seconds(site?.users).noticed).toBeLessThanOrEqual(56);
     expect(seconds(site?.capacity?.spans).decided).toBe(300);
@@ -127,7 +131,7 @@ describe("users and capacity after the loss of a node", () => {
     ]);
   });
 
-  it("count the repair where only that brought the pod back", () => {
+  it("include the repair as a stage if the pod had to wait for it", () => {
     const { "statefulset/default/queue": queue } = rowsOf(run(studyOf(oneNodeLost(", for: 10m"))));
     const spans = queue?.capacity?.spans ?? [];
     expect(spans.map(({ stage }) => stage)).toEqual([

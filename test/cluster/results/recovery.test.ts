@@ -1,4 +1,4 @@
-/** What the tables say of failures: each consequence beside its cause, and lower bounds never taken for figures. */
+/** Tests that failures.csv attributes each effect to its cause, and marks lower bounds as censored. */
 import { describe, expect, it } from "vitest";
 import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
@@ -34,34 +34,34 @@ function rowOf({ failures }: Replication, failure: string): FailureRow {
   return row;
 }
 
-describe("the recovery time of a share", () => {
+describe("the recovery time of a success rate", () => {
   const recovery = (shares: SuccessHistory, faultAt: number, horizon: number) =>
     recoveryOf(shares, faultAt * SECOND, horizon * SECOND, METRICS);
 
-  it("counts from the fault until the share is back for good", () => {
-    // Down at 100 s, back at 140 s for 20 s only, then for good from 170 s on.
+  it("runs from the fault until the rate recovers and stays up", () => {
+    // The rate drops at 100 s, recovers at 140 s for only 20 s, and stays up from 170 s on.
     const shares = history([0, 1], [100, 0.5], [140, 1], [160, 0.9], [170, 1]);
     const found = recovery(shares, 100, 300);
     expect(found).toMatchObject({ rtoUs: 70 * SECOND, censoredAtUs: null, preShare: 1, minShare: 0.5 });
     expect(found.lostRequests).toBeCloseTo(10 * (40 * 0.5 + 10 * 0.1), 9);
   });
 
-  it("is bounded by the last moment below the level where the horizon comes first", () => {
+  it("is censored at the last time below the threshold if the run ends first", () => {
     const shares = history([0, 1], [100, 0.5], [140, 1]);
     expect(recovery(shares, 100, 130)).toMatchObject({ rtoUs: null, censoredAtUs: 30 * SECOND });
-    // Back, but not yet for 30 s: it took 40 s or more.
+    // The rate is back, but not yet for 30 s, so the RTO is at least 40 s.
     expect(recovery(shares, 100, 165)).toMatchObject({ rtoUs: null, censoredAtUs: 40 * SECOND });
     expect(recovery(shares, 100, 170)).toMatchObject({ rtoUs: 40 * SECOND, censoredAtUs: null });
-    // Nothing happened, but who knows.
+    // There is no drop, but the run ends before the hold period does.
     expect(recovery(shares, 90, 100)).toMatchObject({ rtoUs: null, censoredAtUs: 0 });
   });
 
-  it("does not exist where nothing was answered before the fault", () => {
+  it("is undefined if no request succeeded before the fault", () => {
     const shares = history([0, 1], [50, 0], [200, 1]);
     expect(recovery(shares, 100, 400)).toMatchObject({ rtoUs: null, censoredAtUs: null, preShare: 0 });
   });
 
-  it("looks at the pieces around the fault only, wherever it lies in a long history", () => {
+  it("depends only on the period around the fault, anywhere in a long history", () => {
     const pieces = Array.from({ length: 2000 }, (_, i): [number, number] => [i * 40, i % 2 === 0 ? 1 : 0.5]);
     for (const fault of [40, 39_960, 79_880]) {
       expect(recovery(history(...pieces), fault, 80_100).rtoUs, `at ${fault} s`).toBe(40 * SECOND);
@@ -69,7 +69,7 @@ describe("the recovery time of a share", () => {
   });
 });
 
-describe("a workload's worst recovery time of a run", () => {
+describe("a workload's worst recovery time in a run", () => {
   const row = (rtoUs: number | null, rtoAtLeastUs?: number): FailureRow => ({
     failure: "f",
     kind: "power",
@@ -88,13 +88,13 @@ describe("a workload's worst recovery time of a run", () => {
   const worst = (...rows: FailureRow[]) =>
     recoveryMetrics(rows, 600 * SECOND).find(({ metric }) => metric === "rto");
 
-  it("is the longest, a lower bound if any recovery is still out", () => {
+  it("is the longest one, and is censored if any recovery is unfinished", () => {
     expect(worst(row(70 * SECOND), row(20 * SECOND))).toMatchObject({ value: 70 });
     expect(worst(row(70 * SECOND), row(null, 5 * SECOND))).toMatchObject({ value: 70, censored: true });
     expect(worst(row(7 * SECOND), row(null, 50 * SECOND))).toMatchObject({ value: 50, censored: true });
   });
 
-  it("is not put in doubt by a fault shortly before the horizon that cost nothing, nor by one of a dead service", () => {
+  it("is not censored by a harmless fault just before the horizon, or by a fault of a service that was already down", () => {
     expect(worst(row(70 * SECOND), row(null, 0))?.censored).toBeUndefined();
     expect(worst(row(null, 0))).toMatchObject({ value: 0, censored: true });
     expect(worst(row(70 * SECOND), row(null))?.censored).toBeUndefined();
@@ -103,7 +103,7 @@ describe("a workload's worst recovery time of a run", () => {
 });
 
 describe("the stages of a recovery", () => {
-  it("belong to the failure that caused them, not to an earlier one that was over without consequences", () => {
+  it("belong to the failure that caused them, and not to an earlier one that had no consequences", () => {
     const replication = run(
       `
     - { name: blip, kind: isolate, scope: { node: production-web-0 }, at: 90s, for: 5s }
@@ -127,7 +127,7 @@ describe("the stages of a recovery", () => {
     }
   });
 
-  it("come again with each occurrence of a failure that repeats, while pods that come back are not replaced", () => {
+  it("are recorded for each occurrence of a repeated failure, and pods that return are not replaced", () => {
     const replication = run(
       "    - { name: again, kind: power, scope: { node: production-web-1 }, at: [2m, 12m, 22m], for: 3m }",
       "32m",
@@ -142,7 +142,7 @@ describe("the stages of a recovery", () => {
     }
   });
 
-  it("see pods without a grace period evicted too", () => {
+  it("include the eviction of pods that have no grace period", () => {
     const { model, policies } = threeCentresStudy(
       "    - { name: lost, kind: power, scope: { centre: production }, at: 2m }",
       { horizon: "6m" },
@@ -168,8 +168,8 @@ describe("the stages of a recovery", () => {
   });
 });
 
-describe("the recovery of a service without a controller behind it", () => {
-  it("is reported as that of its pods", () => {
+describe("the recovery of a service that is backed by bare pods", () => {
+  it("is reported for those pods", () => {
     const { model, policies } = studyOf(
       `
 apiVersion: seatrial.dev/v1alpha1

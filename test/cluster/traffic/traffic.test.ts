@@ -29,11 +29,11 @@ function setUp(options: HarnessOptions = {}) {
   const podsIn = (centre: number): PodRecord[] =>
     [...harness.store.livePods].filter(({ node }) => harness.model.topology.nodes[node]?.centre === centre);
   const powerOff = (centre: number): void => {
-    harness.darkCentres.add(centre);
+    harness.downCentres.add(centre);
     traffic.networkChanged();
   };
   const powerOn = (centre: number): void => {
-    harness.darkCentres.delete(centre);
+    harness.downCentres.delete(centre);
     traffic.networkChanged();
   };
   return { harness, proxies, traffic, successRates, podsIn, powerOff, powerOn };
@@ -206,7 +206,7 @@ describe("a Service's request totals", () => {
           if (kind === "serve" && pod !== undefined) harness.setServing(pod, !harness.isServing(pod));
           else if (kind === "power") {
             const centre = which % 3;
-            if (harness.darkCentres.has(centre)) powerOn(centre);
+            if (harness.downCentres.has(centre)) powerOn(centre);
             else powerOff(centre);
           } else if (kind === "cut") toggle(harness.cutLinks, ["0-1", "0-2", "1-2"][which % 3] ?? "");
           else toggle(harness.isolatedNodes, which % 3);

@@ -1,10 +1,13 @@
-/** Random lives with load and autoscalers: every invariant after every event, whatever fails and however users come. */
+/**
+ * Fuzzes clusters with load and autoscalers, and checks every invariant after every event under random
+ * failures and traffic.
+ */
 import { describe, expect, it } from "vitest";
 import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
-const LIVES = Number(process.env.SWARM_LIVES ?? 200) / 5;
+const FUZZ_RUNS = Number(process.env.SWARM_LIVES ?? 200) / 5;
 
 const FAILURES = [
   "kind: power, scope: { centre: beta }",
@@ -16,16 +19,16 @@ const FAILURES = [
   "kind: notReady, scope: { node: alpha-web-1 }",
 ] as const;
 
-function elasticLife(seed: number): ScenarioModel {
-  const draws = new RandomStreams("elastic-lives").stream(String(seed));
-  const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
-  const min = 1 + draws.below(3);
-  const most = min + draws.below(12);
+function autoscalingStudy(seed: number): ScenarioModel {
+  const random = new RandomStreams("elastic-lives").stream(String(seed));
+  const pick = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;
+  const min = 1 + random.below(3);
+  const max = min + random.below(12);
   const pool = (name: string): string =>
-    `{ name: ${name}, nodePools: [{ name: web, count: 2, min: ${draws.below(3)}, max: ${2 + draws.below(5)}, price: 0.${1 + draws.below(9)}, allocatable: { cpu: "4", memory: 4Gi } }] }`;
-  const failures = Array.from({ length: draws.below(4) }, () => {
-    const at = 120 + draws.below(600);
-    return `    - { ${pick(FAILURES)}, at: ${at}s, for: ${10 + draws.below(600)}s }`;
+    `{ name: ${name}, nodePools: [{ name: web, count: 2, min: ${random.below(3)}, max: ${2 + random.below(5)}, price: 0.${1 + random.below(9)}, allocatable: { cpu: "4", memory: 4Gi } }] }`;
+  const failures = Array.from({ length: random.below(4) }, () => {
+    const at = 120 + random.below(600);
+    return `    - { ${pick(FAILURES)}, at: ${at}s, for: ${10 + random.below(600)}s }`;
   });
   const by = pick([
     "scanInterval: 10s, scaleDown: { unneededTime: 2m, delayAfterAdd: 2m }",
@@ -41,8 +44,8 @@ function elasticLife(seed: number): ScenarioModel {
     "",
     "behavior: { scaleDown: { stabilizationWindowSeconds: 30, policies: [{ type: Pods, value: 2, periodSeconds: 60 }] } }",
   ]);
-  // Every third may have no replicas, and is seen by who waits.
-  const isZero = draws.below(3) === 0;
+  // One run in three can scale to zero, using a metric of waiting requests.
+  const isZero = random.below(3) === 0;
   const metrics = isZero
     ? 'metrics: [{ type: External, external: { metric: { name: waiting }, target: { type: AverageValue, averageValue: "20" } } }]'
     : "";
@@ -59,12 +62,12 @@ spec:
   workload:
     manifests: [objects.yaml]
     traffic:
-      - { service: web, from: { alpha: ${min * (10 + draws.below(25))}/s, beta: 5/s }, shape: { ${shape} }, timeout: ${pick(["1s", "5s"])}, retries: ${draws.below(4)} }
+      - { service: web, from: { alpha: ${min * (10 + random.below(25))}/s, beta: 5/s }, shape: { ${shape} }, timeout: ${pick(["1s", "5s"])}, retries: ${random.below(4)} }
     load: [{ of: deployment/default/web, cpu: 20ms, ${pick(["queue: 50, ", ""])}memory: ${pick(["200Mi", "1100Mi"])}, memoryPerRequest: ${pick(["0", "2Mi"])} }]
   autoscaling: { horizontal: { downscaleStabilization: 1m }, metrics: [{ name: waiting, is: waiting, service: default/web }], nodes: { provisioning: { logNormal: { median: 60s, p99: 5m } }, ${by} } }
   failures:${failures.length === 0 ? " []" : `\n${failures.join("\n")}`}
 `,
-    { "objects.yaml": objects(min, isZero ? 0 : min, most, `${behavior}\n  ${metrics}`) },
+    { "objects.yaml": objects(min, isZero ? 0 : min, max, `${behavior}\n  ${metrics}`) },
   );
 }
 
@@ -101,37 +104,37 @@ spec:
   ${more}
 `;
 
-describe("lives with autoscalers", () => {
+describe("fuzz runs with autoscalers", () => {
   it(
-    `keep every invariant after every event: ${LIVES} of them`,
+    `keep every invariant after every event in ${FUZZ_RUNS} runs`,
     () => {
       let scalings = 0;
-      let ordered = 0;
-      let emptied = 0;
-      let short = 0;
-      for (let seed = 0; seed < LIVES; seed++) {
+      let resizes = 0;
+      let scalingsToZero = 0;
+      let memoryPressures = 0;
+      for (let seed = 0; seed < FUZZ_RUNS; seed++) {
         try {
-          const study = elasticLife(seed);
+          const study = autoscalingStudy(seed);
           const { cluster } = clusterOf(study);
           cluster.horizontal?.onScaling((_, __, to) => {
             scalings++;
-            if (to === 0) emptied++;
+            if (to === 0) scalingsToZero++;
           });
           const { store } = cluster;
           store.listen((change) => {
-            if (change.type === "nodeTaints" && store.node(change.node).memoryPressure) short++;
+            if (change.type === "nodeTaints" && store.node(change.node).memoryPressure) memoryPressures++;
           });
-          cluster.nodeGroups?.onResize(() => ordered++);
+          cluster.nodeGroups?.onResize(() => resizes++);
           cluster.sim.run(study.model.horizonUs);
         } catch (cause) {
           throw new Error(`life ${seed}: elasticLife(${seed})`, { cause });
         }
       }
-      expect(scalings).toBeGreaterThan(LIVES);
-      expect(ordered).toBeGreaterThan(LIVES);
-      expect(emptied).toBeGreaterThan(0);
-      expect(short).toBeGreaterThan(0);
+      expect(scalings).toBeGreaterThan(FUZZ_RUNS);
+      expect(resizes).toBeGreaterThan(FUZZ_RUNS);
+      expect(scalingsToZero).toBeGreaterThan(0);
+      expect(memoryPressures).toBeGreaterThan(0);
     },
-    LIVES * 5_000,
+    FUZZ_RUNS * 5_000,
   );
 });

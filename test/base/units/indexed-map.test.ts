@@ -2,21 +2,21 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { IndexedMap } from "../../../src/base/units/indexed-map.js";
 
-it("values stand under their headings in the order of a map", () => {
+it("an IndexedMap lists the values of each index key in the insertion order of a Map", () => {
   const some = fc.array(fc.constantFrom("a", "b", "c", "d"), { maxLength: 3 });
   const value = fc.record({ name: fc.nat(11).map(String), headings: some });
   const step = fc.record({ value, goes: fc.nat(3).map((n) => n === 0), asked: some });
   const property = fc.property(fc.array(step, { minLength: 50, maxLength: 100 }), (steps) => {
-    const headed = new IndexedMap<{ readonly headings: readonly string[] }>(({ headings }) => headings);
+    const indexed = new IndexedMap<{ readonly headings: readonly string[] }>(({ headings }) => headings);
     const map = new Map<string, { readonly headings: readonly string[] }>();
-    for (const { value: one, goes, asked } of steps) {
-      if (goes) expect(headed.delete(one.name)).toBe(map.delete(one.name));
-      else for (const both of [headed, map]) both.set(one.name, one);
+    for (const { value: one, goes: isDelete, asked: queried } of steps) {
+      if (isDelete) expect(indexed.delete(one.name)).toBe(map.delete(one.name));
+      else for (const both of [indexed, map]) both.set(one.name, one);
       const under = (wanted: readonly string[]) =>
         [...map.values()].filter(({ headings }) => wanted.some((heading) => headings.includes(heading)));
-      expect(headed.values()).toEqual([...map.values()]);
-      expect(headed.withKey("a")).toEqual(under(["a"]));
-      expect(headed.withAnyKey(asked)).toEqual(under(asked));
+      expect(indexed.values()).toEqual([...map.values()]);
+      expect(indexed.withKey("a")).toEqual(under(["a"]));
+      expect(indexed.withAnyKey(queried)).toEqual(under(queried));
     }
   });
   fc.assert(property, { seed: 1, numRuns: 20 });

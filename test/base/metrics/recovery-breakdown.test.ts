@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { spansUpTo } from "../../../src/base/metrics/recovery-breakdown.js";
 
-describe("a ledger's spans", () => {
-  it("follow each other in order of time and add up to the end, whatever lies outside", () => {
+describe("the spans of a recovery breakdown", () => {
+  it("are consecutive and add up to the total, ignoring milestones outside it", () => {
     const spans = spansUpTo(
       [
         { stage: "noticed", atUs: 50 },
@@ -21,7 +21,7 @@ describe("a ledger's spans", () => {
     expect(spansUpTo([{ stage: "end", atUs: 0 }], 0)).toEqual([]);
   });
 
-  it("refuse a way that ends before the end: time would be lost", () => {
+  it("reject milestones that stop before the end", () => {
     expect(() => spansUpTo([{ stage: "noticed", atUs: 5 }], 6)).toThrow("last milestone");
   });
 });

@@ -1,29 +1,37 @@
-/** For every other life of the swarm: the way of its users' requests, and what fails on it. By draws of its own. */
+/**
+ * Generates a request path (entry points, DNS and service calls) and failures on it for half of the fuzz
+ * runs, from a separate random stream.
+ */
 
 import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 
-/** What fails, as `kindOf` names it; what runs in pods is started again by itself. */
-export const WAY_FAILURES = ["crash/door", "crash/containers", "crash/sandboxes", "crash/dns"] as const;
+/** The failures, as `kindOf` names them. Containers and sandboxes restart without a repair. */
+export const REQUEST_PATH_FAILURES = [
+  "crash/door",
+  "crash/containers",
+  "crash/sandboxes",
+  "crash/dns",
+] as const;
 
-export interface RandomWay {
-  /** Lines of the scenario, each with its own indentation. */
+export interface RandomRequestPath {
+  /** Lines of the scenario file, already indented. */
   readonly network: string;
   readonly calls: string;
   readonly failures: readonly string[];
   readonly objects: string;
 }
 
-const NOTHING: RandomWay = { network: "", calls: "", failures: [], objects: "" };
+const NOTHING: RandomRequestPath = { network: "", calls: "", failures: [], objects: "" };
 
-export function randomWay(seed: number): RandomWay {
-  const draws = new RandomStreams("swarm-way").stream(String(seed));
-  if (draws.below(2) === 0) return NOTHING;
-  const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
-  const [name, hasHost] = pick(DOORS);
+export function randomRequestPath(seed: number): RandomRequestPath {
+  const random = new RandomStreams("swarm-way").stream(String(seed));
+  if (random.below(2) === 0) return NOTHING;
+  const pick = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;
+  const [name, hasHost] = pick(ENTRY_POINTS);
   const inner = pick(["", "    - { name: inner, kind: ingress, workload: deployment/shop/proxy }\n"]);
-  const failures = [pick(WAY_FAILURES), pick(WAY_FAILURES)].flatMap((kind): string[] => {
-    const at = 60 + draws.below(240);
+  const failures = [pick(REQUEST_PATH_FAILURES), pick(REQUEST_PATH_FAILURES)].flatMap((kind): string[] => {
+    const at = 60 + random.below(240);
     const host = name.includes("kind: dns") ? "way" : `way-${pick(["alpha", "beta"])}-0`;
     const scope = {
       "crash/door": `door: ${host}`,
@@ -32,7 +40,7 @@ export function randomWay(seed: number): RandomWay {
       "crash/dns": "containersOf: deployment/kube-system/coredns",
     }[kind];
     if (kind === "crash/door" && !hasHost) return [];
-    const repair = kind === "crash/door" ? `, for: ${5 + draws.below(150)}s` : "";
+    const repair = kind === "crash/door" ? `, for: ${5 + random.below(150)}s` : "";
     return [`    - { kind: crash, scope: { ${scope} }, at: ${at}s${repair} }`];
   });
   return {
@@ -44,14 +52,14 @@ export function randomWay(seed: number): RandomWay {
     doors:
     - { name: way, ${name} }
 ${inner}`,
-    calls: `    calls: [{ from: deployment/shop/web, to: shop/db, share: 50%, by: ${pick(["dns", "environment"])}, retries: ${draws.below(3)} }]\n`,
+    calls: `    calls: [{ from: deployment/shop/web, to: shop/db, share: 50%, by: ${pick(["dns", "environment"])}, retries: ${random.below(3)} }]\n`,
     failures,
     objects: OBJECTS,
   };
 }
 
-/** The rest of a door, and whether it has hosts that can be killed. */
-const DOORS = [
+/** The settings of an entry point, and whether it has hosts that can be killed. */
+const ENTRY_POINTS = [
   ["kind: dns, ttl: 20s", true],
   ["kind: vrrp, in: [alpha, beta]", true],
   ["kind: vrrp, in: [alpha, beta], preempt: false, check: {}", true],

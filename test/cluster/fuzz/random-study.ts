@@ -1,4 +1,6 @@
-/** Random small clusters with random failures, for the swarm. A life is a function of its seed. */
+/**
+ * Generates small random clusters with random failures for the fuzzer. Each study depends only on its seed.
+ */
 
 import { present } from "../../../src/base/assert.js";
 import {
@@ -11,13 +13,13 @@ import type { FailureScope } from "../../../src/base/failures/targets.js";
 import type { FailureModel, ScenarioModel } from "../../../src/cluster/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { studyOf } from "../scenarios.js";
-import { randomWay } from "./random-way.js";
+import { randomRequestPath } from "./random-request-path.js";
 
-/** Every failure has struck and been repaired by then; what is left of the run is for healing. */
+/** All failures are repaired by this time. The rest of the run is for recovery. */
 export const FAILURES_END_MINUTES = 8;
 export const HORIZON_MINUTES = 14;
 
-/** The scopes that {@link randomLife} can generate. */
+/** The scopes that {@link randomStudy} can generate. */
 const GENERATED_SCOPES: readonly FailureScope[] = [
   "node",
   "rack",
@@ -44,7 +46,7 @@ const CHOSEN_SCOPES: Partial<Record<FailureKindName, readonly FailureScope[]>> =
   terminate: ["scheduler"],
   pause: ["etcdMember", "apiServer", "controllerManager", "scheduler"],
   loseApi: ["node", "centre"],
-  // Certificates expire by a random stream of their own.
+  // Certificate failures are generated from a separate random stream.
   certificate: [],
 };
 
@@ -61,16 +63,16 @@ export const FUZZED_FAILURES = [
   return scopes.map((scope) => `${kind}/${scope}`);
 });
 
-/** Thrown besides the others, by draws of its own. */
+/** Injected in addition to the other failures, from a separate random stream. */
 export const SLOW_DISK = "slow/etcdMember";
-const CERTIFICATE_SHARE = 0.25;
-const SLOW_DISK_SHARE = 0.3;
+const CERTIFICATE_PROBABILITY = 0.25;
+const SLOW_DISK_PROBABILITY = 0.3;
 
-/** In half of the lives pods have them, by draws of their own. */
-const STEPS =
+/** The init containers that pods have in half of the runs, chosen by a separate random stream. */
+const INIT_CONTAINERS =
   "initContainers: [{ name: fetch, image: fetch }, { name: proxy, image: proxy, restartPolicy: Always }]";
 
-/** Which of {@link FUZZED_FAILURES} a compiled failure is. */
+/** Returns the entry of {@link FUZZED_FAILURES} that a compiled failure belongs to. */
 export function kindOf(failure: FailureModel): string {
   const [first] = failure.targets;
   if (first?.kind === "podsOf") return `crash/${first.workload.endsWith("/coredns") ? "dns" : first.what}`;
@@ -78,12 +80,11 @@ export function kindOf(failure: FailureModel): string {
   return `${failure.kind}/${target === "link" && failure.targets.length > 1 ? "between" : target}`;
 }
 
-/** The study of one seed. */
-export function randomLife(seed: number): ScenarioModel {
-  const draws = new RandomStreams("swarm").stream(String(seed));
-  const pick = <T>(values: readonly T[]): T => values[draws.below(values.length)] as T;
+export function randomStudy(seed: number): ScenarioModel {
+  const random = new RandomStreams("swarm").stream(String(seed));
+  const pick = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;
   const centres = ["alpha", "beta", "gamma"];
-  const nodesPerCentre = 1 + draws.below(3);
+  const nodesPerCentre = 1 + random.below(3);
   const cpus = pick([2, 4, 8]);
   const members = pick([
     { alpha: 1, beta: 1, gamma: 1 },
@@ -99,12 +100,12 @@ export function randomLife(seed: number): ScenarioModel {
   const serverNames = Object.entries(apiServers).flatMap(([centre, count]) =>
     Array.from({ length: count }, (_, i) => `kube-apiserver-${centre}-${i}`),
   );
-  const failures = Array.from({ length: 3 + draws.below(4) }, () => {
+  const failures = Array.from({ length: 3 + random.below(4) }, () => {
     const [kind = "", target = ""] = pick(FUZZED_FAILURES).split("/");
     const centre = pick(centres);
     const other = pick(centres.filter((name) => name !== centre));
     const scopes: Readonly<Record<string, string>> = {
-      node: `node: ${centre}-web-${draws.below(nodesPerCentre)}`,
+      node: `node: ${centre}-web-${random.below(nodesPerCentre)}`,
       rack: `rack: ${centre}-r1`,
       centre: `centre: ${centre}`,
       site: `site: ${pick(["metro", "away"])}`,
@@ -115,26 +116,26 @@ export function randomLife(seed: number): ScenarioModel {
       controllerManager: `controllerManager: ${pick(instances)}`,
       scheduler: `scheduler: ${pick(instances)}`,
     };
-    const at = 60 + draws.below(240);
-    const length = 5 + draws.below(60 * FAILURES_END_MINUTES - at - 5);
+    const at = 60 + random.below(240);
+    const length = 5 + random.below(60 * FAILURES_END_MINUTES - at - 5);
     const groups: Record<keyof FailureParameters, () => string> = {
-      slow: () => `, latency: ${1 + draws.below(20)}, loss: 0.${draws.below(6)}`,
-      clock: () => `, back: ${1 + draws.below(300)}s`,
+      slow: () => `, latency: ${1 + random.below(20)}, loss: 0.${random.below(6)}`,
+      clock: () => `, back: ${1 + random.below(300)}s`,
     };
     const group = FAILURE_KINDS[kind as FailureKindName].parameters;
     const parameters = group === undefined ? "" : groups[group]();
     return `    - { kind: ${kind}, scope: { ${scopes[target]} }, at: ${at}s, for: ${length}s${parameters} }`;
   });
-  const diskDraws = new RandomStreams("swarm-disks").stream(String(seed));
-  if (diskDraws.uniform() < SLOW_DISK_SHARE) {
-    const member = memberNames[diskDraws.below(memberNames.length)];
-    const times = 10 ** (1 + diskDraws.below(4));
+  const diskRandom = new RandomStreams("swarm-disks").stream(String(seed));
+  if (diskRandom.uniform() < SLOW_DISK_PROBABILITY) {
+    const member = memberNames[diskRandom.below(memberNames.length)];
+    const times = 10 ** (1 + diskRandom.below(4));
     failures.push(
-      `    - { kind: slow, scope: { etcdMember: ${member} }, latency: ${times}, at: ${60 + diskDraws.below(240)}s, for: ${5 + diskDraws.below(175)}s }`,
+      `    - { kind: slow, scope: { etcdMember: ${member} }, latency: ${times}, at: ${60 + diskRandom.below(240)}s, for: ${5 + diskRandom.below(175)}s }`,
     );
   }
   const certificates = new RandomStreams("swarm-certificates").stream(String(seed));
-  if (certificates.uniform() < CERTIFICATE_SHARE) {
+  if (certificates.uniform() < CERTIFICATE_PROBABILITY) {
     const scope = [
       `eachEtcdMember: true`,
       `eachApiServer: true`,
@@ -146,13 +147,14 @@ export function randomLife(seed: number): ScenarioModel {
       `    - { kind: certificate, scope: { ${scope} }, at: ${30 + certificates.below(150)}s, for: ${5 + certificates.below(290)}s }`,
     );
   }
-  const way = randomWay(seed);
-  failures.push(...way.failures);
+  const requestPath = randomRequestPath(seed);
+  failures.push(...requestPath.failures);
   const toleration = pick([5, 30]);
-  const steps = new RandomStreams("swarm-steps").stream(String(seed)).uniform() < 0.5 ? STEPS : "";
+  const initContainers =
+    new RandomStreams("swarm-steps").stream(String(seed)).uniform() < 0.5 ? INIT_CONTAINERS : "";
   const actors = [pick(ACTORS), pick(ACTORS)].map(
-    (deed, nth) =>
-      `    - { name: person-${nth}, ${deed(`${pick(centres)}-web-${draws.below(nodesPerCentre)}`)} }`,
+    (action, index) =>
+      `    - { name: person-${index}, ${action(`${pick(centres)}-web-${random.below(nodesPerCentre)}`)} }`,
   );
   return studyOf(
     `
@@ -179,26 +181,27 @@ ${pool("gamma", nodesPerCentre, cpus)}
     apiServers: ${JSON.stringify(apiServers)}
     controllerManager: { instances: ${JSON.stringify(instances)}, nodeMonitorGracePeriod: ${pick(["20s", "50s"])} }
     scheduler: { instances: ${JSON.stringify(instances)} }
-${way.network}  kubelet: { shutdownGracePeriod: ${pick(["0s", "20s"])} }
+${requestPath.network}  kubelet: { shutdownGracePeriod: ${pick(["0s", "20s"])} }
   workload:
     manifests: [objects.yaml]
     arrivals:
-      - { name: batch, job: batch.yaml, process: { poisson: ${2 + draws.below(8)}/min }, duration: { exponential: { mean: 40s } }, end: ${FAILURES_END_MINUTES}m }
+      - { name: batch, job: batch.yaml, process: { poisson: ${2 + random.below(8)}/min }, duration: { exponential: { mean: 40s } }, end: ${FAILURES_END_MINUTES}m }
     traffic: [{ service: shop/web, from: { metro: 50/s, away: 10/s } }]
-    rollouts: [{ at: ${120 + draws.below(120)}s, deployment: shop/web, change: ${pick(["template", "{ replicas: 5 }", "{ replicas: 1 }"])} }]
-${way.calls}  failures:
+    rollouts: [{ at: ${120 + random.below(120)}s, deployment: shop/web, change: ${pick(["template", "{ replicas: 5 }", "{ replicas: 1 }"])} }]
+${requestPath.calls}  failures:
 ${failures.join("\n")}
   actors:
 ${actors.join("\n")}
 `,
     {
-      "objects.yaml": objects(1 + draws.below(2 * nodesPerCentre), cpus, toleration, steps) + way.objects,
-      "batch.yaml": batch(steps),
+      "objects.yaml":
+        objects(1 + random.below(2 * nodesPerCentre), cpus, toleration, initContainers) + requestPath.objects,
+      "batch.yaml": batch(initContainers),
     },
   );
 }
 
-/** What people do while things fail; all of it is undone before the healing. */
+/** Manual actions during the failures. None of them prevents the later recovery. */
 const ACTORS: readonly ((node: string) => string)[] = [
   (node) => `at: 150s, do: [{ cordon: { node: ${node} } }, { wait: 60s }, { uncordon: { node: ${node} } }]`,
   () => "when: { podTerminatingFor: 60s }, do: [{ deletePods: { force: true } }]",
@@ -210,7 +213,7 @@ function pool(name: string, count: number, cpus: number): string {
   return `          - { name: ${name}, racks: 1, nodePools: [{ name: web, count: ${count}, allocatable: { cpu: "${cpus}", memory: 8Gi, pods: 12 } }] }`;
 }
 
-function objects(replicas: number, cpus: number, toleration: number, steps: string): string {
+function objects(replicas: number, cpus: number, toleration: number, initContainers: string): string {
   const tolerations = ["not-ready", "unreachable"]
     .map(
       (key) =>
@@ -241,7 +244,7 @@ spec:
       priorityClassName: high
       tolerations: [${tolerations}]
       terminationGracePeriodSeconds: 5
-      ${steps}
+      ${initContainers}
       containers: [{ name: web, image: web, resources: { requests: { cpu: ${cpus * 300}m, memory: 256Mi } } }]
 ---
 apiVersion: apps/v1
@@ -255,7 +258,7 @@ spec:
     metadata: { labels: { app: db } }
     spec:
       tolerations: [${tolerations}]
-      ${steps}
+      ${initContainers}
       containers: [{ name: db, image: db, volumeMounts: [{ name: data, mountPath: /data }], resources: { requests: { cpu: 100m, memory: 256Mi } } }]
   volumeClaimTemplates:
     - { metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], storageClassName: block, resources: { requests: { storage: 1Gi } } } }
@@ -281,7 +284,7 @@ spec:
     spec:
       tolerations: [${tolerations}]
       terminationGracePeriodSeconds: 5
-      ${steps}
+      ${initContainers}
       containers: [{ name: edge, image: edge, ports: [{ containerPort: 80, hostPort: 8080 }], resources: { requests: { cpu: 20m, memory: 16Mi } } }]
 ---
 apiVersion: v1
@@ -308,7 +311,7 @@ spec: { minAvailable: 1, selector: { matchLabels: { app: web } } }
 `;
 }
 
-const batch = (steps: string): string => `
+const batch = (initContainers: string): string => `
 apiVersion: batch/v1
 kind: Job
 metadata: { name: batch, namespace: shop }
@@ -316,6 +319,6 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      ${steps}
+      ${initContainers}
       containers: [{ name: batch, image: batch, resources: { requests: { cpu: 500m, memory: 256Mi } } }]
 `;

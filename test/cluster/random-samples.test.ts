@@ -1,4 +1,7 @@
-/** Chance has an address: what one policy does more shifts no draw of another's. */
+/**
+ * Tests that random numbers are addressed by purpose, so that extra steps under one policy do not shift other
+ * samples.
+ */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { Noise } from "../../src/cluster/core.js";
@@ -6,7 +9,7 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { clusterOf, studyOf, threeCentresStudy } from "./scenarios.js";
 
 describe("noise", () => {
-  it("is counted by purpose: a draw more for one purpose leaves the others as they were", () => {
+  it("keeps the numbers of one purpose unchanged when another purpose takes more", () => {
     const noise = (): Noise => new Noise(new RandomStreams("seed/0"), () => 5 * SECOND);
     const plain = noise();
     const disturbed = noise();
@@ -19,8 +22,8 @@ describe("noise", () => {
   });
 });
 
-describe("starts of pods", () => {
-  it("are drawn anew for each revision of a Deployment", () => {
+describe("pod startup times", () => {
+  it("are sampled again for each revision of a Deployment", () => {
     const study = threeCentresStudy("    - { kind: crash, scope: { scheduler: local-dr }, at: 9m }");
     const rollouts = [
       {
@@ -43,12 +46,12 @@ describe("starts of pods", () => {
   });
 });
 
-describe("a node that was without power for a moment", () => {
-  it("reports its pods not ready when it is back, before they are again", () => {
+describe("a node that lost power briefly", () => {
+  it("reports its pods as not Ready after the reboot, and then as Ready", () => {
     const { model, ...study } = threeCentresStudy(
       "    - { kind: power, scope: { node: remote-dr-web-1 }, at: 3m, for: 2s }",
     );
-    // Back before anybody has missed it.
+    // The node is back before the grace period ends.
     const kubelet = { ...model.kubelet, bootUs: { kind: "constant" as const, value: 5 * SECOND } };
     const { cluster } = clusterOf({ ...study, model: { ...model, kubelet } });
     const { sim, store } = cluster;
@@ -65,7 +68,7 @@ describe("a node that was without power for a moment", () => {
 });
 
 describe("volumes", () => {
-  it("pin a workload to the centre where its volume was made, even when that centre is lost", () => {
+  it("pin a workload to the centre in which its volume was provisioned, even after that centre is lost", () => {
     const scenario = `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

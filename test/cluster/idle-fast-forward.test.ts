@@ -1,0 +1,57 @@
+/**
+ * A differential test of idle fast-forward on whole clusters. The reference implementation simulates every
+ * tick, heartbeat and node visit.
+ */
+import { describe, expect, it } from "vitest";
+import type { Variate } from "../../src/base/units/variate.js";
+import { simulate } from "../../src/cluster/simulate.js";
+import { logNormalOf } from "../../src/engine/variates.js";
+import { threeCentresStudy } from "./scenarios.js";
+
+const RUNS = 10;
+
+/**
+ * Four kinds of link: fast, slow, long-tailed, and one that is lossy and slow enough for responses to outlast
+ * a tick.
+ */
+const LINKS: readonly { readonly oneWayUs: Variate; readonly loss: number }[] = [
+  { oneWayUs: { kind: "constant", value: 1_000 }, loss: 0 },
+  { oneWayUs: { kind: "constant", value: 30_000 }, loss: 0 },
+  { oneWayUs: logNormalOf({ median: 2_000, p99: 20_000 }), loss: 0 },
+  { oneWayUs: { kind: "uniform", min: 20_000, max: 90_000 }, loss: 0.01 },
+];
+
+const FAILURES = `
+    - { name: member, kind: crash, scope: { eachEtcdMember: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 1s, max: 2m } } }
+    - { name: line, kind: cut, scope: { eachLink: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 300ms, max: 1m } } }
+    - { name: centre, kind: power, scope: { eachCentre: true }, timeToFailure: { exponential: { mean: 30m } }, for: 2m }
+    - { name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 30m } }, for: 3m }
+`;
+
+/** Returns the model of one run. The links between its centres differ from run to run. */
+function modelOf(run: number) {
+  const { model, policies } = threeCentresStudy(FAILURES, { nodes: 2, replicas: 5, horizon: "15m" });
+  const [policy] = policies;
+  if (policy === undefined) throw new Error("a study has a policy");
+  const links = model.topology.links.map((link, i) => ({
+    ...link,
+    ...LINKS[(run + (i % 2)) % LINKS.length],
+  }));
+  return { model: { ...model, seed: `quiet/${run}`, topology: { ...model.topology, links } }, policy };
+}
+
+describe("a cluster with idle fast-forward", () => {
+  it("has the same events at the same microseconds as the reference implementation, under random failures", () => {
+    let elections = 0;
+    for (let run = 0; run < RUNS; run++) {
+      const { model, policy } = modelOf(run);
+      const fast = simulate(model, policy, 0, { events: true });
+      const reference = simulate(model, policy, 0, { events: true, literal: true });
+      expect(fast.events, `life ${run}`).toEqual(reference.events);
+      expect({ ...fast, steps: 0 }, `life ${run}`).toEqual({ ...reference, steps: 0 });
+      expect(fast.steps, `life ${run} takes fewer events`).toBeLessThan(reference.steps);
+      elections += fast.events.filter(({ subject }) => subject === "etcd").length;
+    }
+    expect(elections, "the lead changed often enough to tell").toBeGreaterThan(5 * RUNS);
+  });
+});
