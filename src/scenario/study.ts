@@ -12,7 +12,7 @@ import { checkObjectiveFields } from "./objectives.js";
 import { pathBeside } from "./paths.js";
 import { parseScenario, type ScenarioFile } from "./scenario.js";
 import { scenarioSchema } from "./schema/scenario.js";
-import { type StudyWritten, studySchema } from "./schema/study.js";
+import { type StudyInput, studySchema } from "./schema/study.js";
 import { parsePath, type Setting, withSettings } from "./settings.js";
 import { addProblem, checkShape, type Place, placeBelow } from "./shape.js";
 import { isSameStep } from "./spellings.js";
@@ -46,7 +46,7 @@ const COLUMNS = [
 
 export interface StudyFile {
   readonly file: string;
-  readonly written: StudyWritten;
+  readonly written: StudyInput;
   readonly document: YamlDocument;
   readonly base: ScenarioFile;
   readonly axes: readonly Axis[];
@@ -108,7 +108,7 @@ export function parseStudy(file: string, from: FileSource, problems: Problems): 
 
 /** Adds the study's objectives to those of the base, because some metrics are measured only if an objective needs them. */
 function objectiveSettings(
-  { spec }: StudyWritten,
+  { spec }: StudyInput,
   base: ScenarioFile,
   place: Place,
   problems: Problems,
@@ -130,26 +130,26 @@ export function variantScenario(
   problems: Problems,
 ): ScenarioFile | undefined {
   const { base, document } = study;
-  const own = new Problems();
+  const localProblems = new Problems();
   const data = withSettings(scenarioSchema, base.document.data, settings, (setting) => {
     const message = `expected the path of something that ${base.file} has`;
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });
-  // Positions are those of the base; `atStudy` moves a problem to the study if the study set the field.
+  // Positions refer to the base. `relocateToStudy` moves a problem to the study if the study set the field.
   const varied: YamlDocument = {
     ...base.document,
     data,
     positionOf: (path) => base.document.positionOf(path),
   };
-  const scenario = checkShape(scenarioSchema, data, { document: varied, at: [] }, own);
+  const scenario = checkShape(scenarioSchema, data, { document: varied, at: [] }, localProblems);
   const parsed = scenario === undefined ? undefined : { file: base.file, document: varied, scenario };
-  if (parsed !== undefined) checkScenario(parsed, own);
-  for (const problem of own.list()) problems.add(atStudy(study, settings, problem));
-  return own.hasErrors || problems.hasErrors ? undefined : parsed;
+  if (parsed !== undefined) checkScenario(parsed, localProblems);
+  for (const problem of localProblems.list()) problems.add(relocateToStudy(study, settings, problem));
+  return localProblems.hasErrors || problems.hasErrors ? undefined : parsed;
 }
 
 /** Moves a variant's problem to the study's file if one of the settings caused it. */
-export function atStudy(
+export function relocateToStudy(
   { document, base }: StudyFile,
   settings: readonly Setting[],
   problem: Problem,

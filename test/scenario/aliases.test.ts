@@ -89,7 +89,7 @@ describe("the spellings of a scenario", () => {
       "{ zone: north, center: south }",
       "s.yaml:22:52: spec.failures[0].scope.center: expected only one of zone and center",
     ],
-  ])("are an error when one field has two", (from, to, error) => {
+  ])("cause an error if one field is given in two spellings", (from, to, error) => {
     const text = ZONES.replace(from, to);
     expect(errors(text)).toEqual([`${error}: they are the same field`]);
     expect(validate(dataOf(text))).toBe(false);
@@ -106,7 +106,7 @@ describe("the spellings of a scenario", () => {
     [ZONES, "zone: north", "zone: nort", "s.yaml:22:37: spec.failures[0].scope.zone: "],
     [ZONES, "in: [north]", "in: [north, west]", "s.yaml:20:55: spec.network.entryPoints[0].in[1]: "],
     [RELEASED, "in: [north]", "in: [north, west]", "s.yaml:20:51: spec.network.doors[0].in[1]: "],
-  ])("are repeated in errors, at the right line", (text, from, to, start) => {
+  ])("appear in errors as the user wrote them, at the right line", (text, from, to, start) => {
     expect(errors(text.replace(from, to))).toEqual([expect.stringContaining(start)]);
   });
 

@@ -15,13 +15,14 @@ const text = readFileSync(FILE, "utf8");
 const GENERATED = "## All fields\n\n";
 
 describe("docs/reference/etcd-study.md", () => {
-  // The tables are made from the schema: `npx vitest run test/scenario/etcd-docs.test.ts -u` writes them anew.
-  it("lists every field with its default, as the schema has them", async () => {
+  // The tables are generated from the schema. To update them, run `npx vitest run
+  // test/scenario/etcd-docs.test.ts -u`.
+  it("lists every field of the schema with its default", async () => {
     const start = text.indexOf(GENERATED) + GENERATED.length;
     await expect(`${text.slice(0, start)}${etcdStudyReference()}`).toMatchFileSnapshot(`../../${FILE}`);
   });
 
-  it("opens with an example that compiles without a word", () => {
+  it("opens with an example that compiles without warnings", () => {
     const example = /```yaml\n(# Question[\s\S]*?)```/.exec(text)?.[1] ?? "";
     const { study, problems } = loadEtcdStudy("study.yaml", memory({ "study.yaml": example }));
     expect(problems.list().map(formatProblem)).toEqual([]);

@@ -1,4 +1,4 @@
-/** Files of kind EtcdStudy: what is refused and where, what the sweep makes of them, what they compile to. */
+/** Tests how EtcdStudy files are validated, expanded into variants and compiled. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
@@ -33,7 +33,7 @@ function problemsOf(text: string): string[] {
   return load(text).problems.list().map(formatProblem);
 }
 
-function cellsOf(text: string): readonly EtcdVariant[] {
+function variantsOf(text: string): readonly EtcdVariant[] {
   const { study, problems } = load(text);
   expect(problems.list().map(formatProblem)).toEqual([]);
   return study?.cells ?? [];
@@ -44,21 +44,21 @@ function withSpec(more: string): string {
 }
 
 describe("a small study", () => {
-  it("compiles without a word, to plain data", () => {
+  it("compiles to plain data without warnings", () => {
     const { study, problems } = load(SMALL);
     expect(problems.list()).toEqual([]);
     expect(structuredClone(study)).toEqual(study);
     expect(study?.cells.map(({ name }) => name)).toEqual(["base"]);
   });
 
-  it("has etcd's own settings and the measured costs where it says nothing", () => {
-    const { etcd } = cellsOf(SMALL)[0] as EtcdVariant;
+  it("defaults to etcd's settings and the measured processing times", () => {
+    const { etcd } = variantsOf(SMALL)[0] as EtcdVariant;
     expect(etcd).toMatchObject(ETCD_MODEL_DEFAULTS);
     expect(etcd.costs).toEqual(MEASURED_COSTS);
   });
 
-  it("calls members after their centres, and gives each client and the operator a host of its own", () => {
-    const { etcd, operatorHost } = cellsOf(SMALL)[0] as EtcdVariant;
+  it("names members after their centres, and gives each client and the operator a separate host", () => {
+    const { etcd, operatorHost } = variantsOf(SMALL)[0] as EtcdVariant;
     expect(etcd.hosts.map(({ name, centre }) => `${name} ${centre}`)).toEqual([
       "here-0 here",
       "here-1 here",
@@ -68,13 +68,13 @@ describe("a small study", () => {
     ]);
     expect(operatorHost).toBe(4);
     expect(etcd.paths[0]?.[2]?.oneWayUs).toEqual({ kind: "constant", value: 5000 });
-    // The operator is beside every member, wherever that stands.
+    // The operator has the delay within a centre to every member, in any centre.
     expect(etcd.paths[4]?.[2]?.oneWayUs).toEqual({ kind: "constant", value: 170 });
   });
 
-  it("has a client ask the nearest member first, then the others in order", () => {
+  it("makes a client try the nearest member first, and then the others in order", () => {
     const text = SMALL.replace("centre: here }]", "centre: there, timeout: 2s }]");
-    expect((cellsOf(text)[0] as EtcdVariant).clients).toEqual([
+    expect((variantsOf(text)[0] as EtcdVariant).clients).toEqual([
       {
         name: "writer",
         host: 3,
@@ -88,8 +88,8 @@ describe("a small study", () => {
     ]);
   });
 
-  it("puts a client without a centre into each", () => {
-    const { clients } = cellsOf(
+  it("creates one client in each centre if no centre is given", () => {
+    const { clients } = variantsOf(
       SMALL.replace("name: writer, centre: here", "name: w, failover: false"),
     )[0] as EtcdVariant;
     expect(clients.map(({ name, targets }) => `${name} ${targets.join()}`)).toEqual([
@@ -98,19 +98,19 @@ describe("a small study", () => {
     ]);
   });
 
-  it("adds jitter to a delay that is one duration", () => {
-    const { etcd } = cellsOf(
+  it("adds jitter to a constant delay", () => {
+    const { etcd } = variantsOf(
       SMALL.replace("oneWay: 5ms", "oneWay: 5ms, jitter: 2ms, loss: 1%"),
     )[0] as EtcdVariant;
     expect(etcd.paths[0]?.[2]).toEqual({ oneWayUs: { kind: "uniform", min: 5000, max: 7000 }, loss: 0.01 });
   });
 
-  it("makes one event of each thing that eachMember means", () => {
+  it("expands eachMember to one event per member", () => {
     const text = SMALL.replace(
       "scope: { leader: true }, at: 20s",
       "scope: { eachMember: true }, timeToFailure: 1h",
     );
-    const { events } = cellsOf(text)[0] as EtcdVariant;
+    const { events } = variantsOf(text)[0] as EtcdVariant;
     expect(events.map(({ name }) => name)).toEqual(["crash/here-0", "crash/here-1", "crash/there-0"]);
     expect(events[1]?.occurrence).toEqual({
       kind: "drawn",
@@ -129,7 +129,7 @@ describe("the sweep", () => {
         - { name: five, set: { members: { here: 3, there: 2 }, "network.links[0].oneWay": 9ms } }
 `;
 
-  it("makes a cell of every combination, the last axis varying fastest", () => {
+  it("creates a variant for every combination, with the last axis varying fastest", () => {
     const { study } = load(withSpec(SWEEP));
     expect(study?.axes).toEqual([
       { name: "electionTimeout", labels: ["500ms", "2s"] },
@@ -146,12 +146,12 @@ describe("the sweep", () => {
     expect(study?.cells[1]?.etcd.paths[0]?.[3]?.oneWayUs).toEqual({ kind: "constant", value: 9000 });
   });
 
-  it("reads paths with lists and quoted keys, and refuses others", () => {
+  it("parses paths with list indices and quoted keys, and rejects invalid ones", () => {
     expect(parsePath('events[2].scope["x.y"].at')).toEqual(["events", 2, "scope", "x.y", "at"]);
     for (const wrong of ["", "a..b", "a[x]", "a b", "a.", "[-1]"]) expect(parsePath(wrong)).toBeUndefined();
   });
 
-  it("tells a value's mistake where the value stands, once, and names the path that was meant", () => {
+  it("reports an invalid value once at its position, and suggests a correction for a misspelled path", () => {
     const text = withSpec(SWEEP).replace("[500ms, 2s]", "[500ms, 200ms, 60s, soon]");
     expect(problemsOf(text)).toEqual([
       'study.yaml:14:53: spec.sweep[0].values[1]: expected electionTimeout to be at least 5 × heartbeatInterval (100ms), as etcd does, got "200ms"',
@@ -163,13 +163,13 @@ describe("the sweep", () => {
     ]);
   });
 
-  it("says so where a path leads through a list that is too short", () => {
+  it("reports a list index that is out of range", () => {
     expect(problemsOf(withSpec(SWEEP).replace("links[0]", "links[4]"))).toEqual([
       'study.yaml:18:91: spec.sweep[1].variants[1].set["network.links[4].oneWay"]: expected the path of something that the file has',
     ]);
   });
 
-  it("refuses axes and values of one name, and names that are columns of the results", () => {
+  it("rejects duplicate axis names and values, and names of result columns", () => {
     const twice = withSpec(`  sweep:
     - { name: metric, path: etcd.preVote, values: [true, true] }
     - { name: metric, path: etcd.checkQuorum, values: [false] }
@@ -183,8 +183,8 @@ describe("the sweep", () => {
   });
 });
 
-describe("mistakes", () => {
-  it("are told all at once, each with its place, value and what was probably meant", () => {
+describe("validation errors", () => {
+  it("are reported all at once, each with its position, value and a suggestion", () => {
     const text = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
 metadata: { name: wrong }
@@ -272,7 +272,7 @@ spec:
     expect(lines[0]?.includes("warning: ")).toBe(expected.includes("warning: "));
   });
 
-  it("names what a file of another kind is", () => {
+  it("cover a wrong kind, an empty file and a missing file", () => {
     expect(problemsOf(SMALL.replace("kind: EtcdStudy", "kind: EtcdStdy"))).toEqual([
       'study.yaml:2:7: kind: expected EtcdStudy, got "EtcdStdy"; did you mean "EtcdStudy"?',
     ]);
@@ -284,7 +284,7 @@ spec:
 });
 
 describe("the shipped studies", () => {
-  it("are the four that answer what people ask", () => {
+  it("are the four expected ones", () => {
     expect(shippedStudies("./")).toEqual([
       "etcd-flapping-link",
       "etcd-layouts",
@@ -295,7 +295,7 @@ describe("the shipped studies", () => {
 
   it.each(
     shippedStudies("./"),
-  )("%s begins with its question, is named after its folder and has no mistake", (name) => {
+  )("%s begins with its question, is named after its folder and is valid", (name) => {
     const file = `scenarios/${name}/scenario.yaml`;
     const { study, problems } = loadEtcdStudy(file, fileSource());
     expect(problems.list().map(formatProblem)).toEqual([]);

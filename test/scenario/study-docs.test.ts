@@ -11,13 +11,14 @@ const text = readFileSync(FILE, "utf8");
 const GENERATED = "## All fields\n\n";
 
 describe("docs/reference/study.md", () => {
-  // The tables are made from the schema: `npx vitest run test/scenario/study-docs.test.ts -u` writes them anew.
-  it("lists every field with its default, as the schema has them", async () => {
+  // The tables are generated from the schema. To update them, run `npx vitest run
+  // test/scenario/study-docs.test.ts -u`.
+  it("lists every field of the schema with its default", async () => {
     const start = text.indexOf(GENERATED) + GENERATED.length;
     await expect(`${text.slice(0, start)}${studyReference()}`).toMatchFileSnapshot(`../../${FILE}`);
   });
 
-  it("opens with an example whose variants are scenarios", () => {
+  it("opens with an example whose variants are valid scenarios", () => {
     const example = /```yaml\n(# Question[\s\S]*?)```/.exec(text)?.[1] ?? "";
     const base = readFileSync("scenarios/node-failure-defaults/scenario.yaml", "utf8");
     const problems = new Problems();

@@ -61,7 +61,7 @@ describe("vary in an EtcdStudy", () => {
     ["vary: { size: {} }", "expected at least one value"],
     ["vary: {}\n  sweep: []", "expected only vary, which replaces sweep"],
     ["objectives: [{ metric: writeOutag, atMost: 1s }]", 'did you mean "writeOutage"?'],
-  ])("refuses %s", (field, message) => {
+  ])("rejects %s", (field, message) => {
     expect(errorsOf(`  ${field}`)).toEqual([expect.stringContaining(message)]);
   });
 });
@@ -89,7 +89,7 @@ describe("the failure kinds of a Scenario in an EtcdStudy", () => {
     expect(digestOf("latency: 10")).not.toBe(digestOf("latency: 1"));
   });
 
-  it("refuses latency together with an absolute duration", () => {
+  it("rejects latency together with an absolute duration", () => {
     const event = "  events: [{ kind: slow, scope: { centre: a }, latency: 2, fsync: 1s, at: 12s }]";
     expect(errorsOf(event)).toEqual([expect.stringContaining("expected only one of latency and fsync")]);
   });

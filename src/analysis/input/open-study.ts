@@ -12,7 +12,7 @@ import { pathBeside } from "../../scenario/paths.js";
 import { questionOf } from "../../scenario/question.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { addProblem } from "../../scenario/shape.js";
-import { atStudy, parseStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
+import { parseStudy, relocateToStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
 import { UniqueProblems } from "../../scenario/unique-problems.js";
 import type { StoppingRule, StudyPlan } from "../experiments/study-plan.js";
 import { BadInput, stopOnErrors } from "./bad-input.js";
@@ -170,7 +170,7 @@ function compileVariant(
   if (parsed === undefined) return undefined;
   const found = new Problems();
   const compiled = compileOpened({ parsed, policies, options, from }, [], found);
-  for (const problem of found.list()) problems.add(atStudy(study, settings.settings, problem));
+  for (const problem of found.list()) problems.add(relocateToStudy(study, settings.settings, problem));
   return found.hasErrors ? undefined : compiled?.study;
 }
 

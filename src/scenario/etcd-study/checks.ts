@@ -7,14 +7,14 @@ import { durationUs } from "../scalars.js";
 import { addProblem, type Place } from "../shape.js";
 import { documentedValue } from "../spellings.js";
 import { ETCD_CLIENT_DEFAULTS, ETCD_FLAG_DEFAULTS, ETCD_STUDY_DEFAULTS } from "./defaults.js";
-import type { EtcdEventWritten, EtcdVariantWritten } from "./schema.js";
+import type { EtcdEventInput, EtcdVariantInput } from "./schema.js";
 
-type Report = (path: YamlPath, message: string, more?: { value?: unknown; severity?: "warning" }) => void;
+type Report = (path: YamlPath, message: string, details?: { value?: unknown; severity?: "warning" }) => void;
 
-/** `place` is the variant's `spec`. */
-export function checkEtcdVariant(spec: EtcdVariantWritten, place: Place, problems: Problems): void {
-  const report: Report = (path, message, more = {}) =>
-    addProblem(place, path, { message, ...more }, problems);
+/** `place` points to the variant's `spec`. */
+export function checkEtcdVariant(spec: EtcdVariantInput, place: Place, problems: Problems): void {
+  const report: Report = (path, message, details = {}) =>
+    addProblem(place, path, { message, ...details }, problems);
   checkTimers(spec, report);
   checkTimes(spec, report);
   checkClients(spec, report);
@@ -24,11 +24,11 @@ export function checkEtcdVariant(spec: EtcdVariantWritten, place: Place, problem
   }
 }
 
-/** etcd's own limits (server/embed/config.go). */
+/** The limits that etcd enforces (server/embed/config.go). */
 const ELECTION_TICKS_MIN = 5;
 const ELECTION_TIMEOUT_MAX_US = 50 * SECOND;
 
-function checkTimers({ etcd = {} }: EtcdVariantWritten, report: Report): void {
+function checkTimers({ etcd = {} }: EtcdVariantInput, report: Report): void {
   const electionTimeout = etcd.electionTimeout ?? ETCD_FLAG_DEFAULTS.electionTimeout;
   const heartbeatInterval = etcd.heartbeatInterval ?? ETCD_FLAG_DEFAULTS.heartbeatInterval;
   const path = ["etcd", etcd.electionTimeout === undefined ? "heartbeatInterval" : "electionTimeout"];
@@ -40,38 +40,38 @@ function checkTimers({ etcd = {} }: EtcdVariantWritten, report: Report): void {
   }
 }
 
-function checkTimes(spec: EtcdVariantWritten, report: Report): void {
+function checkTimes(spec: EtcdVariantInput, report: Report): void {
   const { horizon, warmUp = ETCD_STUDY_DEFAULTS.warmUp, events = [] } = spec;
   const [horizonUs, warmUpUs] = [durationUs(horizon), durationUs(warmUp)];
   if (warmUpUs >= horizonUs) {
     report(["warmUp"], `expected warmUp to be below the horizon of ${horizon}`, { value: warmUp });
   }
-  const check = (path: YamlPath, written: string, kind: EtcdEventWritten["kind"]): void => {
-    const atUs = durationUs(written);
+  const check = (path: YamlPath, input: string, kind: EtcdEventInput["kind"]): void => {
+    const atUs = durationUs(input);
     const problem =
       atUs >= horizonUs
         ? `not before the horizon of ${horizon}: it has no effect`
-        : atUs < warmUpUs && ENDING.includes(kind)
+        : atUs < warmUpUs && REVERSIBLE_KINDS.includes(kind)
           ? `within the warm-up of ${warmUp}: its effect is left out of some results`
           : undefined;
-    if (problem !== undefined) report(path, problem, { value: written, severity: "warning" });
+    if (problem !== undefined) report(path, problem, { value: input, severity: "warning" });
   };
   for (const [index, { at, start, kind }] of events.entries()) {
     const path = ["events", index];
     if (typeof at === "string") check([...path, "at"], at, kind);
-    else for (const [i, moment] of (at ?? []).entries()) check([...path, "at", i], moment, kind);
+    else for (const [i, time] of (at ?? []).entries()) check([...path, "at", i], time, kind);
     if (start !== undefined) check([...path, "start"], start, kind);
   }
 }
 
-function checkClients({ clients = [], metrics = {} }: EtcdVariantWritten, report: Report): void {
+function checkClients({ clients = [], metrics = {} }: EtcdVariantInput, report: Report): void {
   const outageGap = metrics.outageGap ?? ETCD_STUDY_DEFAULTS.outageGap;
   for (const [index, client] of clients.entries()) {
     const key = client.every === undefined ? "pause" : "every";
-    const written = client.every ?? client.pause ?? ETCD_CLIENT_DEFAULTS.pause;
-    if (typeof written === "string" && durationUs(written) >= durationUs(outageGap)) {
+    const input = client.every ?? client.pause ?? ETCD_CLIENT_DEFAULTS.pause;
+    if (typeof input === "string" && durationUs(input) >= durationUs(outageGap)) {
       const message = `expected less than metrics.outageGap (${outageGap}): a longer pause would count as an outage`;
-      report(["clients", index, key], message, { value: written });
+      report(["clients", index, key], message, { value: input });
     }
     if (client.op === undefined || client.op === "put") continue;
     if (client.valueSize !== undefined)
@@ -79,18 +79,18 @@ function checkClients({ clients = [], metrics = {} }: EtcdVariantWritten, report
   }
 }
 
-const ON_MEMBERS = ["member", "members", "centre", "leader", "leaderCentre", "eachMember", "eachCentre"];
-const ON_LINKS = ["between", "link"];
+const MEMBER_SCOPES = ["member", "members", "centre", "leader", "leaderCentre", "eachMember", "eachCentre"];
+const LINK_SCOPES = ["between", "link"];
 
 /** The valid scopes of each kind of event. */
-const SCOPES: Readonly<Record<EtcdEventWritten["kind"], readonly string[]>> = {
-  kill: ON_MEMBERS,
-  powerOff: ON_MEMBERS,
-  isolate: ON_MEMBERS,
-  slowDisk: ON_MEMBERS,
+const SCOPES: Readonly<Record<EtcdEventInput["kind"], readonly string[]>> = {
+  kill: MEMBER_SCOPES,
+  powerOff: MEMBER_SCOPES,
+  isolate: MEMBER_SCOPES,
+  slowDisk: MEMBER_SCOPES,
   start: ["member", "members", "centre", "eachMember"],
-  cut: ON_LINKS,
-  degrade: ON_LINKS,
+  cut: LINK_SCOPES,
+  degrade: LINK_SCOPES,
   moveLeader: ["member"],
   addMember: ["member"],
   promote: ["member"],
@@ -100,7 +100,7 @@ const SCOPES: Readonly<Record<EtcdEventWritten["kind"], readonly string[]>> = {
   restore: ["member", "members"],
 };
 
-function checkScope({ kind, scope }: EtcdEventWritten, path: YamlPath, report: Report): void {
+function checkScope({ kind, scope }: EtcdEventInput, path: YamlPath, report: Report): void {
   const [given] = keysGiven(scope);
   if (given === undefined || SCOPES[kind].includes(given)) return;
   const message = `expected a scope that ${documentedValue(kind)} can have: one of ${SCOPES[kind].join(", ")}`;
@@ -108,7 +108,7 @@ function checkScope({ kind, scope }: EtcdEventWritten, path: YamlPath, report: R
 }
 
 /** The kinds that can have a duration, after which they are undone. */
-const ENDING: readonly EtcdEventWritten["kind"][] = [
+const REVERSIBLE_KINDS: readonly EtcdEventInput["kind"][] = [
   "kill",
   "powerOff",
   "isolate",
@@ -118,11 +118,7 @@ const ENDING: readonly EtcdEventWritten["kind"][] = [
 ];
 
 /** Fields that only some kinds have, with how a message describes those kinds. */
-const KIND_FIELDS: readonly (readonly [
-  keyof EtcdEventWritten,
-  readonly EtcdEventWritten["kind"][],
-  string,
-])[] = [
+const KIND_FIELDS: readonly (readonly [keyof EtcdEventInput, readonly EtcdEventInput["kind"][], string])[] = [
   ["direction", ["isolate"], "isolate"],
   ["latency", ["degrade", "slowDisk"], "slow"],
   ["oneWay", ["degrade"], "slow on a link"],
@@ -131,14 +127,14 @@ const KIND_FIELDS: readonly (readonly [
   ["from", ["restore"], "restore"],
 ];
 
-function checkFields(event: EtcdEventWritten, path: YamlPath, report: Report): void {
+function checkFields(event: EtcdEventInput, path: YamlPath, report: Report): void {
   const { kind, latency, oneWay, loss, fsync } = event;
   for (const [field, kinds, described] of KIND_FIELDS) {
     if (event[field] === undefined || kinds.includes(kind)) continue;
     report([...path, field], `expected ${field} with kind: ${described} only`);
   }
-  if (event.for !== undefined && !ENDING.includes(kind)) {
-    const kinds = [...new Set(ENDING.map(documentedValue))];
+  if (event.for !== undefined && !REVERSIBLE_KINDS.includes(kind)) {
+    const kinds = [...new Set(REVERSIBLE_KINDS.map(documentedValue))];
     report([...path, "for"], `expected for with a kind that ends: one of ${kinds.join(", ")}`);
   }
   if (kind === "degrade" && (latency ?? oneWay ?? loss) === undefined) {

@@ -26,40 +26,40 @@ import {
 } from "./defaults.js";
 import { compileEtcdEvents } from "./events.js";
 import { hostsNamed } from "./hosts.js";
-import type { EtcdClientWritten, EtcdMemberWritten, EtcdVariantWritten } from "./schema.js";
+import type { EtcdClientInput, EtcdMemberInput, EtcdVariantInput } from "./schema.js";
 
-/** `place` is the variant's `spec`. Returns undefined if a name is unknown or used twice. */
+/** `place` points to the variant's `spec`. Returns undefined if a name is unknown or used twice. */
 export function compileEtcdVariant(
   head: { readonly name: string; readonly labels: readonly string[] },
-  written: EtcdVariantWritten,
+  input: EtcdVariantInput,
   horizonUs: Micros | undefined,
   place: Place,
   problems: Problems,
 ): EtcdVariant | undefined {
   const before = problems.errorCount;
-  const { centres } = written.network;
-  unique(centres, ["network", "centres"], "centre", place, problems);
-  const members = membersOf(written, place, problems);
-  const clients = clientsOf(written, place, problems);
+  const { centres } = input.network;
+  checkUnique(centres, ["network", "centres"], "centre", place, problems);
+  const members = membersOf(input, place, problems);
+  const clients = clientsOf(input, place, problems);
   const hosts: HostModel[] = [
     ...members.map(({ name, centre }) => ({ name, centre })),
     ...clients.map(({ name, centre }) => ({ name, centre })),
     { name: "operator", centre: centres[0] ?? "" },
   ];
-  const paths = pathsOf(written, hosts, members.length, place, problems);
+  const paths = pathsOf(input, hosts, members.length, place, problems);
   if (problems.errorCount > before) return undefined;
   const etcd: EtcdModel = {
     hosts,
     paths,
     members: members.map(memberModel),
-    ...flagsOf(written),
-    costs: costsOf(written),
+    ...flagsOf(input),
+    costs: costsOf(input),
   };
-  const events = compileEtcdEvents(written, etcd, place, problems);
+  const events = compileEtcdEvents(input, etcd, place, problems);
   const timesUs = {
-    warmUpUs: durationUs(written.warmUp ?? ETCD_STUDY_DEFAULTS.warmUp),
-    horizonUs: horizonUs ?? durationUs(written.horizon),
-    outageGapUs: durationUs(written.metrics?.outageGap ?? ETCD_STUDY_DEFAULTS.outageGap),
+    warmUpUs: durationUs(input.warmUp ?? ETCD_STUDY_DEFAULTS.warmUp),
+    horizonUs: horizonUs ?? durationUs(input.horizon),
+    outageGapUs: durationUs(input.metrics?.outageGap ?? ETCD_STUDY_DEFAULTS.outageGap),
   };
   return {
     ...head,
@@ -71,13 +71,13 @@ export function compileEtcdVariant(
   };
 }
 
-function membersOf(written: EtcdVariantWritten, place: Place, problems: Problems): EtcdMemberWritten[] {
-  const { members, network } = written;
+function membersOf(input: EtcdVariantInput, place: Place, problems: Problems): EtcdMemberInput[] {
+  const { members, network } = input;
   const { centres } = network;
   const isList = Array.isArray(members);
   const list = isList
     ? members
-    : Object.entries(members).flatMap(([centre, count]) => numbered(centre, count));
+    : Object.entries(members).flatMap(([centre, count]) => numberedMembers(centre, count));
   if (isList) {
     for (const [index, { centre }] of members.entries()) {
       if (centres.includes(centre)) continue;
@@ -94,7 +94,7 @@ function membersOf(written: EtcdVariantWritten, place: Place, problems: Problems
       addUnknown(place, ["members", centre], { what: "a centre", value: centre, known: centres }, problems);
     }
   }
-  unique(
+  checkUnique(
     list.map(({ name }) => name),
     ["members"],
     "member",
@@ -107,11 +107,11 @@ function membersOf(written: EtcdVariantWritten, place: Place, problems: Problems
   return list;
 }
 
-function numbered(centre: string, count: number): EtcdMemberWritten[] {
+function numberedMembers(centre: string, count: number): EtcdMemberInput[] {
   return Array.from({ length: count }, (_, ordinal) => ({ name: `${centre}-${ordinal}`, centre }));
 }
 
-function memberModel({ name, learner, joinsLater }: EtcdMemberWritten, host: number): MemberModel {
+function memberModel({ name, learner, joinsLater }: EtcdMemberInput, host: number): MemberModel {
   return {
     name,
     host,
@@ -120,13 +120,13 @@ function memberModel({ name, learner, joinsLater }: EtcdMemberWritten, host: num
   };
 }
 
-type PlacedClient = EtcdClientWritten & { readonly centre: string };
+type PlacedClient = EtcdClientInput & { readonly centre: string };
 
 /** A client without a centre becomes one client in each centre. */
-function clientsOf(written: EtcdVariantWritten, place: Place, problems: Problems): PlacedClient[] {
-  const { clients = [], network } = written;
+function clientsOf(input: EtcdVariantInput, place: Place, problems: Problems): PlacedClient[] {
+  const { clients = [], network } = input;
   const { centres } = network;
-  const members = namesOf(written);
+  const members = namesOf(input);
   const list = clients.flatMap((client, index): PlacedClient[] => {
     const { centre, asks, name } = client;
     if (asks !== undefined && asks !== ETCD_CLIENT_DEFAULTS.asks && !members.includes(asks)) {
@@ -150,7 +150,7 @@ function clientsOf(written: EtcdVariantWritten, place: Place, problems: Problems
     }
     return [{ ...client, centre }];
   });
-  unique(
+  checkUnique(
     list.map(({ name }) => name),
     ["clients"],
     "client",
@@ -162,13 +162,13 @@ function clientsOf(written: EtcdVariantWritten, place: Place, problems: Problems
 }
 
 function checkReaders(
-  written: readonly EtcdClientWritten[],
+  input: readonly EtcdClientInput[],
   list: readonly PlacedClient[],
   place: Place,
   problems: Problems,
 ): void {
   const writers = list.filter(isWriter).map(({ name }) => name);
-  for (const [index, client] of written.entries()) {
+  for (const [index, client] of input.entries()) {
     const path = ["clients", index];
     if (isWriter(client)) {
       if (client.reads !== undefined) {
@@ -190,7 +190,7 @@ function checkReaders(
   }
 }
 
-function isWriter({ op = ETCD_CLIENT_DEFAULTS.op }: Pick<EtcdClientWritten, "op">): boolean {
+function isWriter({ op = ETCD_CLIENT_DEFAULTS.op }: Pick<EtcdClientInput, "op">): boolean {
   return op === "put";
 }
 
@@ -206,14 +206,14 @@ function clientPlan(
   const key = isWriter(client) ? name : (client.reads ?? clients.find(isWriter)?.name ?? name);
   const nearest = nearestFirst(host, etcd);
   const first = etcd.members.findIndex((member) => member.name === client.asks);
-  const asked = first < 0 ? nearest : [first, ...nearest.filter((member) => member !== first)];
+  const ordered = first < 0 ? nearest : [first, ...nearest.filter((member) => member !== first)];
   const failover = client.failover ?? ETCD_CLIENT_DEFAULTS.failover;
   return {
     name,
     host,
     op: OPS[op],
     key,
-    targets: failover ? asked : asked.slice(0, 1),
+    targets: failover ? ordered : ordered.slice(0, 1),
     pace:
       every === undefined
         ? {
@@ -238,7 +238,7 @@ function nearestFirst(host: number, { members, paths }: EtcdModel): MemberNumber
   return [...members.keys()].sort((a, b) => rank(a) - rank(b) || a - b);
 }
 
-interface LinkWritten {
+interface LinkInput {
   readonly oneWay?: DistributionSpec | undefined;
   readonly jitter?: string | undefined;
   readonly loss?: number | string | undefined;
@@ -246,7 +246,7 @@ interface LinkWritten {
 
 /** Indexed by source host, then destination host. Later links override earlier ones. The operator is local to every host. */
 function pathsOf(
-  { network }: EtcdVariantWritten,
+  { network }: EtcdVariantInput,
   hosts: readonly HostModel[],
   memberCount: number,
   place: Place,
@@ -284,8 +284,8 @@ function pathsOf(
 }
 
 function pathModel(
-  link: LinkWritten,
-  fallback: LinkWritten,
+  link: LinkInput,
+  fallback: LinkInput,
   at: readonly (string | number)[],
   place: Place,
   problems: Problems,
@@ -304,9 +304,7 @@ function pathModel(
   return { oneWayUs, loss };
 }
 
-function flagsOf({
-  etcd = {},
-}: EtcdVariantWritten): Omit<EtcdModel, "hosts" | "paths" | "members" | "costs"> {
+function flagsOf({ etcd = {} }: EtcdVariantInput): Omit<EtcdModel, "hosts" | "paths" | "members" | "costs"> {
   const flags = withDefaults(ETCD_FLAG_DEFAULTS, etcd);
   return {
     heartbeatUs: durationUs(flags.heartbeatInterval),
@@ -323,7 +321,7 @@ function flagsOf({
   };
 }
 
-function costsOf({ costs = {} }: EtcdVariantWritten): EtcdCosts {
+function costsOf({ costs = {} }: EtcdVariantInput): EtcdCosts {
   const { request, fsync, apply, boot } = withDefaults(ETCD_COST_DEFAULTS, costs);
   return {
     requestUs: variateUs(request),
@@ -333,14 +331,14 @@ function costsOf({ costs = {} }: EtcdVariantWritten): EtcdCosts {
   };
 }
 
-function namesOf({ members }: EtcdVariantWritten): string[] {
+function namesOf({ members }: EtcdVariantInput): string[] {
   if (Array.isArray(members)) return members.map(({ name }) => name);
   return Object.entries(members).flatMap(([centre, count]) =>
-    numbered(centre, count).map(({ name }) => name),
+    numberedMembers(centre, count).map(({ name }) => name),
   );
 }
 
-function unique(
+function checkUnique(
   names: readonly string[],
   path: readonly (string | number)[],
   what: string,

@@ -9,9 +9,9 @@ import type { DistributionSpec } from "../scalars.js";
 export const ETCD_STUDY_DEFAULTS = {
   seed: "1",
   replications: 8,
-  /** A group elects its first leader within about two election timeouts. */
+  /** An etcd cluster elects its first leader within about two election timeouts. */
   warmUp: "10s",
-  /** Longer than any write over a WAN, shorter than any election by the default timers. */
+  /** This is longer than any write over a WAN and shorter than any election with the default timers. */
   outageGap: "500ms",
 } as const;
 
@@ -24,7 +24,7 @@ export const ETCD_NETWORK_DEFAULTS = {
   loss: 0,
 } as const;
 
-/** etcd's own flags (3.5). */
+/** The defaults of etcd 3.5's flags. */
 export const ETCD_FLAG_DEFAULTS = {
   heartbeatInterval: formatDuration(ETCD_MODEL_DEFAULTS.heartbeatUs),
   electionTimeout: formatDuration(ETCD_MODEL_DEFAULTS.electionUs),
@@ -38,12 +38,12 @@ export const ETCD_FLAG_DEFAULTS = {
   maxLearners: ETCD_MODEL_DEFAULTS.maxLearners,
 } as const;
 
-/** The measured costs from etcd/defaults.ts. */
+/** The measured processing times of the etcd model (`MEASURED_COSTS`). */
 export const ETCD_COST_DEFAULTS = {
-  request: written(MEASURED_COSTS.requestUs),
-  fsync: written(MEASURED_COSTS.fsyncUs),
+  request: formatVariate(MEASURED_COSTS.requestUs),
+  fsync: formatVariate(MEASURED_COSTS.fsyncUs),
   apply: microseconds(MEASURED_COSTS.applyUs),
-  boot: written(MEASURED_COSTS.bootUs),
+  boot: formatVariate(MEASURED_COSTS.bootUs),
 } as const;
 
 export const ETCD_CLIENT_DEFAULTS = {
@@ -57,7 +57,7 @@ export const ETCD_CLIENT_DEFAULTS = {
 } as const;
 
 /** Formats a distribution so that it parses back to the same one. */
-function written(variate: Variate): DistributionSpec {
+function formatVariate(variate: Variate): DistributionSpec {
   switch (variate.kind) {
     case "constant":
       return microseconds(variate.value);

@@ -19,7 +19,7 @@ import { checkEtcdVariant } from "./checks.js";
 import { compileEtcdVariant } from "./compile.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import {
-  type EtcdStudyWritten,
+  type EtcdStudyInput,
   etcdStudySchema,
   etcdSweepSchema,
   etcdVariantSchema,
@@ -42,7 +42,7 @@ export interface LoadedEtcdStudy {
   readonly problems: Problems;
 }
 
-/** An axis with one of these names is an error. */
+/** Columns of the result tables. An axis must not have one of these names. */
 const RESERVED_COLUMNS = ["cell", "replication", "metric", "of", "unit", "value", "censored", "mean"];
 /** A name that is derived from a path also avoids these columns of elections.csv and occurrences.csv. */
 const OTHER_COLUMNS = ["leader", "centre", "event", "kind"];
@@ -68,19 +68,20 @@ export function loadEtcdStudy(
     const message = "expected one document: a study stands alone in its file";
     problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
   }
-  const once = new UniqueProblems(problems);
-  const written = collect(once, (own) =>
-    checkShape(etcdStudySchema, document.data, { document, at: [] }, own),
+  const unique = new UniqueProblems(problems);
+  const input = collect(unique, (localProblems) =>
+    checkShape(etcdStudySchema, document.data, { document, at: [] }, localProblems),
   );
-  const sweep = collect(once, (own) => readSweep(document, own));
+  const sweep = collect(unique, (localProblems) => readSweep(document, localProblems));
   if (sweep === undefined) return { problems };
   const variants = sweep.variants.flatMap(
-    (variant) => collect(once, (own) => readVariant(document, variant, overrides, own)) ?? [],
+    (variant) =>
+      collect(unique, (localProblems) => readVariant(document, variant, overrides, localProblems)) ?? [],
   );
-  if (written === undefined) return { problems };
-  const objectives = readObjectives(written, document, problems);
+  if (input === undefined) return { problems };
+  const objectives = readObjectives(input, document, problems);
   if (problems.hasErrors) return { problems };
-  const { metadata, spec } = written;
+  const { metadata, spec } = input;
   const study: EtcdStudyModel = {
     name: metadata.name,
     question: (spec.question ?? "").trim(),
@@ -159,27 +160,30 @@ function readVariant(
   });
   const shaped = checkShape(etcdVariantSchema, spec, place, problems);
   if (shaped === undefined || problems.hasErrors) return undefined;
-  const written = withStoredKinds(shaped);
-  checkEtcdVariant(written, place, problems);
+  const input = withStoredKinds(shaped);
+  checkEtcdVariant(input, place, problems);
   const identity = { name: variant.name, labels: variant.texts };
-  const compiled = compileEtcdVariant(identity, written, overrides.horizonUs, place, problems);
+  const compiled = compileEtcdVariant(identity, input, overrides.horizonUs, place, problems);
   return problems.hasErrors ? undefined : compiled;
 }
 
-function readObjectives({ spec }: EtcdStudyWritten, document: YamlDocument, problems: Problems): Objective[] {
-  const written = (spec.objectives ?? []).map((objective) => ({
+function readObjectives({ spec }: EtcdStudyInput, document: YamlDocument, problems: Problems): Objective[] {
+  const input = (spec.objectives ?? []).map((objective) => ({
     ...objective,
     of: objective.of ?? defaultSubject(objective.metric),
   }));
   checkObjectiveFields(
-    written,
+    input,
     (path, message, more) => addProblem({ document, at: ["spec"] }, path, { message, ...more }, problems),
     METRICS.EtcdStudy,
   );
-  return compileObjectives(written, METRICS.EtcdStudy);
+  return compileObjectives(input, METRICS.EtcdStudy);
 }
 
-/** The whole group or all clients if the metric is measured on them, and otherwise every client or event. */
+/**
+ * The default subject is the whole group or all clients if the metric is measured on them, and otherwise
+ * every client or event.
+ */
 function defaultSubject(name: string): string {
   const metric = METRICS.EtcdStudy.find(name);
   const prefixes = metric === undefined ? [] : subjectPrefixes(metric);

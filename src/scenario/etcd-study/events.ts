@@ -16,10 +16,10 @@ import { durationUs, fractionOf, variateUs } from "../scalars.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import { hostsNamed } from "./hosts.js";
-import type { EtcdEventWritten, EtcdScopeWritten, EtcdVariantWritten } from "./schema.js";
+import type { EtcdEventInput, EtcdScopeInput, EtcdVariantInput } from "./schema.js";
 
 interface Context {
-  readonly spec: EtcdVariantWritten;
+  readonly spec: EtcdVariantInput;
   readonly etcd: EtcdModel;
   readonly problems: Problems;
 }
@@ -30,31 +30,31 @@ interface Target {
   readonly scope: StudyScope;
 }
 
-/** `place` is the variant's `spec`. */
+/** `place` points to the variant's `spec`. */
 export function compileEtcdEvents(
-  spec: EtcdVariantWritten,
+  spec: EtcdVariantInput,
   etcd: EtcdModel,
   place: Place,
   problems: Problems,
 ): EventPlan[] {
   const context: Context = { spec, etcd, problems };
   const plans: EventPlan[] = [];
-  const written = spec.events ?? [];
-  const given = new Set(written.flatMap(({ name }) => (name === undefined ? [] : [name])));
-  for (const [index, event] of written.entries()) {
+  const input = spec.events ?? [];
+  const given = new Set(input.flatMap(({ name }) => (name === undefined ? [] : [name])));
+  for (const [index, event] of input.entries()) {
     const at = placeBelow(place, "events", index);
     const each = keysGiven(event.scope).some((key) => key.startsWith("each"));
     const occurrence = occurrenceOf(event, plans, at, context);
     const targets = targetsOf(event, placeBelow(at, "scope"), context);
     for (const { name: target, action } of actionsOf(event, targets, plans, at, context)) {
-      const whole = event.name ?? `${event.kind}-${target}`;
-      const wanted = each && event.name !== undefined ? `${event.name}/${target}` : whole;
+      const baseName = event.name ?? `${event.kind}-${target}`;
+      const wanted = each && event.name !== undefined ? `${event.name}/${target}` : baseName;
       if (plans.some(({ name }) => name === wanted) && event.name !== undefined) {
         const message = "expected each event to have a name of its own";
         addProblem(at, ["name"], { message, value: event.name }, problems);
       }
       plans.push({
-        name: event.name === undefined ? freeName(wanted, plans, given) : wanted,
+        name: event.name === undefined ? uniqueName(wanted, plans, given) : wanted,
         action,
         occurrence,
         spreadUs: durationUs(event.spread ?? "0s"),
@@ -65,14 +65,14 @@ export function compileEtcdEvents(
   return plans;
 }
 
-function freeName(wanted: string, plans: readonly EventPlan[], given: ReadonlySet<string>): string {
+function uniqueName(wanted: string, plans: readonly EventPlan[], given: ReadonlySet<string>): string {
   const isTaken = (name: string): boolean => given.has(name) || plans.some((plan) => plan.name === name);
   if (!isTaken(wanted)) return wanted;
   for (let ordinal = 2; ; ordinal++) if (!isTaken(`${wanted}-${ordinal}`)) return `${wanted}-${ordinal}`;
 }
 
 function occurrenceOf(
-  event: EtcdEventWritten,
+  event: EtcdEventInput,
   plans: readonly EventPlan[],
   place: Place,
   { spec, problems }: Context,
@@ -107,7 +107,7 @@ function occurrenceOf(
 }
 
 /** Returns nothing if the scope is a link or names an unknown member or centre. */
-function targetsOf({ scope }: EtcdEventWritten, place: Place, context: Context): Target[] {
+function targetsOf({ scope }: EtcdEventInput, place: Place, context: Context): Target[] {
   const { etcd, spec, problems } = context;
   const { centres } = spec.network;
   const one = (name: string, below: readonly (string | number)[]): MemberNumber[] => {
@@ -117,7 +117,7 @@ function targetsOf({ scope }: EtcdEventWritten, place: Place, context: Context):
     addUnknown(place, below, { what: "a member", value: name, known }, problems);
     return [];
   };
-  const [key] = keysGiven(scope) as (keyof EtcdScopeWritten)[];
+  const [key] = keysGiven(scope) as (keyof EtcdScopeInput)[];
   switch (key) {
     case "member": {
       const members = one(scope.member ?? "", [key]);
@@ -158,7 +158,7 @@ interface NamedAction {
 }
 
 function actionsOf(
-  event: EtcdEventWritten,
+  event: EtcdEventInput,
   targets: readonly Target[],
   plans: readonly EventPlan[],
   place: Place,
@@ -194,15 +194,15 @@ function actionsOf(
     default:
       return targets.flatMap(({ name, scope }) =>
         scope.kind === "members"
-          ? [{ name, action: onMembers(event, scope.members, plans, place, context) }]
+          ? [{ name, action: memberOperation(event, scope.members, plans, place, context) }]
           : [],
       );
   }
 }
 
-/** An operation on members that the file names explicitly. */
-function onMembers(
-  event: EtcdEventWritten,
+/** Compiles an operation on members that the file names explicitly. */
+function memberOperation(
+  event: EtcdEventInput,
   members: readonly MemberNumber[],
   plans: readonly EventPlan[],
   place: Place,
@@ -235,7 +235,7 @@ function onMembers(
 }
 
 function linksOf(
-  scope: EtcdScopeWritten,
+  scope: EtcdScopeInput,
   place: Place,
   { etcd, spec, problems }: Context,
 ): { readonly name: string; readonly links: StudyLink[] } {
@@ -248,7 +248,7 @@ function linksOf(
     hostsNamed(name, spec.network.centres, etcd.hosts, etcd.members.length, at, place, problems);
   const [a, b] = [hosts(from, [keys[0], keys[1]]), hosts(to, [keys[2], keys[3]])];
   if (from === to) addProblem(place, [keys[0]], { message: "expected two different ends" }, problems);
-  const there = a.flatMap((one) => b.map((other): StudyLink => [one, other]));
-  if (!isBoth) return { name: `${from}-to-${to}`, links: there };
-  return { name: `${from}-${to}`, links: [...there, ...there.map(([x, y]): StudyLink => [y, x])] };
+  const forward = a.flatMap((one) => b.map((other): StudyLink => [one, other]));
+  if (!isBoth) return { name: `${from}-to-${to}`, links: forward };
+  return { name: `${from}-${to}`, links: [...forward, ...forward.map(([x, y]): StudyLink => [y, x])] };
 }

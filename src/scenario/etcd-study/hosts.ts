@@ -3,7 +3,10 @@ import type { HostModel } from "../../etcd/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { addUnknown, type Place } from "../shape.js";
 
-/** Hosts of a centre, or of one member; the operator's is nobody's. A problem where there is none of that name. */
+/**
+ * Returns the hosts in a centre, or the host of one member. The operator's host, which is the last one, is
+ * never included. An unknown name is reported as an error.
+ */
 export function hostsNamed(
   name: string,
   centres: readonly string[],
@@ -13,9 +16,10 @@ export function hostsNamed(
   place: Place,
   problems: Problems,
 ): number[] {
-  const own = hosts.slice(0, -1);
-  if (centres.includes(name)) return own.flatMap(({ centre }, host) => (centre === name ? [host] : []));
-  const members = own.slice(0, memberCount).map((host) => host.name);
+  const candidates = hosts.slice(0, -1);
+  if (centres.includes(name))
+    return candidates.flatMap(({ centre }, host) => (centre === name ? [host] : []));
+  const members = candidates.slice(0, memberCount).map((host) => host.name);
   const member = members.indexOf(name);
   if (member >= 0) return [member];
   addUnknown(

@@ -24,7 +24,7 @@ import {
   ETCD_STUDY_DEFAULTS as STUDY,
 } from "./defaults.js";
 
-/** Two ends of a link: centres or members. */
+/** The two ends of a link, which are centres or members. */
 const ends = {
   between: z.tuple([name, name]).describe("Two centres or members; both directions."),
   link: z
@@ -32,7 +32,7 @@ const ends = {
     .describe("One direction between two centres or members."),
 };
 
-const line = {
+const linkQuality = {
   oneWay: optional(distribution, "One-way delay of a packet.", NETWORK.oneWay),
   jitter: optional(
     duration,
@@ -56,7 +56,7 @@ const link = withExactlyOneOf(
 const network = z.strictObject({
   centres: z.array(name).min(1).describe("Data centres, each with a name of its own."),
   withinCentre: optional(distribution, "One-way delay inside a centre.", NETWORK.withinCentre),
-  betweenCentres: optional(z.strictObject(line), "Between two centres where no link says otherwise."),
+  betweenCentres: optional(z.strictObject(linkQuality), "Between two centres where no link says otherwise."),
   links: optional(z.array(link), "Links between centres, or between single members; later ones win.", []),
 });
 
@@ -153,7 +153,7 @@ const scope = exactlyOne({
   link: ends.link.optional(),
 });
 
-/** The stored names, which appear in results. A file writes the first failures as `crash`, `power` and `slow` (spellings.ts). */
+/** The stored names, which appear in results. Files call `kill` `crash`, for example (see spellings.ts). */
 export const EVENT_KINDS = [
   "kill",
   "powerOff",
@@ -342,19 +342,19 @@ export const etcdStudySchema = z
   .describe("A study of etcd.");
 
 /** `slow` has two stored names, and the scope decides between them: `degrade` for a link and `slowDisk` for members. */
-export function withStoredKinds(variant: EtcdVariantWritten): EtcdVariantWritten {
-  const events = variant.events?.map((written): EtcdEventWritten => {
-    if (written.kind !== "degrade" && written.kind !== "slowDisk") return written;
-    const isLink = written.scope.between !== undefined || written.scope.link !== undefined;
-    return { ...written, kind: isLink ? "degrade" : "slowDisk" };
+export function withStoredKinds(variant: EtcdVariantInput): EtcdVariantInput {
+  const events = variant.events?.map((input): EtcdEventInput => {
+    if (input.kind !== "degrade" && input.kind !== "slowDisk") return input;
+    const isLink = input.scope.between !== undefined || input.scope.link !== undefined;
+    return { ...input, kind: isLink ? "degrade" : "slowDisk" };
   });
   return events === undefined ? variant : { ...variant, events };
 }
 
-export type EtcdStudyWritten = z.infer<typeof etcdStudySchema>;
-export type EtcdVariantWritten = z.infer<typeof etcdVariantSchema>;
-export type EtcdClientWritten = z.infer<typeof client>;
-export type EtcdEventWritten = z.infer<typeof event>;
-export type EtcdScopeWritten = z.infer<typeof scope>;
-export type EtcdMemberWritten = z.infer<typeof member>;
-export type EtcdAxisWritten = z.infer<typeof axis>;
+export type EtcdStudyInput = z.infer<typeof etcdStudySchema>;
+export type EtcdVariantInput = z.infer<typeof etcdVariantSchema>;
+export type EtcdClientInput = z.infer<typeof client>;
+export type EtcdEventInput = z.infer<typeof event>;
+export type EtcdScopeInput = z.infer<typeof scope>;
+export type EtcdMemberInput = z.infer<typeof member>;
+export type EtcdAxisInput = z.infer<typeof axis>;

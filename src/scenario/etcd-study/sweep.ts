@@ -4,15 +4,11 @@ import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { parsePath } from "../settings.js";
 import { addProblem, findField, type Place } from "../shape.js";
 import { type Axis, checkDistinct, listAxis } from "../variants.js";
-import { type EtcdAxisWritten, etcdVariantSchema } from "./schema.js";
+import { type EtcdAxisInput, etcdVariantSchema } from "./schema.js";
 
-/** `place` is the root of the document. Validation errors are added to `problems`. */
-export function translateSweep(
-  written: readonly EtcdAxisWritten[],
-  place: Place,
-  problems: Problems,
-): Axis[] {
-  return written.map((axis, index) => {
+/** `place` points to the root of the document. Validation errors are added to `problems`. */
+export function translateSweep(input: readonly EtcdAxisInput[], place: Place, problems: Problems): Axis[] {
+  return input.map((axis, index) => {
     const at = ["spec", "sweep", index];
     if (axis.path !== undefined) {
       const path = fieldPath(axis.path, [...at, "path"], place, problems);

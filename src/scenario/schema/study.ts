@@ -7,7 +7,10 @@ import { varyFields } from "./vary.js";
 
 export const STUDY_FILE_DEFAULTS = {
   replications: 20,
-  /** Law, Simulation Modeling and Analysis, ch. 9.4.1: with fewer runs, an interval is too often narrow by chance. */
+  /**
+   * With fewer runs, a confidence interval is too often narrow by chance (Law, Simulation Modeling and
+   * Analysis, section 9.4.1).
+   */
   replicationsMin: 10,
   replicationsMax: 200,
 } as const;
@@ -93,4 +96,4 @@ export const studySchema = z
   })
   .describe("A Seatrial study.");
 
-export type StudyWritten = z.infer<typeof studySchema>;
+export type StudyInput = z.infer<typeof studySchema>;
