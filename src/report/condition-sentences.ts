@@ -1,47 +1,53 @@
-/** What was not as it should be, as sentences: each with its cause, and in how many runs. */
+/**
+ * Turns the condition rows of a policy's runs into sentences, each with its cause and the number of runs in
+ * which it occurred.
+ */
 
 import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
-import type { StudyResult } from "./result.js";
-import { countText, listText, nameText, rangeText, sentence, subjectText } from "./words.js";
+import type { ReportInput } from "./report-input.js";
+import { capitalised, countText, listText, nameText, rangeText, subjectText } from "./words.js";
 
-/** One kind of thing with one cause, over the runs of a policy. */
-interface Found {
+/** The rows with the same condition and cause, across the runs of a policy. A group becomes one sentence. */
+interface ConditionGroup {
   readonly row: ConditionRow;
-  /** In each run that had it. */
+  /** The `amount` of each row in the group. */
   readonly amounts: readonly number[];
-  /** How long it lasted in each, where it ended. */
+  /** The duration of each row that ended before its run did. */
   readonly lengthsUs: readonly number[];
-  /** The things that it happened to, where they are told together. */
+  /**
+   * The distinct subjects of the rows. There are several only for the conditions in {@link
+   * MERGED_ACROSS_SUBJECTS}.
+   */
   readonly subjects: readonly string[];
   readonly runs: number;
 }
 
-/** Sentences for a policy's runs, the gravest first. */
-export function conditionSentences(result: Pick<StudyResult, "runs">, policy: string): string[] {
+/** Returns the sentences for a policy's runs, the most severe first. */
+export function conditionSentences(result: Pick<ReportInput, "runs">, policy: string): string[] {
   const runs = result.runs.filter((run) => run.policy === policy);
-  const found = new Map<
+  const groups = new Map<
     string,
     { row: ConditionRow; amounts: number[]; lengthsUs: number[]; subjects: Set<string>; runs: Set<number> }
   >();
   for (const run of runs) {
     for (const row of run.conditions ?? []) {
       const key = keyOf(row, run.conditions ?? []);
-      let known = found.get(key);
-      if (known === undefined) {
-        known = { row, amounts: [], lengthsUs: [], subjects: new Set(), runs: new Set() };
-        found.set(key, known);
+      let group = groups.get(key);
+      if (group === undefined) {
+        group = { row, amounts: [], lengthsUs: [], subjects: new Set(), runs: new Set() };
+        groups.set(key, group);
       }
-      known.amounts.push(row.amount);
-      if (row.untilUs !== null) known.lengthsUs.push(row.untilUs - row.fromUs);
-      known.subjects.add(row.of);
-      known.runs.add(run.replication);
+      group.amounts.push(row.amount);
+      if (row.untilUs !== null) group.lengthsUs.push(row.untilUs - row.fromUs);
+      group.subjects.add(row.of);
+      group.runs.add(run.replication);
     }
   }
-  const all = [...found.values()].map(
-    (one): Found => ({ ...one, subjects: [...one.subjects], runs: one.runs.size }),
+  const all = [...groups.values()].map(
+    (one): ConditionGroup => ({ ...one, subjects: [...one.subjects], runs: one.runs.size }),
   );
   const isDrainStuck = all.some(({ row }) => row.condition === "drain" && row.untilUs === null);
   const hasNoLeader = all.some(({ row }) => row.of === "etcd" && row.untilUs === null);
@@ -49,38 +55,43 @@ export function conditionSentences(result: Pick<StudyResult, "runs">, policy: st
     .map((one) => ({ one, rank: rankOf(one.row) }))
     .sort((a, b) => a.rank - b.rank)
     .flatMap(({ one }) => {
-      // What follows from a control plane that stands still is said with it.
+      // The sentence about etcd's lost leader already covers the consequences of a halted control plane.
       if (hasNoLeader && one.row.cause === "noControllers") return [];
-      // One that never ended says more than others that would not have.
+      // If one drain never finished, the drains that had nothing to evict add no information.
       if (isDrainStuck && wasEmptyDrain(one)) return [];
       const text = textOf(one);
       const often = one.runs < runs.length ? ` (in ${one.runs} of ${runs.length} runs)` : "";
-      return text === "" ? [] : [`${sentence(text)}${often}.`];
+      return text === "" ? [] : [`${capitalised(text)}${often}.`];
     });
 }
 
-/** Where the things that it happened to stand in one sentence. */
-const TOLD_TOGETHER: ReadonlySet<ConditionRow["condition"]> = new Set(["notStarted", "drain", "shutOut"]);
+/** Conditions for which one sentence lists all subjects. */
+const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
+  "notStarted",
+  "drain",
+  "shutOut",
+]);
 
-/** What the rows of one sentence have in common. */
-function keyOf(row: ConditionRow, ofRun: readonly ConditionRow[]): string {
+/** Returns a key that is equal for the rows that belong in one sentence. */
+function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   const { condition, cause, of, fromUs, untilUs } = row;
-  const parts: unknown[] = [condition, cause, TOLD_TOGETHER.has(condition) ? "" : of];
-  // Who waits for a Service finds it in a way of its own.
+  const parts: unknown[] = [condition, cause, MERGED_ACROSS_SUBJECTS.has(condition) ? "" : of];
+  // Each caller of a late Service discovers it in its own way, so each gets its own sentence.
   if (condition === "notStarted" && row.detail !== "") parts.push(of);
   if (condition === "rollOut") parts.push(fromUs);
   if (condition === "upgrade") parts.push(untilUs === null);
   if (condition === "notReplaced") parts.push(untilUs === null);
   if (condition === "drain") {
     if (untilUs === null) return [...parts, "never"].join("\n");
-    // People begin at another moment, and perhaps with another node, in each run: the first of a run is the first of all.
-    const begun = new Set(ofRun.filter((one) => one.condition === "drain").map((one) => one.fromUs));
-    parts.push(untilUs === null, [...begun].sort((a, b) => a - b).indexOf(fromUs));
+    // An operator starts a drain at a different time in each run, and possibly on a different node. Drains
+    // are therefore matched across runs by their order.
+    const started = new Set(rowsOfRun.filter((one) => one.condition === "drain").map((one) => one.fromUs));
+    parts.push(untilUs === null, [...started].sort((a, b) => a - b).indexOf(fromUs));
   }
   return parts.join("\n");
 }
 
-const RANKS: readonly ConditionRow["condition"][] = [
+const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "unanswered",
   "noNames",
   "dataLost",
@@ -111,11 +122,11 @@ const RANKS: readonly ConditionRow["condition"][] = [
 ];
 
 function rankOf({ condition, detail }: ConditionRow): number {
-  // Waiting for a Service is an outage, and no cold start.
-  return RANKS.indexOf(condition === "notStarted" && detail !== "" ? "unanswered" : condition);
+  // Waiting for a Service is ranked as an outage and not as a cold start.
+  return SEVERITY_ORDER.indexOf(condition === "notStarted" && detail !== "" ? "unanswered" : condition);
 }
 
-function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
+function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): string {
   const { of, fromUs, untilUs, detail, facts = {} } = row;
   const isOne = Math.max(...amounts) === 1;
   const from = at(fromUs);
@@ -126,9 +137,9 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       const often = Math.max(...amounts);
       if (often > 1) {
         const end = untilUs === null ? "the end of the run" : at(untilUs);
-        return `${of} lost its leader repeatedly between ${from} and ${end} (up to ${often} times, each for longer than an election takes): ${whyLeaderless(row.cause, detail)}; each time, ${what}`;
+        return `${of} lost its leader repeatedly between ${from} and ${end} (up to ${often} times, each for longer than an election takes): ${noLeaderCause(row.cause, detail)}; each time, ${what}`;
       }
-      return `${of} had no leader ${when}: ${whyLeaderless(row.cause, detail)}; ${what}`;
+      return `${of} had no leader ${when}: ${noLeaderCause(row.cause, detail)}; ${what}`;
     }
     case "notRecovered":
       return `etcd could not be recovered at ${from}: ${detail}`;
@@ -136,17 +147,17 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       const when = untilUs === null ? `from ${from} onwards` : `between ${from} and ${at(untilUs)}`;
       const { failures = [], evictedPods = 0 } = facts;
       const during = failures.join(", ");
-      const meant =
+      const consequence =
         row.cause === "allUnheard"
           ? "; with no Ready node, no pod is evicted and every Service loses its endpoints, except on proxies that miss the update"
           : row.cause === "shortGrace"
             ? ", which is shorter than two heartbeat intervals, so one late heartbeat is enough"
             : "";
-      const then = evictedPods === 0 ? "" : `; ${countText(evictedPods, "pod")} evicted`;
+      const suffix = evictedPods === 0 ? "" : `; ${countText(evictedPods, "pod")} evicted`;
       if (row.cause === "clock") {
-        return `${rangeText(amounts, "node")} ${isOne ? "was" : "were"} repeatedly marked NotReady ${when}: ${isOne ? "its clock" : "their clocks"} had been set back, so ${isOne ? "its" : "their"} Lease renewals looked stale until the clock caught up${then}`;
+        return `${rangeText(amounts, "node")} ${isOne ? "was" : "were"} repeatedly marked NotReady ${when}: ${isOne ? "its clock" : "their clocks"} had been set back, so ${isOne ? "its" : "their"} Lease renewals looked stale until the clock caught up${suffix}`;
       }
-      return `${rangeText(amounts, "healthy node")} ${isOne ? "was" : "were"} marked NotReady ${when}${during === "" ? "" : ` (during ${during})`}: the control plane received no heartbeat from ${isOne ? "its kubelet" : "their kubelets"} within node-monitor-grace-period${meant}${then}`;
+      return `${rangeText(amounts, "healthy node")} ${isOne ? "was" : "were"} marked NotReady ${when}${during === "" ? "" : ` (during ${during})`}: the control plane received no heartbeat from ${isOne ? "its kubelet" : "their kubelets"} within node-monitor-grace-period${consequence}${suffix}`;
     }
     case "unanswered":
       return `${fromUs === 0 ? "over the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(amounts))} of the requests to ${nameText(of)} failed`;
@@ -154,16 +165,16 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       if (untilUs !== null) {
         return `${subjectText(of)} waited ${durationText(mean(lengthsUs))} for its node ${detail}: no replacement is created until the old pod terminates on that node or is removed by an operator`;
       }
-      return notReplaced(row, amounts);
+      return notReplacedText(row, amounts);
     case "notComplete":
       return `${subjectText(of)} replaced its lost pods and finished its work by ${from}, but is not marked Complete until its old pod on ${detail} terminates`;
     case "shutOut": {
       const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
       const names = subjects.map(nameText);
-      // In each run one, and not the same in all.
-      const isEach = amounts.length === runs;
-      const who = `${isEach ? "node" : "nodes"} ${isEach ? names.slice(0, 3).join(" or ") : listText(names)}`;
-      return `${who} restarted and ran no pods ${when}: ${isEach ? "its kubelet" : "their kubelets"} found no API server with a valid certificate`;
+      // True if each run had one such node, though not necessarily the same one.
+      const isOnePerRun = amounts.length === runs;
+      const subject = `${isOnePerRun ? "node" : "nodes"} ${isOnePerRun ? names.slice(0, 3).join(" or ") : listText(names)}`;
+      return `${subject} restarted and ran no pods ${when}: ${isOnePerRun ? "its kubelet" : "their kubelets"} found no API server with a valid certificate`;
     }
     case "missedRuns": {
       const why =
@@ -176,13 +187,13 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
     }
     case "preempted": {
       const { preemptors = [] } = facts;
-      const whose = preemptors.length === 0 ? "" : ` of ${listText(preemptors.map(subjectText))}`;
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} preempted by higher-priority pods${whose}, starting at ${from}`;
+      const owner = preemptors.length === 0 ? "" : ` of ${listText(preemptors.map(subjectText))}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} preempted by higher-priority pods${owner}, starting at ${from}`;
     }
     case "dataLost":
-      return dataLost(row, amounts);
+      return dataLostText(row, amounts);
     case "unscheduled": {
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} still Pending at the end: ${schedulerWords(facts.filterMessage ?? detail)}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}`;
     }
     case "volume": {
       const { claim = "", nodes = "" } = facts;
@@ -221,18 +232,18 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       const names = subjects.map(nameText);
       const node = amounts.length === runs ? names.slice(0, 3).join(" or ") : listText(names);
       const isMixed = untilUs === null && subjects.length > 1;
-      const begun = `the drain of ${node}${isMixed ? "" : `, started at ${from},`}`;
+      const started = `the drain of ${node}${isMixed ? "" : `, started at ${from},`}`;
       const tookUs = untilUs === null ? Number.POSITIVE_INFINITY : mean(lengthsUs);
       if (wasEmptyDrain({ row, lengthsUs })) {
         const elsewhere =
           row.cause === null
             ? ""
             : `; draining the node of ${detail} would never finish, because its PodDisruptionBudget allows no disruption`;
-        return `${begun} found no pod to evict${elsewhere}`;
+        return `${started} found no pod to evict${elsewhere}`;
       }
       const end = untilUs === null ? "never finished" : `finished after ${durationText(tookUs)}`;
       const why = row.cause === null ? "" : `: the PodDisruptionBudget of ${detail} allowed no disruption`;
-      return `${begun} ${end}${why}`;
+      return `${started} ${end}${why}`;
     }
     case "noAccess": {
       const when =
@@ -265,13 +276,13 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
       }
       const progress = `${row.amount} of ${facts.total}`;
       const lost = `the pod on the lost node ${facts.nodes} uses up maxUnavailable`;
-      const open =
+      const unfinished =
         row.cause === "paused"
           ? "the Deployment is paused"
           : row.cause === "undone"
             ? "it was rolled back"
             : "it was still in progress when the run ended";
-      const why = row.cause === "lostPods" ? lost : open;
+      const why = row.cause === "lostPods" ? lost : unfinished;
       return `the rollout of ${subjectText(of)}, started at ${from}, updated ${progress} pods: ${why}`;
     }
     case "rollOutFailed": {
@@ -286,21 +297,21 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: Found): string {
     case "notStarted":
       if (facts.awaitedService !== undefined) {
         const { name, createdUs, isFoundByEnvironment } = facts.awaitedService;
-        const read = isFoundByEnvironment
+        const environmentNote = isFoundByEnvironment
           ? "; its address is set in a container's environment variables only when the container starts"
           : "";
-        return `requests to ${nameText(of)} failed until ${at(fromUs + mean(lengthsUs))}: they need ${name}, a Service that was created at ${at(createdUs)}${read}`;
+        return `requests to ${nameText(of)} failed until ${at(fromUs + mean(lengthsUs))}: they need ${name}, a Service that was created at ${at(createdUs)}${environmentNote}`;
       }
       return `the run started with an empty cluster, so requests to ${listText(subjects.map(nameText))} failed for the first ${durationText((untilUs ?? fromUs) - fromUs)} and are included in the results (${fromUs === 0 ? "" : "a longer "}--warm-up excludes this period)`;
   }
 }
 
-/** It had no pod to evict. */
-function wasEmptyDrain({ row, lengthsUs }: Pick<Found, "row" | "lengthsUs">): boolean {
+/** Whether the row is a drain that had no pod to evict. */
+function wasEmptyDrain({ row, lengthsUs }: Pick<ConditionGroup, "row" | "lengthsUs">): boolean {
   return row.condition === "drain" && row.untilUs !== null && mean(lengthsUs) < SECOND;
 }
 
-function whyLeaderless(cause: CauseName | null, detail: string): string {
+function noLeaderCause(cause: CauseName | null, detail: string): string {
   if (cause === "quorumLost") return `${detail}, so it had no quorum`;
   if (cause === "slowDisk") return `the disks of its members were too slow (${detail})`;
   if (cause === "expired" && detail === "") return "the client certificates of its instances had expired";
@@ -312,7 +323,7 @@ function whyLeaderless(cause: CauseName | null, detail: string): string {
   return `no majority of its members could reach each other (${detail})`;
 }
 
-function notReplaced({ of, cause, detail }: ConditionRow, amounts: readonly number[]): string {
+function notReplacedText({ of, cause, detail }: ConditionRow, amounts: readonly number[]): string {
   const pods = rangeText(amounts, "pod");
   const isOne = Math.max(...amounts) === 1;
   const stay = isOne ? "stays" : "stay";
@@ -333,7 +344,7 @@ function notReplaced({ of, cause, detail }: ConditionRow, amounts: readonly numb
   }
 }
 
-function dataLost(
+function dataLostText(
   { of, cause, untilUs, fromUs, detail, facts }: ConditionRow,
   amounts: readonly number[],
 ): string {
@@ -344,26 +355,26 @@ function dataLost(
     if (Math.max(...amounts) === 0) return `etcd was recovered at ${when} without data loss`;
     return `etcd was restored to an earlier state at ${when}: ${writes} from the last ${durationText(facts?.durationUs ?? 0)} ${lost === 1 ? "was" : "were"} lost, and every change since that state was reverted`;
   }
-  const whose = of === "etcd" ? "etcd" : subjectText(of);
+  const owner = of === "etcd" ? "etcd" : subjectText(of);
   if (cause === "noCopy") {
-    const then =
+    const suffix =
       untilUs === null
         ? "the data can only be restored from a backup"
         : `it was available again at ${at(untilUs)}`;
-    return `no copy of the data of ${whose} was left at ${when}: ${then}`;
+    return `no copy of the data of ${owner} was left at ${when}: ${suffix}`;
   }
-  const who = of === "etcd" ? "the remaining members" : `the copy in ${detail}`;
-  if (untilUs !== null) return `a failover of ${whose} to ${who} at ${when} would have lost ${writes}`;
-  return `a failover of ${whose} to ${who} loses ${writes} from before ${when}`;
+  const subject = of === "etcd" ? "the remaining members" : `the copy in ${detail}`;
+  if (untilUs !== null) return `a failover of ${owner} to ${subject} at ${when} would have lost ${writes}`;
+  return `a failover of ${owner} to ${subject} loses ${writes} from before ${when}`;
 }
 
-/** The scheduler's message as the end of a sentence, which gets its own full stop. */
-function schedulerWords(message: string): string {
+/** Strips the full stop from the scheduler's message, because the enclosing sentence adds its own. */
+function schedulerMessage(message: string): string {
   if (message === "") return "no scheduling attempt was made";
   return message.endsWith(".") ? message.slice(0, -1) : message;
 }
 
-/** A moment of the run, to the second. */
+/** Formats a simulated time, rounded to the second. */
 export function at(us: number): string {
   return durationText(Math.round(us / SECOND) * SECOND);
 }

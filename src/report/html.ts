@@ -1,6 +1,6 @@
 /**
- * A result as one HTML page that needs nothing else: the answer, figures and reasons are plain text in it; pictures are
- * drawn from data in the page by the script that comes with it. Texts from users' files stay text.
+ * Renders a result as one self-contained HTML page. The summary and the tables are plain HTML, and an
+ * embedded script draws the charts from embedded data. All text from the user's files is escaped.
  */
 
 import { scenarioMetric } from "../base/metrics/metric-table.js";
@@ -8,35 +8,36 @@ import { boundText, valueText } from "../base/metrics/metric-text.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/recovery-breakdown.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
-import { answerOf } from "./answer.js";
 import type { PageData } from "./page-data.js";
-import type { StudyResult } from "./result.js";
+import type { ReportInput } from "./report-input.js";
 import { hasTraffic } from "./shown-metrics.js";
 import { STYLE } from "./style.js";
+import { summaryOf } from "./summary.js";
 import { subjectText } from "./words.js";
 
 export interface PageParts {
-  readonly result: StudyResult;
+  readonly result: ReportInput;
   readonly data: PageData;
   /** Warnings and what is not modelled of these files, and other warnings. */
   readonly warnings: readonly string[];
-  /** Of Seatrial. */
+  /** The version of Seatrial. */
   readonly version: string;
-  /** The drawing script, bundled with its libraries. */
+  /** The chart script, bundled with its libraries. */
   readonly script: string;
 }
 
-/** The page in pieces. */
+/** Yields the page in chunks, so that it can be written without building one large string. */
 export function* pageChunks({ result, data, warnings, version, script }: PageParts): Iterable<string> {
   const { name, question, policies, replications, seed, warmUpUs, horizonUs } = result;
-  const { main, conditions, policies: compared, objectives, hasMissedObjective } = answerOf(result);
-  // No request to anywhere, whatever a text in the page says.
-  const rules = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:";
+  const { main, conditions, policies: compared, objectives, hasMissedObjective } = summaryOf(result);
+  // The Content-Security-Policy blocks all network requests, whatever text the page contains.
+  const securityPolicy =
+    "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:";
   yield `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${rules}">
+<meta http-equiv="Content-Security-Policy" content="${securityPolicy}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <title>${escaped(name)} · Seatrial</title>
@@ -52,9 +53,9 @@ export function* pageChunks({ result, data, warnings, version, script }: PagePar
 ${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(objectives, hasMissedObjective)}</section>
 `;
   if (data.series.length > 0)
-    yield picture(
+    yield chartSection(
       "series",
-      data.series.every(({ isShare }) => isShare) && hasTraffic(result.summary)
+      data.series.every(({ isFraction }) => isFraction) && hasTraffic(result.summary)
         ? `${scenarioMetric("availability").label} over time`
         : "Metrics over time",
       `Mean of the replications, by policy. Grey bands mark each failure until its repair.${
@@ -63,8 +64,8 @@ ${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(obj
           : ` The Services with the lowest success rates are shown; ${data.furtherServices} more are in timeseries.csv.`
       }`,
     );
-  if (data.ledgers.length > 0) {
-    yield picture(
+  if (data.breakdowns.length > 0) {
+    yield chartSection(
       "ledgers",
       "Recovery time by stage",
       "Each stage starts when the previous one ends. Times are means over the replications in which the workload was affected and then recovered.",
@@ -72,13 +73,13 @@ ${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(obj
     );
   }
   if (data.placement !== null)
-    yield picture(
+    yield chartSection(
       "placement",
       "Pod placement",
       `One run with policy ${escaped(policies[0] ?? "")}. Use the slider to move through time.`,
     );
   if (data.comparison.length > 0)
-    yield picture(
+    yield chartSection(
       "comparison",
       "Policy comparison",
       "Dots are means, and lines are their 95 % confidence intervals.",
@@ -99,7 +100,7 @@ ${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(obj
   yield "</script>\n</body>\n</html>\n";
 }
 
-/** A text between tags or in an attribute. */
+/** Escapes text for use in element content or in a double-quoted attribute. */
 export function escaped(text: string): string {
   return text
     .replaceAll("&", "&amp;")
@@ -121,23 +122,25 @@ function objectiveList(texts: readonly string[], missed: boolean): string {
   return texts.map((text) => `<p class="${missed ? "missed" : "met"}">${escaped(text)}</p>\n`).join("");
 }
 
-/** A place for a drawing, with what it says as text for those who don't see it. */
-function picture(id: string, title: string, note: string, text = ""): string {
+/**
+ * A section with a placeholder for a chart. `text` gives the same data to readers who cannot see the chart.
+ */
+function chartSection(id: string, title: string, note: string, text = ""): string {
   return `<section><h2>${title}</h2>\n<p class="note">${note}</p>\n<div class="picture" id="${id}"></div>\n${text}</section>\n`;
 }
 
-function stageList({ ledgers, policies }: PageData): string {
-  const meanings: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+function stageList({ breakdowns, policies }: PageData): string {
+  const stageTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     users: USER_STAGES,
     capacity: CAPACITY_STAGES,
   };
-  const rows = ledgers
+  const rows = breakdowns
     .filter(({ policy }) => policy === policies[0])
     .flatMap(({ ledger, workload, stages }) =>
       stages.map(({ stage, seconds }) => [
         ledger === "users" ? "success rate" : "full capacity",
         workload,
-        `until ${meanings[ledger]?.[stage] ?? stage}`,
+        `until ${stageTexts[ledger]?.[stage] ?? stage}`,
         { value: durationText(seconds * SECOND) },
       ]),
     );
@@ -147,12 +150,12 @@ function stageList({ ledgers, policies }: PageData): string {
 function comparisonTable({ comparison, policies }: PageData): string {
   const rows = comparison.map(({ title, unit, figures }) => [
     title,
-    ...figures.map((figure) => ({ value: figure === null ? "–" : valueText(figure.mean, unit) })),
+    ...figures.map((estimate) => ({ value: estimate === null ? "–" : valueText(estimate.mean, unit) })),
   ]);
   return details("Show as a table", table(["", ...policies], rows));
 }
 
-function pendingTable({ runs, policies }: StudyResult): string {
+function pendingTable({ runs, policies }: ReportInput): string {
   const rows = policies.flatMap((policy) => {
     const first = runs.find((run) => run.policy === policy);
     return (first?.conditions ?? [])
@@ -163,7 +166,7 @@ function pendingTable({ runs, policies }: StudyResult): string {
   return `<section><h2>Pending pods at the end of the run</h2>\n<p class="note">From the first replication of each policy.</p>\n${table(["policy", "workload", "pods", "scheduler message"], rows)}</section>\n`;
 }
 
-function objectiveTable({ objectives, policies }: StudyResult): string {
+function objectiveTable({ objectives, policies }: ReportInput): string {
   if (objectives.length === 0) return "";
   const rows = objectives.map(({ policy, of, met, judged, value, unit, objective }) => {
     return [

@@ -1,4 +1,4 @@
-/** Describes the failures of a study in one sentence, from the failure rows of its runs. */
+/** Describes the failures of a scenario in one sentence, from the failure rows of its runs. */
 
 import type { FailureSubject } from "../base/failures/failure-kind.js";
 import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
@@ -7,7 +7,7 @@ import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import type { Micros } from "../base/units/time.js";
 import { at } from "./condition-sentences.js";
-import type { StudyResult } from "./result.js";
+import type { ReportInput } from "./report-input.js";
 import { listText, subjectText } from "./words.js";
 
 /** One failure, as it occurred in the first run that had it. */
@@ -27,7 +27,7 @@ export interface Incident {
 const DESCRIBED_MAX = 2;
 
 /** Returns each failure once, in order of time. */
-export function incidentsOf({ runs }: Pick<StudyResult, "runs">): Incident[] {
+export function incidentsOf({ runs }: Pick<ReportInput, "runs">): Incident[] {
   const incidents = new Map<string, Incident>();
   for (const run of runs) {
     for (const { failure, kind, scope, atUs, endedUs, repairDueUs } of [

@@ -1,22 +1,25 @@
-/** The comparison of layouts as one HTML page: the table, and behind each cell its answer and its waterfalls. */
+/**
+ * Renders a comparison of layouts as one HTML page: a table whose entries link to the summary and the
+ * recovery breakdown of each layout and failure.
+ */
 
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/recovery-breakdown.js";
 import { termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
-import { answerOf } from "./answer.js";
 import { escaped } from "./html.js";
 import {
-  cellText,
   failuresOf,
   LATENCY_HEADER,
   type LayoutsView,
   latencyText,
+  outcomeText,
   waterfallsOf,
 } from "./layouts.js";
-import type { MeanLedger } from "./ledger-means.js";
+import type { MeanBreakdown } from "./mean-breakdowns.js";
 import { STYLE } from "./style.js";
+import { summaryOf } from "./summary.js";
 
-const MEANINGS: Readonly<Record<string, string>> = { ...USER_STAGES, ...CAPACITY_STAGES };
+const STAGE_TEXTS: Readonly<Record<string, string>> = { ...USER_STAGES, ...CAPACITY_STAGES };
 
 const OWN_STYLE = `
 .bar { display: flex; height: 1.4rem; margin: .3rem 0; }
@@ -25,8 +28,17 @@ td a { text-decoration: none; }
 td.never a { font-weight: 700; }
 `;
 
-/** Colours of a bar's stages, in turn; each stage also stands in words below it. */
-const SHADES = ["#4e79a7", "#f28e2b", "#76b7b2", "#e15759", "#59a14f", "#edc948", "#b07aa1", "#9c755f"];
+/** The colours of the stages in a bar, used in rotation. The list below the bar names each stage. */
+const STAGE_COLOURS = [
+  "#4e79a7",
+  "#f28e2b",
+  "#76b7b2",
+  "#e15759",
+  "#59a14f",
+  "#edc948",
+  "#b07aa1",
+  "#9c755f",
+];
 
 export function* layoutsPage(view: LayoutsView, version: string): Iterable<string> {
   const failures = failuresOf(view);
@@ -50,9 +62,9 @@ export function* layoutsPage(view: LayoutsView, version: string): Iterable<strin
 `;
   for (const { name, latencies, cells } of view.layouts) {
     const texts = failures.map((failure) => {
-      const cell = cells.find((one) => one.failure === failure);
-      if (cell === undefined) return "<td>–</td>";
-      const { text, survives } = cellText(cell.result);
+      const outcome = cells.find((one) => one.failure === failure);
+      if (outcome === undefined) return "<td>–</td>";
+      const { text, survives } = outcomeText(outcome.result);
       return `<td class="${survives ? "survives" : "never"}"><a href="#${anchor(name, failure)}">${escaped(text)}</a></td>`;
     });
     yield `<tr><th>${escaped(name)}</th><td>${latencyText(latencies)}</td>${texts.join("")}</tr>\n`;
@@ -61,7 +73,7 @@ export function* layoutsPage(view: LayoutsView, version: string): Iterable<strin
   for (const { name, question, cells } of view.layouts) {
     yield `<section><h2>${escaped(name)}</h2>\n<p class="note">${escaped(question)}</p>\n`;
     for (const { failure, result } of cells) {
-      const { main, conditions } = answerOf(result);
+      const { main, conditions } = summaryOf(result);
       yield `<h3 id="${anchor(name, failure)}">${escaped(failure)}</h3>\n${[...main, ...conditions].map((text) => `<p>${escaped(text)}</p>\n`).join("")}`;
       for (const { title, ledger } of waterfallsOf(result)) yield waterfall(title, ledger);
     }
@@ -78,15 +90,15 @@ function anchor(layout: string, failure: string): string {
   return escaped(`${layout}--${failure}`.replace(/[^A-Za-z0-9.-]+/g, "-"));
 }
 
-function waterfall(title: string, { totalUs, stages }: MeanLedger): string {
+function waterfall(title: string, { totalUs, stages }: MeanBreakdown): string {
   const parts = stages.map(({ stage, us }, index) => ({
-    text: `${durationText(us)} until ${MEANINGS[stage] ?? stage}`,
+    text: `${durationText(us)} until ${STAGE_TEXTS[stage] ?? stage}`,
     share: (100 * us) / totalUs,
-    colour: SHADES[index % SHADES.length],
+    colour: STAGE_COLOURS[index % STAGE_COLOURS.length],
   }));
   const bars = parts.map(
-    ({ text, share, colour }) =>
-      `<span style="width:${share.toFixed(2)}%;background:${colour}" title="${escaped(text)}"></span>`,
+    ({ text, share: percent, colour }) =>
+      `<span style="width:${percent.toFixed(2)}%;background:${colour}" title="${escaped(text)}"></span>`,
   );
   const list = parts.map(
     ({ text, colour }) => `<li><span style="color:${colour}">■</span> ${escaped(text)}</li>`,

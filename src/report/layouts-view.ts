@@ -1,8 +1,8 @@
-/** What the report of a comparison of layouts is made from. */
+/** The input of the report that compares layouts. */
 import type { Micros } from "../base/units/time.js";
-import type { StudyResult } from "./result.js";
+import type { ReportInput } from "./report-input.js";
 
-export interface CommitLatencyFigure {
+export interface CommitLatency {
   readonly centre: string;
   readonly medianUs: Micros;
 }
@@ -10,8 +10,8 @@ export interface CommitLatencyFigure {
 export interface LayoutView {
   readonly name: string;
   readonly question: string;
-  readonly latencies: readonly CommitLatencyFigure[];
-  readonly cells: readonly { readonly failure: string; readonly result: StudyResult }[];
+  readonly latencies: readonly CommitLatency[];
+  readonly cells: readonly { readonly failure: string; readonly result: ReportInput }[];
 }
 
 export interface LayoutsView {

@@ -1,50 +1,53 @@
-/** Layouts × failures in words: one short text a cell, and what it is made of. */
+/** Describes the outcome of each layout under each failure, for the comparison table and its details. */
 
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
-import type { CommitLatencyFigure, LayoutsView, LayoutView } from "./layouts-view.js";
-import { type MeanLedger, meanLedgers } from "./ledger-means.js";
-import type { StudyResult, SummaryFigures } from "./result.js";
+import type { CommitLatency, LayoutsView, LayoutView } from "./layouts-view.js";
+import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
+import type { MetricSummary, ReportInput } from "./report-input.js";
 import { countText } from "./words.js";
 
-/** What became of the users and the data of a layout under one failure. */
-export interface CellText {
-  /** `48s`, `never`, `0s; 240 writes lost`. */
+/** The outcome for the users and the data of one layout under one failure. */
+export interface OutcomeText {
+  /** For example `48s`, `never` or `0s; db lost 240 writes`. */
   readonly text: string;
-  /** All users were served again without hands, and no data is gone. */
+  /** True if the success rate recovered without manual action and no data was lost. */
   readonly survives: boolean;
 }
 
 export const LATENCY_HEADER = "etcd write latency";
 
-export function cellText(result: StudyResult): CellText {
+export function outcomeText(result: ReportInput): OutcomeText {
   const [policy = ""] = result.policies;
-  const ledgers = meanLedgers(result, policy, "users");
-  const stuck = ledgers.some(({ censored }) => censored > 0);
-  const slowest = Math.max(0, ...ledgers.map(({ totalUs }) => totalUs));
+  const breakdowns = meanBreakdowns(result, policy, "users");
+  const isUnrecovered = breakdowns.some(({ censored }) => censored > 0);
+  const slowest = Math.max(0, ...breakdowns.map(({ totalUs }) => totalUs));
   const lost = dataTexts(result.summary);
-  const users = stuck ? "never" : durationText(slowest);
-  return { text: [users, ...lost].join("; "), survives: !stuck && lost.length === 0 };
+  const users = isUnrecovered ? "never" : durationText(slowest);
+  return { text: [users, ...lost].join("; "), survives: !isUnrecovered && lost.length === 0 };
 }
 
-/** Acknowledged writes that are lost for good, or would be if the copy took over; nothing is said of none. */
-function dataTexts(summary: readonly SummaryFigures[]): string[] {
+/**
+ * Describes the acknowledged writes that were lost, or that a failover to the copy would lose. Data without
+ * losses is omitted.
+ */
+function dataTexts(summary: readonly MetricSummary[]): string[] {
   return summary
     .filter(({ metric }) => metric === "writesLost")
     .flatMap(({ of, mean, censored }) => {
-      const whose = of === "etcd" ? "etcd" : (of.split("/").at(-1) ?? of);
-      if (censored > 0) return [`${whose} data lost`];
+      const owner = of === "etcd" ? "etcd" : (of.split("/").at(-1) ?? of);
+      if (censored > 0) return [`${owner} data lost`];
       const writes = Math.round(mean ?? 0);
-      return writes === 0 ? [] : [`${whose} lost ${countText(writes, "write")}`];
+      return writes === 0 ? [] : [`${owner} lost ${countText(writes, "write")}`];
     });
 }
 
-/** The names of all failures, in the order in which layouts have them. */
+/** Returns the distinct failure names, in the order in which the layouts list them. */
 export function failuresOf({ layouts }: LayoutsView): string[] {
   return [...new Set(layouts.flatMap(({ cells }) => cells.map(({ failure }) => failure)))];
 }
 
-/** Header and rows of the one table; a layout without such a thing to fail has a dash. */
+/** Returns the comparison table. A dash means that the layout does not define that failure. */
 export function layoutsTable(
   view: LayoutsView,
   latencyHeader = LATENCY_HEADER,
@@ -59,33 +62,38 @@ export function layoutsTable(
       name,
       latencyText(latencies),
       ...failures.map((failure) => {
-        const cell = cells.find((one) => one.failure === failure);
-        return cell === undefined ? "–" : cellText(cell.result).text;
+        const outcome = cells.find((one) => one.failure === failure);
+        return outcome === undefined ? "–" : outcomeText(outcome.result).text;
       }),
     ]),
   };
 }
 
-/** Medians of the nearest and the farthest centre with a member. */
-export function latencyText(latencies: readonly CommitLatencyFigure[]): string {
+/**
+ * The range of the median write latencies, from the nearest to the farthest centre that has an etcd member.
+ */
+export function latencyText(latencies: readonly CommitLatency[]): string {
   const all = latencies.map(({ medianUs }) => Number(medianUs.toPrecision(2)));
   if (all.length === 0) return "–";
-  const [least, most] = [durationText(Math.min(...all)), durationText(Math.max(...all))];
-  return least === most ? least : `${least} to ${most}`;
+  const [lowest, highest] = [durationText(Math.min(...all)), durationText(Math.max(...all))];
+  return lowest === highest ? lowest : `${lowest} to ${highest}`;
 }
 
 export interface Waterfall {
   readonly title: string;
   /** The released value of the `until` column in waterfalls.csv. */
   readonly csvName: string;
-  readonly ledger: MeanLedger;
+  readonly ledger: MeanBreakdown;
 }
 
-/** The waterfalls of a cell: users and replicas, of the workload that took longest. */
-export function waterfallsOf(result: StudyResult): Waterfall[] {
+/**
+ * Returns the recovery breakdowns of the success rate and of the replicas, each for the workload that took
+ * longest.
+ */
+export function waterfallsOf(result: ReportInput): Waterfall[] {
   const [policy = ""] = result.policies;
-  const slowestOf = (which: "users" | "capacity"): MeanLedger | undefined =>
-    meanLedgers(result, policy, which)
+  const slowestOf = (which: "users" | "capacity"): MeanBreakdown | undefined =>
+    meanBreakdowns(result, policy, which)
       .filter(({ runs, totalUs }) => runs > 0 && totalUs >= SECOND / 10)
       .sort((a, b) => b.totalUs - a.totalUs)[0];
   const [users, capacity] = [slowestOf("users"), slowestOf("capacity")];

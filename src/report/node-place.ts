@@ -1,6 +1,6 @@
 /** A node's position in the topology, as the report shows it. */
 
-/** A node and where it stands; a rack "" is none. */
+/** `rack` is "" if the node has no rack. */
 export interface NodePlace {
   readonly name: string;
   readonly site: string;

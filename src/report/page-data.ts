@@ -1,4 +1,4 @@
-/** What the report page draws from: plain data, sampled to what a screen can show. */
+/** The data behind the charts of the HTML report, downsampled to what a screen can show. */
 
 import { scenarioMetric } from "../base/metrics/metric-table.js";
 import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
@@ -6,18 +6,18 @@ import type { PodRow, SeriesTable } from "../base/metrics/replication.js";
 import { subjectOf } from "../base/metrics/subject.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { incidentsOf } from "./incidents.js";
-import { type LedgerName, meanLedgers } from "./ledger-means.js";
+import { type BreakdownKind, meanBreakdowns } from "./mean-breakdowns.js";
 import type { NodePlace } from "./node-place.js";
-import { type PlacementPicture, placementOf } from "./placement-picture.js";
-import type { StudyResult } from "./result.js";
+import { type PlacementChart, placementOf } from "./placement-chart.js";
+import type { ReportInput } from "./report-input.js";
 import { metricLine, shownMetrics } from "./shown-metrics.js";
 import { nameText, subjectText } from "./words.js";
 
-/** A run with the tables that pictures need. */
-export interface PicturedRun {
+/** A run with the tables that the charts need. */
+export interface ChartedRun {
   readonly policy: string;
   readonly series: SeriesTable;
-  /** Only those of the first policy's first run are drawn. */
+  /** Only the pods of the first policy's first run are drawn. */
   readonly pods?: readonly PodRow[];
 }
 
@@ -26,24 +26,24 @@ export interface PageData {
   readonly startSeconds: number;
   readonly endSeconds: number;
   readonly incidents: readonly { readonly name: string; readonly from: number; readonly to: number | null }[];
-  readonly series: readonly SeriesPicture[];
-  /** Services without a drawing: all of them were answered better. */
+  readonly series: readonly SeriesChart[];
+  /** The number of Services without a chart. None of them has a lower success rate than those shown. */
   readonly furtherServices: number;
-  readonly ledgers: readonly LedgerPicture[];
+  readonly breakdowns: readonly LedgerPicture[];
   readonly comparison: readonly ComparisonPicture[];
-  readonly placement: PlacementPicture | null;
+  readonly placement: PlacementChart | null;
 }
 
-/** One level over time, by policy: the mean of the replications. */
-export interface SeriesPicture {
+/** One metric over time. `values` holds the mean of the replications for each policy. */
+export interface SeriesChart {
   readonly title: string;
-  readonly isShare: boolean;
+  readonly isFraction: boolean;
   readonly stepSeconds: number;
   readonly values: readonly (readonly number[])[];
 }
 
 export interface LedgerPicture {
-  readonly ledger: LedgerName;
+  readonly ledger: BreakdownKind;
   readonly policy: string;
   readonly workload: string;
   readonly totalSeconds: number;
@@ -54,7 +54,7 @@ export interface LedgerPicture {
 export interface ComparisonPicture {
   readonly title: string;
   readonly unit: string;
-  /** In the order of the policies; null where one has no such figure. */
+  /** In the order of the policies. An entry is null if that policy has no value for the metric. */
   readonly figures: readonly ({
     readonly mean: number;
     readonly low: number;
@@ -62,11 +62,14 @@ export interface ComparisonPicture {
   } | null)[];
 }
 
-/** Points of a line that a wide screen can tell apart. */
+/** The most points of a line that a wide screen can resolve. */
 const POINTS_MAX = 400;
 const SERVICES_MAX = 6;
-/** What load and autoscalers add: the prefix of a column, what is said before its name, and of how many it is shown. */
-const LEVELS: readonly (readonly [prefix: string, title: string, most: number])[] = [
+/**
+ * The time series of the load model and the autoscalers: the column prefix, the chart title, and the maximum
+ * number of charts.
+ */
+const EXTRA_SERIES: readonly (readonly [prefix: string, title: string, most: number])[] = [
   ["responseTime/", "Response time in seconds", 3],
   ["capacity/", "Capacity in requests per second", 3],
   ["replicas/", "Replicas", 3],
@@ -75,8 +78,8 @@ const LEVELS: readonly (readonly [prefix: string, title: string, most: number])[
 const WORKLOADS_MAX = 5;
 
 export function pageDataOf(
-  result: StudyResult,
-  runs: readonly PicturedRun[],
+  result: ReportInput,
+  runs: readonly ChartedRun[],
   nodes: readonly NodePlace[],
 ): PageData {
   const { policies, warmUpUs, horizonUs } = result;
@@ -94,73 +97,76 @@ export function pageDataOf(
     })),
     series: seriesOf(result, runs, services.slice(0, SERVICES_MAX)),
     furtherServices: Math.max(0, services.length - SERVICES_MAX),
-    ledgers: policies.flatMap((policy) =>
-      (["users", "capacity"] as const).flatMap((ledger) => ledgersOf(result, policy, ledger)),
+    breakdowns: policies.flatMap((policy) =>
+      (["users", "capacity"] as const).flatMap((ledger) => breakdownCharts(result, policy, ledger)),
     ),
     comparison: comparisonOf(result),
     placement: pods === undefined ? null : placementOf(pods, nodes, incidents, horizonUs),
   };
 }
 
-/** Columns of the services' availability, worst first. */
-function worstServices({ summary }: StudyResult, runs: readonly PicturedRun[]): string[] {
-  const answered = new Map<string, number>();
+/** Returns the availability columns of the Services, the lowest success rate first. */
+function worstServices({ summary }: ReportInput, runs: readonly ChartedRun[]): string[] {
+  const successRates = new Map<string, number>();
   for (const { metric, of, mean } of summary) {
     if (metric !== "availability") continue;
     const column = of.replace("service/", "availability/");
-    answered.set(column, Math.min(mean ?? 1, answered.get(column) ?? 1));
+    successRates.set(column, Math.min(mean ?? 1, successRates.get(column) ?? 1));
   }
   const columns = [...new Set(runs.flatMap(({ series }) => series.columns))];
   return columns
     .filter((column) => column.startsWith("availability/"))
-    .sort((a, b) => (answered.get(a) ?? 1) - (answered.get(b) ?? 1));
+    .sort((a, b) => (successRates.get(a) ?? 1) - (successRates.get(b) ?? 1));
 }
 
 function seriesOf(
-  { policies, warmUpUs }: StudyResult,
-  runs: readonly PicturedRun[],
+  { policies, warmUpUs }: ReportInput,
+  runs: readonly ChartedRun[],
   services: readonly string[],
-): SeriesPicture[] {
+): SeriesChart[] {
   const columns = [...new Set(runs.flatMap(({ series }) => series.columns))];
   const [first] = runs;
   const intervalUs = first?.series.intervalUs ?? SECOND;
   const skipped = Math.ceil(warmUpUs / intervalUs);
   const size = Math.max(1, Math.ceil(((first?.series.rows.length ?? 0) - skipped) / POINTS_MAX));
-  const picture = (column: string, title: string, isShare: boolean, lowest = false): SeriesPicture => ({
+  const chart = (column: string, title: string, isFraction: boolean, lowest = false): SeriesChart => ({
     title,
-    isShare,
+    isFraction,
     stepSeconds: (size * intervalUs) / SECOND,
     values: policies.map((policy) => meanSeries(runs, policy, column, skipped, size, lowest)),
   });
   const nameIn = (column: string): string => subjectOf(column).name;
-  const levels = LEVELS.flatMap(([prefix, title, most]) =>
+  const extraCharts = EXTRA_SERIES.flatMap(([prefix, title, max]) =>
     columns
       .filter((column) => column.startsWith(prefix))
-      .slice(0, most)
+      .slice(0, max)
       .map((column) => {
-        // Behind `replicas/` stands the workload's kind, too.
+        // A `replicas/` column also contains the workload's kind before its name.
         const of = prefix === "replicas/" ? nameIn(column) : column;
-        return picture(column, `${title}, ${nameText(of)}`, false);
+        return chart(column, `${title}, ${nameText(of)}`, false);
       }),
   );
   if (services.length > 0) {
-    // Alone they have their heading.
-    const what = levels.length === 0 ? "" : `${scenarioMetric("availability").label}, `;
-    const shares = services.map((column) =>
-      picture(column, `${what}${nameText(`service/${nameIn(column)}`)}`, true, true),
+    // If these are the only charts, the section heading already names the metric.
+    const what = extraCharts.length === 0 ? "" : `${scenarioMetric("availability").label}, `;
+    const successCharts = services.map((column) =>
+      chart(column, `${what}${nameText(`service/${nameIn(column)}`)}`, true, true),
     );
-    return [...shares, ...levels];
+    return [...successCharts, ...extraCharts];
   }
   const requested = columns.flatMap((column) => {
-    if (column === "podsPending") return [picture(column, "Pending pods", false)];
-    return column.startsWith("utilisation/") ? [picture(column, `Requested ${nameIn(column)}`, true)] : [];
+    if (column === "podsPending") return [chart(column, "Pending pods", false)];
+    return column.startsWith("utilisation/") ? [chart(column, `Requested ${nameIn(column)}`, true)] : [];
   });
-  return [...requested, ...levels];
+  return [...requested, ...extraCharts];
 }
 
-/** Bins of `size` intervals, each by its mean, or its lowest value where a short dip is what matters. */
+/**
+ * Averages the column over the policy's runs, in bins of `size` intervals. With `lowest`, each bin takes its
+ * minimum instead of its mean, so that short dips stay visible.
+ */
 function meanSeries(
-  runs: readonly PicturedRun[],
+  runs: readonly ChartedRun[],
   policy: string,
   column: string,
   skipped: number,
@@ -170,14 +176,14 @@ function meanSeries(
   const own = runs.filter((run) => run.policy === policy && run.series.columns.includes(column));
   const [first] = own;
   if (first === undefined) return [];
-  const places = own.map(({ series }) => series.columns.indexOf(column));
+  const columnIndexes = own.map(({ series }) => series.columns.indexOf(column));
   const values: number[] = [];
   for (let row = skipped; row < first.series.rows.length; row += size) {
     const bin: number[] = [];
     for (let at = row; at < Math.min(row + size, first.series.rows.length); at++) {
       let sum = 0;
       own.forEach(({ series }, index) => {
-        sum += series.rows[at]?.[places[index] ?? 0] ?? 0;
+        sum += series.rows[at]?.[columnIndexes[index] ?? 0] ?? 0;
       });
       bin.push(sum / own.length);
     }
@@ -187,8 +193,8 @@ function meanSeries(
   return values;
 }
 
-function ledgersOf(result: StudyResult, policy: string, ledger: LedgerName): LedgerPicture[] {
-  return meanLedgers(result, policy, ledger)
+function breakdownCharts(result: ReportInput, policy: string, ledger: BreakdownKind): LedgerPicture[] {
+  return meanBreakdowns(result, policy, ledger)
     .filter(({ runs }) => runs > 0)
     .slice(0, WORKLOADS_MAX)
     .map(({ workload, totalUs, censored, stages }) => ({
@@ -205,8 +211,11 @@ function inSeconds(us: Micros): number {
   return Number((us / SECOND).toPrecision(6));
 }
 
-/** A chart for each metric that the table names: of the whole cluster if it is measured, or else of the first subjects. */
-function comparisonOf({ policies, summary }: StudyResult): ComparisonPicture[] {
+/**
+ * Returns a chart for each metric that the metric table selects for the report. It shows the whole cluster if
+ * that is measured, and otherwise the first three subjects.
+ */
+function comparisonOf({ policies, summary }: ReportInput): ComparisonPicture[] {
   if (policies.length < 2) return [];
   return shownMetrics("report", summary).flatMap((metric) => {
     const { name, unit, measured } = metric;
@@ -218,7 +227,7 @@ function comparisonOf({ policies, summary }: StudyResult): ComparisonPicture[] {
         if (row?.mean == null) return null;
         return { mean: row.mean, low: row.ci95Low ?? row.mean, high: row.ci95High ?? row.mean };
       });
-      if (figures.every((figure) => figure === null || figure.mean === 0)) return [];
+      if (figures.every((estimate) => estimate === null || estimate.mean === 0)) return [];
       return [{ title: metricLine(metric, of).label, unit, figures }];
     });
   });

@@ -1,7 +1,7 @@
 /** Chooses the metrics that a view shows, as the metric table says. */
 import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
-import type { SummaryFigures } from "./result.js";
+import type { MetricSummary } from "./report-input.js";
 import { nameText } from "./words.js";
 
 export interface ShownMetric extends Metric<MetricName> {
@@ -16,7 +16,7 @@ export interface MetricLine {
   readonly of: string;
 }
 
-export function shownMetrics(view: MetricView, summary: readonly SummaryFigures[]): ShownMetric[] {
+export function shownMetrics(view: MetricView, summary: readonly MetricSummary[]): ShownMetric[] {
   const withTraffic = hasTraffic(summary);
   return METRICS.Scenario.all.flatMap((metric) => {
     const condition = metric.show?.[view];
@@ -38,6 +38,6 @@ export function metricLine({ name, label }: Metric<MetricName>, of: string): Met
 }
 
 /** Whether any requests were sent to a Service. */
-export function hasTraffic(summary: readonly SummaryFigures[]): boolean {
+export function hasTraffic(summary: readonly MetricSummary[]): boolean {
   return summary.some(({ metric }) => metric === "availability");
 }

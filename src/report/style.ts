@@ -1,4 +1,7 @@
-/** The page's looks: light and dark, narrow and wide, on paper. Colours of series are the drawing script's (Okabe and Ito's). */
+/**
+ * The report's style sheet, for light and dark mode, narrow and wide screens, and print. The series colours
+ * are in page/colours.ts.
+ */
 export const STYLE = `
 :root { --text: #1b1f24; --soft: #59636e; --page: #fff; --panel: #f4f6f8; --line: #d5dbe1; --good: #0a6b4a; --bad: #b3261e; --lost: #c9ced4; }
 @media (prefers-color-scheme: dark) {

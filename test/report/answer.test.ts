@@ -6,11 +6,11 @@ import { percentText } from "../../src/base/metrics/metric-text.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { durationText } from "../../src/base/units/duration-text.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { answerOf } from "../../src/report/answer.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence } from "../../src/report/incidents.js";
-import { meanLedgers } from "../../src/report/ledger-means.js";
-import type { StudyResult } from "../../src/report/result.js";
+import { meanBreakdowns } from "../../src/report/mean-breakdowns.js";
+import type { ReportInput } from "../../src/report/report-input.js";
+import { summaryOf } from "../../src/report/summary.js";
 import { listText, nameText, subjectText } from "../../src/report/words.js";
 
 /** A node that is lost at 3 min: users back after `rto` s, replicas after `full` s or never. */
@@ -45,8 +45,8 @@ function failure(rto: number, full: number | null): FailureRow {
 function study(
   failures: readonly (readonly FailureRow[])[],
   conditions: readonly ConditionRow[] = [],
-  more: Partial<StudyResult> = {},
-): StudyResult {
+  more: Partial<ReportInput> = {},
+): ReportInput {
   return {
     name: "study",
     question: "",
@@ -74,7 +74,7 @@ const CONDITION = { amount: 1, unit: "pods", fromUs: 5 * MINUTE, untilUs: null, 
 
 describe("the answer", () => {
   it("says what happened, how long users and replicas took, and which stage took most of it", () => {
-    const { main } = answerOf(study([[failure(50, 350)], [failure(54, 360)]]));
+    const { main } = summaryOf(study([[failure(50, 350)], [failure(54, 360)]]));
     expect(main).toEqual([
       "Node w-1 lost its power at 3m, permanently.",
       "The success rate recovered after 52s (web). Main delay: 50s until the lost pods are marked not Ready. At worst 50 % of its requests succeeded.",
@@ -83,7 +83,7 @@ describe("the answer", () => {
   });
 
   it("says that replicas never came back, once, with the cause where one is known", () => {
-    const alone = answerOf(study([[failure(50, null)]]));
+    const alone = summaryOf(study([[failure(50, null)]]));
     expect(alone.main.at(-1)).toBe("Deployment web did not return to full capacity.");
     const waits = {
       ...CONDITION,
@@ -91,7 +91,7 @@ describe("the answer", () => {
       condition: "notReplaced",
       cause: "tolerated",
     } as const;
-    const told = answerOf(study([[failure(50, null)]], [waits]));
+    const told = summaryOf(study([[failure(50, null)]], [waits]));
     expect(told.main.join(" ")).not.toContain("did not return");
     expect(told.conditions).toEqual([
       "1 pod of Deployment web was not replaced: when the run ended, it still tolerated the lost node's taint (tolerationSeconds).",
@@ -108,7 +108,7 @@ describe("the answer", () => {
       censored: 0,
     };
     const summary = [{ ...figures, mean: 0.9995, ci95Low: 0.999, ci95High: 1 }];
-    const { main } = answerOf(study([[]], [], { summary, horizonUs: 30 * 24 * 60 * MINUTE }));
+    const { main } = summaryOf(study([[]], [], { summary, horizonUs: 30 * 24 * 60 * MINUTE }));
     expect(main).toContain(
       "Availability is 3.3 nines (95 % interval: 3.0 to infinite), or 4h 22m 48s of downtime a year.",
     );
@@ -117,7 +117,7 @@ describe("the answer", () => {
   it("tells by how much a promise is missed, and keeps what was not judged apart", () => {
     const objective = { metric: "availability", atLeast: 0.99 };
     const base = { policy: "default", of: "service/default/web", unit: "share", detail: "", objective };
-    const { objectives } = answerOf(
+    const { objectives } = summaryOf(
       study([[]], [], {
         objectives: [
           { ...base, met: false, value: 0.981 },
@@ -134,7 +134,7 @@ describe("the answer", () => {
   it("says so when an objective is met only because no failure affected the workload", () => {
     const objective = { metric: "rto", atMost: 60 };
     const verdict = { policy: "default", of: "deployment/shop/web", unit: "s", detail: "", objective };
-    const answer = answerOf(study([[]], [], { objectives: [{ ...verdict, met: true, value: null }] }));
+    const answer = summaryOf(study([[]], [], { objectives: [{ ...verdict, met: true, value: null }] }));
     expect(answer.objectives).toEqual([
       "The objective is met.",
       "Not tested, because no failure affected the workload: rto of shop/web.",
@@ -155,14 +155,14 @@ describe("the answer", () => {
       policies,
       comparison: [row("a", -0.0056, true), row("b", 0.001, false)],
     });
-    expect(answerOf(differ).policies).toEqual([
+    expect(summaryOf(differ).policies).toEqual([
       "Success rate, compared with default: a is worse by 0.56 percentage points; the other one shows no significant difference.",
     ]);
     const same = study([[]], [], {
       policies,
       comparison: [row("a", -0.0056, false), row("b", 0.001, false)],
     });
-    expect(answerOf(same).policies[0]).toContain("no significant difference in success rate");
+    expect(summaryOf(same).policies[0]).toContain("no significant difference in success rate");
   });
 });
 
@@ -313,7 +313,7 @@ describe("words", () => {
 
 describe("a mean ledger", () => {
   it("adds up to the mean of its recoveries, whatever stages the runs have", () => {
-    const [ledger] = meanLedgers(study([[failure(50, 300)], [failure(70, 400)]]), "default", "users");
+    const [ledger] = meanBreakdowns(study([[failure(50, 300)], [failure(70, 400)]]), "default", "users");
     expect(ledger?.totalUs).toBe(60 * SECOND);
     expect(ledger?.stages.reduce((sum, { us }) => sum + us, 0)).toBe(60 * SECOND);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { summarise } from "../../src/analysis/statistics/summary.js";
-import { differenceText, figureText } from "../../src/report/terminal/figures.js";
+import { differenceText, estimateText } from "../../src/report/terminal/estimates.js";
 
 function summaryOf(unit: string, valuesByPolicy: Readonly<Record<string, readonly number[]>>) {
   const runs = Object.entries(valuesByPolicy).flatMap(([policy, values]) =>
@@ -22,7 +22,7 @@ describe("a mean with its interval", () => {
     ["ms", [2.4, 2.5, 2.6], "2.5ms ± 250µs"],
     ["share", [0.98, 0.99, 1], "99.0 % ± 2.5"],
   ])("in %s of %j reads %s", (unit, values, text) => {
-    expect(summaryOf(unit, { a: values }).rows.map((row) => figureText(row, undefined))).toEqual([text]);
+    expect(summaryOf(unit, { a: values }).rows.map((row) => estimateText(row, undefined))).toEqual([text]);
   });
 
   it("has a sign as a difference, unless it is 0", () => {

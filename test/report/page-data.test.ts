@@ -2,11 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { pageDataOf } from "../../src/report/page-data.js";
-import type { StudyResult } from "../../src/report/result.js";
+import type { ReportInput } from "../../src/report/report-input.js";
 
 /** One run of ten seconds with a constant share answered for each service. */
 function dataOf(answered: Readonly<Record<string, number>>) {
-  const result: StudyResult = {
+  const result: ReportInput = {
     name: "study",
     question: "",
     seed: "1",

@@ -1,7 +1,7 @@
 /** One scenario under one or more policies: what `run` and `compare` do with a Scenario, or with one variant of a Study. */
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model.js";
-import type { StudyResult } from "../../report/result.js";
+import type { ReportInput } from "../../report/report-input.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -39,7 +39,7 @@ export interface ScenarioDetails {
   readonly result: ResultFigures;
   readonly model: Model;
   /** The same result in the form that the reports take. */
-  readonly report: StudyResult;
+  readonly report: ReportInput;
 }
 
 interface Setup {

@@ -1,7 +1,7 @@
 /** Converts the result of an experiment into the input of the reports. */
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { NodePlace } from "../../report/node-place.js";
-import type { StudyResult } from "../../report/result.js";
+import type { ReportInput } from "../../report/report-input.js";
 import type { Topology } from "../../topology/topology.js";
 import type { ResultFigures } from "../runner/experiment.js";
 import type { Verdict } from "../runner/objectives.js";
@@ -15,7 +15,7 @@ export function studyResultOf(
   verdicts: readonly Verdict[],
   question: string,
   terms?: TopologyTerms,
-): StudyResult {
+): ReportInput {
   const { study, replications, summary } = result;
   const comparison = result.comparison.map(({ difference, ...row }) => ({
     ...row,

@@ -5,14 +5,14 @@ import { builtFile } from "../../base/package-files.js";
 import { VERSION } from "../../base/version.js";
 import type { Model } from "../../cluster/model.js";
 import { pageChunks, REPORT_FILE } from "../../report/html.js";
-import { type PicturedRun, pageDataOf } from "../../report/page-data.js";
-import type { StudyResult } from "../../report/result.js";
+import { type ChartedRun, pageDataOf } from "../../report/page-data.js";
+import type { ReportInput } from "../../report/report-input.js";
 import type { ExtraFile } from "./csv.js";
 import { nodePlaces } from "./report-input.js";
 
 export function reportPage(
-  result: StudyResult,
-  runs: readonly (PicturedRun & Pick<Replication, "warnings">)[],
+  result: ReportInput,
+  runs: readonly (ChartedRun & Pick<Replication, "warnings">)[],
   { topology }: Model,
   warnings: readonly string[],
 ): ExtraFile {

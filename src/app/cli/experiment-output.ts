@@ -29,7 +29,7 @@ export function resultLines(
         result,
         model,
         verdicts,
-        told: report,
+        summaryInput: report,
         details: showDetails,
         folder,
         files,

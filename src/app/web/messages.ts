@@ -1,8 +1,8 @@
 /** What the page and the engine's worker say to each other. Plain data only. */
 
 import type { TextFile } from "../../kube/read/texts.js";
-import type { Answer } from "../../report/answer.js";
 import type { PageData } from "../../report/page-data.js";
+import type { Summary } from "../../report/summary.js";
 import type { Lane } from "./beliefs.js";
 import type { Change } from "./changes.js";
 import type { Playback } from "./playback.js";
@@ -83,7 +83,7 @@ export interface Ran {
   readonly question: string;
   /** With the changes in it. */
   readonly folder: Folder;
-  readonly answer: Answer;
+  readonly answer: Summary;
   readonly data: PageData;
   readonly playback: Playback;
   readonly policies: readonly string[];

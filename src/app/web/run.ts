@@ -10,8 +10,8 @@ import type { FileSource } from "../../kube/read/files.js";
 import { formatProblem } from "../../kube/read/problems.js";
 import { NO_FILES, recorded, withTexts } from "../../kube/read/texts.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
-import { answerOf } from "../../report/answer.js";
 import { pageDataOf } from "../../report/page-data.js";
+import { summaryOf } from "../../report/summary.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
@@ -61,7 +61,7 @@ export async function runFolder(
     name: model.name,
     question,
     folder: { path, files: files.filter((file) => read.has(file.path)) },
-    answer: answerOf(told),
+    answer: summaryOf(told),
     // The map shows where pods stand.
     data: { ...pageDataOf(told, result.replications, []), placement: null },
     playback: playbackOf(pictured, model, places),

@@ -1,4 +1,7 @@
-/** Colours of series: of middle lightness, told apart on light and dark pages and by most colour-blind readers. */
+/**
+ * Series colours of medium lightness. They are distinguishable on light and dark pages, and for most
+ * colour-blind readers.
+ */
 export const COLOURS = [
   "#3b8fd1",
   "#e08a00",
@@ -16,19 +19,18 @@ export function colourOf(index: number): string {
   return COLOURS[index % COLOURS.length] ?? "#8a8f98";
 }
 
-/** An element with text; text never becomes markup. */
+/** Creates an element. `text` is never parsed as markup. */
 export function element<Name extends keyof HTMLElementTagNameMap>(
   name: Name,
   className = "",
   text = "",
 ): HTMLElementTagNameMap[Name] {
-  const made = document.createElement(name);
-  if (className !== "") made.className = className;
-  if (text !== "") made.textContent = text;
-  return made;
+  const created = document.createElement(name);
+  if (className !== "") created.className = className;
+  if (text !== "") created.textContent = text;
+  return created;
 }
 
-/** Names beside their colours. */
 export function legend(names: readonly string[]): HTMLElement {
   const list = element("ul", "legend");
   names.forEach((name, index) => {
@@ -41,7 +43,7 @@ export function legend(names: readonly string[]): HTMLElement {
   return list;
 }
 
-/** A drawing has the page's text colour and no background of its own. */
+/** The chart style that inherits the page's text colour and background. */
 export const TRANSPARENT = {
   background: "transparent",
   color: "inherit",

@@ -1,4 +1,7 @@
-/** Policies side by side: of each figure a dot for the mean and a line for its 95 % interval. */
+/**
+ * Draws the policy comparison: for each metric, a dot for the mean and a line for its 95 % confidence
+ * interval.
+ */
 
 import * as Plot from "@observablehq/plot";
 import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.js";
@@ -10,17 +13,17 @@ export function drawComparison(root: HTMLElement, { policies, comparison }: Page
   const grid = element("div", columns === 2 ? "pair" : "");
   for (const { title, unit, figures } of comparison) {
     const scale = unit === "share" ? 100 : 1;
-    const points = figures.flatMap((figure, index) =>
-      figure === null
+    const points = figures.flatMap((estimate, index) =>
+      estimate === null
         ? []
         : [
             {
               index,
               policy: policies[index] ?? "",
-              mean: figure.mean * scale,
-              // The interval as computed may leave the possible range; what is drawn does not.
-              low: Math.max(0, figure.low * scale),
-              high: unit === "share" ? Math.min(100, figure.high * scale) : figure.high * scale,
+              mean: estimate.mean * scale,
+              // A computed interval can extend beyond the possible values, so the drawn one is clamped.
+              low: Math.max(0, estimate.low * scale),
+              high: unit === "share" ? Math.min(100, estimate.high * scale) : estimate.high * scale,
             },
           ],
     );
@@ -28,7 +31,7 @@ export function drawComparison(root: HTMLElement, { policies, comparison }: Page
       Math.min(...points.map((one) => one.low)),
       Math.max(...points.map((one) => one.high)),
     ];
-    // Where all are the same, the axis has a unit to either side.
+    // If all values are equal, the axis extends one unit to each side.
     const domain = high - low > 1e-6 * Math.max(1, high) ? {} : { domain: [low - 1, high + 1] };
     const tickFormat =
       timeUnitUs(unit) === undefined ? {} : { tickFormat: (value: number) => preciseValueText(value, unit) };

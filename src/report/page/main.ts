@@ -1,24 +1,24 @@
-/** Draws the report's pictures, again when the page's width changes. */
+/** Draws the report's charts, and redraws them when the page width changes. */
 import type { PageData } from "../page-data.js";
+import { drawBreakdowns } from "./breakdowns.js";
 import { drawComparison } from "./comparison.js";
-import { drawLedgers } from "./ledgers.js";
 import { drawPlacement } from "./placement.js";
 import { drawSeries } from "./series.js";
 
 const data = JSON.parse(document.getElementById("data")?.textContent ?? "{}") as PageData;
 
-const DRAWINGS = {
+const CHARTS = {
   series: drawSeries,
-  ledgers: drawLedgers,
+  ledgers: drawBreakdowns,
   comparison: drawComparison,
 } as const;
 
 function draw(): void {
-  for (const [id, drawing] of Object.entries(DRAWINGS)) {
+  for (const [id, drawChart] of Object.entries(CHARTS)) {
     const root = document.getElementById(id);
     if (root === null) continue;
     root.replaceChildren();
-    drawing(root, data, root.clientWidth);
+    drawChart(root, data, root.clientWidth);
   }
 }
 

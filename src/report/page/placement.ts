@@ -1,10 +1,10 @@
-/** Where pods stood, moment by moment: centres, their racks, their nodes, and a square for each pod. */
+/** Draws the pod placement at a selectable time: centres, racks and nodes, with a square for each pod. */
 import type { PageData } from "../page-data.js";
-import type { PlacementPicture } from "../placement-picture.js";
+import type { PlacementChart } from "../placement-chart.js";
 import { colourOf, element, legend } from "./colours.js";
 import { timeText } from "./time.js";
 
-/** Squares in one place; more are a number. */
+/** Pods beyond this number in one box are shown as a count. */
 const SQUARES_MAX = 24;
 
 export function drawPlacement(root: HTMLElement, data: PageData): void {
@@ -18,24 +18,24 @@ export function drawPlacement(root: HTMLElement, data: PageData): void {
   const time = element("output");
   const controls = element("div", "controls");
   const view = element("div", "centres");
-  const waiting = element("p", "note");
+  const pendingNote = element("p", "note");
   const show = (frame: number): void => {
     slider.value = String(frame);
     const text = timeText(times[frame] ?? 0);
     time.value = text;
     slider.setAttribute("aria-valuetext", text);
-    drawFrame(placement, frame, view, waiting);
+    drawFrame(placement, frame, view, pendingNote);
   };
   slider.addEventListener("input", () => show(Number(slider.value)));
   const button = (name: string, frame: number): HTMLElement => {
-    const made = element("button", "", name);
-    made.type = "button";
-    made.addEventListener("click", () => show(frame));
-    return made;
+    const created = element("button", "", name);
+    created.type = "button";
+    created.addEventListener("click", () => show(frame));
+    return created;
   };
   const last = times.length - 1;
   const [first] = incidents;
-  const struck =
+  const failureFrame =
     first === undefined
       ? last
       : Math.max(
@@ -43,16 +43,19 @@ export function drawPlacement(root: HTMLElement, data: PageData): void {
           times.findIndex((at) => at >= first.from),
         );
   if (first !== undefined) {
-    controls.append(button("Before", Math.max(0, struck - 1)), button("During", Math.min(last, struck)));
+    controls.append(
+      button("Before", Math.max(0, failureFrame - 1)),
+      button("During", Math.min(last, failureFrame)),
+    );
     controls.append(button("After", last));
   }
   controls.append(slider, time);
   const used = workloads.filter((_, index) => placement.stays.some(([, workload]) => workload === index));
-  root.append(controls, legendOf(used, workloads), waiting, view);
-  show(Math.min(last, struck));
+  root.append(controls, legendOf(used, workloads), pendingNote, view);
+  show(Math.min(last, failureFrame));
 }
 
-/** Only of workloads that there are, each in its own colour. */
+/** A legend of the workloads that have pods. Each keeps the colour of its index in `all`. */
 function legendOf(used: readonly string[], all: readonly string[]): HTMLElement {
   const whole = legend(all);
   [...whole.children].forEach((item, index) => {
@@ -62,10 +65,10 @@ function legendOf(used: readonly string[], all: readonly string[]): HTMLElement 
 }
 
 function drawFrame(
-  { places, stays, workloads }: PlacementPicture,
+  { places, stays, workloads }: PlacementChart,
   frame: number,
   view: HTMLElement,
-  waiting: HTMLElement,
+  pendingNote: HTMLElement,
 ): void {
   const counts = places.map(() => new Map<number, number>());
   let pending = 0;
@@ -75,11 +78,11 @@ function drawFrame(
     if (count === undefined) pending += pods;
     else count.set(workload, (count.get(workload) ?? 0) + pods);
   }
-  waiting.textContent =
+  pendingNote.textContent =
     pending === 0 ? "No Pending pods." : pending === 1 ? "1 Pending pod." : `${pending} Pending pods.`;
   const centres = new Map<string, Map<string, HTMLElement>>();
   const boxes: HTMLElement[] = [];
-  places.forEach(({ name, centre, rack, struck }, index) => {
+  places.forEach(({ name, centre, rack, struck: failureFrame }, index) => {
     let racks = centres.get(centre);
     if (racks === undefined) {
       racks = new Map();
@@ -95,23 +98,23 @@ function drawFrame(
       racks.set(rack, row);
       boxes[centres.size - 1]?.append(row);
     }
-    const isStruck = struck.some(([from, to]) => frame >= from && frame < to);
-    row.append(placeOf(name, isStruck, counts[index] ?? new Map(), workloads));
+    const isAffected = failureFrame.some(([from, to]) => frame >= from && frame < to);
+    row.append(boxOf(name, isAffected, counts[index] ?? new Map(), workloads));
   });
   view.replaceChildren(...boxes);
 }
 
-function placeOf(
+function boxOf(
   name: string,
-  isStruck: boolean,
+  isAffected: boolean,
   counts: ReadonlyMap<number, number>,
   workloads: readonly string[],
 ): HTMLElement {
-  const place = element("div", isStruck ? "place affected" : "place");
+  const place = element("div", isAffected ? "place affected" : "place");
   const all = [...counts].sort(([a], [b]) => a - b);
   const total = all.reduce((sum, [, pods]) => sum + pods, 0);
   place.title = [
-    `${name}${isStruck ? " (affected by a failure)" : ""}`,
+    `${name}${isAffected ? " (affected by a failure)" : ""}`,
     ...all.map(([workload, pods]) => `${pods} × ${workloads[workload]}`),
   ].join("\n");
   let shown = 0;
@@ -119,7 +122,7 @@ function placeOf(
     for (let pod = 0; pod < pods && shown < SQUARES_MAX; pod++, shown++) {
       const square = element("span", "pod");
       square.style.background = colourOf(workload);
-      if (isStruck) square.style.opacity = "0.45";
+      if (isAffected) square.style.opacity = "0.45";
       place.append(square);
     }
   }

@@ -1,4 +1,4 @@
-/** Levels over time, one small drawing each, with the failures as bands. */
+/** Draws one small chart for each time series, with the failures as grey bands. */
 import * as Plot from "@observablehq/plot";
 import type { PageData } from "../page-data.js";
 import { colourOf, element, legend, TRANSPARENT } from "./colours.js";
@@ -16,7 +16,7 @@ export function drawSeries(root: HTMLElement, data: PageData, width: number): vo
     .map(({ name, from, to }) => ({
       name,
       from: Math.max(from, startSeconds),
-      // What lasts for no time on this scale is still seen.
+      // A minimum width keeps very short failures visible.
       to: Math.min(endSeconds, Math.max(to ?? endSeconds, from + (endSeconds - startSeconds) / 300)),
     }));
   const pixels = (seconds: number): number =>
@@ -28,16 +28,16 @@ export function drawSeries(root: HTMLElement, data: PageData, width: number): vo
   );
   const marginTop = 4 + LINE_HEIGHT * Math.max(1, ...labels.map(({ row }) => row + 1));
   if (policies.length > 1) root.append(legend(policies));
-  for (const { title, isShare, stepSeconds, values } of series) {
+  for (const { title, isFraction, stepSeconds, values } of series) {
     const lines = values.flatMap((row, policy) =>
       row.map((value, index) => ({ policy, at: startSeconds + index * stepSeconds, value })),
     );
-    const least = Math.min(1, ...lines.map(({ value }) => value));
-    const low = isShare ? (FLOORS.find((floor) => floor <= least) ?? 0) : 0;
-    const high = isShare ? 1 : Math.max(1, ...lines.map(({ value }) => value));
+    const lowest = Math.min(1, ...lines.map(({ value }) => value));
+    const low = isFraction ? (FLOORS.find((floor) => floor <= lowest) ?? 0) : 0;
+    const high = isFraction ? 1 : Math.max(1, ...lines.map(({ value }) => value));
     root.append(element("h3", "", title));
-    const course = element("div", "course");
-    course.append(
+    const chart = element("div", "course");
+    chart.append(
       Plot.plot({
         width,
         height: 132 + marginTop,
@@ -58,7 +58,8 @@ export function drawSeries(root: HTMLElement, data: PageData, width: number): vo
           grid: true,
           label: null,
           ticks: 4,
-          tickFormat: (value: number) => (isShare ? `${Number((100 * value).toFixed(2))} %` : String(value)),
+          tickFormat: (value: number) =>
+            isFraction ? `${Number((100 * value).toFixed(2))} %` : String(value),
         },
         marks: [
           Plot.rectX(bands, {
@@ -90,6 +91,6 @@ export function drawSeries(root: HTMLElement, data: PageData, width: number): vo
         ],
       }),
     );
-    root.append(course);
+    root.append(chart);
   }
 }

@@ -23,17 +23,17 @@ export function addressLines({ ranges, use }: AddressUsage): string[] {
   ];
 }
 
-/** Names the ranges that are too small already, or else the one that runs out first. */
+/** Names the ranges that are already too small, or else the one that will run out first. */
 function conclusion(rows: readonly AddressUseRow[]): string {
-  const lacking = rows.filter(({ fits, used }) => used > fits).map(lackOf);
-  if (lacking.length > 0) return lacking.join("\n");
+  const shortages = rows.filter(({ fits, used }) => used > fits).map(shortageText);
+  if (shortages.length > 0) return shortages.join("\n");
   const first = rows.find(({ what }) => what !== "pods a node");
   if (first === undefined) return "No range runs out.";
   const { what, fits, used } = first;
   return `First to run out: ${what}, after ${fits - used} more (${Math.round((100 * used) / fits)} % in use).`;
 }
 
-function lackOf({ what, fits, used }: AddressUseRow): string {
+function shortageText({ what, fits, used }: AddressUseRow): string {
   switch (what) {
     case "nodes":
       return `The pod CIDR is too small: ${used - fits} nodes get no pod range and stay NotReady.`;

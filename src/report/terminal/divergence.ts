@@ -1,11 +1,11 @@
-/** The first decision that two policies take differently, with the scores behind each. */
+/** Describes the first scheduling decision on which two policies differ, with the scores behind it. */
 
 import type { Divergence, NodeScore, Side } from "../../analysis/search/divergence.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND } from "../../base/units/time.js";
 
-/** Best nodes of each policy that are shown. */
+/** The number of top-scoring nodes shown for each policy. */
 const NODES_SHOWN = 3;
 
 export function divergenceLines(found: Divergence | undefined, policies: readonly string[]): string[] {
@@ -29,7 +29,7 @@ function outcomeText({ node, atUs, nodes }: Side): string {
   return `${node}${at}${equal > 1 ? `, chosen at random from ${equal} nodes with the same score` : ""}`;
 }
 
-/** Both policies' best nodes, and both choices, with what each policy gives them. */
+/** Lists the chosen and the top-scoring nodes of both policies, with each policy's score for them. */
 function scoreTable(sides: Divergence["sides"]): string[] {
   const names = [
     ...new Set([

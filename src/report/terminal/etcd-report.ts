@@ -9,7 +9,7 @@ import { valueText } from "../../base/metrics/metric-text.js";
 import { counted, type TextTable, tableBlocks, tableLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { HOUR, SECOND } from "../../base/units/time.js";
-import { figureText, NEVER, NONE, neverText } from "./figures.js";
+import { estimateText, NEVER, NONE, neverText } from "./estimates.js";
 import { type PlotPoint, plotLines } from "./plot.js";
 
 export interface EtcdReportParts {
@@ -19,7 +19,7 @@ export interface EtcdReportParts {
   readonly width: number;
 }
 
-/** With more clients than this, their tables are left to the files. */
+/** With more clients than this, the client tables are omitted. The CSV files still have their metrics. */
 const CLIENTS_MAX = 12;
 const BAR_WIDTH_MAX = 24;
 const BAR_WIDTH_MIN = 8;
@@ -33,7 +33,7 @@ export function etcdReportLines({ result, folder, files, width }: EtcdReportPart
           variantLines(view, width),
           eventLines(view, width),
           clientLines(view, width),
-          tradeLines(view, width),
+          tradeOffLines(view, width),
           [...noteLines(view), ...slowLines(view)],
         ];
   const written = files.length === 0 ? [] : [`Written to ${folder}: ${files.join(", ")}`];
@@ -78,35 +78,41 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /** The columns that are dropped, in this order, if the terminal is too narrow. */
-const DISPENSABLE: readonly EtcdMetricName[] = ["serializableReadOutage", "leaderless", "writeOutageLongest"];
+const DROPPABLE_COLUMNS: readonly EtcdMetricName[] = [
+  "serializableReadOutage",
+  "leaderless",
+  "writeOutageLongest",
+];
 
 /** One line for each variant, with a bar for the write outage. */
 function variantLines(view: View, width: number): string[] {
-  const general = COLUMNS.filter(({ metric, of }) => view.happened(metric, of));
+  const general = COLUMNS.filter(({ metric, of }) => view.isNonZero(metric, of));
   if (general.length === 0) return ["There were no elections, and no client had an outage."];
   let columns = [...soleEvent(view), ...general];
   let table = variantTable(view, columns);
-  for (const metric of DISPENSABLE) {
+  for (const metric of DROPPABLE_COLUMNS) {
     if (tableBlocks(table, width).length === 1) break;
     columns = columns.filter((column) => column.metric !== metric);
     table = variantTable(view, columns);
   }
-  const outages = view.cells.map((cell) => view.row(cell, "writeOutage", "clients")?.mean ?? 0);
-  const most = Math.max(...outages);
+  const outages = view.cells.map((variant) => view.row(variant, "writeOutage", "clients")?.mean ?? 0);
+  const longest = Math.max(...outages);
   const lines = tableLines(table);
   const widest = Math.max(...lines.map((line) => line.length));
   const barWidth = Math.min(BAR_WIDTH_MAX, width - widest - 2);
-  if (most === 0 || barWidth < BAR_WIDTH_MIN) return tableBlocks(table, width).flatMap(spaced);
+  if (longest === 0 || barWidth < BAR_WIDTH_MIN) return tableBlocks(table, width).flatMap(spaced);
   return lines.map((line, index) => {
     const outage = outages[index - 1];
-    return outage === undefined ? line : `${line.padEnd(widest)}  ${bar(outage / most, barWidth)}`.trimEnd();
+    return outage === undefined
+      ? line
+      : `${line.padEnd(widest)}  ${bar(outage / longest, barWidth)}`.trimEnd();
   });
 }
 
 function variantTable(view: View, columns: readonly Column[]): TextTable {
-  const rows = view.cells.map((cell, index) => [
+  const rows = view.cells.map((variant, index) => [
     view.label(index),
-    ...columns.map(({ metric, of }) => view.text(cell, metric, of)),
+    ...columns.map(({ metric, of }) => view.text(variant, metric, of)),
   ]);
   return { header: ["", ...columns.map(({ title }) => title)], rows };
 }
@@ -138,7 +144,7 @@ function soleEvent(view: View): Column[] {
 function eventLines(view: View, width: number): string[] {
   const events = disruptiveEvents(view);
   if (events.length < 2) return [];
-  const texts = matrix(view, view.cells, events, (cell, of) => view.text(cell, "timeToWrite", of));
+  const texts = matrix(view, view.cells, events, (variant, of) => view.text(variant, "timeToWrite", of));
   return blocks("Time to the first write after", events, texts, width);
 }
 
@@ -160,7 +166,7 @@ function clientLines(view: View, width: number): string[] {
   const [only, second] = view.cells;
   if (clients.length === 0) return [];
   if (second === undefined) {
-    const columns = CLIENT_COLUMNS.filter(([, metric]) => clients.some((of) => view.happened(metric, of)));
+    const columns = CLIENT_COLUMNS.filter(([, metric]) => clients.some((of) => view.isNonZero(metric, of)));
     const rows = clients.map((of) => [
       `  ${nameOf(of)}`,
       ...columns.map(([, metric]) => view.text(only ?? "", metric, of)),
@@ -170,25 +176,25 @@ function clientLines(view: View, width: number): string[] {
     );
   }
   if (clients.length > CLIENTS_MAX) return ["The metrics of each client are in summary.csv."];
-  const latency = (cell: string, of: string): string => {
-    const figures = ["latencyP50", "latencyP99"].map((metric) => view.row(cell, metric, of)?.mean);
-    return figures.map((ms) => (ms == null ? NONE : valueText(ms, "ms"))).join(" / ");
+  const latency = (variant: string, of: string): string => {
+    const means = ["latencyP50", "latencyP99"].map((metric) => view.row(variant, metric, of)?.mean);
+    return means.map((ms) => (ms == null ? NONE : valueText(ms, "ms"))).join(" / ");
   };
   const latencies = matrix(view, view.cells, clients, latency);
-  const outages = clients.length === 1 ? [] : clients.filter((of) => view.happened("outage", of));
-  const ages = clients.filter((of) => view.happened("staleAgeMax", of));
+  const outages = clients.length === 1 ? [] : clients.filter((of) => view.isNonZero("outage", of));
+  const ages = clients.filter((of) => view.isNonZero("staleAgeMax", of));
   return [
     blocks("Latency, median / p99", clients, latencies, width),
     blocks(
       "Outage",
       outages,
-      matrix(view, view.cells, outages, (cell, of) => view.text(cell, "outage", of)),
+      matrix(view, view.cells, outages, (variant, of) => view.text(variant, "outage", of)),
       width,
     ),
     blocks(
       "Oldest data read",
       ages,
-      matrix(view, view.cells, ages, (cell, of) => view.text(cell, "staleAgeMax", of)),
+      matrix(view, view.cells, ages, (variant, of) => view.text(variant, "staleAgeMax", of)),
       width,
     ),
   ]
@@ -202,9 +208,9 @@ function matrix(
   view: View,
   cells: readonly string[],
   columns: readonly string[],
-  text: (cell: string, of: string) => string,
+  text: (variant: string, of: string) => string,
 ): Matrix {
-  return cells.map((cell, index) => [`  ${view.label(index)}`, ...columns.map((of) => text(cell, of))]);
+  return cells.map((variant, index) => [`  ${view.label(index)}`, ...columns.map((of) => text(variant, of))]);
 }
 
 /** A titled table, split into blocks that fit the width. It is empty if there are no subjects. */
@@ -224,8 +230,8 @@ function nameOf(of: string): string {
 }
 
 /** Plots outage against false elections if the variants differ in both. */
-function tradeLines(view: View, width: number): string[] {
-  const points = view.trade();
+function tradeOffLines(view: View, width: number): string[] {
+  const points = view.tradeOffPoints();
   if (points === undefined) return [];
   return [
     "Write outage in seconds per hour (y axis) against false elections per hour (x axis)",
@@ -239,10 +245,10 @@ function tradeLines(view: View, width: number): string[] {
  */
 function slowLines(view: View): string[] {
   const { cells, result } = view;
-  const isSlow = (cell: string, index: number): boolean => {
+  const isSlow = (variant: string, index: number): boolean => {
     const gapUs = result.study.cells[index]?.outageGapUs ?? 0;
-    const longest = view.row(cell, "writeOutageLongest", "clients")?.mean ?? 0;
-    const sum = view.row(cell, "writeOutage", "clients")?.mean ?? 0;
+    const longest = view.row(variant, "writeOutageLongest", "clients")?.mean ?? 0;
+    const sum = view.row(variant, "writeOutage", "clients")?.mean ?? 0;
     return longest > 0 && longest * SECOND < 2 * gapUs && sum > 3 * longest;
   };
   if (!cells.some(isSlow)) return [];
@@ -277,14 +283,14 @@ class View {
     this.result = result;
     this.cells = result.study.cells.map(({ name }) => name);
     for (const row of result.summary) this.#rows.set(keyOf(row.policy, row.metric, row.of), row);
-    for (const { cell, metrics } of result.runs) {
+    for (const { cell: variant, metrics } of result.runs) {
       for (const { metric, of, value, censored } of metrics) {
         if (censored !== true) continue;
-        const key = keyOf(cell, metric, of);
+        const key = keyOf(variant, metric, of);
         this.#bounds.set(key, Math.min(value, this.#bounds.get(key) ?? Number.POSITIVE_INFINITY));
       }
     }
-    this.#hasPlot = this.trade() !== undefined;
+    this.#hasPlot = this.tradeOffPoints() !== undefined;
   }
 
   /** The variant's name, after its letter if there is a plot. */
@@ -293,22 +299,22 @@ class View {
     return this.#hasPlot ? `${LETTERS[index]} ${name}` : name;
   }
 
-  row(cell: string, metric: string, of: string): SummaryRow | undefined {
-    return this.#rows.get(keyOf(cell, metric, of));
+  row(variant: string, metric: string, of: string): SummaryRow | undefined {
+    return this.#rows.get(keyOf(variant, metric, of));
   }
 
-  text(cell: string, metric: string, of: string): string {
-    const row = this.row(cell, metric, of);
+  text(variant: string, metric: string, of: string): string {
+    const row = this.row(variant, metric, of);
     if (row === undefined) return NONE;
-    const text = figureText(row, this.#bounds.get(keyOf(cell, metric, of)));
+    const text = estimateText(row, this.#bounds.get(keyOf(variant, metric, of)));
     if (text.includes(NEVER)) this.usedNever = true;
     return text;
   }
 
   /** Whether the metric differs from 0 in any variant. */
-  happened(metric: string, of: string): boolean {
-    return this.cells.some((cell) => {
-      const row = this.row(cell, metric, of);
+  isNonZero(metric: string, of: string): boolean {
+    return this.cells.some((variant) => {
+      const row = this.row(variant, metric, of);
       return row !== undefined && (row.mean !== 0 || row.censored > 0);
     });
   }
@@ -320,7 +326,7 @@ class View {
 
   /** Subjects of the events of these kinds. */
   eventsOf(kinds: readonly string[]): Set<string> {
-    const events = this.result.study.cells.flatMap((cell) => cell.events);
+    const events = this.result.study.cells.flatMap((variant) => variant.events);
     return new Set(
       events.filter(({ action }) => kinds.includes(action.kind)).map(({ name }) => `event/${name}`),
     );
@@ -330,10 +336,10 @@ class View {
    * The points of the plot. Undefined if there are too few or too many variants, or if one of the two metrics
    * is always 0.
    */
-  trade(): PlotPoint[] | undefined {
+  tradeOffPoints(): PlotPoint[] | undefined {
     const { cells } = this.result.study;
     if (cells.length < 3 || cells.length > LETTERS.length) return undefined;
-    if (!this.happened("falseElections", "group") || !this.happened("writeOutage", "clients"))
+    if (!this.isNonZero("falseElections", "group") || !this.isNonZero("writeOutage", "clients"))
       return undefined;
     return cells.flatMap(({ name, horizonUs, warmUpUs }, index) => {
       const [x, y] = [this.row(name, "falseElections", "group"), this.row(name, "writeOutage", "clients")];
@@ -344,6 +350,6 @@ class View {
   }
 }
 
-function keyOf(cell: string, metric: string, of: string): string {
-  return `${cell}\n${metric}\n${of}`;
+function keyOf(variant: string, metric: string, of: string): string {
+  return `${variant}\n${metric}\n${of}`;
 }

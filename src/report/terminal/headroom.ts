@@ -1,11 +1,11 @@
-/** Room for more pods as people read it. */
+/** The output of `schedule --fit`: how many more pods fit, and on which nodes. */
 
 import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import type { Headroom } from "../../analysis/snapshot/headroom.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { counted, listLines } from "../../base/text-table.js";
 
-/** Nodes named one by one. */
+/** Further nodes are only counted. */
 const NODES_SHOWN = 20;
 
 export function headroomText(headrooms: readonly Headroom[]): string {
@@ -14,14 +14,14 @@ export function headroomText(headrooms: readonly Headroom[]): string {
 
 function one({ pod, more, limited, nodes, message, reasons }: Headroom): string {
   const shown = [...nodes].slice(0, NODES_SHOWN);
-  const left = nodes.size - shown.length;
+  const omitted = nodes.size - shown.length;
   const [binding] = constraintsOf([{ reasons }]);
   return [
     `${limited ? "at least " : ""}${counted(more, "more pod")} like ${pod} ${more === 1 ? "fits" : "fit"} on ${counted(nodes.size, "node")}`,
     ...(shown.length === 0
       ? []
       : ["", ...listLines([["NODE", "MORE"], ...shown.map(([node, count]) => [node, String(count)])])]),
-    ...(left > 0 ? [`… and ${counted(left, "more node")}`] : []),
+    ...(omitted > 0 ? [`… and ${counted(omitted, "more node")}`] : []),
     ...(message === undefined ? [] : ["", `The next pod would stay Pending: ${message}`]),
     ...(binding === undefined ? [] : [`  Limiting factor: ${binding.text}.`]),
   ].join("\n");

@@ -9,11 +9,11 @@ const PODS_SHOWN = 3;
 const WORKLOADS_SHOWN = 20;
 
 export function auditLines({ findings, carried }: SnapshotAudit): string[] {
-  const wrong = findings.filter(({ extent }) => extent > 0);
-  const required = wrong.filter(({ ruling }) => ruling.level === "required");
-  const preferred = wrong.filter(({ ruling }) => ruling.level === "preferred");
-  const held = findings.length - wrong.length;
-  const head = `${counted(required.length, "rule")} broken, ${counted(preferred.length, "preference")} not met, ${held} satisfied`;
+  const violated = findings.filter(({ extent }) => extent > 0);
+  const required = violated.filter(({ ruling }) => ruling.level === "required");
+  const preferred = violated.filter(({ ruling }) => ruling.level === "preferred");
+  const satisfied = findings.length - violated.length;
+  const head = `${counted(required.length, "rule")} broken, ${counted(preferred.length, "preference")} not met, ${satisfied} satisfied`;
   const section = (title: string, list: readonly Finding[]): string[] =>
     list.length === 0 ? [] : ["", title, ...listLines(list.map(findingCells)).map((line) => `  ${line}`)];
   // Sorted by the fraction of pods in the fullest centre, the loss that operators usually plan for.

@@ -1,4 +1,7 @@
-/** Placements as kubectl would list pods, what is left over and why, and how full the zones are. */
+/**
+ * The output of `schedule`: the placed pods in the style of kubectl, the unplaced pods with their reasons,
+ * and the utilisation of each zone.
+ */
 
 import type { PlacementReport, PlacementRow } from "../../analysis/snapshot/queries/placement-report.js";
 import type { ResourceTotals, ZoneUtilisation } from "../../analysis/snapshot/utilisation.js";
@@ -6,17 +9,17 @@ import type { HeldPod } from "../../analysis/snapshot/what-if.js";
 import { counted, listLines } from "../../base/text-table.js";
 
 const NONE = "<none>";
-/** With more pods than this it is also told how many went to each node. */
+/** If more pods than this were placed, a table of pod counts by node is added. */
 const ROWS_TO_COUNT = 20;
 
 export function placementText(report: PlacementReport): string {
   const { rows, lost, before, after } = report;
   const placed = rows.filter(({ node }) => node !== undefined);
-  const left = rows.filter(({ node }) => node === undefined);
+  const unplaced = rows.filter(({ node }) => node === undefined);
   const blocks: string[][] = [];
   if (placed.length > 0) blocks.push(placedLines(placed));
   if (placed.length > ROWS_TO_COUNT) blocks.push(countLines(placed));
-  if (left.length > 0) blocks.push(leftLines(left, report.causes));
+  if (unplaced.length > 0) blocks.push(unplacedLines(unplaced, report.causes));
   if (report.held.size > 0) blocks.push(heldLines(report.held));
   if (report.stranded.size > 0) blocks.push(strandedLines(report.stranded));
   if (lost.size > 0) blocks.push(lostLines(lost));
@@ -56,8 +59,11 @@ function countLines(rows: readonly PlacementRow[]): string[] {
   return listLines([["NODE", "PLACED"], ...ordered.map(([node, count]) => [node, String(count)])]);
 }
 
-/** Pods that wait for the same reason together. */
-function leftLines(rows: readonly PlacementRow[], causes: ReadonlyMap<string, readonly string[]>): string[] {
+/** Groups the unplaced pods by the scheduler's message. */
+function unplacedLines(
+  rows: readonly PlacementRow[],
+  causes: ReadonlyMap<string, readonly string[]>,
+): string[] {
   const byMessage = new Map<string, PlacementRow[]>();
   for (const row of rows) {
     const group = byMessage.get(row.message ?? "");
@@ -115,7 +121,7 @@ function summaryLine({ rows, evicted, lost, held, stranded }: PlacementReport): 
   return `${counted(rows.length, "pod")}: ${parts.join(", ")}`;
 }
 
-/** Requested of allocatable, `before → after` where that differs. */
+/** Shows requests as a percentage of allocatable, as `before → after` if the value changed. */
 function utilisationLines(before: readonly ZoneUtilisation[], after: readonly ZoneUtilisation[]): string[] {
   const zones = [...new Set([...before, ...after].map(({ zone }) => zone))].sort();
   const names = [...new Set([...before, ...after].flatMap(({ resources }) => [...resources.keys()]))];
@@ -129,7 +135,7 @@ function utilisationLines(before: readonly ZoneUtilisation[], after: readonly Zo
         arrow(String(was?.nodes ?? 0), String(is?.nodes ?? 0)),
         arrow(String(was?.pods.requested ?? 0), String(is?.pods.requested ?? 0)),
         ...names.map((name) =>
-          arrow(shareText(was?.resources.get(name)), shareText(is?.resources.get(name))),
+          arrow(utilisationText(was?.resources.get(name)), utilisationText(is?.resources.get(name))),
         ),
       ];
     }),
@@ -140,7 +146,7 @@ function arrow(before: string, after: string): string {
   return before === after ? after : `${before} → ${after}`;
 }
 
-function shareText(share: ResourceTotals | undefined): string {
-  if (share === undefined || share.allocatable === 0) return "–";
-  return `${((100 * share.requested) / share.allocatable).toFixed(1)} %`;
+function utilisationText(utilisation: ResourceTotals | undefined): string {
+  if (utilisation === undefined || utilisation.allocatable === 0) return "–";
+  return `${((100 * utilisation.requested) / utilisation.allocatable).toFixed(1)} %`;
 }

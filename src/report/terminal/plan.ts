@@ -1,4 +1,4 @@
-/** A plan of several pools as people read it. */
+/** The text output of `plan` when it sizes several pools. */
 
 import type { Growth } from "../../analysis/capacity/growth.js";
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
@@ -10,7 +10,7 @@ import type { Survival } from "../../analysis/capacity/survivals.js";
 import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
-import { sentence } from "../words.js";
+import { capitalised } from "../words.js";
 
 type Terms = TopologyTerms | undefined;
 
@@ -21,14 +21,14 @@ const LOSSES: Readonly<Record<Survival, string>> = {
   anySite: "site",
 };
 
-/** The joint answer in one line, for those who asked about one pool. */
-export function jointLine(survive: Survival, plan: StaticPlan, terms: Terms): string {
+/** One line with the estimate for all pools. It is printed after the result for a single pool. */
+export function allPoolsLine(survive: Survival, plan: StaticPlan, terms: Terms): string {
   const { counts, proven } = plan.search;
   const domain = termFor(LOSSES[survive], terms);
   const head = `Sizing all pools to survive the loss of any ${domain}`;
   if (counts === null) return `${head}: none of the node counts tried is enough.`;
-  const least = proven ? "cheapest" : "cheapest found";
-  return `${head}: ${countsText(counts)} (the ${least}, by placement only; --survive any${sentence(domain)} verifies it by simulation).`;
+  const quality = proven ? "cheapest" : "cheapest found";
+  return `${head}: ${countsText(counts)} (the ${quality}, by placement only; --survive any${capitalised(domain)} verifies it by simulation).`;
 }
 
 export function multiPoolText(report: MultiPoolReport, terms: Terms): string {
@@ -37,8 +37,8 @@ export function multiPoolText(report: MultiPoolReport, terms: Terms): string {
     [
       `${report.name}: nodes needed to run all pods${lossesText(report.survive, terms)}, policy ${report.policy}`,
     ],
-    [`The current nodes are ${plan.now.fits ? "enough" : `not enough: ${missingText(plan.now, terms)}`}.`],
-    answerLines(report, terms),
+    [`The current nodes are ${plan.now.fits ? "enough" : `not enough: ${shortfallText(plan.now, terms)}`}.`],
+    resultLines(report, terms),
     proofLines(report, terms),
     ...(report.growth === undefined ? [] : [growthLines(report.growth, terms)]),
     ...(report.headroom === undefined ? [] : [headroomLines(report.headroom, terms)]),
@@ -62,22 +62,22 @@ function inTerms(text: string, terms: Terms): string {
   return text.replace(/(?<=^|^with )(?:centre|site)(?= )/, (kind) => termFor(kind, terms));
 }
 
-/** `with centre north lost 3 pods find no node: …` */
-function missingText({ lost, left }: FitResult, terms: Terms): string {
+/** For example: `with centre north lost, 3 pods stay Pending: …` */
+function shortfallText({ lost, left }: FitResult, terms: Terms): string {
   const [binding] = constraintsOf(left);
   const state = lost === undefined ? "" : `with ${inTerms(lost, terms)} lost, `;
-  // Simulation has said so: what was lost is not made again.
+  // This result comes from simulation, which found lost pods that are never replaced.
   if (left.length === 0) return `${state}pods are not replaced`;
   const why = binding === undefined ? "" : `: ${binding.text}`;
   return `${state}${counted(left.length, "pod stays", "pods stay")} Pending${why}`;
 }
 
-function answerLines({ plan, pools, now, hopeless }: MultiPoolReport, terms: Terms): string[] {
+function resultLines({ plan, pools, now, hopeless }: MultiPoolReport, terms: Terms): string[] {
   const { search, alone, oneLess } = plan;
   if (hopeless !== undefined) return [`No number of nodes is enough: ${inTerms(hopeless, terms)}.`];
   if (search.counts === null) {
-    const most = `None of the ${search.tried} combinations of node counts tried is enough.`;
-    return [most, ...(plan.now.fits ? [] : [`Limiting factor: ${missingText(plan.now, terms)}.`])];
+    const noResult = `None of the ${search.tried} combinations of node counts tried is enough.`;
+    return [noResult, ...(plan.now.fits ? [] : [`Limiting factor: ${shortfallText(plan.now, terms)}.`])];
   }
   const { counts } = search;
   const sum = (of: Counts, by: (pool: SearchPool) => number): number =>
@@ -94,21 +94,26 @@ function answerLines({ plan, pools, now, hopeless }: MultiPoolReport, terms: Ter
         alone[name] === null ? "–" : String(alone[name]),
       ]),
       ["total", String(sum(now, () => 1)), String(sum(counts, () => 1)), ""],
-      ...(priced ? [["price", number(sum(now, price)), number(sum(counts, price)), ""]] : []),
+      ...(priced ? [["price", rounded(sum(now, price)), rounded(sum(counts, price)), ""]] : []),
     ],
   });
   const certainty = search.proven
     ? "Every cheaper combination was tried, and none is enough."
     : `This is the cheapest of the ${search.tried} combinations tried; a cheaper one may exist.`;
-  const bind = oneLess.flatMap(({ pool, answer }) =>
+  const limits = oneLess.flatMap(({ pool, answer }) =>
     answer.fits
       ? [`  one node fewer in ${pool}: also enough, but costs more elsewhere or is outside the limits`]
-      : [`  one node fewer in ${pool}: ${missingText(answer, terms)}`],
+      : [`  one node fewer in ${pool}: ${shortfallText(answer, terms)}`],
   );
   const worse = search.worseWithMore.map(
     ({ kept, broken }) => `More nodes do not always help here: ${kept} is enough, but ${broken} is not.`,
   );
-  return [...table, certainty, ...worse, ...(bind.length === 0 ? [] : ["", "Limiting factors:", ...bind])];
+  return [
+    ...table,
+    certainty,
+    ...worse,
+    ...(limits.length === 0 ? [] : ["", "Limiting factors:", ...limits]),
+  ];
 }
 
 function proofLines({ proofs, simulated, settled }: MultiPoolReport, terms: Terms): string[] {
@@ -135,12 +140,12 @@ function growthLines(
   { rate, months, limited, after, alive }: NonNullable<MultiPoolReport["growth"]>,
   terms: Terms,
 ): string[] {
-  const percent = `${number(rate * 100)} %`;
+  const percent = `${rounded(rate * 100)} %`;
   const last = (growth: Growth): string =>
     `${growth.limited ? "more than " : ""}${counted(growth.months, "month")}`;
   return [
     `At ${percent} growth per month, the current nodes last ${last({ months, limited, after })}, or ${last(alive)} if nothing fails.`,
-    ...(after === undefined ? [] : [`  In month ${months + 1}, ${missingText(after, terms)}.`]),
+    ...(after === undefined ? [] : [`  In month ${months + 1}, ${shortfallText(after, terms)}.`]),
   ];
 }
 
@@ -153,7 +158,7 @@ function headroomLines(headroom: NonNullable<MultiPoolReport["headroom"]>, terms
   });
 }
 
-/** Which of two sizes is cheaper depends on what a node of each costs. */
+/** Which of two node sizes is cheaper depends on their prices, so the break-even price ratio is given. */
 function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>, terms: Terms): string[] {
   const found = sizes.flatMap(({ size, nodes }) => (nodes === null ? [] : [{ size, nodes }]));
   const [first, second] = [...found].sort((a, b) => b.nodes - a.nodes);
@@ -163,7 +168,7 @@ function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>, terms: Terms): 
       : `With only ${size} pools, of equal size in every ${termFor("centre", terms)}: ${nodes} nodes.`,
   );
   if (first !== undefined && second !== undefined && second.nodes > 0) {
-    const times = number(first.nodes / second.nodes);
+    const times = rounded(first.nodes / second.nodes);
     lines.push(
       `${second.size} is cheaper than ${first.size} if a node costs less than ${times} times as much.`,
     );
@@ -173,12 +178,12 @@ function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>, terms: Terms): 
 
 function replicaLines(replicas: readonly ReplicaPrice[]): string[] {
   return replicas.map(({ workload, free, next }) => {
-    const room =
+    const spare =
       free === 0
         ? ""
         : `The cheapest combination fits ${counted(free, "more replica")} of ${workload} at no extra cost; `;
     const one = free === 0 ? `One more replica of ${workload}` : "the next one";
-    return `${room}${one} ${next === null ? "does not fit with any of the node counts tried" : `costs ${number(next)}`}.`;
+    return `${spare}${one} ${next === null ? "does not fit with any of the node counts tried" : `costs ${rounded(next)}`}.`;
   });
 }
 
@@ -186,10 +191,10 @@ function ruleLines(rules: NonNullable<MultiPoolReport["rules"]>): string[] {
   return rules.map(({ workload, cost }) =>
     cost === null
       ? `With the required spread and pod affinity rules of ${workload} relaxed, none of the node counts tried is enough.`
-      : `With the required spread and pod affinity rules of ${workload} relaxed, the cheapest combination would cost ${number(cost)}.`,
+      : `With the required spread and pod affinity rules of ${workload} relaxed, the cheapest combination would cost ${rounded(cost)}.`,
   );
 }
 
-function number(value: number): string {
+function rounded(value: number): string {
   return String(Number(value.toPrecision(3)));
 }

@@ -1,5 +1,5 @@
-/** Points in a field of text: upwards on a linear scale, to the right on a logarithmic one with a place for 0. */
-import { shortest } from "./figures.js";
+/** A scatter plot in text. The y axis is linear, and the x axis is logarithmic with a separate area for 0. */
+import { shortest } from "./estimates.js";
 
 export interface PlotPoint {
   readonly letter: string;
@@ -9,7 +9,7 @@ export interface PlotPoint {
 
 const HEIGHT = 12;
 const WIDTH_MAX = 72;
-/** The field with its two axes. Points that fall together stand beside each other. */
+/** Returns the plot with both axes. Points at the same position are placed side by side. */
 export function plotLines(points: readonly PlotPoint[], width: number): string[] {
   const top = Math.max(...points.map(({ y }) => y));
   const labels = { top: shortest(Number(top.toPrecision(2))), bottom: "0" };
@@ -19,14 +19,14 @@ export function plotLines(points: readonly PlotPoint[], width: number): string[]
   const [low, high] = [Math.min(...positive), Math.max(...positive)];
   const rowOf = (y: number): number => HEIGHT - 1 - Math.round((top === 0 ? 0 : y / top) * (HEIGHT - 1));
   const zeros = points.filter(({ x }) => x <= 0).map(({ y }) => rowOf(y));
-  // What is 0 stands before the scale, in as many columns as the fullest line needs.
+  // Points with x = 0 go to the left of the logarithmic scale, in as many columns as the fullest row needs.
   const zero = 2 + Math.max(1, ...zeros.map((row) => zeros.filter((other) => other === row).length));
-  const field = Array.from({ length: HEIGHT }, () => Array.from({ length: columns }, () => " "));
+  const grid = Array.from({ length: HEIGHT }, () => Array.from({ length: columns }, () => " "));
   for (const { letter, x, y } of points) {
-    const row = field[rowOf(y)];
+    const row = grid[rowOf(y)];
     if (row !== undefined) place(row, columnOf(x, low, high, zero, columns), letter);
   }
-  const lines = field.map((row, index) => {
+  const lines = grid.map((row, index) => {
     const label = index === 0 ? labels.top : index === HEIGHT - 1 ? labels.bottom : "";
     return `${label.padStart(margin)} │${row.join("")}`.trimEnd();
   });
@@ -42,11 +42,11 @@ export function plotLines(points: readonly PlotPoint[], width: number): string[]
 function columnOf(x: number, low: number, high: number, zero: number, columns: number): number {
   if (x <= 0) return 0;
   if (low === high) return zero;
-  const share = Math.log(x / low) / Math.log(high / low);
-  return zero + Math.round(share * (columns - 1 - zero));
+  const fraction = Math.log(x / low) / Math.log(high / low);
+  return zero + Math.round(fraction * (columns - 1 - zero));
 }
 
-/** In the nearest free column. */
+/** Puts the letter into the free column that is nearest to `wanted`. */
 function place(row: string[], wanted: number, letter: string): void {
   for (let step = 0; step < row.length; step++) {
     for (const column of [wanted + step, wanted - step]) {

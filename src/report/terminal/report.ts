@@ -6,21 +6,21 @@ import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model.js";
 import { REPORT_FILE } from "../html.js";
-import type { StudyResult } from "../result.js";
-import { answerBlocks } from "./answer.js";
-import { answerLines, differenceLines } from "./answers.js";
+import type { ReportInput } from "../report-input.js";
 import { isolationLines } from "./isolation.js";
+import { differenceLines, metricTableLines } from "./metric-tables.js";
 import { ResultView } from "./result-view.js";
 import { stageLines } from "./stages.js";
+import { summaryBlocks } from "./summary.js";
 import { timelineLines } from "./timeline.js";
 
 export interface ReportParts {
   readonly result: ResultFigures;
   readonly model: Model;
   readonly verdicts: readonly Verdict[];
-  /** The same as the answer's functions take it. */
-  readonly told: StudyResult;
-  /** Stages, differences and pictures too. */
+  /** The same result in the form that the summary functions take. */
+  readonly summaryInput: ReportInput;
+  /** Also prints all metrics, the differences, the recovery stages and the timeline. */
   readonly details: boolean;
   readonly folder: string;
   readonly files: readonly string[];
@@ -28,21 +28,21 @@ export interface ReportParts {
 }
 
 export function reportLines(parts: ReportParts): string[] {
-  const { result, model, verdicts, told, details, folder, files, width } = parts;
+  const { result, model, verdicts, summaryInput, details, folder, files, width } = parts;
   const view = new ResultView(result);
-  const answer = result.replications.length === 0 ? [] : answerBlocks(told, view, width);
+  const summary = result.replications.length === 0 ? [] : summaryBlocks(summaryInput, view, width);
   const sections =
     result.replications.length === 0 || !details
       ? []
       : [
-          answerLines(view, width),
+          metricTableLines(view, width),
           differenceLines(view, width),
           stageLines(view, width),
           timelineLines(result, model, width),
           verdictLines(verdicts, result.study.policies),
         ];
   const isolation = result.replications.length === 0 ? [] : isolationLines(view, width, details);
-  const all = [headLines(result), ...answer, isolation, ...sections, fileLines(folder, files, details)];
+  const all = [headLines(result), ...summary, isolation, ...sections, fileLines(folder, files, details)];
   return all
     .filter((lines) => lines.length > 0)
     .flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
@@ -50,23 +50,23 @@ export function reportLines(parts: ReportParts): string[] {
 
 function headLines({ study, replications, complete, outcomes }: ResultFigures): string[] {
   const { name, seed, policies, warmUpUs, horizonUs } = study;
-  const who = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
+  const policyText = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
   const measured = durationText(horizonUs - warmUpUs);
   const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
-  const head = `${name}: ${who}, ${counted(study.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"`;
+  const head = `${name}: ${policyText}, ${counted(study.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"`;
   return [
     head,
     ...(complete ? [] : [`Incomplete: ${replications.length} of ${outcomes.length} runs finished.`]),
   ];
 }
 
-/** Missed ones first: they are what the reader must act on. */
+/** Missed objectives come first, because they need action. */
 function verdictLines(verdicts: readonly Verdict[], policies: readonly string[]): string[] {
   if (verdicts.length === 0) return [];
   const missed = verdicts.filter(({ met }) => !met);
   const lines = [...missed, ...verdicts.filter(({ met }) => met)].map(({ met, judged, policy, detail }) => {
-    const who = policies.length === 1 ? "" : `${policy}: `;
-    return `  ${met ? "met   " : judged === false ? "–     " : "MISSED"}  ${who}${detail}`;
+    const policyText = policies.length === 1 ? "" : `${policy}: `;
+    return `  ${met ? "met   " : judged === false ? "–     " : "MISSED"}  ${policyText}${detail}`;
   });
   return ["Objectives", ...lines];
 }

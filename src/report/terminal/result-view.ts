@@ -1,4 +1,4 @@
-/** A result as the texts ask for it: by policy, metric and thing. */
+/** Indexes a result by policy, metric and subject, for the terminal tables. */
 
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
 import type { ComparisonRow, SummaryRow } from "../../analysis/statistics/summary.js";
@@ -40,12 +40,12 @@ export class ResultView {
     return this.#differences.get(keyOf(policy, metric, of));
   }
 
-  /** Replications of the policy that were finished. */
+  /** The number of the policy's replications that finished. */
   finished(policy: string): number {
     return this.result.replications.filter((run) => run.policy === policy).length;
   }
 
-  /** What the metric was measured of, under any policy, in order of first appearance. */
+  /** The subjects of the metric under any policy, in order of first appearance. */
   subjects(metric: MetricName): string[] {
     return [...new Set(this.result.summary.filter((row) => row.metric === metric).map(({ of }) => of))];
   }
@@ -69,8 +69,8 @@ export class ResultView {
       .map(({ of }) => of);
   }
 
-  /** Whether the metric differs from 0 anywhere. */
-  happened(metric: MetricName, of: string): boolean {
+  /** Whether the metric differs from 0 under any policy. */
+  isNonZero(metric: MetricName, of: string): boolean {
     return this.policies.some((policy) => {
       const row = this.row(policy, metric, of);
       return row !== undefined && (row.mean !== 0 || row.censored > 0);

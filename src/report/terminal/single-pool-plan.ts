@@ -16,10 +16,10 @@ export function searchHeading(
 export function singlePoolLines({ report, replayCommand }: SinglePoolPlan): string[] {
   const { pool, min, max, count, enough, tooFew, nonMonotone, evaluations } = report;
   if (count === null) {
-    const most = evaluations.at(-1);
+    const largest = evaluations.at(-1);
     return [
       `No node count from ${min} to ${max} in ${pool} meets every objective.`,
-      ...(most === undefined ? [] : bindingLines(most)),
+      ...(largest === undefined ? [] : bindingLines(largest)),
     ];
   }
   const repeat = (evaluation: CountEvaluation): string => `    ${replayCommand(evaluation)}`;
@@ -44,7 +44,7 @@ function bindingLines({ count, binding }: CountEvaluation): string[] {
   ];
 }
 
-/** Warns of verdicts that another seed could reverse. */
+/** Warns about results that another seed could reverse. */
 function undecidedLines({ count, undecided = [] }: CountEvaluation): string[] {
   return undecided.map(({ metric, of, bound, low, high, replications }) => {
     const interval = `${Number(low.toPrecision(3))} to ${Number(high.toPrecision(3))}`;

@@ -1,23 +1,26 @@
-/** A level over time in one line of text. */
+/** Draws a time series as one line of block characters. */
 
 const BARS = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"] as const;
 const GAP = " ";
 const TOP = 0.995;
 
-/** `values` between `low` (lowest bar) and `high` (highest), one character each; undefined leaves a gap. */
+/**
+ * Draws one character for each value, from the lowest bar at `low` to the highest at `high`. An undefined
+ * value leaves a gap.
+ */
 export function sparkline(values: readonly (number | undefined)[], low: number, high: number): string {
   return values
     .map((value) => {
       if (value === undefined) return GAP;
-      const share = high > low ? (value - low) / (high - low) : 1;
-      // The highest bar is for what is at the top (but for a hair's breadth), not for what is near it: a dip must show.
-      const step = share >= TOP ? BARS.length - 1 : Math.floor(share * (BARS.length - 1));
+      const fraction = high > low ? (value - low) / (high - low) : 1;
+      // Only values at the very top get the full bar, so that even a small dip is visible.
+      const step = fraction >= TOP ? BARS.length - 1 : Math.floor(fraction * (BARS.length - 1));
       return BARS[Math.min(BARS.length - 1, Math.max(0, step))] ?? GAP;
     })
     .join("");
 }
 
-/** `values` in at most `width` bins of equal length, each by `pick`. */
+/** Divides `values` into at most `width` bins of equal size and reduces each with `pick`. */
 export function binned(
   values: readonly number[],
   width: number,

@@ -1,14 +1,19 @@
-/** The stages of a recovery: which of detection, eviction, scheduling and start took the time. */
+/**
+ * The table of recovery stages, which shows whether detection, eviction, scheduling or startup took the time.
+ */
 import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
 import { STAGES } from "../../base/metrics/replication.js";
 import { fittedTableLines, type TextTable } from "../../base/text-table.js";
-import { figureText, NONE } from "./figures.js";
+import { estimateText, NONE } from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 
-/** Workloads shown; the rest is in failures.csv. */
+/** Further workloads are only in failures.csv. */
 const SHOWN_MAX = 3;
 
-/** For the workloads that took longest: the time after the fault at which each stage was reached, by policy. */
+/**
+ * For the workloads that recovered slowest, shows by policy how long after the failure each stage was
+ * reached.
+ */
 export function stageLines(view: ResultView, width: number): string[] {
   const workloads = view.worstFirst("rto");
   const shown = workloads.slice(0, SHOWN_MAX);
@@ -16,8 +21,8 @@ export function stageLines(view: ResultView, width: number): string[] {
     ...(index === 0 ? [] : [""]),
     ...blocksOf(view, workload, width),
   ]);
-  const left = workloads.length - shown.length;
-  return left === 0 ? lines : [...lines, `${left} more in failures.csv`];
+  const omitted = workloads.length - shown.length;
+  return omitted === 0 ? lines : [...lines, `${omitted} more in failures.csv`];
 }
 
 function blocksOf(view: ResultView, workload: string, width: number): string[] {
@@ -36,5 +41,5 @@ function cellOf(view: ResultView, policy: string, workload: string, metric: Metr
   const runs = view.finished(policy);
   const values = row.n + row.censored;
   const reached = values < runs ? ` (${values} of ${runs})` : "";
-  return `${figureText({ ...row, zeroFailureUpper95: null }, view.bound(policy, metric, workload))}${reached}`;
+  return `${estimateText({ ...row, zeroFailureUpper95: null }, view.bound(policy, metric, workload))}${reached}`;
 }

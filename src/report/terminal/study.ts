@@ -9,7 +9,7 @@ import { labelsOf } from "../../analysis/experiments/study-plan.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../analysis/statistics/study-summary.js";
 import { counted, tableBlocks } from "../../base/text-table.js";
 import { listText } from "../words.js";
-import { differenceText, figureText, NONE, SIGNIFICANT, shortest } from "./figures.js";
+import { differenceText, estimateText, NONE, SIGNIFICANT, shortest } from "./estimates.js";
 
 /** Further rows are only in the files. */
 const ROWS_MAX = 40;
@@ -57,18 +57,18 @@ function extremesLines(plan: StudyPlan, { summary }: StudyDetails): string[] {
   const unknown = rows.filter(({ mean, censored }) => mean === null && censored > 0);
   const [lowest, highest] = [known[0], known.at(-1)];
   if (lowest === undefined || highest === undefined || labels.length < 2) return [];
-  const with_ = (row: VariantRow): string => {
-    const text = figureText(row, undefined);
-    const alike = known.filter((one) => figureText(one, undefined) === text).map(nameOf);
-    return `with ${someOf(alike)} (${text})`;
+  const describe = (row: VariantRow): string => {
+    const text = estimateText(row, undefined);
+    const equal = known.filter((one) => estimateText(one, undefined) === text).map(nameOf);
+    return `with ${someOf(equal)} (${text})`;
   };
-  const never =
+  const unknownText =
     unknown.length === 0
       ? ""
       : `; unknown with ${someOf(unknown.map(nameOf))}, where runs ended before it could be measured`;
   const { metric, of } = plan.primary;
-  if (figureText(lowest, undefined) === figureText(highest, undefined)) return [];
-  return [`${metric} of ${of} is lowest ${with_(lowest)}, highest ${with_(highest)}${never}.`];
+  if (estimateText(lowest, undefined) === estimateText(highest, undefined)) return [];
+  return [`${metric} of ${of} is lowest ${describe(lowest)}, highest ${describe(highest)}${unknownText}.`];
 }
 
 const NAMED_MAX = 4;
@@ -106,12 +106,12 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
     ...(labels[row.variant] ?? []),
     ...(hasPolicies || !hasVariants ? [row.policy] : []),
     String(row.n + row.censored),
-    figureText(row, undefined),
+    estimateText(row, undefined),
     ...(hasVariants ? [difference(row, true)] : []),
     ...(hasPolicies ? [difference(row, false)] : []),
     ...also.map(({ metric, of }) => {
       const found = others.get(`${row.variant}/${row.policy}/${metric}/${of}`);
-      return found === undefined ? NONE : figureText(found, undefined);
+      return found === undefined ? NONE : estimateText(found, undefined);
     }),
   ]);
   const header = [
@@ -168,7 +168,7 @@ function tornadoLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   return tableBlocks({ header, rows: rows.slice(0, ROWS_MAX) }, width).flat();
 }
 
-/** What the study could not have seen. */
+/** States the smallest difference that the study had the statistical power to detect. */
 function powerLines(
   primary: readonly VariantComparison[],
   rows: readonly VariantRow[],
@@ -181,12 +181,12 @@ function powerLines(
   const mean = rows.find((row) => isOf(plan.primary, row))?.mean;
   if (worst?.detectable == null) return [];
   const { detectable, unit, n } = worst;
-  const share = mean
+  const relative = mean
     ? ` (${shortest(Number(((100 * detectable) / Math.abs(mean)).toPrecision(2)))} % of the first mean)`
     : "";
-  const size = figureText({ ...emptyRow, mean: Number(detectable.toPrecision(2)), unit }, undefined);
+  const size = estimateText({ ...emptyRow, mean: Number(detectable.toPrecision(2)), unit }, undefined);
   return [
-    `With ${counted(n, "replication")}, a difference of ${size}${share} is detected with 80 % probability; smaller ones are detected less often.`,
+    `With ${counted(n, "replication")}, a difference of ${size}${relative} is detected with 80 % probability; smaller ones are detected less often.`,
   ];
 }
 

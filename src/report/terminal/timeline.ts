@@ -1,4 +1,7 @@
-/** The run in pictures: levels over time as one line a policy, and where the faults lie. */
+/**
+ * The timeline of `--details`: a sparkline for each metric and policy, with the scheduled failures marked
+ * below.
+ */
 
 import type { ResultFigures } from "../../analysis/runner/experiment.js";
 import { scenarioMetric } from "../../base/metrics/metric-table.js";
@@ -8,36 +11,39 @@ import { durationText } from "../../base/units/duration-text.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model.js";
 import { metricLine } from "../shown-metrics.js";
-import { shortest } from "./figures.js";
+import { shortest } from "./estimates.js";
 import { binned, sparkline } from "./sparkline.js";
 
 const WIDTH_MAX = 72;
-/** Services shown; the others are in timeseries.csv. */
+/** Further Services are only in timeseries.csv. */
 const SHOWN_MAX = 3;
-/** Lower ends of the scale: the highest that lies below everything is taken. */
+/** Candidates for the lower end of the scale. The highest one that is not above any value is used. */
 const FLOORS = [0.999, 0.99, 0.9, 0.5, 0];
 
-interface Picture {
+interface Chart {
   readonly column: string;
   readonly title: string;
-  /** Of the values in one bin: the one that matters. */
+  /** Reduces the values of one bin to the value that is drawn. */
   readonly pick: (bin: readonly number[]) => number;
   readonly scale: (values: readonly number[]) => readonly [low: number, high: number];
   readonly percent: boolean;
 }
 
-/** One picture each of the services' availability; without services, of what is in use and what waits. */
+/**
+ * Draws the success rate of each Service. Without Services, draws the most requested resource and the Pending
+ * pods.
+ */
 export function timelineLines(result: ResultFigures, model: Model, width: number): string[] {
   const columns = [...new Set(result.replications.flatMap(({ series }) => series.columns))];
-  const pictures = picturesOf(columns, result);
-  if (pictures.length === 0) return [];
+  const charts = chartsOf(columns, result);
+  if (charts.length === 0) return [];
   const label = Math.max(...result.study.policies.map((policy) => policy.length)) + 4;
   const bins = Math.max(20, Math.min(WIDTH_MAX, width - label));
-  const lines = pictures.flatMap((picture) => pictureLines(picture, result, label, bins));
+  const lines = charts.flatMap((chart) => chartLines(chart, result, label, bins));
   return [...lines, ...axisLines(model, result.replications, label, bins)];
 }
 
-function picturesOf(columns: readonly string[], result: ResultFigures): Picture[] {
+function chartsOf(columns: readonly string[], result: ResultFigures): Chart[] {
   const services = columns.filter((column) => column.startsWith("availability/"));
   if (services.length > 0) {
     return services.slice(0, SHOWN_MAX).map((column) => ({
@@ -45,8 +51,8 @@ function picturesOf(columns: readonly string[], result: ResultFigures): Picture[
       title: metricLine(scenarioMetric("availability"), column).label,
       pick: (bin) => Math.min(...bin),
       scale: (values) => {
-        const least = Math.min(1, ...values);
-        return [FLOORS.find((floor) => floor <= least) ?? 0, 1];
+        const lowest = Math.min(1, ...values);
+        return [FLOORS.find((floor) => floor <= lowest) ?? 0, 1];
       },
       percent: true,
     }));
@@ -56,37 +62,37 @@ function picturesOf(columns: readonly string[], result: ResultFigures): Picture[
     .map((column) => ({ column, top: Math.max(0, ...valuesOf(column, result)) }))
     .sort((a, b) => b.top - a.top);
   const last = (bin: readonly number[]): number => bin[bin.length - 1] ?? 0;
-  const pictures: Picture[] = [];
+  const charts: Chart[] = [];
   if (scarce !== undefined) {
     const title = `Requested ${subjectOf(scarce.column).name}`;
-    pictures.push({ column: scarce.column, title, pick: last, scale: () => [0, 1], percent: true });
+    charts.push({ column: scarce.column, title, pick: last, scale: () => [0, 1], percent: true });
   }
   if (columns.includes("podsPending")) {
     const scale = (values: readonly number[]): readonly [number, number] => [0, Math.max(1, ...values)];
-    pictures.push({ column: "podsPending", title: "Pending pods", pick: last, scale, percent: false });
+    charts.push({ column: "podsPending", title: "Pending pods", pick: last, scale, percent: false });
   }
-  return pictures;
+  return charts;
 }
 
 function valuesOf(column: string, result: ResultFigures): number[] {
   return result.study.policies.flatMap((policy) => meanSeries(column, policy, result));
 }
 
-function pictureLines(picture: Picture, result: ResultFigures, label: number, bins: number): string[] {
-  const levels = result.study.policies.map((policy) =>
-    binned(meanSeries(picture.column, policy, result), bins, picture.pick),
+function chartLines(chart: Chart, result: ResultFigures, label: number, bins: number): string[] {
+  const binnedSeries = result.study.policies.map((policy) =>
+    binned(meanSeries(chart.column, policy, result), bins, chart.pick),
   );
-  const [low, high] = picture.scale(levels.flat());
-  const shown = (value: number): string => (picture.percent ? `${shortest(100 * value)} %` : shortest(value));
+  const [low, high] = chart.scale(binnedSeries.flat());
+  const shown = (value: number): string => (chart.percent ? `${shortest(100 * value)} %` : shortest(value));
   return [
-    `${picture.title} (▁ ${shown(low)} to █ ${shown(high)}; mean of the replications)`,
+    `${chart.title} (▁ ${shown(low)} to █ ${shown(high)}; mean of the replications)`,
     ...result.study.policies.map((policy, index) =>
-      `  ${policy.padEnd(label - 4)}  ${sparkline(levels[index] ?? [], low, high)}`.trimEnd(),
+      `  ${policy.padEnd(label - 4)}  ${sparkline(binnedSeries[index] ?? [], low, high)}`.trimEnd(),
     ),
   ];
 }
 
-/** The column's mean over the policy's replications, interval by interval, from the end of the warm-up on. */
+/** The mean of the column over the policy's replications, for each interval after the warm-up. */
 function meanSeries(column: string, policy: string, { replications, study }: ResultFigures): number[] {
   const runs = replications.filter((run) => run.policy === policy && run.series.columns.includes(column));
   const [first] = runs;
@@ -100,12 +106,14 @@ function meanSeries(column: string, policy: string, { replications, study }: Res
   });
 }
 
-/** The first interval that lies behind the warm-up. */
+/** The index of the first interval after the warm-up. */
 function firstShown(warmUpUs: Micros, intervalUs: Micros): number {
   return Math.ceil(warmUpUs / intervalUs);
 }
 
-/** The span, and below it where each scheduled fault strikes (x) and is repaired (o). */
+/**
+ * The time axis, followed by a line for each scheduled failure that marks its start (x) and its repair (o).
+ */
 function axisLines(model: Model, replications: readonly CompactRun[], label: number, bins: number): string[] {
   const series = replications[0]?.series;
   if (series === undefined) return [];
@@ -118,16 +126,19 @@ function axisLines(model: Model, replications: readonly CompactRun[], label: num
   const start = durationText(startUs);
   const end = durationText(model.horizonUs);
   const axis = `${" ".repeat(label)}${start}${end.padStart(Math.max(columns - start.length, end.length + 1))}`;
-  return [axis, ...scheduledFaults(model).flatMap((fault) => faultLine(fault, binOf, columns, label))];
+  return [
+    axis,
+    ...scheduledFailures(model).flatMap((failure) => failureLine(failure, binOf, columns, label)),
+  ];
 }
 
-interface Fault {
+interface ScheduledFailure {
   readonly name: string;
   readonly atUs: Micros;
   readonly repairedUs: Micros | undefined;
 }
 
-function scheduledFaults(model: Model): Fault[] {
+function scheduledFailures(model: Model): ScheduledFailure[] {
   return model.failures.flatMap(({ name, occurrence, repairUs }) => {
     if (occurrence.kind !== "at") return [];
     return occurrence.timesUs
@@ -140,20 +151,20 @@ function scheduledFaults(model: Model): Fault[] {
   });
 }
 
-function faultLine(
-  { name, atUs, repairedUs }: Fault,
+function failureLine(
+  { name, atUs, repairedUs }: ScheduledFailure,
   binOf: (atUs: Micros) => number,
   columns: number,
   label: number,
 ): string[] {
   const line = Array.from({ length: columns }, () => " ");
-  const strike = binOf(atUs);
-  if (strike < 0 || strike >= columns) return [];
+  const startBin = binOf(atUs);
+  if (startBin < 0 || startBin >= columns) return [];
   const repair = repairedUs === undefined ? undefined : binOf(repairedUs);
-  const until = repair === undefined ? strike : Math.min(repair, columns - 1);
-  for (let bin = strike; bin <= until; bin++) line[bin] = "-";
+  const until = repair === undefined ? startBin : Math.min(repair, columns - 1);
+  for (let bin = startBin; bin <= until; bin++) line[bin] = "-";
   if (repair !== undefined && repair < columns) line[repair] = "o";
-  line[strike] = "x";
+  line[startBin] = "x";
   const repaired = repairedUs === undefined ? "" : `, repaired at ${durationText(repairedUs)}`;
   return [`${" ".repeat(label)}${line.join("")}  ${name} at ${durationText(atUs)}${repaired}`];
 }

@@ -1,4 +1,6 @@
-/** Running text in lines of a width; a word that is longer stands alone. */
+/**
+ * Wraps text at `width` columns and indents all lines but the first. A longer word gets a line of its own.
+ */
 
 export function wrapped(text: string, width: number, indent = ""): string[] {
   const lines: string[] = [];

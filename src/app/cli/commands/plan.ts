@@ -9,7 +9,7 @@ import {
   PlanStopped,
 } from "../../../analysis/capacity/plan-options.js";
 import { SURVIVALS, type Survival } from "../../../analysis/capacity/survivals.js";
-import { jointLine, multiPoolText } from "../../../report/terminal/plan.js";
+import { allPoolsLine, multiPoolText } from "../../../report/terminal/plan.js";
 import { evaluationLine, searchHeading, singlePoolLines } from "../../../report/terminal/single-pool-plan.js";
 import { storedValue } from "../../../scenario/spellings.js";
 import { EXIT } from "../exit.js";
@@ -159,6 +159,7 @@ function searchOutput(terminal: Terminal): Partial<PlanExecution> {
 async function planText(found: CapacityPlan): Promise<string> {
   if (found.kind === "multiPool") return multiPoolText(found.report, found.terms);
   const estimate = await estimateAllPools(found.scenario);
-  const allPools = estimate === undefined ? [] : [jointLine(estimate.survive, estimate.plan, estimate.terms)];
+  const allPools =
+    estimate === undefined ? [] : [allPoolsLine(estimate.survive, estimate.plan, estimate.terms)];
   return ["", ...singlePoolLines(found), ...allPools].join("\n");
 }

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { compileStudy, openScenario } from "../../../analysis/input/open-scenario.js";
 import { nodeViews } from "../../../analysis/inspect/run-state.js";
 import { present } from "../../../base/assert.js";
-import { beliefLines } from "../../../report/terminal/beliefs.js";
+import { nodeViewLines } from "../../../report/terminal/node-views.js";
 import { EXIT } from "../exit.js";
 import { wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
@@ -57,7 +57,7 @@ async function showViews(file: string, name: string, options: Options, terminal:
   const policy = present(study.policies[0], "a scenario has a policy");
   const rows = await nodeViews({ model: study.model, policy, replication }, name);
   terminal.out(
-    json === true ? JSON.stringify({ node: name, rows }, undefined, 2) : beliefLines(rows).join("\n"),
+    json === true ? JSON.stringify({ node: name, rows }, undefined, 2) : nodeViewLines(rows).join("\n"),
   );
   return EXIT.fine;
 }

@@ -7,7 +7,7 @@ import {
 } from "../../../base/failures/failure-kinds.js";
 import { termFor } from "../../../base/topology-terms.js";
 import { element } from "../../../report/page/colours.js";
-import { sentence } from "../../../report/words.js";
+import { capitalised } from "../../../report/words.js";
 import { type Change, TIMERS, type TimerName } from "../changes.js";
 import type { Changeable } from "../messages.js";
 import { elementText, type Playback, type Thing } from "../playback.js";
@@ -72,7 +72,7 @@ export class Hand {
     };
     this.#things.setAttribute("aria-label", "Failure target");
     const all = [
-      group(sentence(`${termFor("centre", playback.terms)}s`), "centre", names("centre")),
+      group(capitalised(`${termFor("centre", playback.terms)}s`), "centre", names("centre")),
       group("Links", "link", lines),
       group("Racks", "rack", names("rack")),
       group("Nodes", "node", nodes.length > NODES_LISTED ? [] : names("name")),

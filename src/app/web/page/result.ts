@@ -1,11 +1,11 @@
 /** The answer in words, beside the one before it; the report's plots; the scenario's file to copy and save. */
 
+import { drawBreakdowns } from "../../../report/page/breakdowns.js";
 import { element } from "../../../report/page/colours.js";
 import { drawComparison } from "../../../report/page/comparison.js";
-import { drawLedgers } from "../../../report/page/ledgers.js";
 import { drawSeries } from "../../../report/page/series.js";
 import { timeText } from "../../../report/page/time.js";
-import type { PageData, SeriesPicture } from "../../../report/page-data.js";
+import type { PageData, SeriesChart } from "../../../report/page-data.js";
 import { partsAt } from "../branch.js";
 import { type Change, changeText } from "../changes.js";
 import type { Ran } from "../messages.js";
@@ -105,7 +105,7 @@ export function course(now: ShownRun, before: ShownRun | undefined): Pictures {
 }
 
 /** Between two runs where there are two, else between the best and the worst moment. */
-function spread({ values }: SeriesPicture): number {
+function spread({ values }: SeriesChart): number {
   const [one = [], other] = values;
   if (other !== undefined && other.length > 0)
     return one.reduce((most, value, at) => Math.max(most, Math.abs(value - (other[at] ?? value))), 0);
@@ -128,7 +128,7 @@ export function plots(now: ShownRun, before: ShownRun | undefined): Pictures {
     return pictures.draw;
   };
   const parts = [
-    ...(data.ledgers.length > 0 ? [part("Recovery time by stage", drawLedgers)] : []),
+    ...(data.breakdowns.length > 0 ? [part("Recovery time by stage", drawBreakdowns)] : []),
     ...(data.comparison.length > 0 ? [part("Policy comparison", drawComparison)] : []),
   ];
   return {
@@ -152,12 +152,13 @@ function besides(before: PageData, now: PageData): PageData {
     const fits = old?.title === one.title && old.stepSeconds === one.stepSeconds;
     return { ...one, values: [fits ? (old.values[0] ?? []) : [], one.values[0] ?? []] };
   });
-  const named = ({ ledgers }: PageData, policy = "") => ledgers.map((ledger) => ({ ...ledger, policy }));
+  const named = ({ breakdowns }: PageData, policy = "") =>
+    breakdowns.map((ledger) => ({ ...ledger, policy }));
   return {
     ...now,
     policies: names,
     series,
-    ledgers: [...named(now, names[1]), ...named(before, names[0])],
+    breakdowns: [...named(now, names[1]), ...named(before, names[0])],
   };
 }
 

@@ -1,12 +1,12 @@
-/** The first table: what users and pods got, by policy; then how policies differ from the first one. */
+/** The tables of `--details`: the metrics by policy, and each policy's difference from the first. */
 
 import { fittedTableLines, type TextTable } from "../../base/text-table.js";
 import { type MetricLine, metricLine, shownMetrics } from "../shown-metrics.js";
-import { differenceText, figureText, NONE, neverText, SIGNIFICANT } from "./figures.js";
+import { differenceText, estimateText, NONE, neverText, SIGNIFICANT } from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 
-/** Figures by policy, mean ± half the 95 % interval, with what its marks mean. */
-export function answerLines(view: ResultView, width: number): string[] {
+/** The table of means and confidence intervals by policy, with its footnotes. */
+export function metricTableLines(view: ResultView, width: number): string[] {
   const lines = linesOf(view);
   const table: TextTable = {
     header: ["mean ± 95 % confidence", ...view.policies],
@@ -14,14 +14,14 @@ export function answerLines(view: ResultView, width: number): string[] {
       label,
       ...view.policies.map((policy) => {
         const row = view.row(policy, metric, of);
-        return row === undefined ? NONE : figureText(row, view.bound(policy, metric, of));
+        return row === undefined ? NONE : estimateText(row, view.bound(policy, metric, of));
       }),
     ]),
   };
   return [...fittedTableLines(table, width), ...footnotes(view, lines)];
 }
 
-/** Paired differences of every other policy to the first; none where there is one policy only. */
+/** The table of paired differences from the first policy. It is empty if there is only one policy. */
 export function differenceLines(view: ResultView, width: number): string[] {
   const [baseline, ...others] = view.policies;
   if (baseline === undefined || others.length === 0) return [];
@@ -54,7 +54,7 @@ function footnotes(view: ResultView, lines: readonly MetricLine[]): string[] {
       return row?.zeroFailureUpper95 == null ? [] : [{ n: row.n, upper: row.zeroFailureUpper95 }];
     }),
   );
-  // The bound depends on the number of replications alone; the fewest give the one that holds for all.
+  // The bound depends only on the number of replications, so the widest one holds for every row.
   const widest = bounds.sort((a, b) => b.upper - a.upper)[0];
   const censored = lines.some(({ metric, of }) =>
     view.policies.some((policy) => (view.row(policy, metric, of)?.censored ?? 0) > 0),

@@ -1,4 +1,7 @@
-/** Figures as people read them: a mean with half its 95 % interval, rounded to what the interval lets one know. */
+/**
+ * Formats a mean with the half-width of its 95 % confidence interval, rounded to the precision that the
+ * interval supports.
+ */
 
 import type { Difference } from "../../analysis/statistics/statistics.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
@@ -6,32 +9,36 @@ import { timeUnitUs } from "../../base/metrics/metric-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 
-/** No such figure. */
+/** Shown in place of a missing value. */
 export const NONE = "–";
 
-/** Marks an interval that leaves out 0. */
+/** Marks a difference whose confidence interval excludes 0. */
 export const SIGNIFICANT = "*";
-/** Marks what never happened, see {@link neverText}. */
+/** Marks an event that occurred in no replication. See {@link neverText}. */
 export const NEVER = "†";
 
 /**
- * A metric over the replications: `99.812 % ± 0.021`, `1m 14s ± 2.1s`; with censored values `> 25m (3 of 8)`, where
- * `bound` is the smallest of the lower bounds; without one `not by the end (3 of 8)`.
+ * Formats a metric over the replications, for example `99.812 % ± 0.021` or `1m 14s ± 2.1s`. With censored
+ * values it returns `> 25m (3 of 8)`, where `bound` is the smallest lower bound, or `not reached (3 of 8)` if
+ * there is no bound.
  */
-export function figureText(row: SummaryRow, bound: number | undefined): string {
+export function estimateText(row: SummaryRow, bound: number | undefined): string {
   const { mean, unit, censored, n } = row;
   if (mean === null) {
     if (censored === 0) return NONE;
-    const least =
+    const boundText =
       bound === undefined ? "not reached " : `> ${meanText(scaled(bound, unit), null, unit).text} `;
-    return `${least}(${censored} of ${n + censored})`;
+    return `${boundText}(${censored} of ${n + censored})`;
   }
   const half = row.ci95High === null ? null : scaled(row.ci95High - mean, unit);
   const never = row.zeroFailureUpper95 === null ? "" : ` ${NEVER}`;
   return `${meanText(scaled(mean, unit), half, unit).text}${never}`;
 }
 
-/** A paired difference: `+0.12 pp ± 0.05 *`; the star says that its interval leaves out 0. */
+/**
+ * Formats a paired difference, for example `+0.12 pp ± 0.05 *`. The star means that the confidence interval
+ * excludes 0.
+ */
 export function differenceText(
   { mean, ci95High, significant, censored, n }: Difference,
   unit: string,
@@ -40,12 +47,15 @@ export function differenceText(
   const half = ci95High === null ? null : scaled(ci95High - mean, unit);
   const value = scaled(mean, unit);
   const { text, isZero } = meanText(Math.abs(value), half, unit === "share" ? "points" : unit);
-  // What is rounded to nothing has no sign.
+  // A difference that rounds to 0 has no sign.
   const sign = isZero ? "" : value > 0 ? "+" : "−";
   return `${sign}${text} ${significant === true ? SIGNIFICANT : " "}`;
 }
 
-/** What {@link NEVER} means, by the rule of three. */
+/**
+ * The footnote for {@link NEVER}. `upper` is the 95 % upper bound for the probability of an event that was
+ * never observed.
+ */
 export function neverText(replications: number, upper: number): string {
   return `${NEVER} identical in all ${replications} replications: with 95 % confidence, fewer than ${shortest(100 * upper)} % of runs would differ`;
 }
@@ -87,12 +97,12 @@ function scaled(value: number, unit: string): number {
   return unit === "share" ? 100 * value : value;
 }
 
-/** Five significant digits, without zeros at the end. */
+/** Rounds to five significant digits and drops trailing zeros. */
 export function shortest(value: number): string {
   return String(Number(value.toPrecision(5)));
 }
 
-/** Shares are shown in percent; counts speak for themselves. */
+/** Fractions are shown in percent, and their differences in percentage points. Counts have no unit. */
 function withUnit(text: string, unit: string): string {
   switch (unit) {
     case "share":

@@ -1,20 +1,20 @@
-/** What `run` and `compare` end with: the question, the answer in sentences, and one short table. */
+/** The default output of `run` and `compare`: the question, the summary sentences and one short table. */
 
 import { fittedTableLines } from "../../base/text-table.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { answerOf } from "../answer.js";
-import type { StudyResult } from "../result.js";
+import type { ReportInput } from "../report-input.js";
 import { hasTraffic, metricLine, type ShownMetric, shownMetrics } from "../shown-metrics.js";
-import { figureText, NONE } from "./figures.js";
+import { summaryOf } from "../summary.js";
+import { estimateText, NONE } from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 import { wrapped } from "./wrap.js";
 
-/** So long a line is read with ease. */
+/** Longer lines are hard to read. */
 const LINE_MAX = 100;
 
-/** Blocks of lines; an empty line belongs between them. */
-export function answerBlocks(result: StudyResult, view: ResultView, width: number): string[][] {
-  const { main, conditions, policies, objectives } = answerOf(result);
+/** Returns blocks of lines. The caller separates them with empty lines. */
+export function summaryBlocks(result: ReportInput, view: ResultView, width: number): string[][] {
+  const { main, conditions, policies, objectives } = summaryOf(result);
   const line = Math.min(width, LINE_MAX);
   const sentences = (texts: readonly string[]): string[] =>
     texts.flatMap((text) => wrapped(text, line, "  "));
@@ -36,13 +36,16 @@ function tableLinesOf(view: ResultView, width: number): string[] {
     ...view.policies.map((policy) => {
       const row = view.row(policy, metric, of);
       if (row === undefined) return NONE;
-      return figureText({ ...row, zeroFailureUpper95: null }, view.bound(policy, metric, of));
+      return estimateText({ ...row, zeroFailureUpper95: null }, view.bound(policy, metric, of));
     }),
   ]);
   return fittedTableLines({ header: ["mean ± 95 % confidence", ...view.policies], rows }, width);
 }
 
-/** The short table shows a metric for the whole cluster or for its worst subject. Without a "worst", the first ones. */
+/**
+ * The short table shows a metric for the whole cluster, or else for its worst subject. If neither direction
+ * of the metric is better, it shows the first subjects.
+ */
 function subjectsShown({ name, better, measured }: ShownMetric, view: ResultView): readonly string[] {
   if (measured.includes("cluster")) return ["cluster"];
   if (better === "neither") return measured.slice(0, hasTraffic(view.result.summary) ? 1 : 3);

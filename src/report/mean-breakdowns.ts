@@ -1,18 +1,21 @@
-/** A ledger over the replications of a policy: the mean of what each stage took. */
+/**
+ * Averages recovery breakdowns over the replications of a policy. A breakdown divides a recovery into stages;
+ * there is one for the success rate (`users`) and one for the replicas (`capacity`).
+ */
 import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
-import type { StudyResult } from "./result.js";
+import type { ReportInput } from "./report-input.js";
 
-export type LedgerName = "users" | "capacity";
+export type BreakdownKind = "users" | "capacity";
 
-export interface MeanLedger {
+export interface MeanBreakdown {
   readonly workload: string;
-  /** Runs whose recovery was seen, and those in which the run ended first. */
+  /** The number of runs in which the workload recovered. `censored` counts the runs that ended first. */
   readonly runs: number;
   readonly censored: number;
   readonly totalUs: Micros;
-  /** In the order in which they come; their means add up to the total. */
+  /** In chronological order. The mean durations add up to `totalUs`. */
   readonly stages: readonly { readonly stage: string; readonly us: Micros }[];
 }
 
@@ -21,12 +24,15 @@ interface Recovery {
   readonly spans: readonly StageSpan[];
 }
 
-/** Of each run the longest recovery; null where one was not over. Workloads that nothing touched are left out. */
-export function meanLedgers(
-  { runs }: Pick<StudyResult, "runs">,
+/**
+ * Averages the longest recovery of each run, by workload. Workloads that no failure affected are omitted. The
+ * result is sorted worst first.
+ */
+export function meanBreakdowns(
+  { runs }: Pick<ReportInput, "runs">,
   policy: string,
-  ledger: LedgerName,
-): MeanLedger[] {
+  ledger: BreakdownKind,
+): MeanBreakdown[] {
   const byWorkload = new Map<string, Recovery[]>();
   for (const run of runs) {
     if (run.policy !== policy) continue;
@@ -52,7 +58,7 @@ function lengthOf({ us }: Recovery): number {
   return us ?? Number.POSITIVE_INFINITY;
 }
 
-function recoveryOf(row: FailureRow, ledger: LedgerName): Recovery | undefined {
+function recoveryOf(row: FailureRow, ledger: BreakdownKind): Recovery | undefined {
   if (ledger === "capacity") {
     const { capacity } = row;
     return capacity === undefined || capacity.lostPods === 0
@@ -60,27 +66,27 @@ function recoveryOf(row: FailureRow, ledger: LedgerName): Recovery | undefined {
       : { us: capacity.fullUs, spans: capacity.spans };
   }
   const { rtoUs, rtoAtLeastUs = 0, capacity, users = [] } = row;
-  // Nobody asks for it, or the fault passed it by.
+  // The workload has no traffic, or the failure did not affect it.
   if (rtoUs === null && !row.censored) return undefined;
   if ((rtoUs ?? rtoAtLeastUs) === 0 && capacity?.lostPods === 0) return undefined;
   return { us: rtoUs ?? (rtoAtLeastUs === 0 ? 0 : null), spans: users };
 }
 
-function meanOf(workload: string, recoveries: readonly Recovery[]): MeanLedger {
-  const seen = recoveries.filter(({ us }) => us !== null);
+function meanOf(workload: string, recoveries: readonly Recovery[]): MeanBreakdown {
+  const completed = recoveries.filter(({ us }) => us !== null);
   const sums = new Map<string, { us: Micros; fromUs: Micros; count: number }>();
-  for (const { spans } of seen) {
+  for (const { spans } of completed) {
     for (const { stage, fromUs, toUs } of spans) {
       const sum = sums.get(stage) ?? { us: 0, fromUs: 0, count: 0 };
       sums.set(stage, { us: sum.us + toUs - fromUs, fromUs: sum.fromUs + fromUs, count: sum.count + 1 });
     }
   }
-  const runs = seen.length;
+  const runs = completed.length;
   return {
     workload,
     runs,
     censored: recoveries.length - runs,
-    totalUs: runs === 0 ? 0 : seen.reduce((sum, { us }) => sum + (us ?? 0), 0) / runs,
+    totalUs: runs === 0 ? 0 : completed.reduce((sum, { us }) => sum + (us ?? 0), 0) / runs,
     stages: [...sums]
       .sort(([, a], [, b]) => a.fromUs / a.count - b.fromUs / b.count)
       .map(([stage, { us }]) => ({ stage, us: us / runs })),

@@ -1,13 +1,13 @@
 /**
- * What the answer and the report are made from: a result's tables as plain data. Whoever has run or read a study fills
- * this in; everything after it is pure.
+ * The input of the summary and the HTML report: the tables of a result as plain data. The code that ran the
+ * scenario fills it in, and everything that reads it is a pure function.
  */
 
 import type { Replication } from "../base/metrics/replication.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
-export interface SummaryFigures {
+export interface MetricSummary {
   readonly policy: string;
   readonly metric: string;
   readonly of: string;
@@ -19,8 +19,8 @@ export interface SummaryFigures {
   readonly ci95High: number | null;
 }
 
-/** One metric of one policy against the first, as in comparison.csv. */
-export interface ComparedFigures {
+/** One metric of one policy compared with the first policy, as in comparison.csv. */
+export interface MetricComparison {
   readonly metric: string;
   readonly of: string;
   readonly unit: string;
@@ -34,8 +34,8 @@ export interface ComparedFigures {
   };
 }
 
-/** A promise and what came of it. */
-export interface JudgedObjective {
+/** An objective with its result under one policy. */
+export interface EvaluatedObjective {
   readonly policy: string;
   readonly of: string;
   readonly met: boolean;
@@ -46,24 +46,24 @@ export interface JudgedObjective {
   readonly objective: { readonly metric: string; readonly atLeast?: number; readonly atMost?: number };
 }
 
-export interface StudyResult {
+export interface ReportInput {
   readonly name: string;
-  /** What the author asked; empty: nothing. */
+  /** The question that the scenario's author wrote, or "". */
   readonly question: string;
   /** The scenario's own words for centres and sites. */
   readonly terms?: TopologyTerms | undefined;
   readonly seed: string;
-  /** The first is what the others are compared with. */
+  /** The first policy is the baseline. */
   readonly policies: readonly string[];
   readonly warmUpUs: number;
   readonly horizonUs: number;
-  /** Planned for each policy. */
+  /** The number of replications planned for each policy. */
   readonly replications: number;
   readonly runs: readonly Pick<
     Replication,
     "policy" | "replication" | "failures" | "unfelt" | "conditions" | "metrics" | "warnings"
   >[];
-  readonly summary: readonly SummaryFigures[];
-  readonly comparison: readonly ComparedFigures[];
-  readonly objectives: readonly JudgedObjective[];
+  readonly summary: readonly MetricSummary[];
+  readonly comparison: readonly MetricComparison[];
+  readonly objectives: readonly EvaluatedObjective[];
 }

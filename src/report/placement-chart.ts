@@ -1,25 +1,31 @@
-/** Where pods stood over time, small enough to draw: frames, places, and how many pods of each workload stood there. */
+/**
+ * Reduces the pod placement of a run to a size that the report can embed. Time is divided into frames, and
+ * pods are counted by workload and place. A place is a node, or a rack or centre if there are too many nodes.
+ */
 import type { PodRow } from "../base/metrics/replication.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import type { Incident } from "./incidents.js";
 import type { NodePlace } from "./node-place.js";
 import { nameText } from "./words.js";
 
-export interface PlacementPicture {
-  /** Moments that can be looked at, in s. */
+export interface PlacementChart {
+  /** The time of each frame, in seconds. */
   readonly times: readonly number[];
-  readonly places: readonly PicturePlace[];
-  /** Names by index; what is left is the last one. */
+  readonly places: readonly ChartPlace[];
+  /** The workload names by index. The last entry stands for all remaining workloads. */
   readonly workloads: readonly string[];
-  /** [place (-1: no node), workload, first frame, frame after the last, pods]. */
+  /**
+   * Each entry is [place (-1 for Pending pods), workload, first frame, end frame (exclusive), number of
+   * pods].
+   */
   readonly stays: readonly (readonly [number, number, number, number, number])[];
 }
 
-export interface PicturePlace {
+export interface ChartPlace {
   readonly name: string;
   readonly centre: string;
   readonly rack: string;
-  /** Frames in which a failure has it, as [first, after the last]. */
+  /** The frame ranges [first, end) in which a failure affects the place. */
   readonly struck: readonly (readonly [number, number])[];
 }
 
@@ -28,16 +34,19 @@ const STAYS_MAX = 20_000;
 const PLACES_MAX = 600;
 const WORKLOADS_MAX = 9;
 
-/** By node, by rack or by centre: the finest that is small enough. Null where there are no nodes. */
+/**
+ * Groups by node, rack or centre, whichever is the finest that stays within the size limits. Returns null if
+ * there are no nodes.
+ */
 export function placementOf(
   pods: readonly PodRow[],
   nodes: readonly NodePlace[],
   incidents: readonly Incident[],
   horizonUs: Micros,
-): PlacementPicture | null {
+): PlacementChart | null {
   if (nodes.length === 0 || horizonUs === 0) return null;
   const frameUs = horizonUs / FRAMES;
-  const workloads = mostPods(pods);
+  const workloads = largestWorkloads(pods);
   const levels: ((node: NodePlace) => string)[] = [
     ({ name }) => name,
     ({ centre, rack }) => rack || centre,
@@ -66,7 +75,7 @@ export function placementOf(
         centre: node.centre,
         rack: level === levels.length - 1 ? "" : node.rack,
         struck: incidents
-          .filter((incident) => isIn(incident.scope, node, level))
+          .filter((incident) => coversPlace(incident.scope, node, level))
           .map(({ atUs, endedUs }): [number, number] => [
             Math.ceil(atUs / frameUs),
             endedUs === null ? FRAMES + 1 : Math.ceil(endedUs / frameUs),
@@ -79,12 +88,12 @@ export function placementOf(
   return null;
 }
 
-/** Workloads with most pods, each with its index. */
-function mostPods(pods: readonly PodRow[]): Map<string, number> {
+/** Maps the workloads with the most pods to their indexes. */
+function largestWorkloads(pods: readonly PodRow[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const { workload } of pods) counts.set(workload, (counts.get(workload) ?? 0) + 1);
-  const most = [...counts].sort((a, b) => b[1] - a[1]).slice(0, WORKLOADS_MAX);
-  return new Map(most.map(([workload], index) => [workload, index]));
+  const largest = [...counts].sort((a, b) => b[1] - a[1]).slice(0, WORKLOADS_MAX);
+  return new Map(largest.map(([workload], index) => [workload, index]));
 }
 
 function staysOf(
@@ -92,12 +101,12 @@ function staysOf(
   placeOfNode: ReadonlyMap<string, number>,
   workloads: ReadonlyMap<string, number>,
   frameUs: Micros,
-): PlacementPicture["stays"] {
+): PlacementChart["stays"] {
   const stays = new Map<string, [place: number, workload: number, from: number, to: number, pods: number]>();
   const count = (place: number, workload: number, fromUs: Micros, toUs: Micros | null): void => {
     const from = Math.ceil(fromUs / frameUs);
     const to = toUs === null ? FRAMES + 1 : Math.ceil(toUs / frameUs);
-    if (to <= from) return; // between two frames
+    if (to <= from) return; // The interval lies between two frames.
     const key = `${place} ${workload} ${from} ${to}`;
     const pods = stays.get(key)?.[4] ?? 0;
     stays.set(key, [place, workload, from, to, pods + 1]);
@@ -111,8 +120,8 @@ function staysOf(
   return [...stays.values()];
 }
 
-/** Whether the failure's scope takes in the whole place. */
-function isIn(scope: string, node: NodePlace, level: number): boolean {
+/** Whether the failure's scope covers the whole place. */
+function coversPlace(scope: string, node: NodePlace, level: number): boolean {
   return scope.split(" ").some((target) => {
     if (target === `site/${node.site}` || target === `centre/${node.centre}`) return true;
     if (level < 2 && target === `rack/${node.rack}`) return true;

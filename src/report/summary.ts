@@ -1,6 +1,6 @@
 /**
- * The answer to a study in a few sentences made from its figures: what happened, how long users went without service and
- * which stage took most of it, what never came back and why, whether the policies differ, which promise is missed.
+ * The summary of a scenario's results as sentences: what failed, how long recovery took and which stages took
+ * longest, what never recovered and why, whether the policies differ, and which objectives were missed.
  */
 
 import type { ConditionRow } from "../base/metrics/conditions.js";
@@ -13,26 +13,25 @@ import { SECOND } from "../base/units/time.js";
 import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
 import { conditionSentences } from "./condition-sentences.js";
 import { incidentSentence, incidentsOf } from "./incidents.js";
-import { type MeanLedger, meanLedgers } from "./ledger-means.js";
-import type { ComparedFigures, JudgedObjective, StudyResult, SummaryFigures } from "./result.js";
-import { countText, listText, nameText, ninesText, sentence, subjectText } from "./words.js";
+import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
+import type { EvaluatedObjective, MetricComparison, MetricSummary, ReportInput } from "./report-input.js";
+import { capitalised, countText, listText, nameText, ninesText, subjectText } from "./words.js";
 
-export interface Answer {
-  /** What happened and what it meant; never empty. */
+export interface Summary {
+  /** The failures and their effect on users and replicas. */
   readonly main: readonly string[];
-  /** What was not as it should be, with its cause. */
+  /** The abnormal conditions that occurred, each with its cause. */
   readonly conditions: readonly string[];
-  /** How the policies differ; empty with one policy. */
+  /** How the policies differ. Empty if there is only one policy. */
   readonly policies: readonly string[];
-  /** The promises. */
   readonly objectives: readonly string[];
   readonly hasMissedObjective: boolean;
 }
 
-/** Missed promises that are told one by one. */
+/** Missed objectives beyond this number are only counted. */
 const MISSED_MAX = 4;
 
-export function answerOf(result: StudyResult): Answer {
+export function summaryOf(result: ReportInput): Summary {
   const [baseline = ""] = result.policies;
   const finished = result.runs.filter(({ policy }) => policy === baseline).length;
   if (finished === 0) {
@@ -47,8 +46,8 @@ export function answerOf(result: StudyResult): Answer {
   const incident = incidentSentence(incidentsOf(result), result.terms);
   return {
     main: [
-      ...(incident === "" ? [] : [sentence(incident)]),
-      ...usersLines(result, baseline),
+      ...(incident === "" ? [] : [capitalised(incident)]),
+      ...recoveryLines(result, baseline),
       ...ninesLines(result, baseline),
       ...capacityLines(result, baseline),
       ...jobLines(result, baseline),
@@ -61,48 +60,55 @@ export function answerOf(result: StudyResult): Answer {
   };
 }
 
-/** How long users went without service; without a failure, how many requests went unanswered. */
-function usersLines(result: StudyResult, policy: string): string[] {
-  const ledgers = meanLedgers(result, policy, "users");
+/**
+ * Describes the slowest recovery of the success rate. If no failure affected users, reports the number of
+ * failed requests.
+ */
+function recoveryLines(result: ReportInput, policy: string): string[] {
+  const breakdowns = meanBreakdowns(result, policy, "users");
   const availability = rowOf(result, policy, "availability", "cluster");
   const lost = result.summary
     .filter((row) => row.policy === policy && row.metric === "requestsLost")
     .reduce((sum, { mean }) => sum + (mean ?? 0), 0);
-  const [slowest] = ledgers;
+  const [slowest] = breakdowns;
   if (slowest === undefined) {
     if (availability?.mean == null) return [];
     if (lost < 0.05) return ["All requests succeeded."];
-    return [`${requests(lost)} failed; the success rate was ${percentText(availability.mean)}.`];
+    return [`${requestsText(lost)} failed; the success rate was ${percentText(availability.mean)}.`];
   }
-  const who = nameText(slowest.workload);
-  const others = ledgers.length > 1 ? `, the slowest of ${ledgers.length}` : "";
+  const name = nameText(slowest.workload);
+  const others = breakdowns.length > 1 ? `, the slowest of ${breakdowns.length}` : "";
   if (slowest.censored > 0) {
-    // Said with the time and the share, where they are known.
+    // The sentence of the `unanswered` condition already reports this, with the start time and the failure
+    // rate.
     if (hasCondition(result, policy, ({ condition }) => condition === "unanswered")) return [];
     const runs = slowest.censored + slowest.runs;
-    const often = slowest.censored < runs ? ` in ${slowest.censored} of ${runs} runs` : "";
-    return [`The success rate of ${who} had not recovered by the end of the run${often}.`];
+    const runsNote = slowest.censored < runs ? ` in ${slowest.censored} of ${runs} runs` : "";
+    return [`The success rate of ${name} had not recovered by the end of the run${runsNote}.`];
   }
   if (slowest.totalUs === 0)
-    return [`Users noticed nothing${lost < 0.05 ? "" : ` lasting, but ${requests(lost)} failed`}.`];
+    return [`Users noticed nothing${lost < 0.05 ? "" : ` lasting, but ${requestsText(lost)} failed`}.`];
   const finished = result.runs.filter((run) => run.policy === policy).length;
-  const often =
+  const runsNote =
     slowest.runs < finished
       ? [
-          `The failure affected ${who} in ${slowest.runs} of ${finished} runs; the times cover only those runs.`,
+          `The failure affected ${name} in ${slowest.runs} of ${finished} runs; the times cover only those runs.`,
         ]
       : [];
   return [
-    `The success rate recovered after ${durationText(slowest.totalUs)} (${who}${others}).${longest(slowest, USER_STAGES)} ${worstText(result, policy, slowest.workload)}${lost < 0.05 ? "" : `${sentence(requests(lost))} failed.`}`.trimEnd(),
-    ...often,
+    `The success rate recovered after ${durationText(slowest.totalUs)} (${name}${others}).${mainDelayText(slowest, USER_STAGES)} ${lowestSuccessRateText(result, policy, slowest.workload)}${lost < 0.05 ? "" : `${capitalised(requestsText(lost))} failed.`}`.trimEnd(),
+    ...runsNote,
   ];
 }
 
-/** A run shorter than this says nothing of a year. */
+/** Shorter runs are not extrapolated to a year. */
 const YEARLY_MIN_US = 7 * 24 * 3600 * SECOND;
 
-/** Over a long run: availability in nines, with its interval, and what that makes in a year. */
-function ninesLines(result: StudyResult, policy: string): string[] {
+/**
+ * For a long run, gives the availability in nines with its confidence interval, and the equivalent downtime
+ * per year.
+ */
+function ninesLines(result: ReportInput, policy: string): string[] {
   const row = rowOf(result, policy, "availability", "cluster");
   if (row?.mean == null || result.horizonUs - result.warmUpUs < YEARLY_MIN_US) return [];
   const { mean, ci95Low, ci95High } = row;
@@ -116,58 +122,67 @@ function ninesLines(result: StudyResult, policy: string): string[] {
   ];
 }
 
-/** What was left of the service at the worst moment. */
-function worstText({ runs }: StudyResult, policy: string, workload: string): string {
-  const shares = runs
+/**
+ * Reports the workload's lowest success rate during a run, averaged over the runs in which a failure affected
+ * it.
+ */
+function lowestSuccessRateText({ runs }: ReportInput, policy: string, workload: string): string {
+  const rates = runs
     .filter((run) => run.policy === policy)
     .map((run) =>
       Math.min(
-        ...run.failures.filter((row) => row.workload === workload && isHit(row)).map((row) => row.minShare),
+        ...run.failures
+          .filter((row) => row.workload === workload && isAffected(row))
+          .map((row) => row.minShare),
       ),
     )
     .filter(Number.isFinite);
-  const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length;
-  return shares.length === 0 ? "" : `At worst ${percentText(mean)} of its requests succeeded. `;
+  const mean = rates.reduce((sum, rate) => sum + rate, 0) / rates.length;
+  return rates.length === 0 ? "" : `At worst ${percentText(mean)} of its requests succeeded. `;
 }
 
-/** Whether the failure took anything from the workload or its users in this run. */
-function isHit({ capacity, minShare, preShare }: FailureRow): boolean {
+/** Whether the failure cost the workload any pods or requests in this run. */
+function isAffected({ capacity, minShare, preShare }: FailureRow): boolean {
   return capacity === undefined || capacity.lostPods > 0 || minShare < preShare;
 }
 
-function requests(count: number): string {
+function requestsText(count: number): string {
   return `${count < 10 ? Number(count.toFixed(1)) : Math.round(count)} request${count === 1 ? "" : "s"}`;
 }
 
-/** When all replicas were back; those that never were are told with their cause. */
-function capacityLines(result: StudyResult, policy: string): string[] {
-  const ledgers = meanLedgers(result, policy, "capacity").filter(
+/**
+ * Reports when all replicas were back, and names the workloads that never returned to full capacity unless a
+ * condition already explains them.
+ */
+function capacityLines(result: ReportInput, policy: string): string[] {
+  const breakdowns = meanBreakdowns(result, policy, "capacity").filter(
     ({ workload }) => workloadKindOfSubject(workload)?.size === "replicas",
   );
-  const back = ledgers.filter(({ runs }) => runs > 0).sort((a, b) => b.totalUs - a.totalUs);
-  const never = ledgers.filter(
-    ({ workload, censored }) => censored > 0 && !hasCondition(result, policy, (row) => isTold(row, workload)),
+  const recovered = breakdowns.filter(({ runs }) => runs > 0).sort((a, b) => b.totalUs - a.totalUs);
+  const unrecovered = breakdowns.filter(
+    ({ workload, censored }) =>
+      censored > 0 && !hasCondition(result, policy, (row) => reportsMissingPods(row, workload)),
   );
-  const [slowest] = back;
+  const [slowest] = recovered;
   const lines: string[] = [];
   if (slowest !== undefined && slowest.totalUs > 0) {
-    const which =
-      ledgers.length === 1
+    const subject =
+      breakdowns.length === 1
         ? ""
-        : ` (${nameText(slowest.workload)}${back.length > 1 ? `, the slowest of ${back.length}` : ""})`;
+        : ` (${nameText(slowest.workload)}${recovered.length > 1 ? `, the slowest of ${recovered.length}` : ""})`;
     lines.push(
-      `${ledgers.some(({ censored }) => censored > 0) ? "The replicas that recovered were back after" : "All replicas were back after"} ${durationText(slowest.totalUs)}${which}.${longest(slowest, CAPACITY_STAGES)}`,
+      `${breakdowns.some(({ censored }) => censored > 0) ? "The replicas that recovered were back after" : "All replicas were back after"} ${durationText(slowest.totalUs)}${subject}.${mainDelayText(slowest, CAPACITY_STAGES)}`,
     );
   }
-  if (never.length > 0)
+  if (unrecovered.length > 0)
     lines.push(
-      `${sentence(listText(never.map(({ workload }) => subjectText(workload))))} did not return to full capacity.`,
+      `${capitalised(listText(unrecovered.map(({ workload }) => subjectText(workload))))} did not return to full capacity.`,
     );
   return lines;
 }
 
-/** Whether the condition's own sentence says that the workload lacks pods. */
-function isTold({ of, condition, cause }: ConditionRow, workload: string): boolean {
+/** Whether the sentence of this condition already says that the workload is missing pods. */
+function reportsMissingPods({ of, condition, cause }: ConditionRow, workload: string): boolean {
   return (
     of === workload &&
     (condition === "notReplaced" || condition === "unscheduled") &&
@@ -175,23 +190,33 @@ function isTold({ of, condition, cause }: ConditionRow, workload: string): boole
   );
 }
 
-function hasCondition({ runs }: StudyResult, policy: string, fits: (row: ConditionRow) => boolean): boolean {
-  return runs.some((run) => run.policy === policy && (run.conditions ?? []).some(fits));
+function hasCondition(
+  { runs }: ReportInput,
+  policy: string,
+  matches: (row: ConditionRow) => boolean,
+): boolean {
+  return runs.some((run) => run.policy === policy && (run.conditions ?? []).some(matches));
 }
 
-/** So much of the whole is worth a word. */
-const TOLD_SHARE = 0.2;
+/** A stage is mentioned if it takes at least this fraction of the recovery. */
+const MAIN_STAGE_FRACTION = 0.2;
 
-/** `, 50 s of it until …`: the stages that took most, in their order. */
-function longest({ stages, totalUs }: MeanLedger, meanings: Readonly<Record<string, string>>): string {
-  const told = stages.filter(({ us }) => us / totalUs >= TOLD_SHARE);
-  const texts = told.map(({ stage, us }) => `${durationText(us)} until ${meanings[stage] ?? stage}`);
+/**
+ * Returns a sentence with a leading space that lists the longest stages in order, or "" if no stage stands
+ * out.
+ */
+function mainDelayText(
+  { stages, totalUs }: MeanBreakdown,
+  stageTexts: Readonly<Record<string, string>>,
+): string {
+  const mainStages = stages.filter(({ us }) => us / totalUs >= MAIN_STAGE_FRACTION);
+  const texts = mainStages.map(({ stage, us }) => `${durationText(us)} until ${stageTexts[stage] ?? stage}`);
   return texts.length === 0 ? "" : ` Main delay${texts.length === 1 ? "" : "s"}: ${texts.join(", then ")}.`;
 }
 
-/** Jobs that lost a pod and were completed all the same. */
-function jobLines(result: StudyResult, policy: string): string[] {
-  const struck = new Set(
+/** Reports the Jobs that lost a pod but still completed. */
+function jobLines(result: ReportInput, policy: string): string[] {
+  const affectedJobs = new Set(
     result.runs.flatMap((run) =>
       run.policy === policy
         ? run.failures
@@ -200,47 +225,48 @@ function jobLines(result: StudyResult, policy: string): string[] {
         : [],
     ),
   );
-  return [...struck].slice(0, 3).flatMap((job) => {
+  return [...affectedJobs].slice(0, 3).flatMap((job) => {
     const row = rowOf(result, policy, "completion", job);
     if (row?.mean == null) return [];
     return [`${subjectText(job)} lost a pod and completed after ${durationText(row.mean * SECOND)}.`];
   });
 }
 
-/** Where nothing failed and nobody asks: how many pods found a place. */
-function placementLines(result: StudyResult, policy: string): string[] {
+/** Reports how many pods were scheduled. This is the main result of a scenario without failures. */
+function placementLines(result: ReportInput, policy: string): string[] {
   const [placed, created, pending] = (["podsPlaced", "podsCreated", "podsPendingAtEnd"] as const).map(
     (metric) => rowOf(result, policy, metric, "cluster")?.mean,
   );
   if (placed == null || created == null) return [];
-  const waiting =
+  const pendingText =
     pending == null || pending < 0.05
       ? "none was Pending at the end"
       : `${Math.round(pending)} ${Math.round(pending) === 1 ? "was" : "were"} Pending at the end`;
-  return [`${Math.round(placed)} of ${Math.round(created)} pods were scheduled; ${waiting}.`];
+  return [`${Math.round(placed)} of ${Math.round(created)} pods were scheduled; ${pendingText}.`];
 }
 
-/** The metrics that decide which policy is better, the most important first. */
-const DECIDING: readonly MetricName[] = ["availability", "podsPendingAtEnd", "podsPlaced"];
+/** The metrics that decide which policy is better, in order of importance. */
+const DECIDING_METRICS: readonly MetricName[] = ["availability", "podsPendingAtEnd", "podsPlaced"];
 
-function policyLines(result: StudyResult): string[] {
+function policyLines(result: ReportInput): string[] {
   const [baseline, ...others] = result.policies;
   if (baseline === undefined || others.length === 0) return [];
-  for (const metric of DECIDING) {
+  for (const metric of DECIDING_METRICS) {
     const { label, better } = scenarioMetric(metric);
     const rows = result.comparison.filter((row) => row.metric === metric && row.of === "cluster");
     const differing = rows.filter(({ difference }) => difference.significant === true);
     if (differing.length > 0) return [differenceLine(baseline, differing, label, better, others.length)];
-    // Users come first: where they are served alike, that is the answer.
+    // The success rate matters most. If it was measured and does not differ, the other metrics are not
+    // consulted.
     if (metric === "availability" && rows.length > 0) {
       return [
         `With ${countText(result.replications, "replication")}, the policies show no significant difference in ${label.toLowerCase()}.`,
       ];
     }
   }
-  const judged = result.comparison.some(({ difference }) => difference.significant !== null);
+  const isComparable = result.comparison.some(({ difference }) => difference.significant !== null);
   return [
-    judged
+    isComparable
       ? "The policies show no significant difference in the number of pods scheduled."
       : "One replication is not enough to show whether the policies differ.",
   ];
@@ -248,7 +274,7 @@ function policyLines(result: StudyResult): string[] {
 
 function differenceLine(
   baseline: string,
-  differing: readonly ComparedFigures[],
+  differing: readonly MetricComparison[],
   label: string,
   better: Metric["better"],
   others: number,
@@ -262,14 +288,14 @@ function differenceLine(
     return `${policy} is ${(better === "higher" ? mean > 0 : mean < 0) ? "better" : "worse"} by ${amount}`;
   });
   const rest = others - differing.length;
-  const same =
+  const restText =
     rest === 0
       ? ""
       : `; ${rest === 1 ? "the other one shows" : `the other ${rest} show`} no significant difference`;
-  return `${label}, compared with ${baseline}: ${listText(texts, 8)}${same}.`;
+  return `${label}, compared with ${baseline}: ${listText(texts, 8)}${restText}.`;
 }
 
-function objectiveLines({ objectives, policies }: StudyResult): string[] {
+function objectiveLines({ objectives, policies }: ReportInput): string[] {
   const withPolicy = policies.length > 1;
   const missed = objectives.filter(isMissed);
   const met = objectives.filter((one) => one.met);
@@ -302,30 +328,32 @@ function objectiveLines({ objectives, policies }: StudyResult): string[] {
   ];
 }
 
-function isMissed({ met, judged }: JudgedObjective): boolean {
-  return !met && judged !== false;
+function isMissed({ met, judged: isComparable }: EvaluatedObjective): boolean {
+  return !met && isComparable !== false;
 }
 
-/** `availability of shop/web is 98.1 %, expected at least 99 %: missed by 0.9 points`. */
-function missedText(verdict: JudgedObjective): string {
+/**
+ * For example: `availability of shop/web is 98.1 %, expected at least 99 %: missed by 0.9 percentage points`.
+ */
+function missedText(verdict: EvaluatedObjective): string {
   const { objective, value, unit, detail } = verdict;
   const bound = objective.atLeast ?? objective.atMost;
   if (value === null || bound === undefined) return detail;
   const gap = Math.abs(value - bound);
-  const by =
+  const gapText =
     unit === "share" ? `${Number((100 * gap).toPrecision(2))} percentage points` : valueText(gap, unit);
-  return `${subjectOfObjective(verdict)} is ${valueText(value, unit)}, expected ${boundText(objective, unit)}: missed by ${by}`;
+  return `${subjectOfObjective(verdict)} is ${valueText(value, unit)}, expected ${boundText(objective, unit)}: missed by ${gapText}`;
 }
 
-function subjectOfObjective({ objective, of }: JudgedObjective): string {
+function subjectOfObjective({ objective, of }: EvaluatedObjective): string {
   return `${objective.metric} of ${of === "cluster" ? "the cluster" : nameText(of)}`;
 }
 
 function rowOf(
-  { summary }: StudyResult,
+  { summary }: ReportInput,
   policy: string,
   metric: MetricName,
   of: string,
-): SummaryFigures | undefined {
+): MetricSummary | undefined {
   return summary.find((row) => row.policy === policy && row.metric === metric && row.of === of);
 }

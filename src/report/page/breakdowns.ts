@@ -1,4 +1,7 @@
-/** Each recovery as a waterfall: a bar a stage, beginning where the one before ended. */
+/**
+ * Draws each recovery breakdown as a waterfall chart, in which each stage's bar starts where the previous one
+ * ends.
+ */
 
 import * as Plot from "@observablehq/plot";
 import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
@@ -8,21 +11,21 @@ import type { LedgerPicture, PageData } from "../page-data.js";
 import { colourOf, element, TRANSPARENT } from "./colours.js";
 import { timeText, timeTicks } from "./time.js";
 
-const MEANINGS = { users: USER_STAGES, capacity: CAPACITY_STAGES } as const;
+const STAGE_TEXTS = { users: USER_STAGES, capacity: CAPACITY_STAGES } as const;
 const TITLES = { users: "Time to recover", capacity: "Time to full capacity" } as const;
 
-export function drawLedgers(root: HTMLElement, data: PageData, width: number): void {
+export function drawBreakdowns(root: HTMLElement, data: PageData, width: number): void {
   const controls = element("div", "controls");
   const drawing = element("div");
-  const policy = choice("Policy", data.policies);
+  const policy = selectOf("Policy", data.policies);
   const workloads = (): string[] => [
-    ...new Set(data.ledgers.filter((one) => one.policy === policy.value).map(({ workload }) => workload)),
+    ...new Set(data.breakdowns.filter((one) => one.policy === policy.value).map(({ workload }) => workload)),
   ];
-  const workload = choice("Workload", workloads());
+  const workload = selectOf("Workload", workloads());
   const draw = (): void => {
     drawing.replaceChildren();
     for (const ledger of ["users", "capacity"] as const) {
-      const found = data.ledgers.find(
+      const found = data.breakdowns.find(
         (one) => one.ledger === ledger && one.policy === policy.value && one.workload === workload.value,
       );
       if (found !== undefined && found.stages.length > 0) drawing.append(...waterfall(found, width));
@@ -46,17 +49,17 @@ export function drawLedgers(root: HTMLElement, data: PageData, width: number): v
 function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, width: number): Node[] {
   let from = 0;
   const bars = stages.map(({ stage, seconds }, index) => {
-    const bar = { stage, from, to: from + seconds, seconds, index, meaning: meaningOf(ledger, stage) };
+    const bar = { stage, from, to: from + seconds, seconds, index, meaning: stageText(ledger, stage) };
     from += seconds;
     return bar;
   });
   const isNarrow = width < 560;
-  // Two lines of text have room where one line is too short for the longest stage.
+  // On a narrow screen the longest stage descriptions need two lines.
   const textHeight = isNarrow ? 34 : 20;
-  const unseen =
+  const censoredNote =
     censored === 0 ? "" : `; no recovery in ${censored} other ${censored === 1 ? "run" : "runs"}`;
-  const title = element("h3", "", `${TITLES[ledger]}: ${durationText(totalSeconds * SECOND)}${unseen}`);
-  // The text of a bar stands above it, so that long names have room on a phone.
+  const title = element("h3", "", `${TITLES[ledger]}: ${durationText(totalSeconds * SECOND)}${censoredNote}`);
+  // Each label is placed above its bar, so that long descriptions fit on a phone.
   const plot = Plot.plot({
     width,
     height: 30 + bars.length * (textHeight + 18),
@@ -83,7 +86,7 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
         insetBottom: 4,
         rx: 2,
         fill: (bar: { index: number }) => colourOf(bar.index),
-        // A stage of milliseconds is still a stage.
+        // The outline keeps a stage of a few milliseconds visible.
         stroke: (bar: { index: number }) => colourOf(bar.index),
       }),
       Plot.text(bars, {
@@ -103,12 +106,12 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
   return [title, plot];
 }
 
-function meaningOf(ledger: LedgerPicture["ledger"], stage: string): string {
-  const meanings: Readonly<Record<string, string>> = MEANINGS[ledger];
-  return meanings[stage] ?? stage;
+function stageText(ledger: LedgerPicture["ledger"], stage: string): string {
+  const texts: Readonly<Record<string, string>> = STAGE_TEXTS[ledger];
+  return texts[stage] ?? stage;
 }
 
-function choice(name: string, values: readonly string[]): HTMLSelectElement {
+function selectOf(name: string, values: readonly string[]): HTMLSelectElement {
   const select = element("select");
   select.setAttribute("aria-label", name);
   fill(select, values);
