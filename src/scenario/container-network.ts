@@ -37,7 +37,7 @@ export const container = withExactlyOneOf(
       z.string().min(1),
       `A container network of the shelf: ${CONTAINER_NETWORKS.map((one) => one.name).join(", ")}.`,
     ),
-    file: optional(path, "One of your own, as YAML (docs/concepts/traffic.md)."),
+    file: optional(path, "One of your own, as YAML (docs/concepts/network.md)."),
     mode: optional(z.string().min(1), "How it carries packets between nodes; default: its own."),
     mtu: optional(wholeNumber(576, 65_535), "Largest packet that the network takes.", ETHERNET_MTU),
     podMtu: optional(wholeNumber(576, 65_535), "Largest packet that pods send; default: what fits."),

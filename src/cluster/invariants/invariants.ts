@@ -1,6 +1,6 @@
 /**
- * Invariants that must hold after every event of every run, whatever failures are injected
- * (docs/concepts/control-plane.md). The checks are enabled in tests. A violation is a bug in Seatrial.
+ * Invariants that must hold after every event of every run, whatever failures are injected.
+ * The checks are enabled in tests. A violation is a bug in Seatrial.
  */
 
 import { assert } from "../../base/assert.js";

@@ -14,13 +14,13 @@ import type { ClusterCore, Network } from "../core.js";
 
 /**
  * Linux's initial TCP retransmission timeout on these links, which doubles with each attempt (measured; see
- * docs/concepts/control-plane.md).
+ * docs/concepts/network.md).
  */
 const RETRANSMISSION_US = 0.21 * SECOND;
 /**
  * The longest retransmission interval. It is the last one that begins before clients give up a broken
  * connection and reconnect, 13 to 39 s into the partition. In measurements, centres that were partitioned for
- * 100 and 150 s were back 9 to 16 s after the repair (docs/concepts/control-plane.md).
+ * 100 and 150 s were back 9 to 16 s after the repair (docs/concepts/network.md).
  */
 const RETRANSMISSION_MAX_US = RETRANSMISSION_US * 2 ** 7;
 

@@ -1,5 +1,5 @@
 /**
- * Principles of the Kubernetes network model (docs/concepts/traffic.md). Validation reports those that a scenario gives
+ * Principles of the Kubernetes network model (docs/concepts/network.md). Validation reports those that a scenario gives
  * up, and ../network-invariants.ts checks those that depend on the state of a run.
  */
 
