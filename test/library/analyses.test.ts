@@ -11,9 +11,9 @@ import {
   scheduleSnapshot,
   validateFiles,
 } from "../../src/index.js";
-import { deployment, Workshop } from "../app/cli/harness.js";
+import { deployment, Workspace } from "../app/cli/harness.js";
 
-const shop = new Workshop();
+const shop = new Workspace();
 afterAll(() => shop.remove());
 shop.write("web.yaml", deployment(4));
 shop.write(

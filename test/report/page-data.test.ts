@@ -1,11 +1,11 @@
-/** What the page draws, from tables alone. */
+/** Tests the chart data with constructed tables. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { pageDataOf } from "../../src/report/page-data.js";
 import type { ReportInput } from "../../src/report/report-input.js";
 
-/** One run of ten seconds with a constant share answered for each service. */
-function dataOf(answered: Readonly<Record<string, number>>) {
+/** One run of ten seconds with a constant success rate for each Service. */
+function dataOf(successRates: Readonly<Record<string, number>>) {
   const result: ReportInput = {
     name: "study",
     question: "",
@@ -17,7 +17,7 @@ function dataOf(answered: Readonly<Record<string, number>>) {
     runs: [],
     comparison: [],
     objectives: [],
-    summary: Object.entries(answered).map(([name, mean]) => ({
+    summary: Object.entries(successRates).map(([name, mean]) => ({
       policy: "default",
       metric: "availability",
       of: `service/${name}`,
@@ -33,16 +33,16 @@ function dataOf(answered: Readonly<Record<string, number>>) {
   };
   const series = {
     intervalUs: SECOND,
-    columns: Object.keys(answered).map((name) => `availability/${name}`),
-    rows: Array.from({ length: 10 }, () => Object.values(answered)),
+    columns: Object.keys(successRates).map((name) => `availability/${name}`),
+    rows: Array.from({ length: 10 }, () => Object.values(successRates)),
   };
   return pageDataOf(result, [{ policy: "default", series, pods: [] }], []);
 }
 
-describe("the page's data", () => {
-  it("draws the services that lost most, worst first, and counts the others", () => {
-    const shares = { "a/a": 1, "a/b": 0.9, "a/c": 1, "a/d": 1, "a/e": 0.5, "a/f": 1, "a/g": 1, "a/h": 0.7 };
-    const { series, furtherServices } = dataOf(shares);
+describe("the chart data", () => {
+  it("includes the Services with the lowest success rates, worst first, and counts the others", () => {
+    const rates = { "a/a": 1, "a/b": 0.9, "a/c": 1, "a/d": 1, "a/e": 0.5, "a/f": 1, "a/g": 1, "a/h": 0.7 };
+    const { series, furtherServices } = dataOf(rates);
     expect(series.map(({ title }) => title)).toEqual(["a/e", "a/h", "a/b", "a/a", "a/c", "a/d"]);
     expect(furtherServices).toBe(2);
   });

@@ -1,11 +1,14 @@
-/** report.html in a real browser: it draws, asks for nothing, fits a phone, works by keyboard, and runs nobody's text. */
+/**
+ * Opens report.html in a real browser. It must draw its charts without network requests, fit a phone, work by
+ * keyboard, and never execute text from the user's files.
+ */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, Workshop } from "../app/cli/harness.js";
+import { deployment, Workspace } from "../app/cli/harness.js";
 
-/** What an author might write, and what must stay text. */
+/** A question with markup, which must be shown as text. */
 const HOSTILE =
   "</script><script>window.ran = 1</script><img src=x onerror='window.ran = 2'> & who is served?";
 
@@ -34,13 +37,13 @@ const browserFile = (process.env.PATH ?? "")
   .find((file) => existsSync(file));
 if (browserFile === undefined) console.warn("report.html is not opened: no Chromium on the PATH");
 
-const workshop = new Workshop();
+const workspace = new Workspace();
 let browser: Browser | undefined;
 
 beforeAll(async () => {
-  workshop.write("scenario.yaml", SCENARIO);
-  workshop.write("web.yaml", deployment(6, "500m"));
-  const { code, stderr } = await workshop.inProcess(
+  workspace.write("scenario.yaml", SCENARIO);
+  workspace.write("web.yaml", deployment(6, "500m"));
+  const { code, stderr } = await workspace.inProcess(
     "compare",
     "scenario.yaml",
     "--workers",
@@ -52,12 +55,12 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await browser?.close();
-  workshop.remove();
+  workspace.remove();
 });
 
 describe("report.html", () => {
-  it("has the question, the answer and the objectives as text, without the script", () => {
-    const page = workshop.read("out/report.html");
+  it("contains the question, the summary and the objectives as plain HTML", () => {
+    const page = workspace.read("out/report.html");
     const body = page.slice(page.indexOf("<main>"), page.indexOf("</main>"));
     expect(body).toContain("&lt;/script&gt;&lt;script&gt;window.ran = 1");
     expect(body).not.toContain("<script");
@@ -70,7 +73,7 @@ describe("report.html", () => {
   });
 
   it.skipIf(browserFile === undefined)(
-    "draws its pictures on a phone and a desktop, light and dark, and asks for nothing",
+    "draws its charts at phone and desktop width, in light and dark mode, without network requests",
     async () => {
       browser = await chromium.launch({ executablePath: browserFile ?? "" });
       for (const [width, colorScheme] of [
@@ -78,21 +81,22 @@ describe("report.html", () => {
         [1280, "light"],
       ] as const) {
         const page = await browser.newPage({ viewport: { width, height: 800 }, colorScheme });
-        const wrong: string[] = [];
-        page.on("pageerror", (error) => wrong.push(String(error)));
-        page.on("console", (message) => wrong.push(message.text()));
+        const problems: string[] = [];
+        page.on("pageerror", (error) => problems.push(String(error)));
+        page.on("console", (message) => problems.push(message.text()));
         page.on("request", (request) => {
-          if (!request.url().startsWith("file:")) wrong.push(`request ${request.url()}`);
+          if (!request.url().startsWith("file:")) problems.push(`request ${request.url()}`);
         });
-        await page.goto(`file://${join(workshop.folder, "out/report.html")}`);
+        await page.goto(`file://${join(workspace.folder, "out/report.html")}`);
         await page.waitForSelector("#series svg");
-        expect(wrong).toEqual([]);
+        expect(problems).toEqual([]);
         expect(await page.evaluate("window.ran")).toBeUndefined();
         expect(await page.textContent("h1")).toBe(HOSTILE);
         const drawn = await page.evaluate(
           "['series', 'ledgers', 'comparison'].map((id) => document.querySelectorAll('#' + id + ' svg').length)",
         );
-        // One service and the paid nodes; users and replicas; figures that differ from 0, cost among them.
+        // There are time series for the Service and the nodes, breakdowns for the success rate and the
+        // replicas, and six non-zero metrics including cost.
         expect(drawn, `${width} px`).toEqual([2, 2, 6]);
         expect(await page.evaluate("document.documentElement.scrollWidth"), `${width} px`).toBe(width);
         await page.close();
@@ -100,18 +104,21 @@ describe("report.html", () => {
     },
   );
 
-  it.skipIf(browserFile === undefined)("moves through the run by keyboard", async () => {
-    const page = await (browser as Browser).newPage();
-    await page.goto(`file://${join(workshop.folder, "out/report.html")}`);
-    const pods = "document.querySelectorAll('.place.affected .pod').length";
-    await page.focus("#placement button:has-text('Before')");
-    await page.keyboard.press("Enter");
-    expect(await page.evaluate(pods)).toBe(0);
-    const before = await page.textContent("#placement output");
-    await page.focus("#placement input");
-    await page.keyboard.press("ArrowRight");
-    expect(await page.textContent("#placement output")).not.toBe(before);
-    expect(await page.evaluate(pods)).toBeGreaterThan(0);
-    await page.close();
-  });
+  it.skipIf(browserFile === undefined)(
+    "lets the keyboard move the placement chart through time",
+    async () => {
+      const page = await (browser as Browser).newPage();
+      await page.goto(`file://${join(workspace.folder, "out/report.html")}`);
+      const pods = "document.querySelectorAll('.place.affected .pod').length";
+      await page.focus("#placement button:has-text('Before')");
+      await page.keyboard.press("Enter");
+      expect(await page.evaluate(pods)).toBe(0);
+      const before = await page.textContent("#placement output");
+      await page.focus("#placement input");
+      await page.keyboard.press("ArrowRight");
+      expect(await page.textContent("#placement output")).not.toBe(before);
+      expect(await page.evaluate(pods)).toBeGreaterThan(0);
+      await page.close();
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** Situations after public post-mortems: whoever asks gets what happened and why, in words. */
+/** Scenarios modelled on public post-mortems. The summary must say what happened and why. */
 import { expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
@@ -6,12 +6,12 @@ import { incidentSentence, incidentsOf } from "../../src/report/incidents.js";
 import { studyOf } from "../cluster/scenarios.js";
 
 interface Case {
-  /** Who wrote about it. */
+  /** The incident that the case is modelled on. */
   readonly after: string;
   readonly spec: string;
   readonly manifests: string;
-  readonly says: readonly RegExp[];
-  readonly saysNot?: RegExp;
+  readonly expected: readonly RegExp[];
+  readonly unexpected?: RegExp;
 }
 
 function workload(kind: string, name: string, replicas: number, spec = ""): string {
@@ -46,7 +46,7 @@ kind: PriorityClass
 metadata: { name: high }
 value: 1000
 ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priorityClassName: high,")}`,
-    says: [
+    expected: [
       /2 pods of Deployment shop were preempted by higher-priority pods of Deployment new, starting at 5m/,
     ],
   },
@@ -54,21 +54,21 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     after: "Cloudflare, 2020: one of etcd's members loses one of its two peers",
     spec: "failures: [{ at: 5m, kind: cut, scope: { between: [a, c] }, for: 6m }]",
     manifests: SHOP,
-    says: [/^The link between a and c was down at 5m, for 6m\.$/],
-    // Its API server asks another member, so that nobody loses the nodes there.
-    saysNot: /NotReady/,
+    expected: [/^The link between a and c was down at 5m, for 6m\.$/],
+    // The API server there uses another etcd member, so no node is marked NotReady.
+    unexpected: /NotReady/,
   },
   {
     after: "Civis Analytics: etcd's disks run out of burst credits",
     spec: `failures: [{ at: 5m, kind: slow, latency: 4000, for: 10m, scope: { all: [${MEMBERS}] } }]`,
     manifests: SHOP,
-    says: [/etcd lost its leader repeatedly between 5m.*: the disks of its members were too slow/],
+    expected: [/etcd lost its leader repeatedly between 5m.*: the disks of its members were too slow/],
   },
   {
     after: "many a kubeadm cluster: the certificates of its first day expire on one day",
     spec: `failures: [{ at: 5m, kind: certificate, scope: { all: [${SERVERS}, { controllerManager: a }] } }, { at: 8m, kind: power, scope: { node: a-w-0 }, for: 10s }]`,
     manifests: SHOP,
-    says: [
+    expected: [
       /kube-controller-manager had no leader from 5m onwards: the client certificates of its instances had expired/,
       /Node a-w-0 restarted and ran no pods from .* onwards: its kubelet found no API server with a valid certificate/,
     ],
@@ -88,7 +88,7 @@ webhooks:
     sideEffects: None
     admissionReviewVersions: [v1]
 `,
-    says: [
+    expected: [
       /No new pod of Deployment policy could be created .*: the admission webhook policy\.example\.org did not/,
     ],
   },
@@ -97,20 +97,22 @@ webhooks:
     spec: `data: [{ of: statefulset/default/db, copies: { from: a, to: b, mode: async, lag: 1s }, writes: 100/s }]
   failures: [{ at: 5m, kind: cut, scope: { between: [a, b] }, for: 43s }, { at: 5m40s, kind: power, scope: { centre: a } }]`,
     manifests: workload("StatefulSet", "db", 1),
-    says: [/failover of StatefulSet db to the copy in b loses 4100 acknowledged writes from before 5m 40s/],
+    expected: [
+      /failover of StatefulSet db to the copy in b loses 4100 acknowledged writes from before 5m 40s/,
+    ],
   },
   {
     after: "quay.io, 2020: the registry is gone when pods have to move",
     spec: "kubelet: { registry: c }\n  failures: [{ at: 5m, kind: power, scope: { all: [{ centre: c }, { node: a-w-0 }, { node: a-w-1 }] } }]",
     manifests: workload("Deployment", "shop", 2, "nodeSelector: { topology.kubernetes.io/zone: a },"),
-    says: [/waited from .* onwards for (its|their) images: the registry in c was unreachable/],
+    expected: [/waited from .* onwards for (its|their) images: the registry in c was unreachable/],
   },
   {
     after: "the documentation on StatefulSets: a pod deleted by force while its node lives",
     spec: `failures: [{ at: 5m, kind: isolate, scope: { nodeOf: statefulset/default/db }, for: 20m }]
   actors: [{ name: on-call, when: { podTerminatingFor: 2m }, do: [{ deletePods: { force: true } }] }]`,
     manifests: workload("StatefulSet", "db", 1),
-    says: [/Pod db-0 of StatefulSet db ran on two nodes at once/],
+    expected: [/Pod db-0 of StatefulSet db ran on two nodes at once/],
   },
   {
     after: "many a cluster with one control plane: etcd is restored from last night's backup",
@@ -120,7 +122,7 @@ webhooks:
     - { name: scale, at: 10m, do: [{ scale: { of: deployment/default/shop, replicas: 3 } }] }
     - { name: restore, at: 20m, do: [{ restore: [etcd-a-0, etcd-b-0, etcd-c-0] }] }`,
     manifests: SHOP,
-    says: [
+    expected: [
       /etcd was restored to an earlier state at 20m: \d+ acknowledged writes from the last 15m were lost/,
     ],
   },
@@ -128,11 +130,16 @@ webhooks:
     after: "a wrong time server: nodes' clocks go back by ten minutes",
     spec: "failures: [{ at: 5m, kind: clock, back: 10m, scope: { centre: a } }]",
     manifests: SHOP,
-    says: [/nodes were repeatedly marked NotReady .*: their clocks had been set back/],
+    expected: [/nodes were repeatedly marked NotReady .*: their clocks had been set back/],
   },
 ];
 
-it.each(CASES.map((one) => [one.after, one] as const))("%s", (_, { spec, manifests, says, saysNot }) => {
+it.each(CASES.map((one) => [one.after, one] as const))("%s", (_, {
+  spec,
+  manifests,
+  expected,
+  unexpected,
+}) => {
   const users = manifests.includes("name: shop") ? USERS : "";
   const { model, policies } = studyOf(
     `
@@ -158,6 +165,6 @@ spec:
     incident.slice(0, 1).toUpperCase() + incident.slice(1),
     ...conditionSentences(result, policy.name),
   ];
-  for (const words of says) expect(lines.join("\n")).toMatch(new RegExp(words.source, "m"));
-  if (saysNot !== undefined) expect(lines.join("\n")).not.toMatch(saysNot);
+  for (const pattern of expected) expect(lines.join("\n")).toMatch(new RegExp(pattern.source, "m"));
+  if (unexpected !== undefined) expect(lines.join("\n")).not.toMatch(unexpected);
 });

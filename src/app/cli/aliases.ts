@@ -12,11 +12,11 @@ export const FLAG_ALIASES: ReadonlyMap<string, readonly string[]> = new Map([
   ["--without-centre", ["--without-zone", "--without-center"]],
 ]);
 
-/** The command line with its command under the documented name, also after `help`. */
-export function withDocumentedCommand(words: readonly string[]): readonly string[] {
-  const position = words[0] === "help" ? 1 : 0;
-  const command = COMMAND_ALIASES.get(words[position] ?? "");
-  return command === undefined ? words : words.with(position, command);
+/** Replaces a command alias with the documented name, also after `help`. */
+export function withDocumentedCommand(args: readonly string[]): readonly string[] {
+  const position = args[0] === "help" ? 1 : 0;
+  const command = COMMAND_ALIASES.get(args[position] ?? "");
+  return command === undefined ? args : args.with(position, command);
 }
 
 /** Adds the aliases of the flags of a command and its subcommands. */

@@ -1,10 +1,10 @@
-/** How a command ends. */
+/** The exit codes. */
 
 export const EXIT = {
   fine: 0,
   /** An objective was missed, or a check failed. */
   missed: 1,
   badInput: 2,
-  /** An error of ours, or of a policy brought along. */
+  /** A bug in Seatrial, or an exception in the user's policy file. */
   internal: 3,
 } as const;

@@ -1,4 +1,4 @@
-/** The command line as a whole: its commands, and how each of their ends becomes an exit code. */
+/** Assembles the commands, runs one, and maps its outcome to an exit code. */
 
 import { Command, CommanderError } from "commander";
 import { BadInput } from "../../analysis/input/bad-input.js";
@@ -8,14 +8,17 @@ import { addFlagAliases, withDocumentedCommand } from "./aliases.js";
 import { EXIT } from "./exit.js";
 import type { Terminal } from "./terminal.js";
 
-/** Does a command's work with its exit code as the result. */
+/** Performs a command and resolves to its exit code. */
 export type Work = (terminal: Terminal) => Promise<number>;
-/** Handed to each command: runs its work. */
+/** The function that each command calls to run its {@link Work}. */
 export type Run = (work: Work) => Promise<void>;
 
 type AddCommand = (program: Command, run: Run) => void;
 
-/** In the order of the help. Loaded by name: all of them together are most of the product, which takes long to load. */
+/**
+ * The commands in the order of the help. They are imported on demand, because loading all of them would load
+ * most of Seatrial and slow down every start.
+ */
 const COMMANDS = new Map<string, () => Promise<AddCommand>>([
   ["init", async () => (await import("./commands/init.js")).addInitCommand],
   ["ui", async () => (await import("./commands/ui.js")).addUiCommand],
@@ -50,7 +53,7 @@ Exit codes:
   3  internal error`;
 
 /** Runs one command line and returns its exit code; never rejects. */
-export async function main(words: readonly string[], terminal: Terminal): Promise<number> {
+export async function main(args: readonly string[], terminal: Terminal): Promise<number> {
   let code: number = EXIT.fine;
   const program = new Command("seatrial");
   const run: Run = async (work) => {
@@ -69,20 +72,20 @@ export async function main(words: readonly string[], terminal: Terminal): Promis
     .showHelpAfterError("(add --help for usage)")
     .addHelpText("after", HELP_FOOTER);
   try {
-    const documented = withDocumentedCommand(words);
+    const documented = withDocumentedCommand(args);
     const named = COMMANDS.get(documented[0] ?? "");
-    // Who names none gets help or a guess, which take all of them.
+    // Without a known command, the help or a spelling suggestion is printed, and both need all commands.
     const wanted = named === undefined ? [...COMMANDS.values()] : [named];
     for (const add of await Promise.all(wanted.map((load) => load()))) add(program, run);
     addFlagAliases(program);
     await program.parseAsync(documented, { from: "user" });
     return code;
   } catch (error) {
-    return exitCodeOf(error, words, terminal);
+    return exitCodeOf(error, args, terminal);
   }
 }
 
-function exitCodeOf(error: unknown, words: readonly string[], terminal: Terminal): number {
+function exitCodeOf(error: unknown, args: readonly string[], terminal: Terminal): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.badInput;
   if (error instanceof BadInput) {
     for (const line of error.lines) terminal.err(line);
@@ -90,6 +93,6 @@ function exitCodeOf(error: unknown, words: readonly string[], terminal: Terminal
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   terminal.err(`internal error: ${text}`);
-  terminal.err(`repeat it with: seatrial ${words.map(quoted).join(" ")}`);
+  terminal.err(`repeat it with: seatrial ${args.map(quoted).join(" ")}`);
   return EXIT.internal;
 }

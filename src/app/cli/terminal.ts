@@ -1,4 +1,6 @@
-/** Where a command writes: results to the standard output, everything about the run to the standard error. */
+/**
+ * The output of a command. Results go to standard output; progress, warnings and errors go to standard error.
+ */
 
 import type { Warn } from "../../analysis/input/bad-input.js";
 
@@ -7,19 +9,19 @@ export interface Terminal {
   out(text: string): void;
   /** Writes lines to the standard error. */
   err(text: string): void;
-  /** Replaces the last line of the standard error, where that is a terminal; nothing elsewhere. */
+  /** Replaces the status line on standard error. Does nothing if that is not a terminal. */
   status(text: string): void;
-  /** Columns that a table may take. */
+  /** The number of columns that a table may use. */
   readonly width: number;
 }
 
-/** Wide enough for four policies side by side, for files and pipes. */
-const WIDTH_OF_A_FILE = 140;
+/** The width for files and pipes. It fits four policies side by side. */
+const REDIRECTED_WIDTH = 140;
 const WIDTH_MIN = 72;
 
 export function processTerminal(): Terminal {
   const { stdout, stderr } = process;
-  // A reader who has seen enough (`| head`) is no error.
+  // A closed pipe, as with `| head`, is not an error.
   for (const stream of [stdout, stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code !== "EPIPE") throw error;
@@ -46,7 +48,7 @@ export function processTerminal(): Terminal {
       stderr.write(text.slice(0, (stderr.columns ?? WIDTH_MIN) - 1));
       shown = true;
     },
-    width: Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : WIDTH_OF_A_FILE),
+    width: Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : REDIRECTED_WIDTH),
   };
 }
 

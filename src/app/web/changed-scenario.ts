@@ -1,9 +1,11 @@
-/** Changes made by hand as fields of the scenario: the file that results repeats them on the command line. */
+/**
+ * Writes the changes made on the page into the scenario file, so that the command line can reproduce them.
+ */
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import { changedYaml, type YamlChange } from "../../kube/read/yaml.js";
 import { type Change, TIMERS } from "./changes.js";
 
-/** The scenario's text with the changes in it; all else, comments too, stays as it was. */
+/** Returns the scenario's text with the changes applied. Everything else is preserved, including comments. */
 export function changedScenario(text: string, changes: readonly Change[]): string {
   if (changes.length === 0) return text;
   const taken = new Set([...text.matchAll(/\bmanual-(\d+)\b/g)].map(([, number]) => Number(number)));
@@ -29,7 +31,7 @@ function yamlChanges(change: Change, nextName: () => string): YamlChange | YamlC
       const value = { name: nextName(), kind: failure, scope, at: `${atSeconds}s`, ...span };
       const path = ["spec", "failures"];
       const added = { path, append: value };
-      return isLast ? [{ path, without: (other) => strikesAfter(other, atSeconds) }, added] : added;
+      return isLast ? [{ path, without: (other) => startsAfter(other, atSeconds) }, added] : added;
     }
     case "scale": {
       const { workload, name, replicas, atSeconds } = change;
@@ -54,14 +56,14 @@ function yamlChanges(change: Change, nextName: () => string): YamlChange | YamlC
   }
 }
 
-/** What an operator does: the process restarts with another setting. */
+/** Adds an actor that restarts a component with a new setting, as an operator would. */
 function reconfiguring(name: string, atSeconds: number, reconfigure: object): YamlChange {
   return { path: ["spec", "actors"], append: { name, at: `${atSeconds}s`, do: [{ reconfigure }] } };
 }
 
-/** Whether all its moments are later; what strikes at drawn ones stays. */
-function strikesAfter(failure: unknown, seconds: number): boolean {
+/** Whether all of the failure's fixed times are after `seconds`. False for a failure at random times. */
+function startsAfter(failure: unknown, seconds: number): boolean {
   const { at } = failure as { readonly at?: unknown };
-  const moments = [at ?? []].flat().map((moment) => parseDuration(String(moment)) ?? 0);
-  return moments.length > 0 && moments.every((us) => us > seconds * SECOND);
+  const times = [at ?? []].flat().map((time) => parseDuration(String(time)) ?? 0);
+  return times.length > 0 && times.every((us) => us > seconds * SECOND);
 }

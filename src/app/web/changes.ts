@@ -1,4 +1,4 @@
-/** What can be changed by hand on the page, and how it is said. */
+/** The changes that a user can make on the page, and their descriptions. */
 
 import { FAILURE_KINDS, type FailureKindName } from "../../base/failures/failure-kinds.js";
 import { counted } from "../../base/text-table.js";
@@ -10,37 +10,37 @@ export type Change =
   | {
       readonly kind: "fail";
       readonly failure: FailureKindName;
-      /** As a failure's `scope` has it. */
+      /** In the format of a failure's `scope` field. */
       readonly scope: Readonly<Record<string, string | readonly string[]>>;
       readonly atSeconds: number;
-      /** null: for good. */
+      /** null means that the failure is permanent. */
       readonly forSeconds: number | null;
-      /** What the scenario has fail at later moments is left out. */
+      /** If true, the scenario's failures that start later are removed. */
       readonly isLast: boolean;
     }
   | {
       readonly kind: "scale";
       readonly workload: "deployment" | "statefulSet";
-      /** namespace/name */
+      /** In the form `namespace/name`. */
       readonly name: string;
       readonly replicas: number;
       readonly atSeconds: number;
     }
-  /** Nodes that join, like one that is there. */
+  /** Adds copies of an existing node. */
   | { readonly kind: "nodes"; readonly like: string; readonly count: number; readonly atSeconds: number }
-  /** The scheduler restarts with another policy. */
+  /** Restarts the scheduler with another policy. */
   | { readonly kind: "policy"; readonly policy: string; readonly atSeconds: number }
-  /** More policies to compare with; no matter of any moment. */
+  /** Adds policies to the comparison. This change is not tied to a time. */
   | { readonly kind: "compare"; readonly policies: readonly string[]; readonly atSeconds: null }
   | {
       readonly kind: "timer";
       readonly timer: TimerName;
       readonly seconds: number;
-      /** null: from the start of the run. */
+      /** null means that the value applies from the start of the run. */
       readonly atSeconds: number | null;
     };
 
-/** Timers that decide how fast a loss is answered. */
+/** The timeouts that determine how quickly Kubernetes reacts to a lost node. */
 export const TIMERS = {
   nodeMonitorGracePeriod: {
     text: "node-monitor-grace-period",
@@ -52,25 +52,27 @@ export const TIMERS = {
     text: "default-unreachable-toleration-seconds",
     path: ["spec", "controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
     isDuration: false,
-    /** Pods keep what they were created with. */
+    /** A pod keeps the toleration that it was created with. */
     changesLater: false,
   },
 } as const;
 
 export type TimerName = keyof typeof TIMERS;
 
-/** The change in a few words. */
+/** Describes the change in a few words. */
 export function changeText(change: Change): string {
   switch (change.kind) {
     case "fail": {
-      const [[what, which] = ["", ""]] = Object.entries(change.scope);
+      const [[scopeKey, target] = ["", ""]] = Object.entries(change.scope);
       const name =
-        what === "between" ? `link ${[which].flat().join(" – ")}` : `${what} ${[which].flat().join(" ")}`;
+        scopeKey === "between"
+          ? `link ${[target].flat().join(" – ")}`
+          : `${scopeKey} ${[target].flat().join(" ")}`;
       const span = change.forSeconds === null ? "permanently" : `for ${timeText(change.forSeconds)}`;
       const summary = FAILURE_KINDS[change.failure].summary({
         text: name,
         isPlural: false,
-        kinds: [what === "between" ? "link" : "node"],
+        kinds: [scopeKey === "between" ? "link" : "node"],
       });
       return `${summary} at ${timeText(change.atSeconds)}, ${span}${change.isLast ? "; later failures are skipped" : ""}`;
     }

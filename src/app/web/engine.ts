@@ -1,22 +1,25 @@
-/** The simulator as a Web Worker: reads files, runs scenarios, and lends the same script to the workers of its pool. */
+/**
+ * The Web Worker that hosts the simulator. It opens files and runs scenarios. The workers of its pool run
+ * this same script.
+ */
 
 import { BadInput } from "../../analysis/input/bad-input.js";
 import type { Simulation } from "../../analysis/runner/task.js";
 import { errorText } from "../../analysis/runner/worker-messages.js";
 import { present } from "../../base/assert.js";
-import { believeNode, explainMoment } from "./looks.js";
+import { explainAt, inspectNode } from "./inspect.js";
 import type { EngineReply, EngineRequest } from "./messages.js";
 import { openFiles } from "./open.js";
 import { runFolder } from "./run.js";
 import { outcomeOf, type PoolMessage, setWorkerScript } from "./shims/pool.js";
 
-/** The first message of the page: this script, for more workers. */
+/** The page's first message. It carries this script, so that the engine can start more workers. */
 export interface ScriptMessage {
   readonly kind: "script";
   readonly script: Blob;
 }
 
-/** A worker's own side; the library of the page's types has the window's. */
+/** The worker's global scope. It is declared here because the DOM library types `self` as a window. */
 interface WorkerScope {
   postMessage(message: unknown): void;
   onmessage: ((event: MessageEvent<ScriptMessage | PoolMessage | EngineRequest>) => void) | null;
@@ -38,16 +41,16 @@ scope.onmessage = async ({ data }) => {
         await outcomeOf(present(simulation, "a simulation precedes its jobs"), data.run),
       );
     default:
-      return reply(await answer(data));
+      return reply(await handle(data));
   }
 };
 
-/** More workers than this do not help a study of some replications. */
+/** A scenario has only a few replications, so more workers would not help. */
 const WORKERS_MAX = 8;
 
-async function answer(request: EngineRequest): Promise<EngineReply> {
+async function handle(request: EngineRequest): Promise<EngineReply> {
   try {
-    return await answerOf(request);
+    return await dispatch(request);
   } catch (error) {
     if (error instanceof BadInput) return { kind: "invalid", lines: error.lines };
     const line = limitReached(error);
@@ -57,7 +60,7 @@ async function answer(request: EngineRequest): Promise<EngineReply> {
   }
 }
 
-function answerOf(request: EngineRequest): EngineReply | Promise<EngineReply> {
+function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
   const options = { workers: Math.min(WORKERS_MAX, navigator.hardwareConcurrency || 1), tell: reply };
   switch (request.kind) {
     case "open":
@@ -65,13 +68,13 @@ function answerOf(request: EngineRequest): EngineReply | Promise<EngineReply> {
     case "run":
       return runFolder(request, options);
     case "explain":
-      return explainMoment(request);
+      return explainAt(request);
     case "nodeViews":
-      return believeNode(request);
+      return inspectNode(request);
   }
 }
 
-/** Files can be more than a browser's tab holds; that is nobody's bug. */
+/** Returns a message if the error means that the input exceeds the browser's limits, which is not a bug. */
 function limitReached(error: unknown): string | undefined {
   if (!(error instanceof RangeError)) return undefined;
   return /call stack/i.test(error.message)

@@ -1,51 +1,54 @@
-/** What the page and the engine's worker say to each other. Plain data only. */
+/** The messages between the page and the engine's worker. They contain plain data only. */
 
 import type { TextFile } from "../../kube/read/texts.js";
 import type { PageData } from "../../report/page-data.js";
 import type { Summary } from "../../report/summary.js";
-import type { Lane } from "./beliefs.js";
 import type { Change } from "./changes.js";
+import type { Lane } from "./lanes.js";
 import type { Playback } from "./playback.js";
 
-/** A file as it was dropped or chosen. */
-export interface GivenFile {
-  /** Below what was dropped, "/"-separated. */
+/** A file that the user dropped or selected. */
+export interface InputFile {
+  /** The path within the dropped files and folders, separated by "/". */
   readonly path: string;
   readonly bytes: Uint8Array;
 }
 
-/** A scenario with all files that it names. */
+/** A scenario with all the files that it refers to. */
 export interface Folder {
-  /** Of the scenario, in `files`. */
+  /** The path of the scenario file in `files`. */
   readonly path: string;
   readonly files: readonly TextFile[];
 }
 
 export interface RunChoice {
-  /** A policy's name; "": the first, as `seatrial run`; "*": all, side by side, as `seatrial compare`. */
+  /**
+   * A policy name. "" selects the first policy, like `seatrial run`, and "*" selects all, like `seatrial
+   * compare`.
+   */
   readonly policy: string;
-  /** As a duration; "": as the scenario says. */
+  /** A duration, or "" for the scenario's own horizon. */
   readonly horizon: string;
-  /** Replications; "": as the scenario says. */
+  /** The number of replications, or "" for the scenario's own. */
   readonly runs: string;
 }
 
 export type EngineRequest =
-  | { readonly kind: "open"; readonly files: readonly GivenFile[] }
+  | { readonly kind: "open"; readonly files: readonly InputFile[] }
   | {
       readonly kind: "run";
       readonly folder: Folder;
       readonly changes: readonly Change[];
       readonly choice: RunChoice;
     }
-  /** Why pods wait for a node at that moment of the first run. */
+  /** Asks why pods are Pending at the given time of the first run. */
   | {
       readonly kind: "explain";
       readonly folder: Folder;
       readonly choice: RunChoice;
       readonly atSeconds: number;
     }
-  /** What each part of the cluster takes a node for in the first run. */
+  /** Asks how each component sees a node during the first run. */
   | {
       readonly kind: "nodeViews";
       readonly folder: Folder;
@@ -56,38 +59,38 @@ export type EngineRequest =
 export interface Opened {
   readonly kind: "opened";
   readonly folder: Folder;
-  /** What was left out or guessed. */
+  /** Notes on what was ignored or assumed. */
   readonly notes: readonly string[];
 }
 
-/** What a page can change besides making things fail. */
+/** What the user can change on the page, apart from injecting failures. */
 export interface Changeable {
   readonly workloads: readonly {
     readonly kind: "deployment" | "statefulSet";
     readonly name: string;
     readonly replicas: number;
   }[];
-  /** A node for each kind that there is: of each pool, or of a centre. */
-  readonly models: readonly string[];
-  /** By which pods can be placed: the scenario's own first, then the shelf's. */
+  /** The nodes that can be copied: one for each combination of centre and pool. */
+  readonly templateNodes: readonly string[];
+  /** The available policies: the scenario's own first, then the built-in ones. */
   readonly policies: readonly string[];
-  /** The scenario lists its policies; else there is the default alone. */
+  /** False if the scenario lists no policies and so uses only the default. */
   readonly arePoliciesWritten: boolean;
-  /** Seconds, by the timer's name in changes.ts. */
+  /** The current values in seconds, by the names in `TIMERS` (changes.ts). */
   readonly timers: Readonly<Record<string, number>>;
 }
 
-export interface Ran {
+export interface RunResult {
   readonly kind: "ran";
   readonly name: string;
   readonly question: string;
-  /** With the changes in it. */
+  /** The scenario with the changes applied. */
   readonly folder: Folder;
-  readonly answer: Summary;
+  readonly summary: Summary;
   readonly data: PageData;
   readonly playback: Playback;
   readonly policies: readonly string[];
-  /** Of replication 0, by policy. */
+  /** The digest of replication 0 for each policy. */
   readonly digests: readonly { readonly policy: string; readonly digest: string }[];
   readonly replications: number;
   readonly warnings: readonly string[];
@@ -95,13 +98,13 @@ export interface Ran {
 }
 
 export type EngineReply =
-  | { readonly kind: "progress"; readonly text: string; readonly share: number }
+  | { readonly kind: "progress"; readonly text: string; readonly fraction: number }
   | Opened
-  | Ran
-  /** In the words of `seatrial explain`. */
+  | RunResult
+  /** The same text as `seatrial explain` prints. */
   | { readonly kind: "explained"; readonly text: string }
   | { readonly kind: "lanes"; readonly lanes: readonly Lane[] }
-  /** What the files or changes have wrong, a line each. */
+  /** Errors in the files or the changes, one per line. */
   | { readonly kind: "invalid"; readonly lines: readonly string[] }
-  /** A bug of ours. */
+  /** A bug in Seatrial. */
   | { readonly kind: "internalError"; readonly error: string };

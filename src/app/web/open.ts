@@ -1,4 +1,7 @@
-/** From files that were dropped on the page to a scenario: the one among them, or a first one made of manifests. */
+/**
+ * Turns the files dropped on the page into a scenario. It uses a scenario among the files, or else generates
+ * one from the manifests.
+ */
 
 import { declaredKind } from "../../analysis/input/file-kind.js";
 import { type ExperimentResult, runExperiment } from "../../analysis/runner/experiment.js";
@@ -6,33 +9,33 @@ import { decodeText } from "../../base/units/text.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { generateScenario, SCENARIO_FILE } from "../../scenario/init/generate.js";
 import { scenarioName } from "../../scenario/init/name.js";
-import type { EngineReply, GivenFile, Opened } from "./messages.js";
+import type { EngineReply, InputFile, Opened } from "./messages.js";
 
 export interface OpenOptions {
   readonly workers: number;
   readonly tell: (progress: EngineReply & { readonly kind: "progress" }) => void;
 }
 
-/** A scenario that was made here, with the runs that it was tried by. */
+/** The last generated scenario, with the result of its trial run. */
 let trial: { readonly text: string; readonly result: ExperimentResult } | undefined;
 
-/** What running the scenario as it is written comes to, where its trial has shown it. */
-export function triedResult(text: string): ExperimentResult | undefined {
+/** Returns the result of the trial run if `text` is the generated scenario, which saves running it again. */
+export function trialResult(text: string): ExperimentResult | undefined {
   return trial?.text === text ? trial.result : undefined;
 }
 
-type Mistaken = EngineReply & { readonly kind: "invalid" };
+type InvalidInput = EngineReply & { readonly kind: "invalid" };
 
 export async function openFiles(
-  given: readonly GivenFile[],
+  input: readonly InputFile[],
   options: OpenOptions,
-): Promise<Opened | Mistaken> {
-  const files = given.map(({ path, bytes }) => ({ path, text: decodeText(bytes) }));
-  const written = files.flatMap((file) => {
+): Promise<Opened | InvalidInput> {
+  const files = input.map(({ path, bytes }) => ({ path, text: decodeText(bytes) }));
+  const declared = files.flatMap((file) => {
     const kind = kindOf(file);
     return kind === undefined ? [] : [{ path: file.path, kind }];
   });
-  const [scenario, ...others] = written
+  const [scenario, ...others] = declared
     .filter(({ kind }) => kind === "Scenario")
     .sort((a, b) => rank(a.path) - rank(b.path) || (a.path < b.path ? -1 : 1));
   if (scenario !== undefined) {
@@ -42,7 +45,7 @@ export async function openFiles(
         : [`Showing ${scenario.path}; other scenarios among the files: ${others.length}`];
     return { kind: "opened", folder: { path: scenario.path, files }, notes };
   }
-  const [study] = written;
+  const [study] = declared;
   if (study !== undefined) {
     const command = `seatrial ${study.kind === "EtcdStudy" ? "etcd" : "run"} ${study.path}`;
     const line = `${study.path}: expected a scenario or manifests, found a study, which runs only on the command line: ${command}`;
@@ -56,42 +59,44 @@ function kindOf({ text }: TextFile): string | undefined {
   return declaredKind(text);
 }
 
-/** `scenario.yaml` before others, what lies higher before what lies deeper. */
+/** Sorts shallower paths first, and `scenario.yaml` before other files at the same depth. */
 function rank(path: string): number {
   return path.split("/").length * 2 + (/(?:^|\/)scenario\.yaml$/.test(path) ? 0 : 1);
 }
 
-/** As `seatrial init` makes it. */
+/** Generates a scenario as `seatrial init` does. */
 async function firstScenario(
   files: readonly TextFile[],
   { workers, tell }: OpenOptions,
-): Promise<Opened | Mistaken> {
+): Promise<Opened | InvalidInput> {
   const notes: string[] = [];
   const note = (line: string): void => {
     notes.push(line);
   };
-  const given = withTexts(NO_FILES, "", files);
+  const input = withTexts(NO_FILES, "", files);
   const paths = [...new Set(files.map(({ path }) => path.split("/", 1)[0] ?? path))];
   const name = scenarioName((paths[0] ?? "").replace(/\.(?:ya?ml|json)$/, ""), "cluster");
   let result: ExperimentResult | undefined;
-  const generated = await generateScenario({ paths, name, out: "" }, given, {
+  const generated = await generateScenario({ paths, name, out: "" }, input, {
     workers,
     tell: note,
-    onSource: () => tell({ kind: "progress", text: "Sizing the nodes", share: 0 }),
-    // Its first run is the one that is played.
-    run: async (study, how) => {
-      result = await runExperiment({ ...study, eventsOf: 0 }, how);
+    onSource: () => tell({ kind: "progress", text: "Sizing the nodes", fraction: 0 }),
+    // The page replays the first run, so its events are recorded.
+    run: async (study, runOptions) => {
+      result = await runExperiment({ ...study, eventsOf: 0 }, runOptions);
       return result;
     },
-    onNodes: () => tell({ kind: "progress", text: "Running a trial", share: 0 }),
+    onNodes: () => tell({ kind: "progress", text: "Running a trial", fraction: 0 }),
     onProgress: ({ finished, total }) =>
-      tell({ kind: "progress", text: "Running a trial", share: finished / total }),
+      tell({ kind: "progress", text: "Running a trial", fraction: finished / total }),
   });
   if ("mistakes" in generated) return { kind: "invalid", lines: generated.mistakes };
-  const { files: made, source } = generated;
+  const { files: generatedFiles, source } = generated;
   const isNamed = ({ path }: TextFile): boolean =>
     source.manifests.some((named) => path === named || path.startsWith(`${named}/`));
-  trial = result && { text: made[0]?.text ?? "", result };
-  const kept = files.filter((file) => isNamed(file) && !made.some(({ path }) => path === file.path));
-  return { kind: "opened", folder: { path: SCENARIO_FILE, files: [...made, ...kept] }, notes };
+  trial = result && { text: generatedFiles[0]?.text ?? "", result };
+  const kept = files.filter(
+    (file) => isNamed(file) && !generatedFiles.some(({ path }) => path === file.path),
+  );
+  return { kind: "opened", folder: { path: SCENARIO_FILE, files: [...generatedFiles, ...kept] }, notes };
 }

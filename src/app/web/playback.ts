@@ -1,4 +1,7 @@
-/** One run as it can be played: what becomes of pods and nodes, in order, and the state at any moment. Times in seconds. */
+/**
+ * Prepares a run for replay: the state changes of its pods and nodes in order, and the cluster state at any
+ * time. All times are in seconds.
+ */
 
 import type { FailureKindName } from "../../base/failures/failure-kinds.js";
 import type { Replication } from "../../base/metrics/replication.js";
@@ -7,13 +10,13 @@ import { SECOND } from "../../base/units/time.js";
 import type { FailureTarget, Model } from "../../cluster/model.js";
 import type { NodePlace } from "../../report/node-place.js";
 
-/** What the API says of a pod. */
+/** The states of a pod in the API. */
 export const POD = { gone: 0, waiting: 1, starting: 2, ready: 3, notReady: 4, ending: 5 } as const;
-/** What the API says of a node. */
+/** The states of a node in the API. */
 export const NODE = { ready: 0, notReady: 1, unknown: 2, absent: 3 } as const;
 
-/** What can be pointed at. */
-export interface Thing {
+/** An element of the map that the user can select. */
+export interface MapElement {
   readonly kind: "centre" | "rack" | "node" | "link";
   readonly name: string;
 }
@@ -22,19 +25,19 @@ export interface Playback {
   readonly terms: TopologyTerms | undefined;
   readonly endSeconds: number;
   readonly nodes: readonly NodePlace[];
-  /** Kind and name, by index; those with most pods first. */
+  /** The kind and name of each workload by index, those with the most pods first. */
   readonly workloads: readonly string[];
   readonly pods: {
     readonly names: readonly string[];
     readonly workload: Uint16Array;
-    /** The scheduler's last complaint; "": none. */
-    readonly complaint: readonly string[];
+    /** The scheduler's last FailedScheduling message for each pod, or "". */
+    readonly schedulerMessage: readonly string[];
   };
   readonly podSteps: {
     readonly at: Float64Array;
     readonly pod: Uint32Array;
     readonly state: Uint8Array;
-    /** -1: none. */
+    /** The node index, or -1 if the step names no node. */
     readonly node: Int32Array;
   };
   readonly nodeSteps: {
@@ -43,11 +46,11 @@ export interface Playback {
     readonly state: Uint8Array;
   };
   readonly failures: readonly PlayedFailure[];
-  /** All that happened, besides what becomes of pods. */
-  readonly events: readonly PlayedEvent[];
+  /** All events except those of pods. */
+  readonly events: readonly PlaybackEvent[];
 }
 
-export interface PlayedEvent {
+export interface PlaybackEvent {
   readonly at: number;
   readonly kind: string;
   readonly subject: string;
@@ -58,24 +61,24 @@ export interface PlayedFailure {
   readonly name: string;
   readonly kind: FailureKindName;
   readonly from: number;
-  /** Infinity: not repaired. */
+  /** Infinity if the failure is never repaired. */
   readonly to: number;
   readonly nodes: readonly number[];
-  /** Pairs of centres, each in bytewise order. */
+  /** The affected links, as named by {@link linkName}. */
   readonly lines: readonly string[];
 }
 
-/** From a run whose timeline was kept. */
+/** The run must have been recorded with events. */
 export function playbackOf(run: Replication, model: Model, nodes: readonly NodePlace[]): Playback {
   const nodeIds = new Map(nodes.map(({ name }, index) => [name, index]));
-  const workloads = byPods(run.pods.map(({ workload }) => workload));
+  const workloads = byFrequency(run.pods.map(({ workload }) => workload));
   const workloadIds = new Map(workloads.map((name, index) => [name, index]));
-  const lives = new Lives(run);
+  const podRows = new PodRows(run);
   const podSteps = { at: [] as number[], pod: [] as number[], state: [] as number[], node: [] as number[] };
   const nodeSteps = { at: [] as number[], node: [] as number[], state: [] as number[] };
-  const complaint = run.pods.map(({ message, scheduledUs }) => (scheduledUs === null ? message : ""));
+  const schedulerMessage = run.pods.map(({ message, scheduledUs }) => (scheduledUs === null ? message : ""));
   const states = new Uint8Array(run.pods.length);
-  const events: PlayedEvent[] = [];
+  const events: PlaybackEvent[] = [];
   const move = (at: number, pod: number, state: number, node: number): void => {
     states[pod] = state;
     podSteps.at.push(at);
@@ -83,8 +86,8 @@ export function playbackOf(run: Replication, model: Model, nodes: readonly NodeP
     podSteps.state.push(state);
     podSteps.node.push(node);
   };
-  // What a snapshot brings along is there before the first event.
-  for (const row of lives.initial) {
+  // The pods of a snapshot exist before the first event.
+  for (const row of podRows.initial) {
     const { node, scheduledUs, readyUs, endedUs } = run.pods[row] ?? {};
     if (endedUs === 0) continue;
     if (scheduledUs !== 0) move(0, row, POD.waiting, -1);
@@ -109,11 +112,11 @@ export function playbackOf(run: Replication, model: Model, nodes: readonly NodeP
       }
       continue;
     }
-    const pod = kind === "Pod/created" ? lives.begin(subject) : lives.current(subject);
+    const pod = kind === "Pod/created" ? podRows.begin(subject) : podRows.current(subject);
     if (pod === undefined) continue;
-    if (kind === "Pod/unschedulable") complaint[pod] = detail;
+    if (kind === "Pod/unschedulable") schedulerMessage[pod] = detail;
     const state = POD_STATES[kind];
-    // Who was told to go stays on the way out, whatever its probes say.
+    // A terminating pod stays terminating, whatever its probes report.
     if (state === undefined || (states[pod] === POD.ending && state !== POD.gone)) continue;
     move(at, pod, state, nodeIds.get(detail) ?? -1);
   }
@@ -125,7 +128,7 @@ export function playbackOf(run: Replication, model: Model, nodes: readonly NodeP
     pods: {
       names: run.pods.map(({ pod }) => pod),
       workload: Uint16Array.from(run.pods, ({ workload }) => workloadIds.get(workload) ?? 0),
-      complaint,
+      schedulerMessage,
     },
     podSteps: {
       at: Float64Array.from(podSteps.at),
@@ -149,8 +152,8 @@ const READY: Readonly<Record<string, number>> = {
   Unknown: NODE.unknown,
 };
 
-/** Each name once, the most frequent first. */
-function byPods(names: readonly string[]): string[] {
+/** Returns the distinct names, the most frequent first. */
+function byFrequency(names: readonly string[]): string[] {
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
   return [...counts].sort((a, b) => b[1] - a[1]).map(([name]) => name);
@@ -167,12 +170,15 @@ const POD_STATES: Readonly<Record<string, number>> = {
   "Pod/removed": POD.gone,
 };
 
-/** Pods by name: a StatefulSet's next pod is called as the one before, and is another row. */
-class Lives {
-  /** Rows of pods that were there from the start. */
+/**
+ * Maps a pod name to its current row in the pod table. A StatefulSet reuses the name for a replacement pod,
+ * which has its own row.
+ */
+class PodRows {
+  /** The rows of the pods that existed at the start. */
   readonly initial: readonly number[];
   readonly #rows = new Map<string, number[]>();
-  /** By name: which of its rows lives; -1: none yet. */
+  /** For each name, the position of its current row in `#rows`, or -1 if no such pod exists yet. */
   readonly #current = new Map<string, number>();
 
   constructor({ pods, events }: Replication) {
@@ -186,17 +192,17 @@ class Lives {
       if (kind === "Pod/created") created.set(subject, (created.get(subject) ?? 0) + 1);
     const initial: number[] = [];
     for (const [name, rows] of this.#rows) {
-      const isThere = rows.length > (created.get(name) ?? 0);
-      this.#current.set(name, isThere ? 0 : -1);
-      if (isThere) initial.push(rows[0] ?? 0);
+      const existsAtStart = rows.length > (created.get(name) ?? 0);
+      this.#current.set(name, existsAtStart ? 0 : -1);
+      if (existsAtStart) initial.push(rows[0] ?? 0);
     }
     this.initial = initial;
   }
 
   begin(name: string): number | undefined {
-    const life = (this.#current.get(name) ?? -1) + 1;
-    this.#current.set(name, life);
-    return this.#rows.get(name)?.[life];
+    const position = (this.#current.get(name) ?? -1) + 1;
+    this.#current.set(name, position);
+    return this.#rows.get(name)?.[position];
   }
 
   current(name: string): number | undefined {
@@ -207,7 +213,7 @@ class Lives {
 function failuresOf(
   run: Replication,
   { topology, failures }: Model,
-  events: readonly PlayedEvent[],
+  events: readonly PlaybackEvent[],
   nodeIds: ReadonlyMap<string, number>,
 ): PlayedFailure[] {
   const { centres, nodes } = topology;
@@ -222,7 +228,7 @@ function failuresOf(
       case "site":
         return nodes.filter(({ centre }) => centres[centre]?.site === target.site).map(({ id }) => id);
       case "nodeOf": {
-        // Which node that was is known once it struck.
+        // The node is only known from the failure rows of the run.
         const row = run.failures.find(
           ({ failure, atUs }) => failure.startsWith(name) && atUs / SECOND === at,
         );
@@ -242,7 +248,7 @@ function failuresOf(
     );
     const lines = failure.targets.flatMap((target) =>
       target.kind === "link"
-        ? [lineName(centres[target.from]?.name ?? "", centres[target.to]?.name ?? "")]
+        ? [linkName(centres[target.from]?.name ?? "", centres[target.to]?.name ?? "")]
         : [],
     );
     return [
@@ -259,27 +265,27 @@ function failuresOf(
 }
 
 /** Names a map element in the scenario's own terms, for example `zone a`. */
-export function elementText({ kind, name }: Thing, { terms }: Playback): string {
+export function elementText({ kind, name }: MapElement, { terms }: Playback): string {
   return `${termFor(kind, terms)} ${name}`;
 }
 
-/** The same whichever way it is looked at. */
-export function lineName(a: string, b: string): string {
+/** The name of the link between two centres. It is the same in both directions. */
+export function linkName(a: string, b: string): string {
   return a < b ? `${a} – ${b}` : `${b} – ${a}`;
 }
 
-/** The state at one moment, moved along in either direction. */
-export class Stage {
+/** The cluster state at one time of the replay. It can move forwards and backwards. */
+export class ClusterState {
   readonly #playback: Playback;
   readonly #podNode: Int32Array;
   #podStep = 0;
   #nodeStep = 0;
   #now = -1;
-  /** By pod, by {@link POD}. */
+  /** A {@link POD} state for each pod. */
   readonly podState: Uint8Array;
-  /** By node, by {@link NODE}. */
+  /** A {@link NODE} state for each node. */
   readonly nodeState: Uint8Array;
-  /** By node: its pods that are not gone. */
+  /** The existing pods of each node. */
   readonly podsOn: number[][];
   waiting = 0;
 
@@ -292,7 +298,7 @@ export class Stage {
     this.podsOn = playback.nodes.map(() => []);
   }
 
-  /** Goes to a moment; returns the nodes that look different now. */
+  /** Moves to the given time and returns the nodes that need to be redrawn. */
   moveTo(seconds: number): Set<number> {
     const changed = new Set<number>();
     if (seconds < this.#now) this.#reset(changed);
@@ -307,9 +313,9 @@ export class Stage {
       changed.add(node);
     }
     for (const { from, to, nodes } of failures) {
-      const isStruck = from <= seconds && seconds < to;
-      const wasStruck = from <= this.#now && this.#now < to;
-      if (isStruck !== wasStruck) for (const node of nodes) changed.add(node);
+      const isActive = from <= seconds && seconds < to;
+      const wasActive = from <= this.#now && this.#now < to;
+      if (isActive !== wasActive) for (const node of nodes) changed.add(node);
     }
     this.#now = seconds;
     return changed;

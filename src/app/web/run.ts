@@ -1,4 +1,4 @@
-/** Runs a scenario as the command line does, and makes of its tables what the page shows. */
+/** Runs a scenario as the command line does, and converts the result to the data that the page shows. */
 
 import { nodePlaces, studyResultOf } from "../../analysis/results/report-input.js";
 import { runExperiment } from "../../analysis/runner/experiment.js";
@@ -18,16 +18,16 @@ import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
 import { questionOf } from "../../scenario/question.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import { changedScenario } from "./changed-scenario.js";
-import type { Changeable, EngineReply, EngineRequest, Ran, RunChoice } from "./messages.js";
-import { type OpenOptions, triedResult } from "./open.js";
+import type { Changeable, EngineReply, EngineRequest, RunChoice, RunResult } from "./messages.js";
+import { type OpenOptions, trialResult } from "./open.js";
 import { playbackOf } from "./playback.js";
 
-export type Mistaken = EngineReply & { readonly kind: "invalid" };
+export type InvalidInput = EngineReply & { readonly kind: "invalid" };
 
 export async function runFolder(
   { folder, changes, choice }: EngineRequest & { readonly kind: "run" },
   { workers, tell }: OpenOptions,
-): Promise<Ran | Mistaken> {
+): Promise<RunResult | InvalidInput> {
   const { path } = folder;
   const written = folder.files.find((file) => file.path === path)?.text ?? "";
   const text = changedScenario(written, changes);
@@ -37,34 +37,38 @@ export async function runFolder(
   if ("kind" in compiled) return compiled;
   const { study, loaded, lines } = compiled;
   const { model } = study;
-  tell({ kind: "progress", text: "Simulating", share: 0 });
+  tell({ kind: "progress", text: "Simulating", fraction: 0 });
   const isAsWritten = choice.horizon === "" && choice.runs === "" && choice.policy === "";
   const result =
-    (isAsWritten ? triedResult(text) : undefined) ??
+    (isAsWritten ? trialResult(text) : undefined) ??
     (await runExperiment(study, {
       workers,
       onProgress: ({ finished, total }) =>
-        tell({ kind: "progress", text: `Simulating: ${finished} of ${total} runs`, share: finished / total }),
+        tell({
+          kind: "progress",
+          text: `Simulating: ${finished} of ${total} runs`,
+          fraction: finished / total,
+        }),
     }));
   const [failed] = result.failed;
   if (failed !== undefined) throw new Error(`${failed.repeat}: ${failed.error}`);
   const { policies } = result.study;
   const verdicts = evaluateObjectives(loaded.objectives, policies, result.summary);
   const question = questionOf(text);
-  const told = studyResultOf(result, verdicts, question, model.terms);
+  const reportInput = studyResultOf(result, verdicts, question, model.terms);
   const places = nodePlaces(model.topology);
   const firsts = result.replications.filter(({ replication }) => replication === 0);
-  const [pictured] = firsts;
-  if (pictured === undefined) return mistaken("no run finished");
+  const [replayed] = firsts;
+  if (replayed === undefined) return invalidInput("no run finished");
   return {
     kind: "ran",
     name: model.name,
     question,
     folder: { path, files: files.filter((file) => read.has(file.path)) },
-    answer: summaryOf(told),
-    // The map shows where pods stand.
-    data: { ...pageDataOf(told, result.replications, []), placement: null },
-    playback: playbackOf(pictured, model, places),
+    summary: summaryOf(reportInput),
+    // The page has its own map, so it does not need the report's placement chart.
+    data: { ...pageDataOf(reportInput, result.replications, []), placement: null },
+    playback: playbackOf(replayed, model, places),
     policies: compiled.policies,
     digests: firsts.map(({ policy, digest }) => ({ policy, digest })),
     replications: study.replications,
@@ -74,23 +78,23 @@ export async function runFolder(
 }
 
 export interface CompiledRun {
-  /** Of the policies that were chosen. */
+  /** The study with only the selected policies. */
   readonly study: ScenarioModel;
   readonly loaded: ReturnType<typeof loadScenario>;
   readonly scenario: ScenarioFile;
-  /** Names of all policies of the scenario. */
+  /** The names of all policies of the scenario. */
   readonly policies: readonly string[];
-  /** What the files have that is no error. */
+  /** The warnings about the files. */
   readonly lines: readonly string[];
 }
 
-/** The scenario at `path` as it is run by choice. */
-export function compiledStudy(path: string, from: FileSource, choice: RunChoice): CompiledRun | Mistaken {
+/** Compiles the scenario at `path` with the policy, horizon and replications of `choice`. */
+export function compiledStudy(path: string, from: FileSource, choice: RunChoice): CompiledRun | InvalidInput {
   const horizonUs = choice.horizon === "" ? undefined : parseDuration(choice.horizon);
   if (choice.horizon !== "" && horizonUs === undefined)
-    return mistaken(`expected a duration such as 30m, got "${choice.horizon}"`);
+    return invalidInput(`expected a duration such as 30m, got "${choice.horizon}"`);
   if (!/^(?:[1-9][0-9]{0,4})?$/.test(choice.runs))
-    return mistaken(`expected a number of runs, got "${choice.runs}"`);
+    return invalidInput(`expected a number of runs, got "${choice.runs}"`);
   const loaded = loadScenario(path, from, {
     ...(horizonUs === undefined ? {} : { horizonUs }),
     ...(choice.runs === "" ? {} : { replications: Number(choice.runs) }),
@@ -98,25 +102,25 @@ export function compiledStudy(path: string, from: FileSource, choice: RunChoice)
   const lines = loaded.problems.list().map(formatProblem);
   const { scenario } = loaded;
   if (loaded.study === undefined || scenario === undefined) return { kind: "invalid", lines };
-  const study = chosen(loaded.study, choice);
-  const wrong = mistakeIn(study);
-  if (wrong !== undefined) return mistaken(wrong);
+  const study = withChosenPolicies(loaded.study, choice);
+  const error = errorIn(study);
+  if (error !== undefined) return invalidInput(error);
   return { study, loaded, scenario, lines, policies: loaded.study.policies.map(({ name }) => name) };
 }
 
-function mistaken(line: string): Mistaken {
+function invalidInput(line: string): InvalidInput {
   return { kind: "invalid", lines: [line] };
 }
 
-function chosen(study: ScenarioModel, { policy }: RunChoice): ScenarioModel {
+function withChosenPolicies(study: ScenarioModel, { policy }: RunChoice): ScenarioModel {
   const [first] = study.policies;
   const named = study.policies.filter(({ name }) => name === policy);
-  const alone = named.length > 0 || first === undefined ? named : [first];
-  // The timeline of the first run is what is played.
-  return { ...study, policies: policy === "*" ? study.policies : alone, eventsOf: 0 };
+  const single = named.length > 0 || first === undefined ? named : [first];
+  // The page replays the first run, so its events are recorded.
+  return { ...study, policies: policy === "*" ? study.policies : single, eventsOf: 0 };
 }
 
-function mistakeIn({ model, policies }: ScenarioModel): string | undefined {
+function errorIn({ model, policies }: ScenarioModel): string | undefined {
   const own = policies.find(({ file }) => file !== undefined);
   if (own !== undefined)
     return `policy ${own.name} is loaded from a code file, which works only on the command line: seatrial run`;
@@ -125,19 +129,19 @@ function mistakeIn({ model, policies }: ScenarioModel): string | undefined {
 }
 
 function changeableOf({ scenario: { scenario }, loaded }: CompiledRun, { model }: ScenarioModel): Changeable {
-  const models = new Map<string, string>();
+  const templates = new Map<string, string>();
   for (const { name, centre, pool, joinsAtUs } of model.topology.nodes) {
     const key = `${centre}/${pool}`;
-    if (joinsAtUs === undefined && !models.has(key)) models.set(key, name);
+    if (joinsAtUs === undefined && !templates.has(key)) templates.set(key, name);
   }
   const own = (loaded.study?.policies ?? []).filter(
     ({ file, without }) => file === undefined && without === undefined,
   );
-  const shelf = POLICY_REGISTRY.filter(({ origin }) => origin === "research");
+  const builtIn = POLICY_REGISTRY.filter(({ origin }) => origin === "research");
   const { apiServer } = scenario.spec.controlPlane ?? {};
   return {
-    models: [...models.values()],
-    policies: [...new Set([...own, { name: DEFAULT_POLICY }, ...shelf].map(({ name }) => name))],
+    templateNodes: [...templates.values()],
+    policies: [...new Set([...own, { name: DEFAULT_POLICY }, ...builtIn].map(({ name }) => name))],
     arePoliciesWritten: scenario.spec.policies !== undefined,
     workloads: model.objects.flatMap(workloadOf),
     timers: {

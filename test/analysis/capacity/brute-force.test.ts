@@ -15,12 +15,12 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { compile } from "../../../src/scenario/compile/compile.js";
 import { parseScenario, type ScenarioFile } from "../../../src/scenario/scenario.js";
-import { Workshop } from "../../app/cli/harness.js";
+import { Workspace } from "../../app/cli/harness.js";
 
 const CASES = Number(process.env.SEATRIAL_CASES ?? 5);
 const NODES_MAX = 3;
 
-const shop = new Workshop();
+const shop = new Workspace();
 afterAll(() => shop.remove());
 
 interface PlanCase {

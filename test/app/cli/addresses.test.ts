@@ -1,39 +1,45 @@
-/** Ranges of addresses on the command line: refused with their line and exit code 2, warned about, or taken without a word. */
+/**
+ * Validation of IP address ranges: each is rejected with its line and exit code 2, accepted with a warning,
+ * or accepted silently.
+ */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
-let workshop: Workshop;
+let workshop: Workspace;
 
 beforeAll(() => {
-  workshop = new Workshop();
+  workshop = new Workspace();
   workshop.write("pods.yaml", deployment(3));
 });
 
 afterAll(() => workshop.remove());
 
-/** The line on which the first of the written addresses stands, after PLACEMENT's first seven and two words. */
+/** The line of the first address field: PLACEMENT's first seven lines, then `network:` and `addresses:`. */
 const FIRST_LINE = 10;
 
-/** What `seatrial validate` makes of `spec.network.addresses`, a line for each field; `lines`: those that it names. */
-async function judged(addresses: readonly string[]) {
+/**
+ * Validates a scenario with one line of `spec.network.addresses` for each entry. `lines` are the indexes of
+ * the entries that the messages point to.
+ */
+async function validateAddresses(addresses: readonly string[]) {
   const text = addresses.map((one) => `      ${one}\n`).join("");
   const scenario = PLACEMENT.replace("  horizon: 1m\n", `  network:\n    addresses:\n${text}  horizon: 1m\n`);
   const { code, stdout, stderr } = await workshop.inProcess(
     "validate",
     workshop.write("scenario.yaml", scenario),
   );
-  const said = `${stdout}${stderr}`.split("\n").filter((line) => line.includes("spec.network.addresses"));
+  const messages = `${stdout}${stderr}`.split("\n").filter((line) => line.includes("spec.network.addresses"));
   const isWarning = (line: string): boolean => line.includes(": warning: ");
-  const lines = new Set(said.map((line) => Number(/scenario\.yaml:(\d+):/.exec(line)?.[1]) - FIRST_LINE));
-  const verdict = said.length === 0 ? "accept" : said.every(isWarning) ? "warn" : "refuse";
-  // No message without its line, and an exit code that fits.
+  const lines = new Set(messages.map((line) => Number(/scenario\.yaml:(\d+):/.exec(line)?.[1]) - FIRST_LINE));
+  const verdict = messages.length === 0 ? "accept" : messages.every(isWarning) ? "warn" : "refuse";
+  // Every message points to one of the fields, and the exit code matches the verdict.
   expect([...lines].every((line) => line >= 0 && line < addresses.length)).toBe(true);
   expect(code).toBe(verdict === "refuse" ? 2 : 0);
-  return { verdict, lines: [...lines], said: said.join("\n") };
+  return { verdict, lines: [...lines], said: messages.join("\n") };
 }
 
-describe("a range on the command line", () => {
-  // The range, what the message calls it, and the verdicts for pods, Services and nodes.
+describe("validation of one address range", () => {
+  // Each row has the range, its name in the message, and the verdicts for pods, Services and nodes.
   it.each([
     ["10.20.0.0/16", "", "accept", "accept", "accept"],
     ["172.20.0.0/16", "", "accept", "accept", "accept"],
@@ -52,7 +58,7 @@ describe("a range on the command line", () => {
     ["224.0.0.0/16", "class D, multicast", "refuse", "refuse", "refuse"],
     ["240.0.0.0/16", "class E", "refuse", "refuse", "refuse"],
     ["255.255.255.0/24", "broadcast", "refuse", "refuse", "refuse"],
-    ["fd00:10::/56", "/64", "accept", "refuse", "accept"], // the API server takes no Services wider than /64
+    ["fd00:10::/56", "/64", "accept", "refuse", "accept"], // The API server rejects a Service range wider than /64.
     ["fd00:10::/64", "", "accept", "accept", "accept"],
     ["fe80::/64", "link-local", "refuse", "refuse", "refuse"],
     ["ff00::/64", "multicast", "refuse", "refuse", "refuse"],
@@ -60,14 +66,14 @@ describe("a range on the command line", () => {
     ["::/128", "unspecified", "refuse", "refuse", "refuse"],
   ])("%s (%s): pods %s, Services %s, nodes %s", async (range, name, ...expected) => {
     for (const [place, use] of ["pods", "services", "nodes"].entries()) {
-      const { verdict, said } = await judged([`${use}: ${range}`]);
+      const { verdict, said: messages } = await validateAddresses([`${use}: ${range}`]);
       expect(`${use}: ${verdict}`).toBe(`${use}: ${expected[place]}`);
-      if (verdict !== "accept") expect(said).toContain(name);
+      if (verdict !== "accept") expect(messages).toContain(name);
     }
   });
 });
 
-describe("two ranges on the command line", () => {
+describe("validation of two address ranges", () => {
   const peer = (range: string, routed = true): string =>
     `peers: [{ name: north, ranges: ${range}, routed: ${routed} }]`;
   const two = (first: string, second: string, routed: boolean): string =>
@@ -95,10 +101,10 @@ describe("two ranges on the command line", () => {
     ["accept", "pods: 10.244.0.0/16", peer("10.245.0.0/16")],
     ["accept", "pods: 10.244.0.0/16", "services: 10.96.0.0/12"],
   ])("%s: %s, %s", async (expected, first, second) => {
-    const { verdict, lines, said } = await judged([first, second]);
+    const { verdict, lines, said: messages } = await validateAddresses([first, second]);
     expect(verdict).toBe(expected);
     if (expected === "accept") return;
     expect(lines).toEqual([1]);
-    expect(said).toContain("overlaps with ");
+    expect(messages).toContain("overlaps with ");
   });
 });

@@ -1,11 +1,11 @@
 /** The released and alternative spellings of commands and flags work, and the help does not show them. */
 import { afterAll, describe, expect, it } from "vitest";
-import { deployment, Workshop } from "./harness.js";
+import { deployment, Workspace } from "./harness.js";
 
-const shop = new Workshop();
-afterAll(() => shop.remove());
-shop.write("web.yaml", deployment(3));
-shop.write(
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+workspace.write("web.yaml", deployment(3));
+workspace.write(
   "scenario.yaml",
   `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -26,15 +26,15 @@ spec:
 `,
 );
 
-const run = (line: string) => shop.inProcess(...line.split(" "));
+const run = (line: string) => workspace.inProcess(...line.split(" "));
 
-describe("a scenario that says zone", () => {
-  it("is summarised in its own words, while the CSV files keep theirs", async () => {
+describe("a scenario that uses zones", () => {
+  it("is summarised with the word zone, while the CSV files still say centre", async () => {
     const { stdout } = await run("run scenario.yaml --workers 0 --out zones");
     expect(stdout).toMatch(/\bzone a lost/i);
     expect(stdout).not.toMatch(/centre/i);
-    expect(shop.read("zones/report.html")).toMatch(/\bzone a lost/i);
-    expect(shop.read("zones/failures.csv")).toContain("centre/a");
+    expect(workspace.read("zones/report.html")).toMatch(/\bzone a lost/i);
+    expect(workspace.read("zones/failures.csv")).toContain("centre/a");
   });
 });
 

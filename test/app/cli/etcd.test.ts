@@ -1,6 +1,6 @@
-/** `seatrial etcd` as a user meets it, and what the other commands say to a study of etcd. */
+/** End-to-end tests of `seatrial etcd`, and of how the other commands handle an EtcdStudy. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workshop } from "./harness.js";
+import { Workspace } from "./harness.js";
 
 const STUDY = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
@@ -18,18 +18,18 @@ spec:
   sweep: [{ path: etcd.electionTimeout, values: [500ms, 2s] }]
 `;
 
-let workshop: Workshop;
+let workspace: Workspace;
 
 beforeAll(() => {
-  workshop = new Workshop();
-  workshop.write("study.yaml", STUDY);
+  workspace = new Workspace();
+  workspace.write("study.yaml", STUDY);
 });
 
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
 describe("seatrial etcd", () => {
   it("asks the question, answers it for each variant, and writes its files", async () => {
-    const { code, stdout, stderr } = await workshop.inProcess(
+    const { code, stdout, stderr } = await workspace.inProcess(
       "etcd",
       "study.yaml",
       "--workers",
@@ -43,10 +43,10 @@ describe("seatrial etcd", () => {
     expect(lines[1]).toBe('crash: 2 variants, 2 replications, 20s after 5s of warm-up, seed "cli"');
     expect(lines[3]).toMatch(/^ +write after crash +elections +no leader +longest gap +write outage$/);
     expect(lines[4]).toMatch(/^electionTimeout=500ms .*█*$/);
-    // The longer timer is the longer outage: its bar is the full one.
+    // The longer timeout causes the longer outage, so its bar has the full width.
     expect(lines[5]).toMatch(/^electionTimeout=2s .* {2}█{24}$/);
     expect(stdout).toMatch(/\nLatency, median \/ p99 +writer\n {2}electionTimeout=500ms /);
-    expect(workshop.list("out")).toEqual([
+    expect(workspace.list("out")).toEqual([
       "comparison.csv",
       "elections.csv",
       "manifest.json",
@@ -59,22 +59,23 @@ describe("seatrial etcd", () => {
     );
   });
 
-  it("gives each row of a file its cell and its value on each axis", () => {
-    const [header = "", ...rows] = workshop.read("out/summary.csv").trimEnd().split("\n");
+  it("writes the variant and its value on each axis into every row", () => {
+    const [header = "", ...rows] = workspace.read("out/summary.csv").trimEnd().split("\n");
     expect(header).toBe(
       "cell,electionTimeout,metric,of,unit,n,censored,mean,sd,ci95Low,ci95High,min,p50,p95,max,zeroFailureUpper95,p50Low,p50High,p95Low,p95High",
     );
     expect(rows[0]).toMatch(/^electionTimeout=500ms,500ms,elections,group,times,2,0,1,0,/);
-    const elections = workshop.read("out/elections.csv").trimEnd().split("\n");
+    const elections = workspace.read("out/elections.csv").trimEnd().split("\n");
     expect(elections[0]).toBe(
       "cell,electionTimeout,replication,atSeconds,term,leader,centre,before,cause,campaigns,leaderlessSeconds",
     );
-    // Two cells, two replications, a first leader and the one after the crash in each.
+    // There are two variants with two replications, and each run elects a first leader and another after the
+    // crash.
     expect(elections).toHaveLength(1 + 8);
-    const occurrences = workshop.read("out/occurrences.csv").trimEnd().split("\n");
+    const occurrences = workspace.read("out/occurrences.csv").trimEnd().split("\n");
     expect(occurrences).toHaveLength(1 + 4);
     expect(occurrences[1]).toMatch(/^electionTimeout=500ms,500ms,0,crash,kill,[abc]-0,10,15,/);
-    const manifest = JSON.parse(workshop.read("out/manifest.json")) as Record<string, unknown>;
+    const manifest = JSON.parse(workspace.read("out/manifest.json")) as Record<string, unknown>;
     expect(manifest).toMatchObject({
       kind: "EtcdStudy",
       axes: [{ name: "electionTimeout", values: ["500ms", "2s"] }],
@@ -83,8 +84,8 @@ describe("seatrial etcd", () => {
     });
   });
 
-  it("says nothing when told to be quiet, and JSON when asked for it", async () => {
-    const quiet = await workshop.inProcess(
+  it("prints nothing with --quiet, and JSON with --json", async () => {
+    const quiet = await workspace.inProcess(
       "etcd",
       "study.yaml",
       "--workers",
@@ -94,8 +95,8 @@ describe("seatrial etcd", () => {
       "quiet",
     );
     expect(quiet).toEqual({ code: 0, stdout: "", stderr: "" });
-    const words = ["etcd", "study.yaml", "--workers", "0", "--json", "--replications", "1", "--out", "json"];
-    const { stdout } = await workshop.inProcess(...words);
+    const args = ["etcd", "study.yaml", "--workers", "0", "--json", "--replications", "1", "--out", "json"];
+    const { stdout } = await workspace.inProcess(...args);
     const result = JSON.parse(stdout) as {
       cells: string[];
       replications: number;
@@ -105,8 +106,8 @@ describe("seatrial etcd", () => {
     expect([...new Set(result.summary.map(({ cell }) => cell))]).toEqual(result.cells);
   });
 
-  it("runs one cell and one replication, the same as among the others", async () => {
-    const words = [
+  it("gives a single variant and replication the same result as in a full run", async () => {
+    const args = [
       "--cell",
       "electionTimeout=2s",
       "--replication",
@@ -117,17 +118,17 @@ describe("seatrial etcd", () => {
       "--out",
       "one",
     ];
-    expect((await workshop.inProcess("etcd", "study.yaml", ...words)).code).toBe(0);
-    const one = workshop.read("one/replications.csv").split("\n").slice(1);
-    const all = workshop.read("out/replications.csv").split("\n");
+    expect((await workspace.inProcess("etcd", "study.yaml", ...args)).code).toBe(0);
+    const one = workspace.read("one/replications.csv").split("\n").slice(1);
+    const all = workspace.read("out/replications.csv").split("\n");
     expect(one.length).toBeGreaterThan(10);
     expect(all).toEqual(expect.arrayContaining(one));
   });
 
-  it("differs with another seed and ends at another horizon", async () => {
-    const words = ["etcd", "study.yaml", "--replications", "1", "--workers", "0", "--quiet"];
-    await workshop.inProcess(...words, "--seed", "other", "--horizon", "20s", "--out", "other");
-    expect(workshop.read("other/elections.csv")).not.toBe(workshop.read("out/elections.csv"));
+  it("produces different results with another seed and horizon", async () => {
+    const args = ["etcd", "study.yaml", "--replications", "1", "--workers", "0", "--quiet"];
+    await workspace.inProcess(...args, "--seed", "other", "--horizon", "20s", "--out", "other");
+    expect(workspace.read("other/elections.csv")).not.toBe(workspace.read("out/elections.csv"));
   });
 
   it.each([
@@ -135,36 +136,36 @@ describe("seatrial etcd", () => {
     [["study.yaml", "--horizon", "5s"], "--horizon: expected more than the warm-up of 5s, got 5s"],
     [["study.yaml", "--replication", "1", "--replications", "2"], "cannot be used with"],
     [["none.yaml"], "none.yaml: expected a study of etcd, but there is no file that can be read"],
-  ])("refuses %j", async (words, message) => {
-    const { code, stdout, stderr } = await workshop.inProcess("etcd", ...words, "--workers", "0");
+  ])("rejects %j", async (args, message) => {
+    const { code, stdout, stderr } = await workspace.inProcess("etcd", ...args, "--workers", "0");
     expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
     expect(stderr).toContain(message);
   });
 });
 
 describe("the other commands", () => {
-  it.each(["compare", "plan"])("%s says which command runs a study of etcd", async (command) => {
-    const { code, stderr } = await workshop.inProcess(command, "study.yaml");
+  it.each(["compare", "plan"])("%s names the command that runs an EtcdStudy", async (command) => {
+    const { code, stderr } = await workspace.inProcess(command, "study.yaml");
     expect(code).toBe(2);
     expect(stderr).toContain('study.yaml: kind: expected Scenario, got "EtcdStudy"; seatrial etcd runs it');
   });
 
-  it("etcd says which command runs a scenario", async () => {
-    workshop.write("scenario.yaml", "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n");
-    const { code, stderr } = await workshop.inProcess("etcd", "scenario.yaml");
+  it("etcd names the command that runs a scenario", async () => {
+    workspace.write("scenario.yaml", "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n");
+    const { code, stderr } = await workspace.inProcess("etcd", "scenario.yaml");
     expect(code).toBe(2);
     expect(stderr).toContain('kind: expected EtcdStudy, got "Scenario"; seatrial run runs it');
   });
 
-  it("validate knows a study of etcd, and shows every mistake in it", async () => {
-    const fine = await workshop.inProcess("validate", "study.yaml");
-    expect(fine.code).toBe(0);
-    expect(fine.stdout).toMatch(/study\.yaml: valid \(study of etcd crash: 2 variants, 2 replications\)/);
-    workshop.write(
+  it("validate recognises an EtcdStudy and reports all its errors", async () => {
+    const valid = await workspace.inProcess("validate", "study.yaml");
+    expect(valid.code).toBe(0);
+    expect(valid.stdout).toMatch(/study\.yaml: valid \(study of etcd crash: 2 variants, 2 replications\)/);
+    workspace.write(
       "wrong.yaml",
       STUDY.replace("[500ms, 2s]", "[400ms, 2s]").replace("centre: a", "centre: d"),
     );
-    const wrong = await workshop.inProcess("validate", "wrong.yaml");
+    const wrong = await workspace.inProcess("validate", "wrong.yaml");
     expect(wrong.code).toBe(2);
     expect(wrong.stderr).toContain("spec.clients[0].centre: expected a centre (a, b, c)");
     expect(wrong.stderr).toContain("spec.sweep[0].values[0]: expected electionTimeout to be at least 5");

@@ -1,4 +1,4 @@
-/** docs/how-to/explain-pending-pods.md shows what the commands really print. */
+/** Checks that docs/how-to/explain-pending-pods.md shows the real output of its commands. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,25 +11,25 @@ const blocks = [...page.matchAll(/```console\n\$ seatrial ([^\n]*)\n([\s\S]*?)\n
   ([, command = "", output = ""]) => ({ command, output }),
 );
 
-describe("the page on explain and schedule", () => {
+describe("the guide to explain and schedule", () => {
   it("has examples", () => {
     expect(blocks.length).toBeGreaterThanOrEqual(5);
   });
 
-  it.each(blocks)("shows what is printed: seatrial $command", async ({ command, output }) => {
+  it.each(blocks)("shows the real output of seatrial $command", async ({ command, output }) => {
     const printed: string[] = [];
-    const words = command.split(" ").map((word) => (word.startsWith("docs/") ? join(ROOT, word) : word));
+    const args = command.split(" ").map((word) => (word.startsWith("docs/") ? join(ROOT, word) : word));
     const terminal = {
       out: (text: string) => printed.push(text),
       err: () => {},
       status: () => {},
       width: 140,
     };
-    expect(await main(words, terminal)).toBe(0);
+    expect(await main(args, terminal)).toBe(0);
     expect(printed.join("\n")).toBe(output);
   });
 
-  it("shows the library's example, which runs", () => {
+  it("includes the library example, which runs", () => {
     const example = readFileSync(join(ROOT, "docs/examples/explain.mjs"), "utf8");
     expect(page).toContain(example.slice(example.indexOf("\n") + 1).trimEnd());
     const printed = execFileSync(process.execPath, [join(ROOT, "docs/examples/explain.mjs")], {

@@ -1,9 +1,9 @@
-/** `seatrial explain` as a user meets it. */
+/** End-to-end tests of `seatrial explain`. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Explanation } from "../../../src/analysis/snapshot/explain.js";
-import { deployment, PLACEMENT, ROOT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
 
 const CLUSTER = readFileSync(join(ROOT, "docs/examples/cluster.yaml"), "utf8");
 
@@ -18,27 +18,27 @@ const GATED = {
 };
 
 describe("seatrial explain", () => {
-  let shop: Workshop;
+  let workspace: Workspace;
   beforeAll(() => {
-    shop = new Workshop();
-    shop.write("cluster.yaml", CLUSTER);
+    workspace = new Workspace();
+    workspace.write("cluster.yaml", CLUSTER);
   });
-  afterAll(() => shop.remove());
+  afterAll(() => workspace.remove());
 
-  const json = async (...words: string[]): Promise<Explanation[]> => {
-    const { code, stdout } = await shop.inProcess(
+  const json = async (...args: string[]): Promise<Explanation[]> => {
+    const { code, stdout } = await workspace.inProcess(
       "explain",
       "--snapshot",
       "cluster.yaml",
       "--json",
-      ...words,
+      ...args,
     );
     expect(code).toBe(0);
     return (JSON.parse(stdout) as { explanations: Explanation[] }).explanations;
   };
 
-  it("explains every pending pod where none is named, and warns of nothing but what is left out", async () => {
-    const { code, stdout, stderr } = await shop.seatrial("explain", "--snapshot", "cluster.yaml");
+  it("explains every Pending pod by default, and warns only about ignored objects", async () => {
+    const { code, stdout, stderr } = await workspace.seatrial("explain", "--snapshot", "cluster.yaml");
     expect(code).toBe(0);
     expect(stdout.match(/^shop\/.*$/gm)).toEqual([
       "shop/web-6b7f9-xxxxx: pending until another pod leaves",
@@ -51,11 +51,11 @@ describe("seatrial explain", () => {
     expect(stdout).toContain("a toleration for dedicated=gpu:NoSchedule (opens gpu-1)\n");
   });
 
-  it("explains a moment of a scenario's run, and says where there is none", async () => {
-    shop.write("pods.yaml", deployment(15));
-    shop.write("scenario.yaml", PLACEMENT);
-    const at = (snapshot: string, moment: string) =>
-      shop.inProcess("explain", "--quiet", "--snapshot", snapshot, "--at", moment);
+  it("explains a scenario at a given time, and rejects --at beyond the run or for a snapshot", async () => {
+    workspace.write("pods.yaml", deployment(15));
+    workspace.write("scenario.yaml", PLACEMENT);
+    const at = (snapshot: string, time: string) =>
+      workspace.inProcess("explain", "--quiet", "--snapshot", snapshot, "--at", time);
     const { code, stdout } = await at("scenario.yaml", "30s");
     expect(code).toBe(0);
     expect(stdout).toMatch(/^default\/web-\S+, default\/web-\S+, default\/web-\S+: pending until/);
@@ -92,7 +92,7 @@ describe("seatrial explain", () => {
     });
   });
 
-  it("shows scores, weights and totals where nodes take the pod", async () => {
+  it("shows the scores, weights and total of a feasible node", async () => {
     const [small] = await json("--pod", "shop/small", "--node", "prod-1");
     expect(small?.nodes).toHaveLength(1);
     const [node] = small?.nodes ?? [];
@@ -103,19 +103,19 @@ describe("seatrial explain", () => {
     );
   });
 
-  it("keeps to one node with --node, suggestions too", async () => {
+  it("limits nodes and suggestions to the node given by --node", async () => {
     const [train] = await json("--pod", "shop/train-0", "--node", "gpu-1");
     expect(train?.nodes.map(({ node }) => node)).toEqual(["gpu-1"]);
     expect(train?.suggestions.map(({ nodes }) => nodes)).toEqual([["gpu-1"], ["gpu-1"]]);
   });
 
-  it("says of a pod that has a node what the scheduler would say were it placed again", async () => {
+  it("explains a bound pod as if it were scheduled again", async () => {
     const [cart] = await json("--pod", "shop/cart-6b7f9-kkkkk");
     expect(cart).toMatchObject({ boundTo: "prod-1", verdict: { kind: "schedulable", best: ["prod-1"] } });
   });
 
-  it("takes the profile of a configuration", async () => {
-    shop.write(
+  it("uses the profiles of the given scheduler configuration", async () => {
+    workspace.write(
       "scheduler.yaml",
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles:\n  - schedulerName: other\n",
     );
@@ -123,35 +123,38 @@ describe("seatrial explain", () => {
     expect(small?.verdict).toEqual({ kind: "otherScheduler", schedulerName: "default-scheduler" });
   });
 
-  it("reads a snapshot from the standard input", async () => {
-    const { child, ended } = shop.start("explain", "--snapshot", "-", "--pod", "shop/small");
+  it("reads a snapshot from standard input", async () => {
+    const { child, ended } = workspace.start("explain", "--snapshot", "-", "--pod", "shop/small");
     child.stdin.end(CLUSTER);
     expect((await ended).stdout).toContain("shop/small: fits now");
   });
 
-  it("reads a folder, and says where no pod is pending", async () => {
-    shop.write(
+  it("reads a folder, and reports when no pod is Pending", async () => {
+    workspace.write(
       "folder/nodes.yaml",
       "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\nstatus: { allocatable: { cpu: 1, pods: 9 } }\n",
     );
-    shop.write("folder/more/gates.json", JSON.stringify(GATED));
-    const { stdout } = await shop.inProcess("explain", "--snapshot", "folder");
+    workspace.write("folder/more/gates.json", JSON.stringify(GATED));
+    const { stdout } = await workspace.inProcess("explain", "--snapshot", "folder");
     expect(stdout).toContain("default/gated: waits for its scheduling gates (example.com/quota)\n");
     expect(stdout).toContain("waiting for scheduling gates: [example.com/quota]");
     expect(stdout).toContain("its scheduling gate removed (example.com/quota) (opens n1)");
-    const one = await shop.inProcess("explain", "--snapshot", "folder/nodes.yaml");
+    const one = await workspace.inProcess("explain", "--snapshot", "folder/nodes.yaml");
     expect(one.stdout).toBe("No pod is Pending.\n");
   });
 
-  it("groups pods that ask for the same", async () => {
-    const twins = [1, 2, 3].map((number) => ({ ...GATED, metadata: { name: `twin-${number}` } }));
-    shop.write("twins/pods.json", JSON.stringify({ apiVersion: "v1", kind: "PodList", items: twins }));
-    shop.write("twins/nodes.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\n");
-    const { stdout } = await shop.inProcess("explain", "--snapshot", "twins");
+  it("groups pods with identical requirements", async () => {
+    const identical = [1, 2, 3].map((number) => ({ ...GATED, metadata: { name: `twin-${number}` } }));
+    workspace.write(
+      "twins/pods.json",
+      JSON.stringify({ apiVersion: "v1", kind: "PodList", items: identical }),
+    );
+    workspace.write("twins/nodes.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\n");
+    const { stdout } = await workspace.inProcess("explain", "--snapshot", "twins");
     expect(stdout).toContain("default/twin-1, default/twin-2, default/twin-3: waits");
   });
 
-  describe("names what decides about placement and is not modelled", () => {
+  describe("reports scheduling features that are not modelled", () => {
     const claims = { ...GATED, spec: { ...GATED.spec, resourceClaims: [{ name: "gpu" }] } };
     const config =
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nextenders: [{ urlPrefix: http://x }]\nprofiles:\n  - plugins: { multiPoint: { enabled: [{ name: CapacityScheduling }] } }\n";
@@ -161,7 +164,7 @@ describe("seatrial explain", () => {
       /config\.yaml:3:1: (warning: )?extenders: extenders are called over the network/,
       /config\.yaml:5:\d+: (warning: )?profiles\[0\].*CapacityScheduling is a plugin of neither Kubernetes nor the shelf/,
     ];
-    const words = [
+    const args = [
       "explain",
       "--snapshot",
       "folder/nodes.yaml",
@@ -172,23 +175,23 @@ describe("seatrial explain", () => {
     ];
 
     beforeAll(() => {
-      shop.write("devices.json", JSON.stringify(claims));
-      shop.write(
+      workspace.write("devices.json", JSON.stringify(claims));
+      workspace.write(
         "class.yaml",
         "apiVersion: resource.k8s.io/v1\nkind: DeviceClass\nmetadata: { name: gpu }\n",
       );
-      shop.write("config.yaml", config);
+      workspace.write("config.yaml", config);
     });
 
-    it("in warnings", async () => {
-      const { code, stderr } = await shop.inProcess(...words);
+    it("as warnings", async () => {
+      const { code, stderr } = await workspace.inProcess(...args);
       expect(code).toBe(0);
       for (const line of expected) expect(stderr).toMatch(line);
       expect(stderr.match(/warning: /g)).toHaveLength(4);
     });
 
-    it("in errors with --strict", async () => {
-      const { code, stdout, stderr } = await shop.inProcess(...words, "--strict");
+    it("as errors with --strict", async () => {
+      const { code, stdout, stderr } = await workspace.inProcess(...args, "--strict");
       expect([code, stdout]).toEqual([2, ""]);
       for (const line of expected) expect(stderr).toMatch(line);
       expect(stderr).not.toContain("warning: ");
@@ -234,23 +237,23 @@ describe("seatrial explain", () => {
       ["--snapshot", "cluster.yaml", "class-less.yaml"],
       /default\/urgent: spec\.priorityClassName: expected the name of a PriorityClass, got "importand"; did you mean "important"\?/,
     ],
-  ])("ends with 2 and says what is wrong: %s", async (_what, words, expected) => {
-    shop.write("pod.yaml", JSON.stringify(GATED));
-    shop.write("broken.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1\nspec: {}\n");
-    shop.write(
+  ])("exits with 2 and reports the error: %s", async (_what, args, expected) => {
+    workspace.write("pod.yaml", JSON.stringify(GATED));
+    workspace.write("broken.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1\nspec: {}\n");
+    workspace.write(
       "wrong.yaml",
       "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\nstatus:\n  allocatable: { cpu: 4 cores }\n",
     );
-    shop.write("copy.yaml", CLUSTER.replaceAll("cpu:", "example.com/cpu:"));
-    shop.write(
+    workspace.write("copy.yaml", CLUSTER.replaceAll("cpu:", "example.com/cpu:"));
+    workspace.write(
       "slip.yaml",
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofile: []\n",
     );
-    shop.write(
+    workspace.write(
       "class-less.yaml",
       "apiVersion: v1\nkind: Pod\nmetadata: { name: urgent }\nspec: { priorityClassName: importand, containers: [{ name: c, image: i }] }\n",
     );
-    const { code, stdout, stderr } = await shop.inProcess("explain", ...words);
+    const { code, stdout, stderr } = await workspace.inProcess("explain", ...args);
     expect(stderr).toMatch(expected);
     expect([code, stdout]).toEqual([2, ""]);
   });

@@ -1,4 +1,4 @@
-/** The command line as a user meets it: the built binary, started as a process, in a folder of its own. */
+/** Runs the built command line in a temporary folder, as a user would. */
 import { execFile, spawn } from "node:child_process";
 import {
   existsSync,
@@ -17,14 +17,14 @@ import { main } from "../../../src/app/cli/program.js";
 export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const MAIN = join(ROOT, "dist/cli/main.js");
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** A folder of one test, with the command line in it. */
-export class Workshop {
+/** A temporary folder in which a test writes files and runs commands. */
+export class Workspace {
   readonly folder = mkdtempSync(join(tmpdir(), "seatrial-cli-"));
 
   constructor() {
@@ -46,23 +46,23 @@ export class Workshop {
     return existsSync(join(this.folder, path));
   }
 
-  /** Names in a folder, sorted. */
+  /** The sorted names of a folder's entries. */
   list(path = "."): string[] {
     return readdirSync(join(this.folder, path)).sort();
   }
 
-  /** Every file of a folder with its text. */
+  /** Maps each file name in a folder to its contents. */
   texts(path: string): Record<string, string> {
     return Object.fromEntries(this.list(path).map((name) => [name, this.read(join(path, name))]));
   }
 
-  /** Runs `seatrial …` to its end. */
-  seatrial(...words: string[]): Promise<Ended> {
-    return this.#run(process.execPath, [MAIN, ...words]);
+  /** Runs the command as a child process and waits for it to exit. */
+  seatrial(...args: string[]): Promise<CommandResult> {
+    return this.#run(process.execPath, [MAIN, ...args]);
   }
 
-  /** Runs `seatrial …` in this process: quick, for what a process of its own adds nothing to. */
-  async inProcess(...words: string[]): Promise<Ended> {
+  /** Runs the command in this process, which is faster. Use it unless the test needs a real process. */
+  async inProcess(...args: string[]): Promise<CommandResult> {
     const [stdout, stderr]: [string[], string[]] = [[], []];
     const terminal = {
       out: (text: string) => stdout.push(`${text}\n`),
@@ -70,22 +70,24 @@ export class Workshop {
       status: () => {},
       width: 140,
     };
-    const here = words.map((word, index) =>
-      words[index - 1] === "--out" || this.has(word) ? join(this.folder, word) : word,
+    const resolved = args.map((arg, index) =>
+      args[index - 1] === "--out" || this.has(arg) ? join(this.folder, arg) : arg,
     );
-    const code = await main(here, terminal);
+    const code = await main(resolved, terminal);
     return { code, stdout: stdout.join(""), stderr: stderr.join("") };
   }
 
-  /** Runs a command that Seatrial has printed (`npx seatrial …`), as a shell would, in a folder of the workshop. */
-  printed(command: string, folder = "."): Promise<Ended> {
+  /**
+   * Runs a command that Seatrial printed (`npx seatrial …`) through a shell, in a folder of the workspace.
+   */
+  runPrinted(command: string, folder = "."): Promise<CommandResult> {
     const line = command.trim().replace(/^npx seatrial /, `'${process.execPath}' '${MAIN}' `);
     return this.#run("sh", ["-c", `cd '${folder}' && ${line}`]);
   }
 
-  /** Starts `seatrial …` and returns at once. */
-  start(...words: string[]) {
-    const child = spawn(process.execPath, [MAIN, ...words], { cwd: this.folder });
+  /** Starts the command as a child process without waiting for it. */
+  start(...args: string[]) {
+    const child = spawn(process.execPath, [MAIN, ...args], { cwd: this.folder });
     let stdout = "";
     let stderr = "";
     child.stdout.on("data", (chunk) => {
@@ -94,7 +96,7 @@ export class Workshop {
     child.stderr.on("data", (chunk) => {
       stderr += chunk;
     });
-    const ended = new Promise<Ended>((resolve) => {
+    const ended = new Promise<CommandResult>((resolve) => {
       child.on("close", (code) => resolve({ code: code ?? -1, stdout, stderr }));
     });
     return { child, ended };
@@ -104,19 +106,22 @@ export class Workshop {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  #run(program: string, words: readonly string[]): Promise<Ended> {
+  #run(program: string, args: readonly string[]): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
       const options = { cwd: this.folder, maxBuffer: 64 * 1024 * 1024 };
-      execFile(program, words, options, (error, stdout, stderr) => {
+      execFile(program, args, options, (error, stdout, stderr) => {
         const code = error === null ? 0 : error.code;
         if (typeof code === "number") resolve({ code, stdout, stderr });
-        else reject(new Error(`${words.join(" ")} ended by ${error?.signal ?? code}:\n${stderr}`));
+        else reject(new Error(`${args.join(" ")} ended by ${error?.signal ?? code}:\n${stderr}`));
       });
     });
   }
 }
 
-/** A scenario of placement alone: `pods` of 1 cpu each on `nodes` nodes of 4 cpu. Lines are numbered from 1. */
+/**
+ * A placement-only scenario with three nodes of 4 CPUs and the workload in pods.yaml. Tests depend on its
+ * line numbers.
+ */
 export const PLACEMENT = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -140,7 +145,7 @@ spec:
   plan: { pool: one/web, min: 1, max: 6 }
 `;
 
-/** A Deployment with so many replicas. */
+/** The manifest of a Deployment named web. */
 export function deployment(replicas: number, cpu = "1"): string {
   return `apiVersion: apps/v1
 kind: Deployment

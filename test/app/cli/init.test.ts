@@ -3,16 +3,16 @@ import { MINUTE } from "../../../src/base/units/time.js";
 import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { deployment, Workshop } from "./harness.js";
+import { deployment, Workspace } from "./harness.js";
 
-let workshop: Workshop;
+let workspace: Workspace;
 beforeAll(() => {
-  workshop = new Workshop();
+  workspace = new Workspace();
 });
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
 function study(path: string): ScenarioModel {
-  const { study: found, problems } = loadScenario(path, fileSource(workshop.folder));
+  const { study: found, problems } = loadScenario(path, fileSource(workspace.folder));
   if (found === undefined) throw new Error(JSON.stringify(problems.list()));
   return found;
 }
@@ -21,13 +21,14 @@ const SERVICE =
   "kind: Service\napiVersion: v1\nmetadata: { name: web }\nspec: { selector: { app: web }, ports: [{ port: 80 }] }\n";
 
 describe("seatrial init", () => {
-  it("makes a scenario of the manifests that are there, which validates, runs and keeps its promises", async () => {
-    workshop.write("shop/k8s/web.yaml", deployment(3));
-    workshop.write("shop/k8s/service.yaml", SERVICE);
-    workshop.write("shop/k8s/notes.yaml", "just: notes\n");
-    workshop.write("shop/k8s/broken.yaml", deployment(3).replace("replicas: 3", "replicas: three"));
-    // No class, no default class, a class of priority that the cluster has, a label that nodes need; 200 s to start both.
-    workshop.write(
+  it("creates a scenario from existing manifests that validates, runs and meets its objectives", async () => {
+    workspace.write("shop/k8s/web.yaml", deployment(3));
+    workspace.write("shop/k8s/service.yaml", SERVICE);
+    workspace.write("shop/k8s/notes.yaml", "just: notes\n");
+    workspace.write("shop/k8s/broken.yaml", deployment(3).replace("replicas: 3", "replicas: three"));
+    // This StatefulSet needs a default StorageClass, a PriorityClass and a node label that no manifest
+    // provides. Its two pods take 200 s to start.
+    workspace.write(
       "shop/k8s/db.yaml",
       `apiVersion: apps/v1
 kind: StatefulSet
@@ -46,12 +47,12 @@ spec:
     - { metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }
 `,
     );
-    const made = await workshop.seatrial("init", "shop/k8s", "--out", "shop");
-    expect(made).toMatchObject({ code: 0 });
-    expect(made.stderr).toMatch(
+    const created = await workspace.seatrial("init", "shop/k8s", "--out", "shop");
+    expect(created).toMatchObject({ code: 0 });
+    expect(created.stderr).toMatch(
       /^left out: shop\/k8s\/broken\.yaml:6:13: spec\.replicas: expected a whole number/m,
     );
-    expect(made.stdout).toContain("next: seatrial run shop/scenario.yaml");
+    expect(created.stdout).toContain("next: seatrial run shop/scenario.yaml");
     const { model, replications } = study("shop/scenario.yaml");
     expect([model.name, replications]).toEqual(["shop", 5]);
     expect(model.topology.centres).toHaveLength(3);
@@ -65,7 +66,7 @@ spec:
       "StatefulSet",
       "StorageClass",
     ]);
-    const run = await workshop.seatrial(
+    const run = await workspace.seatrial(
       "run",
       "shop/scenario.yaml",
       "--json",
@@ -78,27 +79,27 @@ spec:
     expect(summary.find(({ metric }) => metric === "podsPendingMax")?.mean).toBeLessThan(3);
   });
 
-  it("overwrites nothing", async () => {
-    workshop.write("mine/scenario.yaml", "mine\n");
-    const { code, stderr } = await workshop.inProcess("init", "shop", "--out", "mine");
+  it("never overwrites a file", async () => {
+    workspace.write("mine/scenario.yaml", "mine\n");
+    const { code, stderr } = await workspace.inProcess("init", "shop", "--out", "mine");
     expect(code).toBe(2);
     expect(stderr).toMatch(/scenario\.yaml: is there already; --out DIR puts a new one into another folder/);
-    expect(workshop.read("mine/scenario.yaml")).toBe("mine\n");
+    expect(workspace.read("mine/scenario.yaml")).toBe("mine\n");
   });
 
-  it("says how to render a chart", async () => {
-    workshop.write("chart/Chart.yaml", "name: web\n");
-    workshop.write("chart/templates/web.yaml", "kind: {{ .Values.kind }}\n");
-    const { code, stderr } = await workshop.inProcess("init", "chart", "--out", "rendered");
+  it("explains how to render a Helm chart", async () => {
+    workspace.write("chart/Chart.yaml", "name: web\n");
+    workspace.write("chart/templates/web.yaml", "kind: {{ .Values.kind }}\n");
+    const { code, stderr } = await workspace.inProcess("init", "chart", "--out", "rendered");
     expect(code).toBe(2);
     expect(stderr).toMatch(/found a Helm chart: render it \(helm template NAME .*chart > NAME\.yaml\)/);
-    expect(workshop.has("rendered")).toBe(false);
+    expect(workspace.has("rendered")).toBe(false);
   });
 
-  it("takes what another command renders, and files besides", async () => {
-    workshop.write("all.yaml", `${SERVICE}---\n${deployment(2)}`);
-    workshop.write("more.yaml", "kind: Namespace\napiVersion: v1\nmetadata: { name: more }\n");
-    const { stderr } = await workshop.printed("npx seatrial init - more.yaml --out piped < all.yaml");
+  it("reads standard input together with files", async () => {
+    workspace.write("all.yaml", `${SERVICE}---\n${deployment(2)}`);
+    workspace.write("more.yaml", "kind: Namespace\napiVersion: v1\nmetadata: { name: more }\n");
+    const { stderr } = await workspace.runPrinted("npx seatrial init - more.yaml --out piped < all.yaml");
     expect(stderr).toBe("");
     expect(study("piped/scenario.yaml").model.objects.map(({ kind }) => kind)).toEqual([
       "Service",
@@ -107,20 +108,20 @@ spec:
     ]);
   });
 
-  it("keeps the nodes of a snapshot where they stand", async () => {
+  it("keeps the nodes of a snapshot", async () => {
     const node = (name: string, zone: string): string =>
       `apiVersion: v1\nkind: Node\nmetadata: { name: ${name}, uid: ${name}, labels: { topology.kubernetes.io/zone: ${zone}, topology.kubernetes.io/region: eu } }\nstatus: { allocatable: { cpu: "4", memory: 8Gi, pods: "110" } }\n---\n`;
-    workshop.write("cluster.yaml", node("a1", "a") + node("b1", "b") + deployment(2));
-    expect(await workshop.inProcess("init", "cluster.yaml", "--out", "snapshot")).toMatchObject({ code: 0 });
-    expect(workshop.list("snapshot/manifests")).toEqual(["deployments.yaml", "nodes.yaml"]);
+    workspace.write("cluster.yaml", node("a1", "a") + node("b1", "b") + deployment(2));
+    expect(await workspace.inProcess("init", "cluster.yaml", "--out", "snapshot")).toMatchObject({ code: 0 });
+    expect(workspace.list("snapshot/manifests")).toEqual(["deployments.yaml", "nodes.yaml"]);
     expect(study("snapshot/scenario.yaml").model.topology.nodes.map(({ name }) => name)).toEqual([
       "a1",
       "b1",
     ]);
   });
 
-  it("makes a small shop where there are no manifests", async () => {
-    const empty = new Workshop();
+  it("creates a sample shop if there are no manifests", async () => {
+    const empty = new Workspace();
     const { code } = await empty.seatrial("init");
     expect([code, empty.list()]).toEqual([0, ["manifests", "scenario.yaml"]]);
     expect(empty.read("scenario.yaml")).toContain("{ service: shop/frontend, from: { region: 10/s } }");

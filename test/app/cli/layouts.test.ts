@@ -1,12 +1,12 @@
-/** `seatrial compare` with several scenarios: one table, and behind each cell its reasons. */
+/** `seatrial compare` with several scenarios, which compares them as layouts. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Workshop } from "./harness.js";
+import { Workspace } from "./harness.js";
 
-let shop: Workshop;
+let workspace: Workspace;
 beforeAll(() => {
-  shop = new Workshop();
+  workspace = new Workspace();
 });
-afterAll(() => shop.remove());
+afterAll(() => workspace.remove());
 
 function layout(name: string, centres: readonly string[], failures: readonly string[]): string {
   const nodes = 'nodePools: [{ name: w, count: 2, allocatable: { cpu: "4", memory: 8Gi } }]';
@@ -32,11 +32,11 @@ spec:
 const LOST = "{ name: centre-lost, kind: power, scope: { centre: a }, at: 2m }";
 const NODE = "{ name: node-lost, kind: power, scope: { node: a-w-0 }, at: 2m }";
 
-describe("several scenarios", () => {
-  it("stand side by side, a column for each failure, with the reasons in a page", async () => {
-    shop.write("both/one.yaml", layout("one", ["a"], [LOST]));
-    shop.write("both/two.yaml", layout("two", ["a", "b", "c"], [NODE, LOST]));
-    const { code, stdout, stderr } = await shop.seatrial(
+describe("a comparison of layouts", () => {
+  it("has a column for each failure, and a report with the causes", async () => {
+    workspace.write("both/one.yaml", layout("one", ["a"], [LOST]));
+    workspace.write("both/two.yaml", layout("two", ["a", "b", "c"], [NODE, LOST]));
+    const { code, stdout, stderr } = await workspace.seatrial(
       "compare",
       "both",
       "--json",
@@ -51,21 +51,21 @@ describe("several scenarios", () => {
     expect(header).toEqual(["", "a write takes", "centre-lost", "node-lost"]);
     expect(rows[0]).toEqual(["one", expect.stringMatching(/\dms$/), "never; etcd data lost", "–"]);
     expect(rows[1]?.slice(2)).toEqual([expect.stringMatching(/\ds$/), expect.stringMatching(/\ds$/)]);
-    const page = shop.read("out/report.html");
+    const page = workspace.read("out/report.html");
     expect(page).toContain("Centre a lost its power at 2m, permanently.");
     expect(page).toMatch(/<figure><figcaption>Time to recover: [\dm .]+s</);
-    expect(shop.read("out/waterfalls.csv")).toMatch(/^two,centre-lost,users served as before,/m);
+    expect(workspace.read("out/waterfalls.csv")).toMatch(/^two,centre-lost,users served as before,/m);
   });
 
-  it("need names of their own, and failures", async () => {
-    shop.write("a.yaml", layout("one", ["a"], [LOST]));
-    shop.write("b.yaml", layout("one", ["a"], [LOST]));
-    shop.write("c.yaml", layout("calm", ["a"], []));
-    expect(await shop.seatrial("compare", "a.yaml", "b.yaml")).toMatchObject({
+  it("requires unique names and at least one failure in each scenario", async () => {
+    workspace.write("a.yaml", layout("one", ["a"], [LOST]));
+    workspace.write("b.yaml", layout("one", ["a"], [LOST]));
+    workspace.write("c.yaml", layout("calm", ["a"], []));
+    expect(await workspace.seatrial("compare", "a.yaml", "b.yaml")).toMatchObject({
       code: 2,
       stderr: expect.stringContaining("one is there twice"),
     });
-    expect(await shop.seatrial("compare", "a.yaml", "c.yaml")).toMatchObject({
+    expect(await workspace.seatrial("compare", "a.yaml", "c.yaml")).toMatchObject({
       code: 2,
       stderr: expect.stringContaining("c.yaml: expected failures"),
     });

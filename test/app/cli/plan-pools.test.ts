@@ -1,8 +1,14 @@
-/** `seatrial plan` over several pools: placed, proven by simulation, and its counter-examples play again. */
+/**
+ * `seatrial plan` with several pools: the search by placement, its verification by simulation, and the
+ * counter-examples.
+ */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, Workshop } from "./harness.js";
+import { deployment, Workspace } from "./harness.js";
 
-/** Twelve pods of one core on nodes of three: any centre may go once each has two. */
+/**
+ * Twelve pods of 1 CPU on nodes of 3 CPUs. With two nodes in each centre, the cluster survives the loss of
+ * any one centre.
+ */
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: three }
@@ -22,13 +28,13 @@ spec:
     survive: [anyCentre]
 `;
 
-let shop: Workshop;
+let workspace: Workspace;
 beforeAll(() => {
-  shop = new Workshop();
-  shop.write("pods.yaml", deployment(12));
-  shop.write("three.yaml", SCENARIO);
+  workspace = new Workspace();
+  workspace.write("pods.yaml", deployment(12));
+  workspace.write("three.yaml", SCENARIO);
 });
-afterAll(() => shop.remove());
+afterAll(() => workspace.remove());
 
 interface Printed {
   readonly settled: boolean;
@@ -38,9 +44,9 @@ interface Printed {
   readonly proofs: readonly { readonly pool?: string; readonly met: boolean; readonly replay?: string }[];
 }
 
-describe("plan of several pools", () => {
-  it("takes the cheapest that outlives any centre, and proves it and its neighbours", async () => {
-    const { code, stdout } = await shop.seatrial(
+describe("a plan for several pools", () => {
+  it("finds the cheapest counts that survive the loss of any centre, and verifies them and their neighbours", async () => {
+    const { code, stdout } = await workspace.seatrial(
       "plan",
       "three.yaml",
       "--json",
@@ -51,7 +57,8 @@ describe("plan of several pools", () => {
     );
     expect(code).toBe(0);
     const { plan, proofs, settled } = JSON.parse(stdout) as Printed;
-    // Without the dear centre the others need four each, which costs 8; two in each cost 10.
+    // Without the expensive centre the other two need four nodes each, which costs 8. Two nodes in every
+    // centre cost 10.
     expect(plan.search).toMatchObject({
       counts: { "a/web": 4, "b/web": 4, "c/web": 0 },
       cost: 8,
@@ -63,13 +70,13 @@ describe("plan of several pools", () => {
       ["a/web", false],
       ["b/web", false],
     ]);
-    const again = await shop.printed(`${failing[0]?.replay} --workers 0 --out again`);
+    const again = await workspace.runPrinted(`${failing[0]?.replay} --workers 0 --out again`);
     expect(again.code).toBe(1);
     expect(again.stdout).toMatch(/podsPendingAtEnd .* is 3, expected at most 0/);
   });
 
-  it("answers questions about growth, room and sizes by placement alone", async () => {
-    const words = [
+  it("reports growth, headroom and node sizes from placement only", async () => {
+    const args = [
       "plan",
       "three.yaml",
       "--no-simulate",
@@ -79,41 +86,42 @@ describe("plan of several pools", () => {
       "default/web",
       "--sizes",
     ];
-    const { stdout } = await shop.inProcess(...words, "--out", "questions");
+    const { stdout } = await workspace.inProcess(...args, "--out", "questions");
     expect(stdout).toContain("With only web pools, of equal size in every centre: 6 nodes.");
     expect(stdout).toContain("based on placement only");
     expect(stdout).toMatch(/default\/web +0 /);
   });
 
-  it("says what one more replica costs", async () => {
-    const words = ["plan", "three.yaml", "--no-simulate", "--replica", "default/web", "--out", "replica"];
-    // Eight nodes of three cores leave none free when a centre is lost, and the cheap pools are at their limits.
-    expect((await shop.inProcess(...words)).stdout).toContain("One more replica of default/web costs 3.");
+  it("reports the cost of one more replica", async () => {
+    const args = ["plan", "three.yaml", "--no-simulate", "--replica", "default/web", "--out", "replica"];
+    // After the loss of a centre the remaining nodes are full, and the cheap pools are already at their
+    // maximum.
+    expect((await workspace.inProcess(...args)).stdout).toContain("One more replica of default/web costs 3.");
   });
 
-  it("counts the nodes of a snapshot, alike ones of a zone as a pool", async () => {
+  it("groups the similar nodes of each zone of a snapshot into a pool, and says zone in its text", async () => {
     const node = (name: string, zone: string, memory: string) =>
       `{ apiVersion: v1, kind: Node, metadata: { name: ${name}, labels: { topology.kubernetes.io/zone: ${zone}, kubernetes.io/hostname: ${name} } }, status: { allocatable: { cpu: "4", memory: ${memory}, pods: "110" } } }`;
     const nodes = [node("a", "east", "16000Mi"), node("b", "east", "16010Mi"), node("c", "west", "16000Mi")];
-    shop.write("cluster.yaml", `${nodes.join("\n---\n")}\n---\n${deployment(6)}`);
-    const words = ["plan", "cluster.yaml", "--survive", "anyCentre", "--no-simulate", "--out", "snapshot"];
-    const { code, stdout } = await shop.inProcess(...words);
+    workspace.write("cluster.yaml", `${nodes.join("\n---\n")}\n---\n${deployment(6)}`);
+    const args = ["plan", "cluster.yaml", "--survive", "anyCentre", "--no-simulate", "--out", "snapshot"];
+    const { code, stdout } = await workspace.inProcess(...args);
     expect(code).toBe(0);
     expect(stdout).toMatch(/east\/pool +2 +2/);
     expect(stdout).toMatch(/west\/pool +1 +2/);
     expect(stdout).toContain("after the loss of any zone");
     expect(stdout).toContain("with zone east lost, ");
     expect(stdout).not.toContain("centre");
-    expect(shop.read("snapshot/plan.json")).toContain('"lost": "centre east"');
+    expect(workspace.read("snapshot/plan.json")).toContain('"lost": "centre east"');
   });
 
-  it("says what is wrong with what is to be counted, all at once", async () => {
+  it("reports all errors in spec.plan at once", async () => {
     const wrong = SCENARIO.replace(
       "a/web: { max: 4 }",
       "d/web: { max: 4 }, a/web: { max: 4, machine: huge }",
     );
-    shop.write("wrong.yaml", wrong);
-    const { code, stderr } = await shop.inProcess("plan", "wrong.yaml", "--out", "wrong");
+    workspace.write("wrong.yaml", wrong);
+    const { code, stderr } = await workspace.inProcess("plan", "wrong.yaml", "--out", "wrong");
     expect(code).toBe(2);
     expect(stderr).toContain("spec.plan.pools.d/web: expected a pool of the topology");
     expect(stderr).toContain(
@@ -123,7 +131,7 @@ describe("plan of several pools", () => {
 });
 
 describe("a counter-example", () => {
-  it("finds every file that the scenario names, and keeps the scenario's words", async () => {
+  it("resolves every file that the scenario refers to, and keeps the scenario's terms", async () => {
     const scenario = SCENARIO.replace("sites:", "regions:")
       .replace("centres:", "zones:")
       .replace(
@@ -133,14 +141,14 @@ describe("a counter-example", () => {
     manifests: [../pods.yaml, service.yaml]
     traffic: [{ service: web, from: { eu: 1/s }, shape: { series: day.csv } }]`,
       );
-    shop.write("own/scenario.yaml", scenario);
-    shop.write("own/net.yaml", "{ name: own, description: A plain network., modes: { plain: {} } }");
-    shop.write("own/day.csv", "seconds,requests\n0,1\n60,2\n");
-    shop.write(
+    workspace.write("own/scenario.yaml", scenario);
+    workspace.write("own/net.yaml", "{ name: own, description: A plain network., modes: { plain: {} } }");
+    workspace.write("own/day.csv", "seconds,requests\n0,1\n60,2\n");
+    workspace.write(
       "own/service.yaml",
       "{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }",
     );
-    const planned = await shop.seatrial(
+    const planned = await workspace.seatrial(
       "plan",
       "own",
       "--survive",
@@ -151,11 +159,11 @@ describe("a counter-example", () => {
       "examples",
     );
     expect(planned.code, planned.stderr).toBe(0);
-    const file = `examples/${shop.list("examples").find((name) => name.startsWith("counter-example-"))}`;
-    expect(shop.read(file)).toMatch(
+    const file = `examples/${workspace.list("examples").find((name) => name.startsWith("counter-example-"))}`;
+    expect(workspace.read(file)).toMatch(
       /regions:.*zones:.*file: \.\.\/own\/net\.yaml.*series: \.\.\/own\/day\.csv/s,
     );
-    const validated = await shop.seatrial("validate", file);
+    const validated = await workspace.seatrial("validate", file);
     expect(validated.code, validated.stderr).toBe(0);
   });
 });

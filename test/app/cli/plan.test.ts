@@ -1,4 +1,7 @@
-/** `plan` finds what trying every count finds, and its proof holds when it is run again. */
+/**
+ * `plan` must find the same node count as a brute-force search, and the commands that it prints must confirm
+ * it.
+ */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   compile,
@@ -8,13 +11,13 @@ import {
   parseScenario,
   runExperiment,
 } from "../../../src/index.js";
-import { deployment, PLACEMENT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 interface Case {
   readonly replicas: number;
   readonly cpu: string;
   readonly objective: string;
-  /** The control plane in full, and what fails. */
+  /** A failure to inject. It also turns on the full control plane. */
   readonly failure?: string;
   readonly policy?: string;
 }
@@ -48,16 +51,16 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 };
 
-let workshop: Workshop;
+let workspace: Workspace;
 
 beforeAll(() => {
-  workshop = new Workshop();
+  workspace = new Workspace();
 });
 
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
-/** Deletes pods of a lost node after 5 s, so that the run may be short. */
-const IMPATIENT = `
+/** A toleration that evicts the pods of an unreachable node after 5 s, which keeps the run short. */
+const SHORT_TOLERATION = `
       tolerations:
         - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 5 }
 `;
@@ -71,16 +74,16 @@ function writeCase(folder: string, { replicas, cpu, objective, failure }: Case):
       : scenario
           .replace("controlPlane: { mode: ideal }", "controlPlane: {}")
           .replace("horizon: 1m", "horizon: 2m");
-  workshop.write(
+  workspace.write(
     `${folder}/pods.yaml`,
-    deployment(replicas, cpu) + (failure === undefined ? "" : IMPATIENT.slice(1)),
+    deployment(replicas, cpu) + (failure === undefined ? "" : SHORT_TOLERATION.slice(1)),
   );
-  return workshop.write(`${folder}/scenario.yaml`, text);
+  return workspace.write(`${folder}/scenario.yaml`, text);
 }
 
-/** Every count from 1 to 6, in this process. */
+/** Returns whether the objectives are met for each count from 1 to 6. */
 async function bruteForce(file: string, policyName = "default"): Promise<boolean[]> {
-  const files = fileSource(workshop.folder);
+  const files = fileSource(workspace.folder);
   const { scenario } = parseScenario(file, files);
   if (scenario === undefined) throw new Error(`${file} does not parse`);
   const { spec } = scenario.scenario;
@@ -99,17 +102,17 @@ async function bruteForce(file: string, policyName = "default"): Promise<boolean
 }
 
 describe("plan", () => {
-  it.each(Object.entries(CASES))("finds the fewest nodes as brute force does: %s", async (title, one) => {
+  it.each(Object.entries(CASES))("finds the same node count as brute force: %s", async (title, one) => {
     const folder = title.replaceAll(" ", "-");
     const file = writeCase(folder, one);
     const met = await bruteForce(file, one.policy);
     const fewest = met.indexOf(true) + 1;
-    const words = one.policy === undefined ? [] : ["--policy", one.policy];
+    const args = one.policy === undefined ? [] : ["--policy", one.policy];
     const out = `${folder}/out`;
-    const { code, stdout } = await workshop.seatrial(
+    const { code, stdout } = await workspace.seatrial(
       "plan",
       file,
-      ...words,
+      ...args,
       "--workers",
       "0",
       "--json",
@@ -117,7 +120,7 @@ describe("plan", () => {
       out,
     );
     const found = JSON.parse(stdout);
-    expect(JSON.parse(workshop.read(`${out}/plan.json`))).toEqual(found);
+    expect(JSON.parse(workspace.read(`${out}/plan.json`))).toEqual(found);
     for (const { count, met: kept } of found.evaluations) expect(kept).toBe(met[count - 1]);
     if (fewest === 0) {
       expect({ code, count: found.count }).toEqual({ code: 1, count: null });
@@ -125,48 +128,48 @@ describe("plan", () => {
     }
     expect({ code, count: found.count }).toEqual({ code: 0, count: fewest });
     expect(found.enough).toMatchObject({ count: fewest, met: true });
-    expect(workshop.has(`${out}/nodes-${fewest}/summary.csv`)).toBe(true);
+    expect(workspace.has(`${out}/nodes-${fewest}/summary.csv`)).toBe(true);
     if (fewest === 1) expect(found.tooFew).toBeNull();
     else expect(found.tooFew).toMatchObject({ count: fewest - 1, met: false });
   });
 
-  it("prints its proof as commands, which say the same when they are run", async () => {
+  it("prints commands that confirm its result", async () => {
     const file = writeCase("proof", { replicas: 13, cpu: "1", objective: PENDING });
-    const { code, stdout } = await workshop.seatrial("plan", file, "--workers", "0", "--replications", "1");
+    const { code, stdout } = await workspace.seatrial("plan", file, "--workers", "0", "--replications", "1");
     expect(code).toBe(0);
     expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.$/m);
     const commands = stdout.match(/^ +npx seatrial run .*$/gm) ?? [];
     const codes = [];
     for (const command of commands) {
-      codes.push((await workshop.printed(`${command} --quiet --workers 0`)).code);
+      codes.push((await workspace.runPrinted(`${command} --quiet --workers 0`)).code);
     }
     expect(codes).toEqual([0, 1]);
-    // The replay writes what the search wrote.
-    expect(workshop.read("results/placement/summary.csv")).toEqual(
-      workshop.read("results/placement-plan/nodes-3/summary.csv"),
+    // The printed command writes the same results as the search did.
+    expect(workspace.read("results/placement/summary.csv")).toEqual(
+      workspace.read("results/placement-plan/nodes-3/summary.csv"),
     );
   });
 
-  it("needs objectives to look for", async () => {
+  it("requires objectives", async () => {
     const text = PLACEMENT.replace(/ {2}objectives:\n.*\n/, "");
-    workshop.write("aimless/pods.yaml", deployment(1));
-    const file = workshop.write("aimless/scenario.yaml", text);
-    const { code, stderr } = await workshop.inProcess("plan", file, "--out", "out");
-    expect({ code, written: workshop.has("out") }).toEqual({ code: 2, written: false });
+    workspace.write("aimless/pods.yaml", deployment(1));
+    const file = workspace.write("aimless/scenario.yaml", text);
+    const { code, stderr } = await workspace.inProcess("plan", file, "--out", "out");
+    expect({ code, written: workspace.has("out") }).toEqual({ code: 2, written: false });
     expect(stderr).toMatch(/expected spec\.objectives/);
   });
 
-  it("is bisection: far fewer counts are run than there are", async () => {
-    let asked = 0;
+  it("bisects instead of trying every count", async () => {
+    let evaluations = 0;
     const { count } = await findCapacity({
       min: 1,
       max: 1_000,
       evaluate: async (nodes) => {
-        asked++;
+        evaluations++;
         return { met: nodes >= 617, detail: "" };
       },
     });
     expect(count).toBe(617);
-    expect(asked).toBeLessThan(20);
+    expect(evaluations).toBeLessThan(20);
   });
 });

@@ -1,18 +1,21 @@
-/** Results on disk: complete ones stay, and a file that cannot be written costs neither the answer nor the others. */
+/**
+ * The results folder: partial results never replace complete ones, and one unwritable file does not prevent
+ * the summary or the other files.
+ */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
-let workshop: Workshop;
+let workspace: Workspace;
 
 beforeAll(() => {
-  workshop = new Workshop();
-  workshop.write("scenario.yaml", PLACEMENT);
-  workshop.write("pods.yaml", deployment(6));
-  workshop.write("study.yaml", STUDY);
+  workspace = new Workspace();
+  workspace.write("scenario.yaml", PLACEMENT);
+  workspace.write("pods.yaml", deployment(6));
+  workspace.write("study.yaml", STUDY);
 });
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
 const STUDY = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
@@ -25,9 +28,9 @@ spec:
 `;
 
 describe("a result file that cannot be written", () => {
-  it("is named, with the system's reason; the answer is printed, the other files are whole, the exit code is 2", async () => {
-    mkdirSync(join(workshop.folder, "blocked/summary.csv"), { recursive: true });
-    const { code, stdout, stderr } = await workshop.inProcess(
+  it("is reported with its cause and exit code 2, while the summary and the other files are still produced", async () => {
+    mkdirSync(join(workspace.folder, "blocked/summary.csv"), { recursive: true });
+    const { code, stdout, stderr } = await workspace.inProcess(
       "run",
       "scenario.yaml",
       "--workers",
@@ -39,30 +42,30 @@ describe("a result file that cannot be written", () => {
     expect(stdout).toMatch(/^placement: /m);
     expect(stderr).toMatch(/blocked\/summary\.csv could not be written: EISDIR/);
     expect(stderr).not.toContain("internal error");
-    const manifest = JSON.parse(workshop.read("blocked/manifest.json"));
+    const manifest = JSON.parse(workspace.read("blocked/manifest.json"));
     expect(manifest).toMatchObject({ complete: true, notWritten: ["summary.csv"] });
     expect(manifest.files).not.toContain("summary.csv");
-    for (const file of manifest.files) expect(workshop.read(`blocked/${file}`), file).not.toBe("");
-    expect(workshop.list("blocked").filter((name) => name.endsWith(".partial"))).toEqual([]);
+    for (const file of manifest.files) expect(workspace.read(`blocked/${file}`), file).not.toBe("");
+    expect(workspace.list("blocked").filter((name) => name.endsWith(".partial"))).toEqual([]);
   });
 
-  it("holds for a study of etcd too", async () => {
-    mkdirSync(join(workshop.folder, "blocked-etcd/elections.csv"), { recursive: true });
-    const ended = await workshop.inProcess("etcd", "study.yaml", "--workers", "0", "--out", "blocked-etcd");
+  it("is handled in the same way for an EtcdStudy", async () => {
+    mkdirSync(join(workspace.folder, "blocked-etcd/elections.csv"), { recursive: true });
+    const ended = await workspace.inProcess("etcd", "study.yaml", "--workers", "0", "--out", "blocked-etcd");
     expect(ended.stderr).toMatch(/blocked-etcd\/elections\.csv could not be written: EISDIR/);
     expect(ended.code).toBe(2);
     expect(ended.stdout).toMatch(/^small: /m);
-    expect(workshop.has("blocked-etcd/summary.csv")).toBe(true);
+    expect(workspace.has("blocked-etcd/summary.csv")).toBe(true);
   });
 });
 
 describe("complete results", () => {
-  const complete = (path: string): unknown => JSON.parse(workshop.read(`${path}/manifest.json`));
+  const complete = (path: string): unknown => JSON.parse(workspace.read(`${path}/manifest.json`));
 
-  it("stay when the same study is stopped by Ctrl-C; what was finished lies beside them", async () => {
-    const log = join(workshop.folder, "begun.log");
-    workshop.write("begun.log", "");
-    workshop.write(
+  it("are kept if a later run is interrupted, whose partial results go to stopped/", async () => {
+    const log = join(workspace.folder, "begun.log");
+    workspace.write("begun.log", "");
+    workspace.write(
       "logging.ts",
       `import { appendFileSync } from "node:fs";
        import { definePolicy } from "seatrial";
@@ -71,9 +74,9 @@ describe("complete results", () => {
          create: () => { appendFileSync(${JSON.stringify(log)}, "x"); return { score: () => 0 }; },
        });`,
     );
-    await workshop.inProcess("run", "scenario.yaml", "--workers", "0", "--quiet", "--out", "kept");
-    const before = workshop.texts("kept");
-    const { child, ended } = workshop.start(
+    await workspace.inProcess("run", "scenario.yaml", "--workers", "0", "--quiet", "--out", "kept");
+    const before = workspace.texts("kept");
+    const { child, ended } = workspace.start(
       "run",
       "scenario.yaml",
       "--policy",
@@ -95,12 +98,13 @@ describe("complete results", () => {
       /the partial results are in kept\/stopped; the complete results in kept are unchanged\.$/m,
     );
     expect(complete("kept/stopped")).toMatchObject({ complete: false, replications: 3000 });
-    for (const [name, text] of Object.entries(before)) expect(workshop.read(`kept/${name}`), name).toBe(text);
+    for (const [name, text] of Object.entries(before))
+      expect(workspace.read(`kept/${name}`), name).toBe(text);
   });
 
-  it("are replaced by complete ones, and by one replication where it is sent there by name", async () => {
-    const run = (...words: string[]) =>
-      workshop.inProcess("run", "scenario.yaml", "--workers", "0", "--quiet", "--out", "named", ...words);
+  it("are replaced by complete results, and by a single replication if --out names their folder", async () => {
+    const run = (...args: string[]) =>
+      workspace.inProcess("run", "scenario.yaml", "--workers", "0", "--quiet", "--out", "named", ...args);
     await run();
     await run("--seed", "other");
     expect(complete("named")).toMatchObject({ seed: "other", replications: 2 });
@@ -108,9 +112,9 @@ describe("complete results", () => {
     expect(complete("named")).toMatchObject({ replications: 1, complete: true });
   });
 
-  it("of many replications are not replaced by a look at one of them", async () => {
-    const first = await workshop.seatrial("run", "scenario.yaml", "--workers", "0", "--quiet");
-    const second = await workshop.seatrial(
+  it("are not replaced by a single replication without --out", async () => {
+    const first = await workspace.seatrial("run", "scenario.yaml", "--workers", "0", "--quiet");
+    const second = await workspace.seatrial(
       "run",
       "scenario.yaml",
       "--workers",
@@ -122,6 +126,6 @@ describe("complete results", () => {
     expect([first.code, second.code]).toEqual([0, 0]);
     expect(second.stdout).toContain("results/placement/replication-1");
     expect(complete("results/placement")).toMatchObject({ replications: 2 });
-    expect(workshop.read("results/placement/replication-1/events.csv")).toContain("Pod/bound");
+    expect(workspace.read("results/placement/replication-1/events.csv")).toContain("Pod/bound");
   });
 });

@@ -3,7 +3,7 @@ import { cpSync, readFileSync, statSync, truncateSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readRecords } from "../../../src/analysis/runner/journal.js";
-import { deployment, Workshop } from "./harness.js";
+import { deployment, Workspace } from "./harness.js";
 
 function scenario(name: string, centres: readonly string[], more = ""): string {
   const pools = 'nodePools: [{ name: w, count: 2, allocatable: { cpu: "4", memory: 8Gi } }]';
@@ -47,20 +47,20 @@ spec:
   objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
 `;
 
-const workshop = new Workshop();
-const pathOf = (path: string): string => join(workshop.folder, path);
+const workspace = new Workspace();
+const pathOf = (path: string): string => join(workspace.folder, path);
 
 beforeAll(() => {
-  workshop.write("pods.yaml", deployment(6));
-  workshop.write("one.yaml", scenario("one", ["a"], "objectives: [{ metric: podsPlaced, atLeast: 0 }]"));
-  workshop.write(
+  workspace.write("pods.yaml", deployment(6));
+  workspace.write("one.yaml", scenario("one", ["a"], "objectives: [{ metric: podsPlaced, atLeast: 0 }]"));
+  workspace.write(
     "two.yaml",
     scenario("two", ["a", "b"], "objectives: [{ metric: podsPlaced, atLeast: 999 }]"),
   );
-  workshop.write("etcd.yaml", ETCD);
-  workshop.write("study.yaml", STUDY);
+  workspace.write("etcd.yaml", ETCD);
+  workspace.write("study.yaml", STUDY);
 });
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
 describe.each([
   { kind: "compare", words: ["compare", "one.yaml", "--events"], code: 0, missed: undefined },
@@ -79,8 +79,8 @@ describe.each([
   },
 ])("$kind", ({ kind, words, code, missed }) => {
   const run = (out: string, ...more: string[]) =>
-    workshop.inProcess(...words, "--workers", "0", "--out", `out-${kind}/${out}`, ...more);
-  const texts = (out: string): Record<string, string> => workshop.texts(`out-${kind}/${out}`);
+    workspace.inProcess(...words, "--workers", "0", "--out", `out-${kind}/${out}`, ...more);
+  const texts = (out: string): Record<string, string> => workspace.texts(`out-${kind}/${out}`);
   const journal = (out: string): string => pathOf(`out-${kind}/${out}/unfinished/runs.bin`);
   const copyKilled = (out: string): void =>
     cpSync(pathOf(`out-${kind}/killed`), pathOf(`out-${kind}/${out}`), { recursive: true });
@@ -90,15 +90,15 @@ describe.each([
     const undisturbed = await run("whole");
     expect(undisturbed.code, undisturbed.stderr).toBe(code);
     whole = undisturbed.stdout;
-    const files = words.map((word) => (workshop.has(word) ? pathOf(word) : word));
-    const { child, ended } = workshop.start(...files, "--workers", "1", "--out", `out-${kind}/killed`);
+    const files = words.map((word) => (workspace.has(word) ? pathOf(word) : word));
+    const { child, ended } = workspace.start(...files, "--workers", "1", "--out", `out-${kind}/killed`);
     const hasRuns = (): boolean =>
-      workshop.has(`out-${kind}/killed/unfinished/runs.bin`) &&
+      workspace.has(`out-${kind}/killed/unfinished/runs.bin`) &&
       [...readRecords(journal("killed"))].length >= 2;
     while (!hasRuns() && child.exitCode === null) await new Promise((resolve) => setTimeout(resolve, 1));
     child.kill("SIGKILL");
     await ended;
-    expect(workshop.list(`out-${kind}/killed`)).toEqual(["unfinished"]);
+    expect(workspace.list(`out-${kind}/killed`)).toEqual(["unfinished"]);
   }, 120_000);
 
   it("reports the objectives that a variant misses", () => {
@@ -119,10 +119,10 @@ describe.each([
   it("refuses to resume with a changed file or option, and keeps the journal", async () => {
     copyKilled("changed");
     const file = words[1] ?? "";
-    const text = workshop.read(file);
-    workshop.write(file, `${text}# edited\n`);
+    const text = workspace.read(file);
+    workspace.write(file, `${text}# edited\n`);
     const edited = await run("changed", "--resume");
-    workshop.write(file, text);
+    workspace.write(file, text);
     expect(edited).toMatchObject({ code: 2, stderr: expect.stringContaining(`(changed: ${file}`) });
     const reseeded = await run("changed", "--resume", "--seed", "other");
     expect(reseeded).toMatchObject({ code: 2, stderr: expect.stringContaining("(changed: --seed)") });
@@ -136,7 +136,7 @@ describe.each([
     }
     // A batch system restarts a shard that has already finished.
     expect((await run("shards/shard-2-of-3", "--shard", "2/3", "--resume", "--quiet")).code).toBe(0);
-    const merged = await workshop.inProcess("merge", `out-${kind}/shards`, "--out", `out-${kind}/merged`);
+    const merged = await workspace.inProcess("merge", `out-${kind}/shards`, "--out", `out-${kind}/merged`);
     expect(merged.code, merged.stderr).toBe(code);
     expect(merged.stdout.replaceAll(`out-${kind}/merged`, `out-${kind}/whole`)).toBe(whole);
     expect(texts("merged")).toEqual(texts("whole"));
@@ -144,7 +144,7 @@ describe.each([
 
   it("becomes a batch job that runs its shards", async () => {
     const files = words.filter((word) => word.endsWith(".yaml"));
-    const { stdout } = await workshop.inProcess("job", ...files, "--parts", "3");
+    const { stdout } = await workspace.inProcess("job", ...files, "--parts", "3");
     const mounted = files.map((file) => `/study/${file}`).join(" ");
     expect(stdout.replace(/\s+/g, " ")).toContain(`${words[0]} ${mounted} --shard "$part/3" --resume`);
   });
@@ -153,7 +153,7 @@ describe.each([
 describe("merge", () => {
   it("refuses a damaged shard, and shards of different inputs", async () => {
     const shard = (index: number, ...more: string[]) =>
-      workshop.inProcess(
+      workspace.inProcess(
         "run",
         "etcd.yaml",
         "--replications=1",
@@ -163,7 +163,7 @@ describe("merge", () => {
         `mixed/shard-${index}-of-2`,
         ...more,
       );
-    const merge = () => workshop.inProcess("merge", "mixed", "--out", "mixed/all");
+    const merge = () => workspace.inProcess("merge", "mixed", "--out", "mixed/all");
     await shard(1);
     await shard(2, "--seed", "other");
     expect(await merge()).toMatchObject({ code: 2, stderr: expect.stringContaining("(different: --seed)") });

@@ -1,10 +1,10 @@
-/** `seatrial schedule` as a user meets it. */
+/** End-to-end tests of `seatrial schedule`. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseDocument } from "yaml";
 import { type Json, nodeJson, podJson } from "../../analysis/snapshot/support.js";
-import { ROOT, Workshop } from "./harness.js";
+import { ROOT, Workspace } from "./harness.js";
 
 const EXAMPLE = readFileSync(join(ROOT, "docs/examples/cluster.yaml"), "utf8");
 
@@ -29,46 +29,48 @@ interface Report {
 }
 
 describe("seatrial schedule", () => {
-  let shop: Workshop;
+  let workspace: Workspace;
   beforeAll(() => {
-    shop = new Workshop();
-    shop.write("example.yaml", EXAMPLE);
+    workspace = new Workspace();
+    workspace.write("example.yaml", EXAMPLE);
   });
-  afterAll(() => shop.remove());
+  afterAll(() => workspace.remove());
 
   const snapshot = (name: string, ...items: Json[]): string =>
-    shop.write(name, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-  const report = async (...words: string[]): Promise<Report> => {
-    const { code, stdout, stderr } = await shop.inProcess(
+    workspace.write(name, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  const report = async (...args: string[]): Promise<Report> => {
+    const { code, stdout, stderr } = await workspace.inProcess(
       "schedule",
       "-o",
       "json",
       "--tie-break",
       "name",
-      ...words,
+      ...args,
     );
     if (code !== 0) throw new Error(stderr);
     return JSON.parse(stdout) as Report;
   };
-  /** `name → node`, in order; `name: message` where there is none. */
+  /**
+   * Returns `name → node` for each pod in order, with the outcome in place of the node for an unplaced pod.
+   */
   const where = ({ placements }: Report): string[] =>
     placements.map(({ name, node, outcome }) => `${name} → ${node ?? outcome}`);
 
-  it("takes a scenario as a cluster: its pods wait, or run already where something changes", async () => {
+  it("accepts a scenario, whose pods start Pending, or already placed if a change is given", async () => {
     const scenario = join(ROOT, "scenarios/node-failure-defaults/scenario.yaml");
-    const asked = await report("--snapshot", scenario);
-    expect(asked.placements).toHaveLength(20);
-    expect(asked.placements.every(({ outcome }) => outcome === "placed")).toBe(true);
+    const initial = await report("--snapshot", scenario);
+    expect(initial.placements).toHaveLength(20);
+    expect(initial.placements.every(({ outcome }) => outcome === "placed")).toBe(true);
     const drained = await report("--snapshot", scenario, "--drain", "production-web-3");
     expect(drained.placements.map(({ from, origin }) => [from, origin])).toEqual([
       ["production-web-3", "moved"],
       ["production-web-3", "moved"],
     ]);
-    const { stdout } = await shop.inProcess("schedule", "--snapshot", scenario, "-o", "yaml");
+    const { stdout } = await workspace.inProcess("schedule", "--snapshot", scenario, "-o", "yaml");
     expect(stdout.match(/image: registry/g)).toHaveLength(20);
   });
 
-  it("takes pods in the queue's order: priority, then creation, then the order of the file", async () => {
+  it("schedules pods in queue order: by priority, then creation time, then file order", async () => {
     snapshot(
       "queue.json",
       nodeJson("n1", { cpu: "8" }),
@@ -113,7 +115,7 @@ describe("seatrial schedule", () => {
     );
     const result = await report("--snapshot", "empty.json", "--add", "workloads.json");
     const names = result.placements.map(({ name }) => name.replace(/^web-[a-z0-9]{6}/, "web-HASH")).sort();
-    // Not on n3, whose taint it does not tolerate; n4 is cordoned, which DaemonSets do not mind.
+    // The DaemonSet does not tolerate the taint of n3. It does run on n4, because DaemonSets ignore a cordon.
     const agents = ["agent-n1", "agent-n2", "agent-n4"];
     const jobs = ["batch-1", "batch-2"];
     expect(names).toEqual([
@@ -133,7 +135,7 @@ describe("seatrial schedule", () => {
     );
   });
 
-  it("gives a workload that is there already the pods that it lacks", async () => {
+  it("creates only the missing pods of an existing workload", async () => {
     const deployment = (replicas: number) => ({
       apiVersion: "apps/v1",
       kind: "Deployment",
@@ -163,14 +165,20 @@ describe("seatrial schedule", () => {
       "web-abc-2 → n1",
       "web-abc-3 → n1",
     ]);
-    const { code, stderr } = await shop.inProcess("schedule", "--snapshot", "web.json", "--add", "less.json");
+    const { code, stderr } = await workspace.inProcess(
+      "schedule",
+      "--snapshot",
+      "web.json",
+      "--add",
+      "less.json",
+    );
     expect(code).toBe(0);
     expect(stderr).toContain(
       "warning: Deployment default/web has 1 pods more than replicas; none is removed",
     );
   });
 
-  it("drains a node: DaemonSets and static pods stay, others move or are gone for good", async () => {
+  it("drains a node: DaemonSet and static pods stay, owned pods move, and bare pods are lost", async () => {
     snapshot(
       "drain.json",
       nodeJson("n1"),
@@ -186,14 +194,14 @@ describe("seatrial schedule", () => {
     const result = await report("--snapshot", "drain.json", "--drain", "n1");
     expect(result.placements).toMatchObject([{ name: "web", origin: "moved", from: "n1", node: "n2" }]);
     expect(result.lost).toEqual({ "default/bare": "n1" });
-    const { stdout } = await shop.inProcess("schedule", "--snapshot", "drain.json", "--drain", "n1");
+    const { stdout } = await workspace.inProcess("schedule", "--snapshot", "drain.json", "--drain", "n1");
     expect(stdout).toContain(
       "Permanently lost, because no controller recreates them:\n  default/bare (from n1)\n",
     );
     expect(stdout).toContain("1 pod: 1 placed, 0 pending, 1 permanently lost\n");
   });
 
-  it("adds nodes like another, with its DaemonSets' pods", async () => {
+  it("adds copies of a node, with their DaemonSet pods", async () => {
     const result = await report("--snapshot", "example.yaml", "--add-nodes", "2", "--like", "gpu-1");
     const { nodes } = result.utilisation.after.find(({ zone }) => zone === "production") ?? { nodes: 0 };
     expect(nodes).toBe(5);
@@ -203,7 +211,7 @@ describe("seatrial schedule", () => {
     ]);
   });
 
-  it("loses a centre: its nodes and DaemonSet pods are gone, what controllers own is made again", async () => {
+  it("removes a lost centre's nodes and DaemonSet pods, and recreates the pods that other controllers own", async () => {
     const result = await report("--snapshot", "example.yaml", "--without-centre", "dr");
     const moved = result.placements.filter(({ origin }) => origin === "moved");
     expect(moved.map(({ name, from, zone = "none" }) => [name, from, zone])).toEqual([
@@ -214,7 +222,7 @@ describe("seatrial schedule", () => {
     expect(result.lost).toEqual({});
   });
 
-  it("a volume that only the lost centre reaches pins its pod there", async () => {
+  it("leaves a pod Pending if its volume is only reachable from the lost centre", async () => {
     const pin = { key: "topology.kubernetes.io/zone", operator: "In", values: ["a"] };
     const claim = {
       name: "data",
@@ -256,7 +264,7 @@ describe("seatrial schedule", () => {
       }),
     );
     const lost = ["--snapshot", "volumes.json", "--without-centre", "a"];
-    // A StatefulSet makes no second pod while the first is listed on its dead node.
+    // A StatefulSet creates no replacement while the old pod still exists on its unreachable node.
     const listed = await report(...lost);
     expect([listed.placements, listed.stranded]).toEqual([[], { "default/db": "n1" }]);
     const { placements } = await report(...lost, "--nodes-deleted");
@@ -269,7 +277,7 @@ describe("seatrial schedule", () => {
     ]);
   });
 
-  it("evicts for a pod of higher priority, whose victims come back as new pods", async () => {
+  it("preempts for a higher-priority pod, and recreates the victims that have a controller", async () => {
     snapshot(
       "full.json",
       nodeJson("n1", { cpu: "2" }),
@@ -280,16 +288,16 @@ describe("seatrial schedule", () => {
     );
     const result = await report("--snapshot", "full.json");
     expect(where(result)).toEqual(["high → n1", "low → n2"]);
-    // Neither has a time at which it started: the later one of the list comes first.
+    // Neither victim has a start time, so the one that is later in the list is evicted first.
     expect(result.placements[0]?.evicted).toEqual(["default/bare", "default/low"]);
     expect(result.evicted).toEqual({ "default/low": "n1", "default/bare": "n1" });
     expect(result.lost).toEqual({ "default/bare": "n1" });
-    const peaceful = await report("--snapshot", "full.json", "--no-preemption");
-    expect(where(peaceful)).toEqual(["high → pending"]);
-    expect(peaceful.placements[0]?.message).toBe("0/2 nodes are available: 2 Insufficient cpu.");
+    const withoutPreemption = await report("--snapshot", "full.json", "--no-preemption");
+    expect(where(withoutPreemption)).toEqual(["high → pending"]);
+    expect(withoutPreemption.placements[0]?.message).toBe("0/2 nodes are available: 2 Insufficient cpu.");
   });
 
-  it("tries pods again that wait for one placed later", async () => {
+  it("retries a pod that depends on a pod scheduled after it", async () => {
     const near = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "db" } } };
     snapshot(
       "friends.json",
@@ -303,30 +311,37 @@ describe("seatrial schedule", () => {
     expect(where(await report("--snapshot", "friends.json"))).toEqual(["web → n1", "db → n1"]);
   });
 
-  it("draws among equal nodes by the seed, and otherwise goes by rule", async () => {
+  it("breaks ties at random by the seed, or by the rule given with --tie-break", async () => {
     const nodes = ["c", "a", "d", "b"].map((name) => nodeJson(name));
     snapshot("ties.json", ...nodes, podJson("p1", { cpu: "1" }));
-    const chosen = async (...words: string[]) => {
-      const { stdout } = await shop.inProcess("schedule", "--snapshot", "ties.json", "-o", "csv", ...words);
+    const chosen = async (...args: string[]) => {
+      const { stdout } = await workspace.inProcess(
+        "schedule",
+        "--snapshot",
+        "ties.json",
+        "-o",
+        "csv",
+        ...args,
+      );
       return stdout.split("\n")[1]?.split(",")[6];
     };
     expect(await chosen("--tie-break", "name")).toBe("a");
     expect(await chosen("--tie-break", "first")).toBe("c");
     expect(await chosen("--seed", "7")).toBe(await chosen("--seed", "7"));
-    const draws = await Promise.all(
+    const choices = await Promise.all(
       ["1", "2", "3", "4", "5", "6", "7", "8"].map((seed) => chosen("--seed", seed)),
     );
-    expect(new Set(draws).size).toBeGreaterThan(1);
+    expect(new Set(choices).size).toBeGreaterThan(1);
   });
 
-  it("prints the placed pods as manifests, which come out as they were placed when read again", async () => {
-    shop.write("mail.yaml", readFileSync(join(ROOT, "docs/examples/shop.yaml"), "utf8"));
-    const words = ["schedule", "--snapshot", "example.yaml", "--add", "mail.yaml", "--tie-break", "name"];
-    const { stdout } = await shop.inProcess(...words, "-o", "yaml");
+  it("prints the placed pods as manifests with their nodeName", async () => {
+    workspace.write("mail.yaml", readFileSync(join(ROOT, "docs/examples/shop.yaml"), "utf8"));
+    const args = ["schedule", "--snapshot", "example.yaml", "--add", "mail.yaml", "--tie-break", "name"];
+    const { stdout } = await workspace.inProcess(...args, "-o", "yaml");
     const list = parseDocument(stdout).toJS() as {
       readonly items: readonly { readonly metadata: { readonly name: string }; readonly spec: Json }[];
     };
-    const placed = (await report(...words.slice(1))).placements.filter(({ node }) => node !== undefined);
+    const placed = (await report(...args.slice(1))).placements.filter(({ node }) => node !== undefined);
     expect(list.items.map(({ metadata, spec }) => [metadata.name, spec.nodeName])).toEqual(
       placed.map(({ name, node }) => [name, node]),
     );
@@ -335,17 +350,17 @@ describe("seatrial schedule", () => {
       priorityClassName: "important",
       containers: [{ name: "mail", image: "registry.example/mail:2.0" }],
     });
-    // Nodes and the pods just placed: nothing is left to place.
-    shop.write("placed.yaml", stdout);
+    // The manifests parse as a snapshot. The only error is the PriorityClass that the new snapshot lacks.
+    workspace.write("placed.yaml", stdout);
     snapshot("nodes.json", nodeJson("prod-1"), nodeJson("prod-2"), nodeJson("dr-1"), nodeJson("remote-1"));
-    const again = await shop.inProcess("explain", "--snapshot", "nodes.json", "placed.yaml");
+    const again = await workspace.inProcess("explain", "--snapshot", "nodes.json", "placed.yaml");
     expect([again.code, again.stdout]).toEqual([2, ""]);
     expect(again.stderr).toContain("expected the name of a PriorityClass");
   });
 
-  it("gives the same bytes twice, as a process of its own", async () => {
-    const words = ["schedule", "--snapshot", "example.yaml", "--without-centre", "dr", "-o", "csv"];
-    const [first, second] = await Promise.all([shop.seatrial(...words), shop.inProcess(...words)]);
+  it("prints the same bytes in a child process as in this process", async () => {
+    const args = ["schedule", "--snapshot", "example.yaml", "--without-centre", "dr", "-o", "csv"];
+    const [first, second] = await Promise.all([workspace.seatrial(...args), workspace.inProcess(...args)]);
     expect(first.code).toBe(0);
     expect(first.stdout).toBe(second.stdout);
     expect(first.stdout.split("\n")[0]).toBe(
@@ -353,10 +368,10 @@ describe("seatrial schedule", () => {
     );
   });
 
-  it("ends with 1 where a pod is left pending and --require-all asks for all", async () => {
-    const words = ["schedule", "--snapshot", "example.yaml", "--quiet"];
-    expect((await shop.inProcess(...words)).code).toBe(0);
-    const { code, stderr } = await shop.inProcess(...words, "--require-all");
+  it("exits with 1 under --require-all if a pod stays Pending", async () => {
+    const args = ["schedule", "--snapshot", "example.yaml", "--quiet"];
+    expect((await workspace.inProcess(...args)).code).toBe(0);
+    const { code, stderr } = await workspace.inProcess(...args, "--require-all");
     expect([code, stderr]).toEqual([1, ""]);
   });
 
@@ -391,10 +406,15 @@ describe("seatrial schedule", () => {
       ["--add", "classless.json"],
       /Pod default\/p: spec\.priorityClassName: expected the name of a PriorityClass, got "nobody"/,
     ],
-  ])("ends with 2 and says what is wrong: %s", async (_what, words, expected) => {
+  ])("exits with 2 and reports the error: %s", async (_what, args, expected) => {
     snapshot("small.json", podJson("small", { namespace: "shop" }));
     snapshot("classless.json", podJson("p", { spec: { priorityClassName: "nobody" } }));
-    const { code, stdout, stderr } = await shop.inProcess("schedule", "--snapshot", "example.yaml", ...words);
+    const { code, stdout, stderr } = await workspace.inProcess(
+      "schedule",
+      "--snapshot",
+      "example.yaml",
+      ...args,
+    );
     expect(stderr).toMatch(expected);
     expect([code, stdout]).toEqual([2, ""]);
   });

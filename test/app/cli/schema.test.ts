@@ -1,4 +1,4 @@
-/** The JSON Schema that `seatrial schema` prints: a validator accepts it, and it refuses what `validate` refuses. */
+/** The output of `seatrial schema` must be a valid JSON Schema that rejects what `validate` rejects. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
@@ -6,28 +6,28 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { readYaml } from "../../../src/kube/read/yaml-reader.js";
 import { shippedScenarios, shippedStudies } from "../../../tools/digests/cases.mjs";
-import { deployment, PLACEMENT, ROOT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
 
-let workshop: Workshop;
+let workspace: Workspace;
 let accepts: ValidateFunction;
 
 beforeAll(async () => {
-  workshop = new Workshop();
-  workshop.write("pods.yaml", deployment(1));
-  const { stdout } = await workshop.seatrial("schema");
+  workspace = new Workspace();
+  workspace.write("pods.yaml", deployment(1));
+  const { stdout } = await workspace.seatrial("schema");
   accepts = new Ajv2020({ allErrors: true, strict: true, strictRequired: false, strictTypes: false }).compile(
     JSON.parse(stdout),
   );
 });
 
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
 function dataOf(text: string): unknown {
   return readYaml(text, "scenario.yaml", new Problems())[0]?.data;
 }
 
-/** What replaces what in a good scenario. */
-const WRONG: readonly (readonly [string, string])[] = [
+/** Replacements that each make a valid scenario invalid. */
+const INVALID_EDITS: readonly (readonly [string, string])[] = [
   ["kind: Scenario", "kind: Scenari"],
   ["apiVersion: seatrial.dev/v1alpha1", "apiVersion: seatrial.dev/v2"],
   ["name: placement", "name: Placement!"],
@@ -67,8 +67,8 @@ describe("seatrial schema", () => {
     expect(accepts(dataOf(PLACEMENT))).toBe(true);
   });
 
-  it("has a schema of its own for studies of etcd, which accepts every shipped one", async () => {
-    const { stdout } = await workshop.inProcess("schema", "EtcdStudy");
+  it("has a separate schema for EtcdStudy, which accepts every shipped one", async () => {
+    const { stdout } = await workspace.inProcess("schema", "EtcdStudy");
     const options = { allErrors: true, strict: true, strictRequired: false, strictTypes: false };
     const acceptsStudy = new Ajv2020(options).compile(JSON.parse(stdout));
     for (const name of shippedStudies(ROOT)) {
@@ -76,14 +76,14 @@ describe("seatrial schema", () => {
       expect(acceptsStudy(data), `${name}: ${JSON.stringify(acceptsStudy.errors)}`).toBe(true);
       expect(accepts(data)).toBe(false);
     }
-    expect((await workshop.inProcess("schema", "Pod")).code).toBe(2);
+    expect((await workspace.inProcess("schema", "Pod")).code).toBe(2);
   });
 
-  it.each(WRONG)("refuses, as validate does: %j → %j", async (from, to) => {
+  it.each(INVALID_EDITS)("rejects the same input as validate: %j → %j", async (from, to) => {
     expect(PLACEMENT).toContain(from);
     const text = PLACEMENT.replace(from, to);
     expect(accepts(dataOf(text))).toBe(false);
-    workshop.write("wrong.yaml", text);
-    expect((await workshop.inProcess("validate", "wrong.yaml")).code).toBe(2);
+    workspace.write("wrong.yaml", text);
+    expect((await workspace.inProcess("validate", "wrong.yaml")).code).toBe(2);
   });
 });

@@ -1,11 +1,14 @@
-/** Studies from the command line: killed, resumed, shared out and merged, the bytes are those of one undisturbed run. */
+/**
+ * End-to-end tests of studies. A study that is killed and resumed, or sharded and merged, must produce the
+ * same bytes as an uninterrupted one.
+ */
 import { spawn } from "node:child_process";
 import { cpSync, readdirSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { readYaml } from "../../../src/kube/read/yaml-reader.js";
-import { ROOT, Workshop } from "./harness.js";
+import { ROOT, Workspace } from "./harness.js";
 
 const SCENARIO = `
 apiVersion: seatrial.dev/v1alpha1
@@ -38,27 +41,28 @@ spec:
   ${more}
 `;
 
-const workshop = new Workshop();
-const run = (...words: string[]): ReturnType<Workshop["inProcess"]> =>
-  workshop.inProcess("run", "study.yaml", "--workers", "0", ...words);
+const workspace = new Workspace();
+const run = (...args: string[]): ReturnType<Workspace["inProcess"]> =>
+  workspace.inProcess("run", "study.yaml", "--workers", "0", ...args);
 
 beforeAll(async () => {
-  workshop.write("scenario.yaml", SCENARIO);
-  workshop.write("job.yaml", JOB);
-  workshop.write("study.yaml", study("policies: [default, WorstFit]\n  replications: 5"));
+  workspace.write("scenario.yaml", SCENARIO);
+  workspace.write("job.yaml", JOB);
+  workspace.write("study.yaml", study("policies: [default, WorstFit]\n  replications: 5"));
   expect(await run("--out", "whole")).toMatchObject({ code: 0, stderr: "" });
 });
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
-const whole = (): Record<string, string> => workshop.texts("whole");
+const whole = (): Record<string, string> => workspace.texts("whole");
 
 describe("a study", () => {
-  it("answers by its declared metric, with every other figure in its tables", async () => {
+  it("reports its primary metric and writes the comparisons to primary.csv", async () => {
     const { stdout } = await run("--out", "whole", "--resume");
     expect(stdout).toContain("How many nodes?\nnodes: 3 variants, 2 policies, 30 runs");
     expect(stdout).toMatch(/^podsPending of cluster is lowest with .+ \(.+\), highest with .+ \(.+\)\.$/m);
-    const rows = workshop.read("whole/primary.csv").trim().split("\n");
-    // Each variant's policies, and each policy's variants: 3 + 2 × 2.
+    const rows = workspace.read("whole/primary.csv").trim().split("\n");
+    // There are 3 comparisons between policies (one for each variant) and 2 × 2 between variants (two for
+    // each policy).
     expect(rows).toHaveLength(1 + 7);
     expect(rows[0]).toMatch(
       /^count,metric,of,unit,baseline,policy,n,.*,detectableDifference,baselineVariant$/,
@@ -70,28 +74,28 @@ describe("a study", () => {
     const sizes = ["cells.csv", "replications.csv"].map((name) => statSync(join(kept, name)).size);
     for (let kill = 0; kill < 5; kill++) {
       const folder = `killed-${kill}`;
-      const unfinished = join(workshop.folder, folder, "unfinished");
+      const unfinished = join(workspace.folder, folder, "unfinished");
       cpSync(kept, unfinished, { recursive: true });
-      const share = 0.1 + 0.9 * ((kill * 0.618) % 1);
-      truncateSync(join(unfinished, "cells.csv"), Math.floor((sizes[0] ?? 0) * share));
-      truncateSync(join(unfinished, "replications.csv"), Math.floor((sizes[1] ?? 0) * share));
+      const fraction = 0.1 + 0.9 * ((kill * 0.618) % 1);
+      truncateSync(join(unfinished, "cells.csv"), Math.floor((sizes[0] ?? 0) * fraction));
+      truncateSync(join(unfinished, "replications.csv"), Math.floor((sizes[1] ?? 0) * fraction));
       expect(await run("--out", folder, "--resume", "--quiet")).toMatchObject({ code: 0, stderr: "" });
-      expect(workshop.texts(folder), `kill ${kill}`).toEqual(whole());
+      expect(workspace.texts(folder), `kill ${kill}`).toEqual(whole());
     }
   });
 
-  it("goes on after SIGKILL", async () => {
+  it("resumes after SIGKILL", async () => {
     const child = spawn(process.execPath, [
       join(ROOT, "dist/cli/main.js"),
       "run",
-      join(workshop.folder, "study.yaml"),
+      join(workspace.folder, "study.yaml"),
       "--quiet",
       "--workers",
       "1",
       "--out",
-      join(workshop.folder, "shot"),
+      join(workspace.folder, "shot"),
     ]);
-    const cells = join(workshop.folder, "shot/unfinished/runs.bin");
+    const cells = join(workspace.folder, "shot/unfinished/runs.bin");
     const ended = new Promise((resolve) => child.once("exit", resolve));
     const watch = setInterval(() => {
       if (sizeOf(cells) > 400) child.kill("SIGKILL");
@@ -99,58 +103,58 @@ describe("a study", () => {
     await ended;
     clearInterval(watch);
     expect(await run("--out", "shot", "--resume", "--quiet")).toMatchObject({ code: 0, stderr: "" });
-    expect(workshop.texts("shot")).toEqual(whole());
+    expect(workspace.texts("shot")).toEqual(whole());
   });
 
-  it("refuses to go on with another study", async () => {
+  it("refuses to resume a different study", async () => {
     await keepUnfinished();
-    const before = workshop.read("study.yaml");
-    workshop.write("study.yaml", study("replications: 4"));
+    const before = workspace.read("study.yaml");
+    workspace.write("study.yaml", study("replications: 4"));
     const { code, stderr } = await run("--out", "half", "--resume");
-    workshop.write("study.yaml", before);
+    workspace.write("study.yaml", before);
     expect(code).toBe(2);
     expect(stderr).toContain("holds the runs of another study");
   });
 
-  it("is the same from three machines as from one", async () => {
+  it("gives the same results from three shards as from one run", async () => {
     for (const shard of ["1/3", "2/3", "3/3"]) {
       const folder = `parts/shard-${shard.replace("/", "-of-")}`;
       expect((await run("--shard", shard, "--out", folder, "--quiet")).code).toBe(0);
       if (shard !== "2/3") continue;
-      const { code, stderr } = await workshop.inProcess("merge", "parts", "--out", "merged");
+      const { code, stderr } = await workspace.inProcess("merge", "parts", "--out", "merged");
       expect({ code, stderr }).toEqual({
         code: 2,
         stderr: "shard 3 of 3: expected its results, but they are missing\n",
       });
     }
-    expect(await workshop.inProcess("merge", "parts", "--out", "merged", "--quiet")).toMatchObject({
+    expect(await workspace.inProcess("merge", "parts", "--out", "merged", "--quiet")).toMatchObject({
       code: 0,
     });
-    expect(workshop.texts("merged")).toEqual(whole());
+    expect(workspace.texts("merged")).toEqual(whole());
   });
 
-  it("runs until the interval is narrow, after a warm-up that it finds", async () => {
-    workshop.write(
+  it("detects the warm-up, and adds replications until the interval is narrow enough", async () => {
+    workspace.write(
       "until.yaml",
       study("until: { halfWidth: 60%, replications: 16 }\n  warmUp: { mser5: podsReady }"),
     );
-    const words = ["run", "until.yaml", "--quiet", "--workers", "0", "--out", "until"];
-    expect((await workshop.inProcess(...words)).code).toBe(0);
+    const args = ["run", "until.yaml", "--quiet", "--workers", "0", "--out", "until"];
+    expect((await workspace.inProcess(...args)).code).toBe(0);
     const counts = [4, 5, 6].map(
-      (count) => workshop.read("until/cells.csv").match(new RegExp(`^\\d,${count},`, "gm"))?.length,
+      (count) => workspace.read("until/cells.csv").match(new RegExp(`^\\d,${count},`, "gm"))?.length,
     );
     expect(Math.min(...counts.map(Number))).toBeGreaterThanOrEqual(10);
     expect(new Set(counts).size).toBeGreaterThan(1);
   });
 
-  it("names every mistake of every variant where it is written", async () => {
-    workshop.write(
+  it("reports the errors of all variants with their locations", async () => {
+    workspace.write(
       "wrong.yaml",
       study("policies: [default, WorstFitt]").replace("[4, 5, 6]", "[4, five, -6], spec.horizn: [1m]"),
     );
-    const { code, stderr } = await workshop.inProcess("run", "wrong.yaml");
+    const { code, stderr } = await workspace.inProcess("run", "wrong.yaml");
     expect(code).toBe(2);
-    const lines = stderr.replaceAll(`${workshop.folder}/`, "").trim().split("\n");
+    const lines = stderr.replaceAll(`${workspace.folder}/`, "").trim().split("\n");
     expect(lines).toEqual([
       expect.stringMatching(
         /^wrong.yaml:8:\d+: spec.topology.*count: expected a whole number.*, got "five"$/,
@@ -163,9 +167,9 @@ describe("a study", () => {
     ]);
   });
 
-  it("says after the first run that no result has the declared metric", async () => {
-    workshop.write("metric.yaml", study("").replace("podsPending", "podsPendng"));
-    const { code, stderr } = await workshop.inProcess(
+  it("fails after the first run if no result has the primary metric", async () => {
+    workspace.write("metric.yaml", study("").replace("podsPending", "podsPendng"));
+    const { code, stderr } = await workspace.inProcess(
       "run",
       "metric.yaml",
       "--workers",
@@ -177,26 +181,26 @@ describe("a study", () => {
     expect(stderr).toContain('did you mean "podsPending of cluster"?');
   });
 
-  it("shows one variant as a scenario, and an error once with the command that shows it again", async () => {
+  it("reports a repeated error once with a command that reproduces it, and runs one variant as a scenario", async () => {
     const policy = `import { definePolicy } from "seatrial";
 export default definePolicy({ name: "Bad", dependsOn: "node", score: () => { throw new Error("no"); } });`;
-    workshop.write("bad.ts", policy);
-    workshop.write("bad.yaml", study("policies: [default, bad.ts]\n  replications: 2"));
-    const { code, stderr } = await workshop.inProcess("run", "bad.yaml", "--workers", "0", "--out", "bad");
+    workspace.write("bad.ts", policy);
+    workspace.write("bad.yaml", study("policies: [default, bad.ts]\n  replications: 2"));
+    const { code, stderr } = await workspace.inProcess("run", "bad.yaml", "--workers", "0", "--out", "bad");
     expect(code).toBe(3);
     expect(stderr.match(/variant 0, policy Bad, replication 0: Error: no$/gm)).toHaveLength(1);
     expect(stderr).toContain("6 runs ended in this error\n");
     expect(stderr).toMatch(
       /repeat it with: npx seatrial run \S*bad.yaml --variant 0 --policy Bad --replication 0/,
     );
-    const words = ["--variant", "2", "--policy", "default", "--replication", "0", "--workers", "0"];
-    const one = await workshop.inProcess("run", "bad.yaml", ...words, "--out", "one");
+    const args = ["--variant", "2", "--policy", "default", "--replication", "0", "--workers", "0"];
+    const one = await workspace.inProcess("run", "bad.yaml", ...args, "--out", "one");
     expect(one.stdout).toMatch(/^nodes-variant-2: policy default/);
-    expect(workshop.list("one")).toContain("pods.csv");
+    expect(workspace.list("one")).toContain("pods.csv");
   });
 
-  it("becomes a Kubernetes Job with its files, or a Slurm array", async () => {
-    const { stdout } = await workshop.inProcess("job", "study.yaml", "--parts", "3");
+  it("can be printed as a Kubernetes Job with its files, or as a Slurm array", async () => {
+    const { stdout } = await workspace.inProcess("job", "study.yaml", "--parts", "3");
     const objects = readYaml(stdout, "job.yaml", new Problems()).map(({ data }) => data);
     expect(objects).toMatchObject([
       { kind: "ConfigMap", binaryData: { "file-0": Buffer.from(JOB).toString("base64") } },
@@ -204,25 +208,25 @@ export default definePolicy({ name: "Bad", dependsOn: "node", score: () => { thr
       { kind: "Job", spec: { completionMode: "Indexed", completions: 3 } },
     ]);
     expect(stdout).toMatch(/npx --yes seatrial@[\d.]+ run \/study\/study.yaml --shard "\$part\/3" --resume/);
-    const slurm = await workshop.inProcess("job", "study.yaml", "--parts", "3", "--on", "slurm");
+    const slurm = await workspace.inProcess("job", "study.yaml", "--parts", "3", "--on", "slurm");
     expect(slurm.stdout).toContain("#SBATCH --array=1-3\n");
   });
 });
 
-/** A folder with all cells and no results yet, as it is a moment before the end. */
+/** Builds a journal that has all runs but no results yet, as it is just before a study finishes. */
 async function keepUnfinished(): Promise<{ readonly kept: string }> {
-  const kept = join(workshop.folder, "half/unfinished");
+  const kept = join(workspace.folder, "half/unfinished");
   if (sizeOf(kept) > 0) return { kept };
-  // The finished tables have the same lines as the unfinished ones, in another order.
+  // The finished tables have the same lines as the journal, in a different order.
   for (const name of ["cells.csv", "replications.csv"])
-    cpSync(join(workshop.folder, "whole", name), join(kept, name));
+    cpSync(join(workspace.folder, "whole", name), join(kept, name));
   const {
     complete: _,
     files: _files,
     failed: _failed,
     ...head
-  } = JSON.parse(workshop.read("whole/manifest.json")) as Record<string, unknown>;
-  workshop.write("half/unfinished/study.json", `${JSON.stringify(head, undefined, 2)}\n`);
+  } = JSON.parse(workspace.read("whole/manifest.json")) as Record<string, unknown>;
+  workspace.write("half/unfinished/study.json", `${JSON.stringify(head, undefined, 2)}\n`);
   expect(readdirSync(kept)).toContain("cells.csv");
   return { kept };
 }

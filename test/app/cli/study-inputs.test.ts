@@ -1,9 +1,9 @@
-/** The manifest's `inputs`: whoever has the scenario's folder and the manifest gets the same tables. */
+/** The `inputs` in manifest.json must be enough to reproduce the results from the scenario's folder. */
 import { createHash } from "node:crypto";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 const STUDY = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
@@ -16,29 +16,29 @@ spec:
   members: { a: 1, b: 1, c: 1 }
 `;
 
-let workshop: Workshop;
+let workspace: Workspace;
 
 beforeAll(() => {
-  workshop = new Workshop();
-  workshop.write("mine/scenario.yaml", PLACEMENT);
-  // A byte order mark: the hash is of the bytes, not of the text that was read.
-  workshop.write("mine/pods.yaml", `\uFEFF${deployment(5)}`);
-  workshop.write(
+  workspace = new Workspace();
+  workspace.write("mine/scenario.yaml", PLACEMENT);
+  // The byte order mark checks that the hash covers the file's bytes and not the decoded text.
+  workspace.write("mine/pods.yaml", `\uFEFF${deployment(5)}`);
+  workspace.write(
     "policies/last node.ts",
     `import { definePolicy } from "seatrial";
      export default definePolicy({ name: "Last", dependsOn: "facts", score: (_view, _pod, node) => node });`,
   );
 });
 
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
 describe("the manifest's inputs", () => {
-  it("name every file by its hash, the options given and what each policy is; their command repeats the study", async () => {
-    const words = ["--policy", "default", "--policy", "policies/last node.ts", "--nodes", "one/web=4"];
-    const ended = await workshop.inProcess(
+  it("record the file hashes, options and policies, and a command that reproduces the results", async () => {
+    const args = ["--policy", "default", "--policy", "policies/last node.ts", "--nodes", "one/web=4"];
+    const ended = await workspace.inProcess(
       "compare",
       "mine/scenario.yaml",
-      ...words,
+      ...args,
       "--seed",
       "a b",
       "--horizon",
@@ -50,10 +50,10 @@ describe("the manifest's inputs", () => {
       "first",
     );
     expect(ended).toMatchObject({ code: 0, stderr: "" });
-    const { inputs } = JSON.parse(workshop.read("first/manifest.json"));
+    const { inputs } = JSON.parse(workspace.read("first/manifest.json"));
     const hashOf = (path: string) =>
       createHash("sha256")
-        .update(readFileSync(join(workshop.folder, path)))
+        .update(readFileSync(join(workspace.folder, path)))
         .digest("hex");
     expect(inputs.files).toEqual([
       { file: "../policies/last node.ts", sha256: hashOf("policies/last node.ts") },
@@ -66,29 +66,29 @@ describe("the manifest's inputs", () => {
       { name: "Last", file: "../policies/last node.ts", profiles: [{ scores: { Last: 1 } }] },
     ]);
 
-    // In another place, as a stranger who was sent the folders.
+    // Reproduce the results from a copy of the folders, as another user would.
     for (const folder of ["mine", "policies"]) {
-      cpSync(join(workshop.folder, folder), join(workshop.folder, "sent", folder), { recursive: true });
+      cpSync(join(workspace.folder, folder), join(workspace.folder, "sent", folder), { recursive: true });
     }
-    const again = await workshop.printed(
+    const again = await workspace.runPrinted(
       `${inputs.command} --workers 0 --quiet --out ../../second`,
       "sent/mine",
     );
     expect(again).toMatchObject({ code: 0, stderr: "" });
-    expect(workshop.texts("second")).toEqual(workshop.texts("first"));
+    expect(workspace.texts("second")).toEqual(workspace.texts("first"));
   });
 
-  it("are there for a study of etcd too", async () => {
-    workshop.write("group/study.yaml", STUDY);
-    const words = ["--workers", "0", "--quiet"];
-    await workshop.inProcess("etcd", "group/study.yaml", "--seed", "x", ...words, "--out", "etcd");
-    const { inputs } = JSON.parse(workshop.read("etcd/manifest.json"));
+  it("are also recorded for an EtcdStudy", async () => {
+    workspace.write("group/study.yaml", STUDY);
+    const args = ["--workers", "0", "--quiet"];
+    await workspace.inProcess("etcd", "group/study.yaml", "--seed", "x", ...args, "--out", "etcd");
+    const { inputs } = JSON.parse(workspace.read("etcd/manifest.json"));
     expect(inputs).toEqual({
       command: "npx seatrial etcd study.yaml --seed x",
       files: [{ file: "study.yaml", sha256: createHash("sha256").update(STUDY).digest("hex") }],
       overrides: { seed: "x" },
     });
-    await workshop.printed(`${inputs.command} ${words.join(" ")} --out ../etcd-again`, "group");
-    expect(workshop.texts("etcd-again")).toEqual(workshop.texts("etcd"));
+    await workspace.runPrinted(`${inputs.command} ${args.join(" ")} --out ../etcd-again`, "group");
+    expect(workspace.texts("etcd-again")).toEqual(workspace.texts("etcd"));
   });
 });

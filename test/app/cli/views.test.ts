@@ -1,6 +1,6 @@
-/** One node as each part of the cluster sees it. */
+/** End-to-end tests of `seatrial views`. */
 import { describe, expect, it } from "vitest";
-import { Workshop } from "./harness.js";
+import { Workspace } from "./harness.js";
 
 const SCENARIO = `
 apiVersion: seatrial.dev/v1alpha1
@@ -28,30 +28,30 @@ metadata: { name: web }
 spec: { selector: { app: web }, ports: [{ port: 80 }] }`;
 
 describe("seatrial views", () => {
-  const shop = new Workshop();
-  shop.write("scenario.yaml", SCENARIO);
-  shop.write("web.yaml", WEB);
+  const workspace = new Workspace();
+  workspace.write("scenario.yaml", SCENARIO);
+  workspace.write("web.yaml", WEB);
 
-  it("shows a kubelet without an API: it runs, is given up one after the other, and users lose a pod that answers", async () => {
-    const { code, stdout } = await shop.inProcess("views", "scenario.yaml", "dc-w-0");
+  it("shows how a running node that cannot reach the API server is marked Unknown and loses its traffic", async () => {
+    const { code, stdout } = await workspace.inProcess("views", "scenario.yaml", "dc-w-0");
     expect(code).toBe(0);
     const rows = stdout
       .trimEnd()
       .split("\n")
       .map((line) => line.split(/ {3,}/).slice(1).join(" | "));
     expect(rows[0]).toBe("kubelet | node controller | scheduler | proxies send to | users are answered by");
-    const well = "runs | Ready | takes pods | 1 pod | 1 of 1";
-    expect([rows[1], rows.at(-1)]).toEqual([well, well]);
-    const places = [
+    const healthy = "runs | Ready | takes pods | 1 pod | 1 of 1";
+    expect([rows[1], rows.at(-1)]).toEqual([healthy, healthy]);
+    const positions = [
       "runs, no API | Ready | takes pods | 1 pod | 1 of 1",
       "runs, no API | Unknown, evicts | avoids it: unreachable | no pod | –",
     ].map((row) => rows.indexOf(row));
-    expect(places[0]).toBe(2);
-    expect(places[1]).toBeGreaterThan(2);
+    expect(positions[0]).toBe(2);
+    expect(positions[1]).toBeGreaterThan(2);
   });
 
-  it("names the node that was meant", async () => {
-    const { code, stderr } = await shop.inProcess("views", "scenario.yaml", "dc-w-9");
+  it("suggests the closest name for an unknown node", async () => {
+    const { code, stderr } = await workspace.inProcess("views", "scenario.yaml", "dc-w-9");
     expect([code, stderr]).toEqual([
       2,
       expect.stringMatching(/expected a node of the scenario, got "dc-w-9"; did you mean "dc-w-\d"/),

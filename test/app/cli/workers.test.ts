@@ -1,25 +1,25 @@
-/** `--workers` and `--heap`, by the threads that a command starts. */
+/** Tests `--workers` and `--heap` by observing the threads that a command starts. */
 import type { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
-let workshop: Workshop;
+let workspace: Workspace;
 let started: Worker[];
 let heapsMiB: (number | undefined)[];
-const note = (worker: Worker): void => {
+const record = (worker: Worker): void => {
   started.push(worker);
   heapsMiB.push(worker.resourceLimits?.maxOldGenerationSizeMb);
 };
 beforeEach(() => {
-  workshop = new Workshop();
-  workshop.write("pods.yaml", deployment(3));
-  workshop.write("scenario.yaml", PLACEMENT);
+  workspace = new Workspace();
+  workspace.write("pods.yaml", deployment(3));
+  workspace.write("scenario.yaml", PLACEMENT);
   [started, heapsMiB] = [[], []];
-  process.on("worker", note);
+  process.on("worker", record);
 });
 afterEach(() => {
-  process.off("worker", note);
-  workshop.remove();
+  process.off("worker", record);
+  workspace.remove();
   expect(started.filter(({ threadId }) => threadId >= 0)).toEqual([]);
 });
 
@@ -28,8 +28,8 @@ describe("worker threads of the command line", () => {
     ["run", "scenario.yaml"],
     ["worst", "scenario.yaml", "--tries=1", "--most=1"],
     ["init", "pods.yaml"],
-  ])("have the heap that %s is given", async (...words) => {
-    const ended = await workshop.inProcess(...words, "--out", "out", "--workers=1", "--heap=333");
+  ])("get the heap limit passed to %s", async (...args) => {
+    const ended = await workspace.inProcess(...args, "--out", "out", "--workers=1", "--heap=333");
     expect(ended.code, ended.stderr).toBeLessThan(2);
     expect(new Set(heapsMiB)).toEqual(new Set([333]));
   });
@@ -39,15 +39,15 @@ describe("worker threads of the command line", () => {
     [2, "--replications=2"],
     [3, "--replications=5"],
     [0, "--workers=0"],
-  ])("are %i of three with %s", async (count, word) => {
-    const ended = await workshop.inProcess("run", "scenario.yaml", "--out", "out", "--workers=3", word);
+  ])("number %i with --workers=3 and %s", async (count, flag) => {
+    const ended = await workspace.inProcess("run", "scenario.yaml", "--out", "out", "--workers=3", flag);
     expect(ended.code, ended.stderr).toBe(0);
     expect(started).toHaveLength(count);
   });
 
-  it("end with a command that finds a mistake", async () => {
-    workshop.write("pods.yaml", "kind: [");
-    const ended = await workshop.inProcess("run", "scenario.yaml", "--out", "out", "--workers=2");
-    expect([ended.code, started.length, workshop.has("out")]).toEqual([2, 2, false]);
+  it("are terminated if the input is invalid", async () => {
+    workspace.write("pods.yaml", "kind: [");
+    const ended = await workspace.inProcess("run", "scenario.yaml", "--out", "out", "--workers=2");
+    expect([ended.code, started.length, workspace.has("out")]).toEqual([2, 2, false]);
   });
 });

@@ -1,4 +1,4 @@
-/** Changes made by hand go into a scenario's text, and nothing else of it changes. */
+/** Manual changes are written into the scenario's text without altering anything else. */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -53,7 +53,7 @@ function read(text: string): Written {
   return document?.data as Written;
 }
 
-/** The same on the data. */
+/** The reference implementation, which applies {@link CHANGES} to the parsed data. */
 function changed({ spec, ...others }: Written) {
   const { failures = [], workload = {}, controlPlane = {}, actors = [], topology = {}, policies = [] } = spec;
   const rollout = { at: "100s", deployment: "shop/web", change: { replicas: 3 } };
@@ -86,12 +86,12 @@ function changed({ spec, ...others }: Written) {
   };
 }
 
-describe("a scenario that is changed by hand", () => {
+describe("a scenario with manual changes", () => {
   const shipped = readdirSync(SCENARIOS, { recursive: true, encoding: "utf8" }).filter((path) =>
     path.endsWith("scenario.yaml"),
   );
 
-  it.each(shipped)("keeps all else: %s", (path) => {
+  it.each(shipped)("keeps all other fields and comments: %s", (path) => {
     const text = readFileSync(SCENARIOS + path, "utf8");
     const after = changedScenario(text, CHANGES);
     expect(read(after)).toEqual(changed(read(text)));
@@ -99,7 +99,7 @@ describe("a scenario that is changed by hand", () => {
     expect(comments(after)).toEqual(comments(text));
   });
 
-  it("keeps words, numbers and lists that YAML reads in ways of its own", () => {
+  it("keeps anchors and scalars that YAML parsers interpret differently", () => {
     const text = `spec:
   old: &old
     - { name: yes, at: 0777, share: 1e-5, text: "0x1F", size: 1_000 }
@@ -110,7 +110,7 @@ describe("a scenario that is changed by hand", () => {
     expect(read(changedScenario(text, CHANGES))).toEqual(changed({ spec: { ...before.spec, workload: {} } }));
   });
 
-  it("leaves out what would fail later, where it is to be the last failure", () => {
+  it("removes the later failures if the change asks for that", () => {
     const text = `spec:
   failures:
     - { name: early, at: 1m } # stays
@@ -127,7 +127,7 @@ describe("a scenario that is changed by hand", () => {
     expect(after).toContain("# stays");
   });
 
-  it("gives each failure a name of its own, also when it is changed again", () => {
+  it("gives each failure a unique name, also when it is changed a second time", () => {
     const [cut] = CHANGES;
     if (cut === undefined) throw new Error("there is a change");
     const twice = changedScenario(changedScenario("spec: {}\n", [cut]), [cut]);

@@ -1,4 +1,7 @@
-/** seatrial.html in a real browser, opened from disk with the network off: the same runs as everywhere else. */
+/**
+ * Opens seatrial.html from disk in a real browser that is offline, and checks that it gives the same results
+ * as the command line.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
@@ -6,7 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { shippedScenarios, shortHorizonUs } from "../../../tools/digests/cases.mjs";
-import { deployment, ROOT, Workshop } from "../cli/harness.js";
+import { deployment, ROOT, Workspace } from "../cli/harness.js";
 
 const browserFile = (process.env.PATH ?? "")
   .split(delimiter)
@@ -14,9 +17,9 @@ const browserFile = (process.env.PATH ?? "")
   .find((file) => existsSync(file));
 if (browserFile === undefined) console.warn("seatrial.html is not opened: no Chromium on the PATH");
 
-/** `npm run nightly` takes them all. */
+/** `npm run nightly` runs all shipped scenarios. */
 const SCENARIOS = process.env.SEATRIAL_SCENARIOS === "all" ? shippedScenarios(ROOT) : ["late-service"];
-/** A busy machine takes its time. */
+/** The timeout is generous because the machine may be busy. */
 const TIMEOUT_MS = 150_000;
 const PAGE = `file://${join(ROOT, "dist/seatrial.html")}`;
 
@@ -26,36 +29,36 @@ const expected = JSON.parse(readFileSync(join(ROOT, "test/digests.json"), "utf8"
 >;
 
 describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_MS }, () => {
-  const workshop = new Workshop();
+  const workspace = new Workspace();
   let browser: Browser;
   let context: BrowserContext;
   let page: Page;
-  let wrong: string[];
+  let problems: string[];
 
   beforeAll(async () => {
     browser = await chromium.launch({ executablePath: browserFile ?? "" });
   });
   afterAll(async () => {
     await browser.close();
-    workshop.remove();
+    workspace.remove();
   });
   beforeEach(async () => {
     context = await browser.newContext({ offline: true, viewport: { width: 390, height: 800 } });
     page = await context.newPage();
     page.setDefaultTimeout(TIMEOUT_MS);
-    wrong = [];
-    page.on("pageerror", (error) => wrong.push(String(error)));
-    page.on("console", (message) => wrong.push(message.text()));
+    problems = [];
+    page.on("pageerror", (error) => problems.push(String(error)));
+    page.on("console", (message) => problems.push(message.text()));
     page.on("request", (request) => {
-      if (!/^(?:file|blob):/.test(request.url())) wrong.push(`request ${request.url()}`);
+      if (!/^(?:file|blob):/.test(request.url())) problems.push(`request ${request.url()}`);
     });
   });
   afterEach(async () => {
-    expect(wrong).toEqual([]);
+    expect(problems).toEqual([]);
     await context.close();
   });
 
-  /** The digest by policy, once the run is over. */
+  /** Waits for the run to finish and returns the digest of each policy. */
   async function digests(): Promise<Record<string, string>> {
     await page.waitForSelector("code[data-policy], .errors", { timeout: 300_000 });
     expect(await page.locator(".errors").allTextContents()).toEqual([]);
@@ -64,7 +67,7 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     );
   }
 
-  it.each(SCENARIOS)("runs %s as the command line does, to the same digests", async (scenario) => {
+  it.each(SCENARIOS)("runs %s with the same digests as the command line", async (scenario) => {
     const { study } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
     const seconds = study === undefined ? 0 : shortHorizonUs(study.model) / 1e6;
     await page.goto(`${PAGE}#scenario=${scenario}&until=${seconds}s&runs=1&policy=*`);
@@ -74,10 +77,10 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     );
   }, 600_000);
 
-  it("makes a scenario of manifests, and a change by hand becomes a file that repeats it on the command line", async () => {
+  it("creates a scenario from manifests, and saves a manual change as a file that the command line reproduces", async () => {
     await page.goto(`${PAGE}#runs=1`);
     await page.setInputFiles("input[type=file] >> nth=0", [
-      given("web.yaml", `${deployment(3)}---\n${SERVICE}`),
+      inputFile("web.yaml", `${deployment(3)}---\n${SERVICE}`),
     ]);
     const before = await digests();
     await page.selectOption("select[aria-label='Failure target']", "centre/zone-b");
@@ -93,59 +96,59 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
       page.click("text=Save with all files"),
     ]);
     for (const [path, text] of unzipped(readFileSync(await download.path())))
-      workshop.write(`saved/${path}`, text);
-    expect(workshop.list("saved")).toEqual(["scenario.yaml", "web.yaml"]);
+      workspace.write(`saved/${path}`, text);
+    expect(workspace.list("saved")).toEqual(["scenario.yaml", "web.yaml"]);
     const run = ["run", "saved/scenario.yaml", "--replication", "0", "--workers", "0", "--out", "out"];
-    const { code, stderr } = await workshop.inProcess(...run);
+    const { code, stderr } = await workspace.inProcess(...run);
     expect({ code, stderr }).toMatchObject({ stderr: "" });
-    const { cells } = JSON.parse(workshop.read("out/manifest.json")) as { cells: { digest: string }[] };
+    const { cells } = JSON.parse(workspace.read("out/manifest.json")) as { cells: { digest: string }[] };
     expect(cells[0]?.digest).toBe(after.default);
   });
 
-  it("says why pods wait, and what each part of the cluster takes a node for, as the command line does", async () => {
+  it("explains Pending pods and shows each component's view of a node, as the command line does", async () => {
     await page.goto(`${PAGE}#runs=1`);
     const text =
       FULL + deployment(9).replace(/^/gm, "        ").replace("        apiVersion", "      - apiVersion");
-    await page.setInputFiles("input[type=file] >> nth=0", [given("full.yaml", text)]);
+    await page.setInputFiles("input[type=file] >> nth=0", [inputFile("full.yaml", text)]);
     await digests();
     await page.selectOption("select[aria-label='Failure target']", "node/b-web-0");
     await page.waitForSelector(".views .observer >> text=node controller");
     await page.locator("input[type=range]").focus();
     await page.keyboard.press("PageDown");
     await page.click("text=Why?");
-    const told = await page.textContent("pre:visible");
+    const shownText = await page.textContent("pre:visible");
     const command = (await page.textContent("text=seatrial explain")) ?? "";
-    workshop.write("full.yaml", text);
-    const words = command.slice(command.indexOf("explain")).split(" ");
-    const { code, stdout } = await workshop.inProcess(...words, "--quiet");
-    expect({ code, stdout }).toEqual({ code: 0, stdout: `${told}\n` });
-    expect(told).toMatch(/^default\/web-\S+: pending/);
-    const who = await page.locator(".views .observer").allTextContents();
-    const seen = await workshop.inProcess("believe", "full.yaml", "b-web-0");
-    for (const one of who.slice(1)) expect(seen.stdout.split("\n")[0]).toContain(one);
-    expect(who.length).toBe(6);
+    workspace.write("full.yaml", text);
+    const args = command.slice(command.indexOf("explain")).split(" ");
+    const { code, stdout } = await workspace.inProcess(...args, "--quiet");
+    expect({ code, stdout }).toEqual({ code: 0, stdout: `${shownText}\n` });
+    expect(shownText).toMatch(/^default\/web-\S+: pending/);
+    const observers = await page.locator(".views .observer").allTextContents();
+    const seen = await workspace.inProcess("believe", "full.yaml", "b-web-0");
+    for (const one of observers.slice(1)) expect(seen.stdout.split("\n")[0]).toContain(one);
+    expect(observers.length).toBe(6);
   });
 
-  it("names all mistakes with their lines, keeps texts texts, and refuses what is nested too deeply", async () => {
+  it("reports errors with their lines, escapes markup, and rejects input that is nested too deeply", async () => {
     await page.goto(PAGE);
     const hostile = "<img src=x onerror='window.ran = 1'>";
     const text = deployment(3).replace("replicas: 3", `replicas: "${hostile}"`);
-    const told = async (name: string, content: string): Promise<string> => {
-      await page.setInputFiles("input[type=file] >> nth=0", [given(name, content)]);
+    const shownText = async (name: string, content: string): Promise<string> => {
+      await page.setInputFiles("input[type=file] >> nth=0", [inputFile(name, content)]);
       await page.waitForSelector(".errors");
       return (await page.textContent(".errors")) ?? "";
     };
     const line = text.split("\n").findIndex((one) => one.includes(hostile)) + 1;
-    const first = await told("web.yaml", text);
+    const first = await shownText("web.yaml", text);
     expect(first).toContain(`web.yaml:${line}:`);
     expect(first).toContain(hostile);
     expect(await page.evaluate("window.ran")).toBeUndefined();
     await page.reload();
-    expect(await told("deep.yaml", `a: ${"[".repeat(10_000)}`)).toMatch(/nested/);
+    expect(await shownText("deep.yaml", `a: ${"[".repeat(10_000)}`)).toMatch(/nested/);
   });
 });
 
-/** Room for eight pods of one cpu. */
+/** A cluster with capacity for eight pods of 1 CPU. */
 const FULL = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: full }
@@ -164,11 +167,11 @@ spec:
 const SERVICE =
   "kind: Service\napiVersion: v1\nmetadata: { name: web }\nspec: { selector: { app: web }, ports: [{ port: 80 }] }\n";
 
-function given(name: string, text: string) {
+function inputFile(name: string, text: string) {
   return { name, mimeType: "text/plain", buffer: Buffer.from(text) };
 }
 
-/** The files of an archive without compression, by its local headers. */
+/** Reads an uncompressed ZIP archive by its local file headers. */
 function unzipped(zip: Buffer): [path: string, text: string][] {
   const files: [string, string][] = [];
   for (let at = 0; zip.readUInt32LE(at) === 0x04034b50; ) {

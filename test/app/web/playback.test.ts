@@ -1,9 +1,9 @@
-/** What the map shows at a moment is what the run's tables say of it. */
+/** The replayed state must agree with the run's pod table at every time. */
 import nodePath from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { nodePlaces } from "../../../src/analysis/results/report-input.js";
-import { type Playback, POD, playbackOf, Stage } from "../../../src/app/web/playback.js";
+import { ClusterState, type Playback, POD, playbackOf } from "../../../src/app/web/playback.js";
 import * as path from "../../../src/app/web/shims/path.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -13,7 +13,7 @@ import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** A running pod, a waiting one and a StatefulSet whose pod comes again by the same name. */
+/** A running pod, a Pending pod, and a StatefulSet whose pod is recreated under the same name. */
 const SNAPSHOT = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: snapshot }
@@ -32,7 +32,7 @@ spec:
         spec: { replicas: 2, serviceName: db, selector: { matchLabels: { app: db } }, template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: db, image: db }] } } }
 `;
 
-function played(file: string, from = fileSource()): { run: Replication; playback: Playback } {
+function simulated(file: string, from = fileSource()): { run: Replication; playback: Playback } {
   const { study, problems } = loadScenario(file, from);
   const [policy] = study?.policies ?? [];
   if (study === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
@@ -40,49 +40,46 @@ function played(file: string, from = fileSource()): { run: Replication; playback
   return { run, playback: playbackOf(run, study.model, nodePlaces(study.model.topology)) };
 }
 
-/** Pods on each node, and those that wait. */
+/** The pods on each node and the number of Pending pods, according to the pod table. */
 function byTables({ pods }: Replication, { nodes }: Playback, seconds: number) {
   const at = seconds * 1e6;
-  const lives = pods
+  const existing = pods
     .map((pod, row) => ({ ...pod, row }))
     .filter(({ createdUs, endedUs }) => createdUs <= at && (endedUs === null || endedUs > at));
-  const isBound = ({ scheduledUs }: (typeof lives)[number]): boolean =>
+  const isBound = ({ scheduledUs }: (typeof existing)[number]): boolean =>
     scheduledUs !== null && scheduledUs <= at;
   return {
     on: nodes.map(({ name }) =>
-      lives.filter((pod) => isBound(pod) && pod.node === name).map(({ row }) => row),
+      existing.filter((pod) => isBound(pod) && pod.node === name).map(({ row }) => row),
     ),
-    waiting: lives.filter((pod) => !isBound(pod)).length,
+    waiting: existing.filter((pod) => !isBound(pod)).length,
   };
 }
 
-describe("a run that is played", () => {
+describe("a replayed run", () => {
   it.each([
-    ["a shipped scenario", () => played(`${ROOT}scenarios/node-failure-defaults/scenario.yaml`)],
+    ["a shipped scenario", () => simulated(`${ROOT}scenarios/node-failure-defaults/scenario.yaml`)],
     [
       "a snapshot with pods of its own",
-      () => played("s.yaml", withTexts(NO_FILES, "", [{ path: "s.yaml", text: SNAPSHOT }])),
+      () => simulated("s.yaml", withTexts(NO_FILES, "", [{ path: "s.yaml", text: SNAPSHOT }])),
     ],
-  ])("shows at every moment, forwards and back, where the tables have the pods: %s", (_, play) => {
-    const { run, playback } = play();
-    const stage = new Stage(playback);
-    // Between two events, so that order within an instant does not count.
-    const moments = Array.from(
-      { length: 40 },
-      (_, index) => (index * playback.endSeconds) / 40 + 0.000_000_5,
-    );
-    for (const seconds of [...moments, ...moments.toReversed()]) {
-      stage.moveTo(seconds);
-      const on = stage.podsOn.map((pods) => pods.toSorted((a, b) => a - b));
-      expect({ on, waiting: stage.waiting }, `at ${seconds} s`).toEqual(byTables(run, playback, seconds));
+  ])("places the pods as the pod table does, moving forwards and backwards: %s", (_, simulateCase) => {
+    const { run, playback } = simulateCase();
+    const state = new ClusterState(playback);
+    // The offset puts each time between two events, so that the order of simultaneous events does not matter.
+    const times = Array.from({ length: 40 }, (_, index) => (index * playback.endSeconds) / 40 + 0.000_000_5);
+    for (const seconds of [...times, ...times.toReversed()]) {
+      state.moveTo(seconds);
+      const on = state.podsOn.map((pods) => pods.toSorted((a, b) => a - b));
+      expect({ on, waiting: state.waiting }, `at ${seconds} s`).toEqual(byTables(run, playback, seconds));
     }
-    expect(stage.podState.includes(POD.waiting)).toBe(stage.waiting > 0);
+    expect(state.podState.includes(POD.waiting)).toBe(state.waiting > 0);
     expect(playback.failures.map(({ nodes }) => nodes.length)).toEqual([1]);
   });
 });
 
-describe("the twin of node:path", () => {
-  it("answers as the original does", () => {
+describe("the node:path shim", () => {
+  it("returns the same results as node:path", () => {
     const paths = [
       "",
       ".",

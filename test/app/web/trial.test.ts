@@ -1,26 +1,26 @@
-/** The runs by which a first scenario was tried are those that running it makes. */
+/** The page reuses the trial runs of a generated scenario, so they must equal a fresh run of it. */
 import { expect, it } from "vitest";
-import { openFiles, triedResult } from "../../../src/app/web/open.js";
+import { openFiles, trialResult } from "../../../src/app/web/open.js";
 import { runFolder } from "../../../src/app/web/run.js";
 import { deployment } from "../cli/harness.js";
 
 const SERVICE =
   "kind: Service\napiVersion: v1\nmetadata: { name: web }\nspec: { selector: { app: web }, ports: [{ port: 80 }] }\n";
 
-it("shows a scenario made of manifests by the runs of its trial, which are what it comes to", async () => {
+it("gives the same result from the cached trial as from running the generated scenario", async () => {
   const options = { workers: 0, tell: () => {} };
   const bytes = new TextEncoder().encode(`${deployment(3)}---\n${SERVICE}`);
   const opened = await openFiles([{ path: "web.yaml", bytes }], options);
   if (opened.kind !== "opened") throw new Error(opened.lines.join("\n"));
   const { folder } = opened;
   const text = folder.files.find(({ path }) => path === folder.path)?.text ?? "";
-  expect(triedResult(text)?.replications).toHaveLength(5);
+  expect(trialResult(text)?.replications).toHaveLength(5);
   const shown = async (runs: string) => {
     const choice = { policy: "", horizon: "", runs };
     const ran = await runFolder({ kind: "run", folder, changes: [], choice }, options);
     if (ran.kind !== "ran") throw new Error(ran.lines.join("\n"));
     return ran;
   };
-  // A number of runs that is said, be it the same one, has them made.
+  // An explicit number of replications bypasses the cached trial, even if it is the same number.
   expect(await shown("")).toEqual(await shown("5"));
 });

@@ -20,7 +20,7 @@ import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { formatDifference } from "../../../tools/validation/decisions/differences.js";
 import { readRecording } from "../../../tools/validation/decisions/recording.js";
 import { replayStepwise } from "../../../tools/validation/decisions/replay.js";
-import { ROOT, Workshop } from "../../app/cli/harness.js";
+import { ROOT, Workspace } from "../../app/cli/harness.js";
 import { studyOf } from "../scenarios.js";
 import { randomIsolation } from "./random-rules.js";
 
@@ -85,7 +85,7 @@ spec:
 `;
 
 describe("seatrial isolation check", () => {
-  const workshop = new Workshop();
+  const workshop = new Workspace();
   afterAll(() => workshop.remove());
 
   it("reports violated constraints, the offending pods and the blast radius", async () => {
@@ -130,7 +130,7 @@ describe("seatrial isolation check", () => {
 type Plain = Record<string, unknown>;
 
 describe("seatrial isolation export", () => {
-  const workshop = new Workshop();
+  const workshop = new Workspace();
   afterAll(() => workshop.remove());
 
   async function exported(...options: string[]): Promise<string> {
@@ -289,7 +289,7 @@ describe("isolation-eight-ways", () => {
   });
 
   it("is shown by compare with violations, Pending pods and used nodes per policy", async () => {
-    const workshop = new Workshop();
+    const workshop = new Workspace();
     const scenario = `${ROOT}scenarios/isolation-eight-ways/scenario.yaml`;
     const args = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
     const { stdout } = await workshop.inProcess(...args, "--out", "out");

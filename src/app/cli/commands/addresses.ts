@@ -1,4 +1,4 @@
-/** `seatrial addresses`: a scenario's address plan, how much fits, and what runs out first. */
+/** `seatrial addresses`: the capacity and usage of a scenario's IP address ranges. */
 import type { Command } from "commander";
 import { addressUsage } from "../../../analysis/inspect/addresses.js";
 import { addressLines } from "../../../report/terminal/addresses.js";

@@ -1,4 +1,7 @@
-/** `seatrial explain`: why a pod is pending, or goes where it goes, from files alone. */
+/**
+ * `seatrial explain`: why a pod is Pending or why it goes to a certain node, computed from files without a
+ * cluster.
+ */
 import type { Command } from "commander";
 import { type ExplainQuery, explainSnapshot } from "../../../analysis/snapshot/queries/explain-snapshot.js";
 import { explainedSnapshotText, explanationsJson } from "../../../report/terminal/explanations.js";

@@ -1,4 +1,4 @@
-/** `seatrial import`: other people's files become a scenario's folder. */
+/** `seatrial import`: converts a cluster snapshot or a published trace to a scenario folder. */
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { importOpenb, type OpenbImportOptions } from "../../../analysis/import/openb.js";
 import { importSnapshot, type SnapshotImportOptions } from "../../../analysis/import/snapshot.js";
@@ -81,7 +81,7 @@ export function addImportCommand(program: Command, run: Run): void {
 
 function addTraceCommands(command: Command, run: Run): void {
   for (const format of TRACE_FORMATS) {
-    const own = command
+    const subcommand = command
       .command(format.name)
       .summary(format.description)
       .description(
@@ -89,8 +89,8 @@ function addTraceCommands(command: Command, run: Run): void {
       )
       .argument("<file...>", `${format.tasks}: the files in order, or glob patterns`)
       .requiredOption("--out <dir>", "folder to write the scenario to");
-    if (format.types !== undefined) own.requiredOption("--types <file>", format.types.table);
-    own
+    if (format.types !== undefined) subcommand.requiredOption("--types <file>", format.types.table);
+    subcommand
       .addOption(
         new Option("--cpu <quantity>", "CPU of a node; fractions in the trace are relative to it")
           .argParser(cores)
@@ -117,7 +117,7 @@ function addTraceCommands(command: Command, run: Run): void {
       .option(
         "--fraction <percent>",
         "import only this fraction of the tasks, sampled evenly, e.g. 1%",
-        share,
+        fraction,
       )
       .option("--skip-bad-rows", "skip malformed rows with a warning")
       .option("--force", "overwrite existing files")
@@ -167,7 +167,7 @@ function quantity(text: string): bigint {
   return value;
 }
 
-function share(text: string): number {
+function fraction(text: string): number {
   const value = Number(text.replace(/%$/, "")) / (text.endsWith("%") ? 100 : 1);
   if (value > 0 && value <= 1) return value;
   throw new InvalidArgumentError('Expected a fraction above 0 and up to 100%, such as "1%".');

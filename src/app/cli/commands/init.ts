@@ -1,4 +1,4 @@
-/** `seatrial init`: a first scenario, made from manifests or a snapshot that are there. */
+/** `seatrial init`: creates a first scenario from existing manifests or a snapshot. */
 import type { Command } from "commander";
 import { initScenario } from "../../../analysis/import/init.js";
 import { counted } from "../../../base/text-table.js";

@@ -1,4 +1,7 @@
-/** `seatrial isolation`: the rules of a scenario as Kubernetes files. */
+/**
+ * `seatrial isolation`: audits the isolation of a snapshot, or exports a scenario's rules as Kubernetes
+ * manifests.
+ */
 import type { Command } from "commander";
 import { refuseToOverwrite, writeFiles } from "../../../analysis/input/files.js";
 import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../analysis/isolation/audit.js";

@@ -1,4 +1,4 @@
-/** `seatrial plan`: the fewest nodes of a pool that keep the scenario's objectives. */
+/** `seatrial plan`: finds the fewest nodes that meet a scenario's objectives. */
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { estimateAllPools } from "../../../analysis/capacity/multi-pool.js";
@@ -66,12 +66,12 @@ export function addPlanCommand(program: Command, run: Run): void {
     .option(
       "--drained <n>",
       "with --survive: assume that n nodes are also drained for maintenance",
-      wholeNumberOf,
+      parseWholeNumber,
     )
     .option(
       "--growth <percent>",
       "show how many months the current nodes last at this monthly growth, e.g. 4%",
-      shareOf,
+      parseFraction,
     )
     .option("--fit <workload...>", "show how many more pods of a workload fit, now and after each loss")
     .option(
@@ -86,7 +86,7 @@ export function addPlanCommand(program: Command, run: Run): void {
     .option(
       "--until <percent>",
       "add replications while a confidence interval contains an objective's target and its relative half-width is above this value, e.g. 5%",
-      shareOf,
+      parseFraction,
     )
     .option(
       "--no-simulate",
@@ -110,16 +110,16 @@ function survivals(text: string, before: readonly Survival[] = []): readonly Sur
   return [...before, survival];
 }
 
-function wholeNumberOf(text: string): number {
+function parseWholeNumber(text: string): number {
   if (/^[0-9]{1,6}$/.test(text)) return Number(text);
   throw new InvalidArgumentError("Expected a whole number.");
 }
 
-/** `4%` or `0.04` */
-function shareOf(text: string): number {
+/** Parses `4%` or `0.04`. */
+function parseFraction(text: string): number {
   const found = /^([0-9]+(?:\.[0-9]+)?)(%?)$/.exec(text);
-  const share = found === null ? 0 : Number(found[1]) / (found[2] === "%" ? 100 : 1);
-  if (share > 0 && share <= 10) return share;
+  const fraction = found === null ? 0 : Number(found[1]) / (found[2] === "%" ? 100 : 1);
+  if (fraction > 0 && fraction <= 10) return fraction;
   throw new InvalidArgumentError('Expected a percentage above 0, such as "4%".');
 }
 

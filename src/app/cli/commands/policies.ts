@@ -1,4 +1,4 @@
-/** `seatrial policies`: the shelf. */
+/** `seatrial policies`: lists the built-in policies. */
 import type { Command } from "commander";
 import { listLines } from "../../../base/text-table.js";
 import { POLICY_REGISTRY } from "../../../policies/registry.js";
@@ -25,14 +25,14 @@ export function addPoliciesCommand(program: Command, run: Run): void {
     .addHelpText("after", EXAMPLES)
     .action((options: { readonly json?: boolean }) =>
       run(async (terminal) => {
-        const shelf = POLICY_REGISTRY.map(({ name, origin, description }) => ({
+        const policies = POLICY_REGISTRY.map(({ name, origin, description }) => ({
           name,
           origin,
           rule: description,
         }));
         terminal.out(
           options.json === true
-            ? JSON.stringify(shelf, undefined, 2)
+            ? JSON.stringify(policies, undefined, 2)
             : listLines([
                 ["NAME", "ORIGIN", "RULE"],
                 [
@@ -40,7 +40,7 @@ export function addPoliciesCommand(program: Command, run: Run): void {
                   "scenario",
                   "The scenario's scheduler configuration, with all its profiles.",
                 ],
-                ...shelf.map(({ name, origin, rule }) => [name, origin, rule]),
+                ...policies.map(({ name, origin, rule }) => [name, origin, rule]),
               ]).join("\n"),
         );
         return EXIT.fine;

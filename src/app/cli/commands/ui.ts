@@ -1,4 +1,4 @@
-/** `seatrial ui`: the simulator as a page, in the user's browser. */
+/** `seatrial ui`: opens the web page in the user's browser. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -45,20 +45,20 @@ async function ui({ out, force }: Options, terminal: Terminal): Promise<number> 
     return EXIT.fine;
   }
   terminal.out(page);
-  if (!(await isOpened(page))) terminal.err("Could not start a browser. Open the file above manually.");
+  if (!(await openInBrowser(page))) terminal.err("Could not start a browser. Open the file above manually.");
   return EXIT.fine;
 }
 
-/** What each system opens a file with, as a double click would. */
+/** The command with which each platform opens a file in its default application. */
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
   darwin: ["open"],
   win32: ["rundll32", "url.dll,FileProtocolHandler"],
 };
 
-function isOpened(file: string): Promise<boolean> {
-  const [command = "", ...words] = OPENERS[process.platform] ?? ["xdg-open"];
+function openInBrowser(file: string): Promise<boolean> {
+  const [command = "", ...args] = OPENERS[process.platform] ?? ["xdg-open"];
   return new Promise((resolve) => {
-    const opener = spawn(command, [...words, file], { detached: true, stdio: "ignore" });
+    const opener = spawn(command, [...args, file], { detached: true, stdio: "ignore" });
     opener.once("error", () => resolve(false));
     opener.once("spawn", () => {
       opener.unref();

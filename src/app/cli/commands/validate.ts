@@ -1,4 +1,7 @@
-/** `seatrial validate`: every mistake in scenarios, manifests, scheduler configurations and policy files. */
+/**
+ * `seatrial validate`: reports every error in scenarios, manifests, scheduler configurations and policy
+ * files.
+ */
 import type { Command } from "commander";
 import { validateFiles } from "../../../analysis/inspect/validate.js";
 import { counted } from "../../../base/text-table.js";
@@ -45,7 +48,7 @@ async function validate(files: readonly string[], options: Options, terminal: Te
   const checked = await validateFiles(files, options);
   const problems = checked.flatMap((one) => one.problems.list());
   const errors = problems.filter(({ severity }) => severity === "error").length;
-  if (options.json === true) terminal.out(JSON.stringify(problems.map(plain), undefined, 2));
+  if (options.json === true) terminal.out(JSON.stringify(problems.map(serialisable), undefined, 2));
   else {
     for (const problem of problems) terminal.err(formatProblem(problem));
     for (const { file, what, notes = [], problems: own } of checked) {
@@ -58,7 +61,7 @@ async function validate(files: readonly string[], options: Options, terminal: Te
   return errors > 0 ? EXIT.badInput : EXIT.fine;
 }
 
-/** As JSON: a value that JSON does not know (a whole number beyond 2^53) as text. */
-function plain(problem: ReturnType<Problems["list"]>[number]): object {
+/** JSON cannot represent a bigint, so such a value is converted to a string. */
+function serialisable(problem: ReturnType<Problems["list"]>[number]): object {
   return typeof problem.value === "bigint" ? { ...problem, value: String(problem.value) } : problem;
 }

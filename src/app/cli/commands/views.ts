@@ -1,4 +1,7 @@
-/** `seatrial views`: one node over time, as kubelet, node controller, scheduler, proxies and users see it. */
+/**
+ * `seatrial views`: one node over time, as the kubelet, the node controller, the scheduler, the proxies and
+ * the users see it.
+ */
 import type { Command } from "commander";
 import { compileStudy, openScenario } from "../../../analysis/input/open-scenario.js";
 import { nodeViews } from "../../../analysis/inspect/run-state.js";

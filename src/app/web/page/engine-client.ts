@@ -1,43 +1,46 @@
-/** The page's side of the engine: one question at a time, with progress, and a stop that leaves nothing running. */
+/**
+ * The page's client for the engine's worker. It runs one request at a time, reports progress, and can cancel
+ * the request.
+ */
 import type { EngineReply, EngineRequest } from "../messages.js";
 
 export type FinalReply =
   | Exclude<EngineReply, { readonly kind: "progress" }>
-  /** The user said so, or another question came. */
+  /** The user pressed Stop, or a new request replaced this one. */
   | { readonly kind: "stopped" };
-export type OnProgress = (text: string, share: number) => void;
+export type OnProgress = (text: string, fraction: number) => void;
 
 export class Engine {
   readonly #script: Blob;
   #worker: Worker | undefined;
   #settle: ((reply: FinalReply) => void) | undefined;
 
-  /** `source`: the engine's script. */
+  /** `source` is the text of the engine's script. */
   constructor(source: string) {
     this.#script = new Blob([source], { type: "text/javascript" });
   }
 
-  ask(request: EngineRequest, onProgress: OnProgress): Promise<FinalReply> {
+  request(request: EngineRequest, onProgress: OnProgress): Promise<FinalReply> {
     this.stop();
     const worker = this.#worker ?? this.#start();
     return new Promise((resolve) => {
       this.#settle = resolve;
       worker.onmessage = ({ data }: MessageEvent<EngineReply>) => {
-        if (data.kind === "progress") onProgress(data.text, data.share);
+        if (data.kind === "progress") onProgress(data.text, data.fraction);
         else this.#end(data);
       };
       worker.onerror = (event) => {
-        this.#drop();
+        this.#terminate();
         this.#end({ kind: "internalError", error: event.message || "the simulator's worker died" });
       };
       worker.postMessage(request);
     });
   }
 
-  /** Ends what is under way, the workers of its pool included. */
+  /** Cancels the current request by terminating the worker, which also ends the workers of its pool. */
   stop(): void {
     if (this.#settle === undefined) return;
-    this.#drop();
+    this.#terminate();
     this.#end({ kind: "stopped" });
   }
 
@@ -49,7 +52,7 @@ export class Engine {
     return worker;
   }
 
-  #drop(): void {
+  #terminate(): void {
     this.#worker?.terminate();
     this.#worker = undefined;
   }

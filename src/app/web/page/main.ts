@@ -1,19 +1,30 @@
-/** The simulator as a page: from files to an answer, a run to look at, and changes by hand. */
+/**
+ * The entry point of the web page. It opens files, shows the summary and the replay, and applies the user's
+ * changes.
+ */
 
 import type { TextFile } from "../../../kube/read/texts.js";
 import { element } from "../../../report/page/colours.js";
 import { STYLE } from "../../../report/style.js";
 import type { Change } from "../changes.js";
-import type { EngineRequest, Folder, GivenFile, RunChoice } from "../messages.js";
-import { lineName, type Thing } from "../playback.js";
+import type { EngineRequest, Folder, InputFile, RunChoice } from "../messages.js";
+import { linkName, type MapElement } from "../playback.js";
 import { Engine } from "./engine-client.js";
-import { Hand, pressed } from "./hand.js";
-import { Looker } from "./looker.js";
+import { Inspector } from "./inspector.js";
 import { Player } from "./player.js";
-import { answers, course, listOf, plots, type ShownRun, samenessText, scenarioFile } from "./result.js";
+import {
+  divergenceText,
+  listOf,
+  plots,
+  type ShownRun,
+  scenarioFile,
+  summaryPanels,
+  timeSeriesSection,
+} from "./result.js";
 import { runOptions } from "./run-options.js";
 import { startSection } from "./start.js";
 import { PAGE_STYLE } from "./style.js";
+import { actionButton, WhatIfControls } from "./what-if.js";
 
 const style = element("style");
 style.textContent = STYLE + PAGE_STYLE;
@@ -21,27 +32,30 @@ document.head.append(style);
 
 const script = dataOf<string>("engine");
 const engine = new Engine(script);
-/** For questions about a run that is shown. */
-const looking = { explain: new Engine(script), nodeViews: new Engine(script) };
+/** These engines inspect the displayed run. */
+const inspectorEngines = { explain: new Engine(script), nodeViews: new Engine(script) };
 const shipped = dataOf<readonly TextFile[]>("scenarios");
 const main = document.querySelector("main") ?? document.body;
 const header = element("header");
 const working = element("section", "working");
-const said = element("section");
+const messages = element("section");
 const shown = element("div");
 working.hidden = true;
-said.setAttribute("role", "status");
+messages.setAttribute("role", "status");
 
-/** What a link can say: `#scenario=link-cut&until=12m&runs=1&policy=*`; without a scenario it counts for files that are dropped. */
-const named = new URLSearchParams(location.hash.slice(1));
-const asNamed: RunChoice = {
-  policy: named.get("policy") ?? "",
-  horizon: named.get("until") ?? "",
-  runs: named.get("runs") ?? "",
+/**
+ * The URL fragment can preset a run, for example `#scenario=link-cut&until=12m&runs=1&policy=*`. Without
+ * `scenario`, the other parameters apply to dropped files.
+ */
+const urlParameters = new URLSearchParams(location.hash.slice(1));
+const urlChoice: RunChoice = {
+  policy: urlParameters.get("policy") ?? "",
+  horizon: urlParameters.get("until") ?? "",
+  runs: urlParameters.get("runs") ?? "",
 };
 let player: Player | undefined;
-/** It stays chosen from run to run. */
-let chosen: Thing | undefined;
+/** The selection is kept from one run to the next. */
+let selected: MapElement | undefined;
 let redraw = (): void => {};
 
 header.append(
@@ -51,26 +65,26 @@ header.append(
 const start = startSection({
   shipped,
   onFiles: (files) => void open(files),
-  onScenario: (folder) => void run(folder, [], asNamed),
-  onRefused: (line) => tellMistakes([line]),
+  onScenario: (folder) => void run(folder, [], urlChoice),
+  onRejected: (line) => showErrors([line]),
 });
-main.append(header, start, working, said, shown);
+main.append(header, start, working, messages, shown);
 new ResizeObserver(() => redraw()).observe(main);
-openNamed();
+openFromUrl();
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => redraw());
 
-/** A link can name a shipped scenario. */
-function openNamed(): void {
-  const path = `${named.get("scenario") ?? ""}/scenario.yaml`;
-  if (shipped.some((file) => file.path === path)) void run({ path, files: shipped }, [], asNamed);
+/** Runs the shipped scenario that the URL names, if any. */
+function openFromUrl(): void {
+  const path = `${urlParameters.get("scenario") ?? ""}/scenario.yaml`;
+  if (shipped.some((file) => file.path === path)) void run({ path, files: shipped }, [], urlChoice);
 }
 
 function dataOf<Data>(id: string): Data {
   return JSON.parse(document.getElementById(id)?.textContent ?? "null") as Data;
 }
 
-/** Once there is an answer, it comes first. */
-function putStartAside(): void {
+/** Collapses the start section, so that the result comes first. */
+function collapseStart(): void {
   if (start.parentElement !== main) {
     start.parentElement?.removeAttribute("open");
     return;
@@ -80,13 +94,13 @@ function putStartAside(): void {
   aside.append(element("summary", "", "Open other files or another scenario"), start);
 }
 
-async function open(files: readonly GivenFile[]): Promise<void> {
-  const reply = await ask({ kind: "open", files }, "Reading");
+async function open(files: readonly InputFile[]): Promise<void> {
+  const reply = await requestWithProgress({ kind: "open", files }, "Reading");
   if (reply?.kind !== "opened") return;
-  await run(reply.folder, [], asNamed, undefined, reply.notes);
+  await run(reply.folder, [], urlChoice, undefined, reply.notes);
 }
 
-/** Runs the scenario with one more change than `before` had, if there is one, and shows both. */
+/** Runs the scenario with `changes`, and shows the result next to `before` if that is given. */
 async function run(
   folder: Folder,
   changes: readonly Change[],
@@ -94,114 +108,117 @@ async function run(
   before?: ShownRun,
   notes: readonly string[] = [],
 ): Promise<void> {
-  const reply = await ask({ kind: "run", folder, changes, choice }, "Simulating");
+  const reply = await requestWithProgress({ kind: "run", folder, changes, choice }, "Simulating");
   if (reply?.kind !== "ran") return;
   const all = [...notes, ...reply.warnings];
-  show({ ran: reply, changes }, { folder, choice, before, notes: all });
+  show({ result: reply, changes }, { folder, choice, before, notes: all });
 }
 
-/** Asks the engine, with progress and a way to stop; tells what went wrong. Undefined where that was something. */
-async function ask(request: EngineRequest, head: string) {
+/**
+ * Sends a request to the engine and shows a progress bar with a Stop button. If the request fails or is
+ * stopped, shows a message and returns undefined.
+ */
+async function requestWithProgress(request: EngineRequest, head: string) {
   player?.pause();
-  said.replaceChildren();
+  messages.replaceChildren();
   const text = element("span", "", `${head} …`);
   const bar = element("progress");
   bar.setAttribute("aria-label", head);
   working.replaceChildren(
     text,
     bar,
-    pressed("Stop", () => engine.stop()),
+    actionButton("Stop", () => engine.stop()),
   );
   working.hidden = false;
-  const reply = await engine.ask(request, (words, share) => {
-    text.textContent = `${words} …`;
-    if (share > 0) bar.value = share;
+  const reply = await engine.request(request, (message, fraction) => {
+    text.textContent = `${message} …`;
+    if (fraction > 0) bar.value = fraction;
     else bar.removeAttribute("value");
   });
   working.hidden = true;
   if (reply.kind === "opened" || reply.kind === "ran") return reply;
-  if (reply.kind === "stopped") said.replaceChildren(element("p", "note", "Stopped."));
-  if (reply.kind === "invalid") tellMistakes(reply.lines);
+  if (reply.kind === "stopped") messages.replaceChildren(element("p", "note", "Stopped."));
+  if (reply.kind === "invalid") showErrors(reply.lines);
   if (reply.kind === "internalError")
-    tellMistakes(["This is a bug in Seatrial, not an error in your files:", reply.error]);
+    showErrors(["This is a bug in Seatrial, not an error in your files:", reply.error]);
   return undefined;
 }
 
-function tellMistakes(lines: readonly string[]): void {
+function showErrors(lines: readonly string[]): void {
   const box = element("div", "errors");
   box.append(element("h2", "", lines.length === 1 ? "Error" : "Errors"), listOf(lines));
-  said.replaceChildren(box);
-  said.scrollIntoView({ block: "nearest" });
+  messages.replaceChildren(box);
+  messages.scrollIntoView({ block: "nearest" });
 }
 
-interface Around {
-  /** Without any changes. */
+interface RunContext {
+  /** The scenario without any changes. */
   readonly folder: Folder;
   readonly choice: RunChoice;
   readonly before: ShownRun | undefined;
   readonly notes: readonly string[];
 }
 
-function show(now: ShownRun, { folder, choice, before, notes }: Around): void {
-  const { ran, changes } = now;
-  const centres = [...new Set(ran.playback.nodes.map(({ centre }) => centre))];
-  const lines = centres.flatMap((from, index) => centres.slice(index + 1).map((to) => lineName(from, to)));
-  const over = course(now, before);
-  const { startSeconds, endSeconds } = ran.data;
+function show(now: ShownRun, { folder, choice, before, notes }: RunContext): void {
+  const { result, changes } = now;
+  const centres = [...new Set(result.playback.nodes.map(({ centre }) => centre))];
+  const lines = centres.flatMap((from, index) => centres.slice(index + 1).map((to) => linkName(from, to)));
+  const timeSeries = timeSeriesSection(now, before);
+  const { startSeconds, endSeconds } = result.data;
   const current = new Player({
-    playback: ran.playback,
+    playback: result.playback,
     lines,
     startSeconds: startOf(now),
-    looker: new Looker(looking, ran.folder, choice),
-    onThing: (thing) => {
-      chosen = thing;
-      hand.show(thing);
+    inspector: new Inspector(inspectorEngines, result.folder, choice),
+    onSelect: (target) => {
+      selected = target;
+      whatIf.show(target);
     },
     onMove: (seconds, isPlaying) => {
-      const share = (seconds - startSeconds) / (endSeconds - startSeconds);
-      over.root.style.setProperty("--at", String(Math.min(1, Math.max(0, share))));
-      over.root.classList.toggle("playing", isPlaying);
+      const fraction = (seconds - startSeconds) / (endSeconds - startSeconds);
+      timeSeries.root.style.setProperty("--at", String(Math.min(1, Math.max(0, fraction))));
+      timeSeries.root.classList.toggle("playing", isPlaying);
     },
   });
-  const hand = new Hand({
-    playback: ran.playback,
+  const whatIf = new WhatIfControls({
+    playback: result.playback,
     lines,
-    changeable: ran.changeable,
+    changeable: result.changeable,
     now: () => current.seconds,
-    onThing: (thing) => current.select(thing),
+    onSelect: (target) => current.select(target),
     onChange: (change) => {
-      if ((change.atSeconds ?? 0) >= ran.playback.endSeconds)
-        tellMistakes(["The selected time is the end of the run. Move the slider to an earlier time."]);
+      if ((change.atSeconds ?? 0) >= result.playback.endSeconds)
+        showErrors(["The selected time is the end of the run. Move the slider to an earlier time."]);
       else void run(folder, [...changes, change], choice, now);
     },
   });
-  const pictures = plots(now, before);
+  const charts = plots(now, before);
   const head = element("section");
-  const question = element("h2", "question", ran.question || ran.name);
+  const question = element("h2", "question", result.question || result.name);
   question.tabIndex = -1;
-  if (ran.question !== "") head.append(element("p", "study", ran.name));
-  head.append(question, answers(now, before));
-  if (before !== undefined) head.append(element("p", "divergence", samenessText(now, before)));
-  head.append(over.root);
+  if (result.question !== "") head.append(element("p", "study", result.name));
+  head.append(question, summaryPanels(now, before));
+  if (before !== undefined) head.append(element("p", "divergence", divergenceText(now, before)));
+  head.append(timeSeries.root);
   if (changes.length > 0) {
-    const back = pressed("Undo the last change", () => void run(folder, changes.slice(0, -1), choice));
-    head.append(back);
+    const undo = actionButton("Undo the last change", () => void run(folder, changes.slice(0, -1), choice));
+    head.append(undo);
   }
   const parts = [
     head,
     current.root,
-    hand.root,
-    pictures.root,
-    runOptions(now, choice, (otherwise, more) => void run(folder, [...changes, ...more], otherwise)),
+    whatIf.root,
+    charts.root,
+    runOptions(now, choice, (newChoice, more) => void run(folder, [...changes, ...more], newChoice)),
     scenarioFile(now),
   ];
   if (notes.length > 0) {
-    const left = element("details", "notes");
-    left.append(element("summary", "", `Warnings and assumptions (${notes.length})`), listOf(notes));
-    parts.push(left);
+    const warnings = element("details", "notes");
+    warnings.append(element("summary", "", `Warnings and assumptions (${notes.length})`), listOf(notes));
+    parts.push(warnings);
   }
   player = current;
-  putStartAside();
+  collapseStart();
   shown.replaceChildren(...parts);
   let drawn = 0;
   redraw = () => {
@@ -209,19 +226,22 @@ function show(now: ShownRun, { folder, choice, before, notes }: Around): void {
     current.resize();
     if (drawn === shown.clientWidth) return;
     drawn = shown.clientWidth;
-    over.draw();
-    pictures.draw();
+    timeSeries.draw();
+    charts.draw();
   };
   redraw();
-  if (chosen !== undefined && current.has(chosen)) current.select(chosen);
+  if (selected !== undefined && current.has(selected)) current.select(selected);
   head.scrollIntoView({ block: "start" });
-  // The button that was pressed is gone with the run before; who reads or types goes on here.
+  // The pressed button was removed with the previous result, so keyboard and screen reader focus moves here.
   question.focus({ preventScroll: true });
 }
 
-/** The moment worth looking at: of the last change, else of the first failure. */
-function startOf({ ran, changes }: ShownRun): number {
-  const moments = changes.flatMap(({ atSeconds }) => atSeconds ?? []);
-  const { failures, endSeconds } = ran.playback;
-  return moments.at(-1) ?? failures[0]?.from ?? endSeconds;
+/**
+ * The time at which the replay opens: that of the last change, or else of the first failure, or else the end
+ * of the run.
+ */
+function startOf({ result, changes }: ShownRun): number {
+  const times = changes.flatMap(({ atSeconds }) => atSeconds ?? []);
+  const { failures, endSeconds } = result.playback;
+  return times.at(-1) ?? failures[0]?.from ?? endSeconds;
 }

@@ -1,65 +1,71 @@
-/** The cluster on a canvas: centres, their racks, a box for each node, a square for each pod. Only what changed is drawn again. */
+/**
+ * Draws the cluster on a canvas: centres and racks, with a box for each node and a square for each pod. Only
+ * the nodes that changed are redrawn.
+ */
 
 import { hasTrait } from "../../../base/failures/failure-kinds.js";
 import { colourOf } from "../../../report/page/colours.js";
-import { elementText, NODE, type Playback, POD, type Stage, type Thing } from "../playback.js";
+import { type ClusterState, elementText, type MapElement, NODE, type Playback, POD } from "../playback.js";
 
 interface Box {
-  readonly thing: Thing;
+  readonly target: MapElement;
   readonly x: number;
   readonly y: number;
   readonly width: number;
   readonly height: number;
 }
 
-/** Sides of a node's box, in px: the largest with which all fit into the height. */
+/**
+ * Candidate sizes of a node's box, in pixels. The largest one with which the map fits into {@link HEIGHT_MAX}
+ * is used.
+ */
 const SIDES = [58, 46, 36, 28, 22, 17, 13, 10, 7];
 const HEIGHT_MAX = 600;
-/** In boxes up to this side, pods are strips of their colours. */
+/** Boxes up to this size show their pods as coloured strips instead of squares. */
 const STRIPS_SIDE = 13;
 const CENTRE_MIN = 230;
 const PADDING = 8;
 const TITLE = 22;
 const GAP = 12;
-/** Workloads beyond these share the last colour. */
+/** Further workloads share the last colour. */
 const COLOURED = 9;
 
 export class ClusterMap {
   readonly canvas: HTMLCanvasElement;
   readonly #playback: Playback;
-  readonly #stage: Stage;
-  readonly #pen: CanvasRenderingContext2D;
+  readonly #clusterState: ClusterState;
+  readonly #context: CanvasRenderingContext2D;
   readonly #peak: number;
-  /** By failure. */
-  readonly #struck: readonly ReadonlySet<number>[];
+  /** The ids of the affected nodes, for each failure. */
+  readonly #affected: readonly ReadonlySet<number>[];
   #centres: Box[] = [];
   #racks: Box[] = [];
   #nodes: Box[] = [];
   #side = 0;
   #colours = { text: "", line: "", panel: "", bad: "", lost: "" };
   #now = 0;
-  #selected: Thing | undefined;
+  #selected: MapElement | undefined;
 
-  constructor(playback: Playback, stage: Stage, onSelect: (thing: Thing) => void) {
+  constructor(playback: Playback, clusterState: ClusterState, onSelect: (target: MapElement) => void) {
     this.#playback = playback;
-    this.#stage = stage;
+    this.#clusterState = clusterState;
     this.#peak = peakOf(playback);
-    this.#struck = playback.failures.map(({ nodes }) => new Set(nodes));
+    this.#affected = playback.failures.map(({ nodes }) => new Set(nodes));
     this.canvas = document.createElement("canvas");
-    const pen = this.canvas.getContext("2d");
-    if (pen === null) throw new Error("this browser does not support canvas");
-    this.#pen = pen;
+    const context = this.canvas.getContext("2d");
+    if (context === null) throw new Error("this browser does not support canvas");
+    this.#context = context;
     this.canvas.addEventListener("click", ({ offsetX, offsetY }) => {
-      const thing = this.#thingAt(offsetX, offsetY);
-      if (thing !== undefined) onSelect(thing);
+      const target = this.#elementAt(offsetX, offsetY);
+      if (target !== undefined) onSelect(target);
     });
     this.canvas.addEventListener("pointermove", ({ offsetX, offsetY }) => {
-      const thing = this.#thingAt(offsetX, offsetY);
-      this.canvas.title = thing === undefined ? "" : elementText(thing, playback);
+      const target = this.#elementAt(offsetX, offsetY);
+      this.canvas.title = target === undefined ? "" : elementText(target, playback);
     });
   }
 
-  /** Takes the width and the page's colours, and draws all of it. */
+  /** Lays the map out for the width, reads the page's current colours, and redraws everything. */
   resize(width: number): void {
     const style = getComputedStyle(document.documentElement);
     const colour = (name: string): string => style.getPropertyValue(`--${name}`).trim();
@@ -80,26 +86,26 @@ export class ClusterMap {
     this.canvas.height = Math.round(height * scale);
     this.canvas.style.width = `${width}px`;
     this.canvas.style.height = `${height}px`;
-    this.#pen.setTransform(scale, 0, 0, scale, 0, 0);
+    this.#context.setTransform(scale, 0, 0, scale, 0, 0);
     this.drawAll();
   }
 
-  select(thing: Thing | undefined): void {
-    this.#selected = thing;
+  select(target: MapElement | undefined): void {
+    this.#selected = target;
     this.drawAll();
   }
 
   drawAll(): void {
-    const pen = this.#pen;
-    pen.clearRect(0, 0, this.canvas.width, this.canvas.height);
-    pen.font = "600 13px system-ui, sans-serif";
-    pen.textBaseline = "middle";
-    for (const { thing, x, y, width, height } of this.#centres) {
-      pen.strokeStyle = this.#colours.line;
-      pen.lineWidth = 1;
-      pen.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
-      pen.fillStyle = this.#colours.text;
-      pen.fillText(thing.name, x + PADDING, y + TITLE / 2 + 2, width - 2 * PADDING);
+    const context = this.#context;
+    context.clearRect(0, 0, this.canvas.width, this.canvas.height);
+    context.font = "600 13px system-ui, sans-serif";
+    context.textBaseline = "middle";
+    for (const { target, x, y, width, height } of this.#centres) {
+      context.strokeStyle = this.#colours.line;
+      context.lineWidth = 1;
+      context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
+      context.fillStyle = this.#colours.text;
+      context.fillText(target.name, x + PADDING, y + TITLE / 2 + 2, width - 2 * PADDING);
     }
     this.#nodes.forEach((_, node) => {
       this.#drawNode(node);
@@ -116,78 +122,86 @@ export class ClusterMap {
   #markSelected(): void {
     const { kind, name } = this.#selected ?? {};
     const boxes = { centre: this.#centres, rack: this.#racks, node: this.#nodes, link: [] }[kind ?? "link"];
-    const box = boxes.find(({ thing }) => thing.name === name);
+    const box = boxes.find(({ target }) => target.name === name);
     if (box === undefined) return;
-    this.#pen.strokeStyle = "#56b4e9";
-    this.#pen.lineWidth = 2;
-    this.#pen.strokeRect(box.x + 1, box.y + 1, box.width - 2, box.height - 2);
+    this.#context.strokeStyle = "#56b4e9";
+    this.#context.lineWidth = 2;
+    this.#context.strokeRect(box.x + 1, box.y + 1, box.width - 2, box.height - 2);
   }
 
   #drawNode(node: number): void {
     const box = this.#nodes[node];
     if (box === undefined) return;
-    const pen = this.#pen;
+    const context = this.#context;
     const { x, y } = box;
     const side = this.#side - (this.#side > 12 ? 3 : 1);
-    const isStruck = this.#playback.failures.some(
+    const isAffected = this.#playback.failures.some(
       ({ kind, from, to }, index) =>
         !hasTrait(kind, "isMaintenance") &&
         from <= this.#now &&
         this.#now < to &&
-        this.#struck[index]?.has(node) === true,
+        this.#affected[index]?.has(node) === true,
     );
-    pen.clearRect(x, y, side, side);
-    pen.fillStyle = isStruck ? this.#colours.lost : this.#colours.panel;
-    pen.fillRect(x, y, side, side);
-    const state = this.#stage.nodeState[node];
+    context.clearRect(x, y, side, side);
+    context.fillStyle = isAffected ? this.#colours.lost : this.#colours.panel;
+    context.fillRect(x, y, side, side);
+    const state = this.#clusterState.nodeState[node];
     if (state === NODE.absent) {
-      pen.clearRect(x, y, side, side);
+      context.clearRect(x, y, side, side);
       return;
     }
-    const isLost = state !== NODE.ready;
-    pen.strokeStyle = isLost ? this.#colours.bad : this.#colours.line;
-    pen.lineWidth = isLost && side > 12 ? 2 : 1;
-    pen.strokeRect(x + pen.lineWidth / 2, y + pen.lineWidth / 2, side - pen.lineWidth, side - pen.lineWidth);
-    pen.globalAlpha = isStruck ? 0.6 : 1;
-    if (this.#side > STRIPS_SIDE) this.#drawPods(node, x + 2, y + 2, side - 4, pen.globalAlpha);
+    const isNotReady = state !== NODE.ready;
+    context.strokeStyle = isNotReady ? this.#colours.bad : this.#colours.line;
+    context.lineWidth = isNotReady && side > 12 ? 2 : 1;
+    context.strokeRect(
+      x + context.lineWidth / 2,
+      y + context.lineWidth / 2,
+      side - context.lineWidth,
+      side - context.lineWidth,
+    );
+    context.globalAlpha = isAffected ? 0.6 : 1;
+    if (this.#side > STRIPS_SIDE) this.#drawPods(node, x + 2, y + 2, side - 4, context.globalAlpha);
     else this.#drawStrips(node, x + 1, y + 1, side - 2);
-    pen.globalAlpha = 1;
+    context.globalAlpha = 1;
   }
 
-  /** As wide as its pods are many, beside the fullest node. */
-  #drawStrips(node: number, x: number, y: number, room: number): void {
+  /**
+   * Draws a strip for each workload. Its width is proportional to its pod count, and the fullest node fills
+   * the box.
+   */
+  #drawStrips(node: number, x: number, y: number, innerSize: number): void {
     const counts = new Uint32Array(COLOURED + 1);
-    for (const pod of this.#stage.podsOn[node] ?? []) {
+    for (const pod of this.#clusterState.podsOn[node] ?? []) {
       const colour = Math.min(COLOURED, this.#playback.pods.workload[pod] ?? 0);
       counts[colour] = (counts[colour] ?? 0) + 1;
     }
     let from = x;
     counts.forEach((count, colour) => {
       if (count === 0) return;
-      const width = (room * count) / this.#peak;
-      this.#pen.fillStyle = colourOf(colour);
-      this.#pen.fillRect(from, y, width, room);
+      const width = (innerSize * count) / this.#peak;
+      this.#context.fillStyle = colourOf(colour);
+      this.#context.fillRect(from, y, width, innerSize);
       from += width;
     });
   }
 
-  #drawPods(node: number, x: number, y: number, room: number, alpha: number): void {
+  #drawPods(node: number, x: number, y: number, innerSize: number, alpha: number): void {
     const { workload } = this.#playback.pods;
-    const pods = this.#stage.podsOn[node] ?? [];
+    const pods = this.#clusterState.podsOn[node] ?? [];
     const perRow = Math.max(2, Math.ceil(Math.sqrt(Math.max(this.#peak, pods.length))));
-    const step = Math.min(16, room / perRow);
+    const step = Math.min(16, innerSize / perRow);
     const size = step > 4 ? step - 1.5 : step * 0.8;
     const sorted = [...pods].sort((a, b) => (workload[a] ?? 0) - (workload[b] ?? 0) || a - b);
-    const pen = this.#pen;
+    const context = this.#context;
     sorted.forEach((pod, index) => {
-      const isServing = this.#stage.podState[pod] === POD.ready;
-      pen.globalAlpha = (isServing ? 1 : 0.4) * alpha;
-      pen.fillStyle = colourOf(Math.min(COLOURED, workload[pod] ?? 0));
-      pen.fillRect(x + (index % perRow) * step, y + Math.floor(index / perRow) * step, size, size);
+      const isServing = this.#clusterState.podState[pod] === POD.ready;
+      context.globalAlpha = (isServing ? 1 : 0.4) * alpha;
+      context.fillStyle = colourOf(Math.min(COLOURED, workload[pod] ?? 0));
+      context.fillRect(x + (index % perRow) * step, y + Math.floor(index / perRow) * step, size, size);
     });
   }
 
-  /** Places everything; returns the height. */
+  /** Positions all boxes and returns the total height. */
   #layOut(width: number, side: number): number {
     const { nodes } = this.#playback;
     const centres = [...new Set(nodes.map(({ centre }) => centre))];
@@ -202,9 +216,9 @@ export class ClusterMap {
     nodes.forEach(({ centre, rack }, node) => {
       const racks = inCentre.get(centre) ?? new Map<string, number[]>();
       inCentre.set(centre, racks);
-      const inside = racks.get(rack);
-      if (inside === undefined) racks.set(rack, [node]);
-      else inside.push(node);
+      const rackNodes = racks.get(rack);
+      if (rackNodes === undefined) racks.set(rack, [node]);
+      else rackNodes.push(node);
     });
     let top = 0;
     let bottom = 0;
@@ -212,23 +226,23 @@ export class ClusterMap {
       if (index % columns === 0) top = index === 0 ? 0 : bottom + GAP;
       const x = (index % columns) * (centreWidth + GAP);
       let y = top + TITLE;
-      for (const [rack, inside] of inCentre.get(name) ?? []) {
-        inside.forEach((node, place) => {
-          const thing: Thing = { kind: "node", name: nodes[node]?.name ?? "" };
+      for (const [rack, rackNodes] of inCentre.get(name) ?? []) {
+        rackNodes.forEach((node, place) => {
+          const target: MapElement = { kind: "node", name: nodes[node]?.name ?? "" };
           const left = x + PADDING + (place % perRow) * side;
           this.#nodes[node] = {
-            thing,
+            target,
             x: left,
             y: y + Math.floor(place / perRow) * side,
             width: side,
             height: side,
           };
         });
-        const height = Math.ceil(inside.length / perRow) * side;
-        const thing: Thing = { kind: "rack", name: rack };
+        const height = Math.ceil(rackNodes.length / perRow) * side;
+        const target: MapElement = { kind: "rack", name: rack };
         if (rack !== "")
           this.#racks.push({
-            thing,
+            target,
             x: x + PADDING - 3,
             y: y - 2,
             width: centreWidth - 2 * PADDING + 6,
@@ -237,7 +251,7 @@ export class ClusterMap {
         y += height + (side > 12 ? 6 : 2);
       }
       this.#centres.push({
-        thing: { kind: "centre", name },
+        target: { kind: "centre", name },
         x,
         y: top,
         width: centreWidth,
@@ -248,22 +262,22 @@ export class ClusterMap {
     return bottom + 1;
   }
 
-  /** A node; beside it its rack; else the centre. */
-  #thingAt(x: number, y: number): Thing | undefined {
+  /** Returns the innermost element at that position: a node, a rack or a centre. */
+  #elementAt(x: number, y: number): MapElement | undefined {
     const isIn = (box: Box): boolean =>
       x >= box.x && x < box.x + box.width && y >= box.y && y < box.y + box.height;
-    return (this.#nodes.find(isIn) ?? this.#racks.find(isIn) ?? this.#centres.find(isIn))?.thing;
+    return (this.#nodes.find(isIn) ?? this.#racks.find(isIn) ?? this.#centres.find(isIn))?.target;
   }
 }
 
-/** Most pods that ever stood on one node together. */
+/** The largest number of pods on any node at any time. */
 function peakOf({ nodes, pods, podSteps }: Playback): number {
   const counts = new Uint32Array(nodes.length);
-  const placeOf = new Int32Array(pods.names.length).fill(-1);
+  const nodeOfPod = new Int32Array(pods.names.length).fill(-1);
   let peak = 1;
   podSteps.pod.forEach((pod, step) => {
     const node = podSteps.node[step] ?? -1;
-    const before = placeOf[pod] ?? -1;
+    const before = nodeOfPod[pod] ?? -1;
     const now = podSteps.state[step] === POD.gone ? -1 : node < 0 ? before : node;
     if (now === before) return;
     if (before >= 0) counts[before] = (counts[before] ?? 1) - 1;
@@ -271,7 +285,7 @@ function peakOf({ nodes, pods, podSteps }: Playback): number {
       counts[now] = (counts[now] ?? 0) + 1;
       peak = Math.max(peak, counts[now] ?? 0);
     }
-    placeOf[pod] = now;
+    nodeOfPod[pod] = now;
   });
   return peak;
 }

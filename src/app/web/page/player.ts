@@ -1,62 +1,65 @@
-/** Time to look at: the map with play, pause, speed, a slider and the next event that matters; what was known when. */
+/** Replays a run: the map, the playback controls and the state panel. */
 import { termFor } from "../../../base/topology-terms.js";
 import { element, legend } from "../../../report/page/colours.js";
 import { timeText } from "../../../report/page/time.js";
 import { subjectText } from "../../../report/words.js";
-import { type Playback, Stage, type Thing } from "../playback.js";
-import { Known, matters, waitingText } from "./known.js";
-import type { Looker } from "./looker.js";
+import { ClusterState, type MapElement, type Playback } from "../playback.js";
+import type { Inspector } from "./inspector.js";
 import { ClusterMap } from "./map.js";
+import { isNotable, pendingText, StatePanel } from "./state-panel.js";
 
-/** Simulated seconds in one of the viewer's. */
+/** The playback speeds, in simulated seconds per real second. */
 const SPEEDS = [1, 10, 60, 300, 1000];
 const WORKLOADS_SHOWN = 9;
-/** Lines between more centres than six are in the list of things alone. */
-const LINES_SHOWN = 15;
+/**
+ * Six centres have 15 links. With more, links have no buttons and can be selected only in the "What if?"
+ * list.
+ */
+const LINKS_SHOWN = 15;
 
 export interface PlayerOptions {
   readonly playback: Playback;
   readonly lines: readonly string[];
-  /** It opens shortly before. */
+  /** The player opens shortly before this time. */
   readonly startSeconds: number;
-  readonly looker: Looker;
-  readonly onThing: (thing: Thing) => void;
-  /** Told of each moment that is shown. */
+  readonly inspector: Inspector;
+  readonly onSelect: (target: MapElement) => void;
+  /** Called whenever the displayed time changes. */
   readonly onMove: (seconds: number, isPlaying: boolean) => void;
 }
 
 export class Player {
   readonly root = element("section");
   readonly #playback: Playback;
-  readonly #stage: Stage;
+  readonly #clusterState: ClusterState;
   readonly #map: ClusterMap;
-  readonly #lineNames: readonly string[];
-  readonly #looker: Looker;
-  readonly #onThing: PlayerOptions["onThing"];
+  readonly #linkNames: readonly string[];
+  readonly #inspector: Inspector;
+  readonly #onSelect: PlayerOptions["onSelect"];
   readonly #onMove: PlayerOptions["onMove"];
   readonly #slider = element("input");
   readonly #time = element("output");
   readonly #play = element("button", "main", "Play");
   readonly #speed = element("select");
-  readonly #waiting = element("span", "note");
+  readonly #pending = element("span", "note");
   readonly #why = element("button", "", "Why?");
   readonly #explanation = element("div");
-  readonly #known: Known;
-  readonly #lines = element("div", "links");
+  readonly #statePanel: StatePanel;
+  readonly #linkButtons = element("div", "links");
   #seconds = 0;
   #frame: number | undefined;
   #lastMs: number | undefined;
 
-  constructor({ playback, lines, startSeconds, looker, onThing, onMove }: PlayerOptions) {
+  constructor({ playback, lines, startSeconds, inspector, onSelect, onMove }: PlayerOptions) {
     this.#playback = playback;
-    this.#lineNames = lines;
-    this.#looker = looker;
-    this.#onThing = onThing;
+    this.#linkNames = lines;
+    this.#inspector = inspector;
+    this.#onSelect = onSelect;
     this.#onMove = onMove;
-    this.#stage = new Stage(playback);
-    this.#map = new ClusterMap(playback, this.#stage, (thing) => this.select(thing));
-    this.#known = new Known(playback, this.#stage, (node) => looker.believe(node));
-    this.#build(lines.length > LINES_SHOWN ? [] : lines);
+    this.#clusterState = new ClusterState(playback);
+    this.#map = new ClusterMap(playback, this.#clusterState, (target) => this.select(target));
+    this.#statePanel = new StatePanel(playback, this.#clusterState, (node) => inspector.nodeViews(node));
+    this.#build(lines.length > LINKS_SHOWN ? [] : lines);
     this.goTo(startSeconds - 5);
   }
 
@@ -64,35 +67,35 @@ export class Player {
     return this.#seconds;
   }
 
-  /** Draws anew: the width or the colours have changed. */
+  /** Redraws the map after the width or the colour scheme has changed. */
   resize(): void {
     this.#map.resize(Math.max(200, this.root.clientWidth));
   }
 
-  has({ kind, name }: Thing): boolean {
-    if (kind === "link") return this.#lineNames.includes(name);
+  has({ kind, name }: MapElement): boolean {
+    if (kind === "link") return this.#linkNames.includes(name);
     const field = kind === "node" ? "name" : kind;
     return this.#playback.nodes.some((node) => node[field] === name);
   }
 
-  select(thing: Thing): void {
-    this.#known.choose(thing);
-    this.#map.select(thing);
-    for (const button of this.#lines.querySelectorAll("button"))
-      button.setAttribute("aria-pressed", String(thing.kind === "link" && button.value === thing.name));
-    this.#tell();
-    this.#onThing(thing);
+  select(target: MapElement): void {
+    this.#statePanel.choose(target);
+    this.#map.select(target);
+    for (const button of this.#linkButtons.querySelectorAll("button"))
+      button.setAttribute("aria-pressed", String(target.kind === "link" && button.value === target.name));
+    this.#updateDetails();
+    this.#onSelect(target);
   }
 
   goTo(seconds: number): void {
     this.#seconds = Math.min(Math.max(0, seconds), this.#playback.endSeconds);
-    this.#map.draw(this.#stage.moveTo(this.#seconds), this.#seconds);
+    this.#map.draw(this.#clusterState.moveTo(this.#seconds), this.#seconds);
     this.#slider.value = String(this.#seconds);
     const text = timeText(this.#seconds);
     this.#time.value = text;
     this.#slider.setAttribute("aria-valuetext", text);
     this.#onMove(this.#seconds, this.#frame !== undefined);
-    this.#tell();
+    this.#updateDetails();
   }
 
   pause(): void {
@@ -127,7 +130,7 @@ export class Player {
     next.addEventListener("click", () => this.#next());
     const controls = element("div", "controls");
     controls.append(this.#play, this.#speed, next, this.#slider, this.#time);
-    this.#lines.append(
+    this.#linkButtons.append(
       ...lines.map((name) => {
         const button = element("button", "", name);
         button.type = "button";
@@ -138,8 +141,8 @@ export class Player {
     );
     this.#why.type = "button";
     this.#why.addEventListener("click", () => void this.#explain());
-    const waiting = element("div", "controls");
-    waiting.append(this.#waiting, this.#why);
+    const pendingRow = element("div", "controls");
+    pendingRow.append(this.#pending, this.#why);
     this.#map.canvas.setAttribute("role", "img");
     this.#map.canvas.setAttribute(
       "aria-label",
@@ -156,10 +159,10 @@ export class Player {
       controls,
       legend(workloads.length > WORKLOADS_SHOWN ? [...names, "other pods"] : names),
       this.#map.canvas,
-      this.#lines,
-      waiting,
+      this.#linkButtons,
+      pendingRow,
       this.#explanation,
-      this.#known.root,
+      this.#statePanel.root,
     );
   }
 
@@ -167,9 +170,9 @@ export class Player {
     if (this.#seconds >= this.#playback.endSeconds) this.goTo(0);
     this.#play.textContent = "Pause";
     const tick = (ms: number): void => {
-      const gone = this.#lastMs === undefined ? 0 : (ms - this.#lastMs) / 1000;
+      const elapsedSeconds = this.#lastMs === undefined ? 0 : (ms - this.#lastMs) / 1000;
       this.#lastMs = ms;
-      this.goTo(this.#seconds + gone * Number(this.#speed.value));
+      this.goTo(this.#seconds + elapsedSeconds * Number(this.#speed.value));
       if (this.#seconds >= this.#playback.endSeconds) this.pause();
       else this.#frame = requestAnimationFrame(tick);
     };
@@ -178,41 +181,41 @@ export class Player {
 
   #next(): void {
     this.pause();
-    const event = this.#playback.events.find((one) => one.at > this.#seconds && matters(one));
+    const event = this.#playback.events.find((one) => one.at > this.#seconds && isNotable(one));
     this.goTo(event?.at ?? this.#playback.endSeconds);
   }
 
-  /** What `seatrial explain` says of the pods that wait at the moment shown. */
+  /** Shows the output of `seatrial explain` for the pods that are Pending at the selected time. */
   async #explain(): Promise<void> {
     this.pause();
     const seconds = Number(this.#seconds.toFixed(3));
     this.#why.disabled = true;
-    const text = await this.#looker.explain(seconds);
+    const text = await this.#inspector.explain(seconds);
     this.#why.disabled = false;
-    const said = element("pre", "", text);
-    said.tabIndex = 0;
+    const output = element("pre", "", text);
+    output.tabIndex = 0;
     this.#explanation.replaceChildren(
       element(
         "p",
         "note",
-        `At ${timeText(seconds)}. On the command line: ${this.#looker.explainCommand(seconds)}`,
+        `At ${timeText(seconds)}. On the command line: ${this.#inspector.explainCommand(seconds)}`,
       ),
-      said,
+      output,
     );
   }
 
-  #tell(): void {
-    const text = waitingText(this.#playback, this.#stage);
-    if (this.#waiting.textContent !== text) this.#waiting.textContent = text;
-    this.#why.hidden = this.#stage.waiting === 0;
-    for (const button of this.#lines.children)
-      if (button instanceof HTMLButtonElement) button.classList.toggle("down", this.#isCut(button.value));
-    this.#known.show(this.#seconds);
+  #updateDetails(): void {
+    const text = pendingText(this.#playback, this.#clusterState);
+    if (this.#pending.textContent !== text) this.#pending.textContent = text;
+    this.#why.hidden = this.#clusterState.waiting === 0;
+    for (const button of this.#linkButtons.children)
+      if (button instanceof HTMLButtonElement) button.classList.toggle("down", this.#isDown(button.value));
+    this.#statePanel.show(this.#seconds);
   }
 
-  #isCut(line: string): boolean {
+  #isDown(link: string): boolean {
     return this.#playback.failures.some(
-      ({ from, to, lines }) => from <= this.#seconds && this.#seconds < to && lines.includes(line),
+      ({ from, to, lines }) => from <= this.#seconds && this.#seconds < to && lines.includes(link),
     );
   }
 }

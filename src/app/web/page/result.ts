@@ -1,4 +1,7 @@
-/** The answer in words, beside the one before it; the report's plots; the scenario's file to copy and save. */
+/**
+ * The result sections of the page: the summary next to the previous one, the charts, and the scenario file to
+ * copy or save.
+ */
 
 import { drawBreakdowns } from "../../../report/page/breakdowns.js";
 import { element } from "../../../report/page/colours.js";
@@ -6,36 +9,36 @@ import { drawComparison } from "../../../report/page/comparison.js";
 import { drawSeries } from "../../../report/page/series.js";
 import { timeText } from "../../../report/page/time.js";
 import type { PageData, SeriesChart } from "../../../report/page-data.js";
-import { partsAt } from "../branch.js";
 import { type Change, changeText } from "../changes.js";
-import type { Ran } from "../messages.js";
+import { divergenceTime } from "../divergence.js";
+import type { RunResult } from "../messages.js";
 import { zipOf } from "../zip.js";
-import { pressed } from "./hand.js";
+import { actionButton } from "./what-if.js";
 
-/** A run and what was changed by hand for it. */
+/** A run with the changes that the user made for it. */
 export interface ShownRun {
-  readonly ran: Ran;
+  readonly result: RunResult;
   readonly changes: readonly Change[];
 }
 
 const CONDITIONS_SHOWN = 6;
 
-export function answers(now: ShownRun, before: ShownRun | undefined): HTMLElement {
+export function summaryPanels(now: ShownRun, before: ShownRun | undefined): HTMLElement {
   const root = element("div", "answers");
   if (before !== undefined) {
-    const old = answerPanel(before, before.changes.length === 0 ? "Original" : "Before");
+    const old = summaryPanel(before, before.changes.length === 0 ? "Original" : "Before");
     old.classList.add("before");
     root.append(old);
   }
-  root.append(answerPanel(now, before === undefined ? "" : "With your change"));
+  root.append(summaryPanel(now, before === undefined ? "" : "With your change"));
   return root;
 }
 
-function answerPanel({ ran, changes }: ShownRun, title: string): HTMLElement {
+function summaryPanel({ result, changes }: ShownRun, title: string): HTMLElement {
   const panel = element("section", "answer");
   if (title !== "") panel.append(element("h2", "", title));
   if (changes.length > 0) panel.append(listOf(changes.map(changeText)));
-  const { main, policies, conditions, objectives, hasMissedObjective } = ran.answer;
+  const { main, policies, conditions, objectives, hasMissedObjective } = result.summary;
   panel.append(...[...main, ...policies].map((text) => element("p", "", text)));
   if (conditions.length > 0) panel.append(listOf(conditions.slice(0, CONDITIONS_SHOWN)));
   if (conditions.length > CONDITIONS_SHOWN) {
@@ -54,26 +57,26 @@ export function listOf(texts: readonly string[], className = ""): HTMLElement {
   return list;
 }
 
-/** Up to when the run is the one before it, in words. */
-export function samenessText({ ran: now }: ShownRun, { ran: before }: ShownRun): string {
-  const seconds = partsAt(before.playback, now.playback);
+/** Says until when the run is identical to the previous one. */
+export function divergenceText({ result: now }: ShownRun, { result: before }: ShownRun): string {
+  const seconds = divergenceTime(before.playback, now.playback);
   if (seconds === undefined) return "The change has no effect: both runs are identical.";
   if (seconds < 1) return "The runs differ from the start, because the change applies from the start.";
   return `Both runs are identical until ${timeText(seconds)}. Any later difference is caused by the change.`;
 }
 
-/** Pictures in a section that is drawn anew for another width. */
-export interface Pictures {
+/** A section with charts, and a function that redraws them at the current width. */
+export interface Charts {
   readonly root: HTMLElement;
   readonly draw: () => void;
 }
 
-type Drawing = (root: HTMLElement, data: PageData, width: number) => void;
+type DrawChart = (root: HTMLElement, data: PageData, width: number) => void;
 
-function pictured(drawing: Drawing, data: PageData): Pictures {
+function chartSection(drawing: DrawChart, data: PageData): Charts {
   const root = element("div", "picture");
   const draw = (): void => {
-    // A page that is not shown, or a part that is closed, has no width.
+    // A hidden page or a collapsed section has no width.
     if (root.clientWidth === 0) return;
     root.replaceChildren();
     drawing(root, data, root.clientWidth);
@@ -81,16 +84,19 @@ function pictured(drawing: Drawing, data: PageData): Pictures {
   return { root, draw };
 }
 
-/** The level that fell most, or where the two runs differ most; the others on demand. */
-export function course(now: ShownRun, before: ShownRun | undefined): Pictures {
+/**
+ * Shows the time series with the largest drop, or with the largest difference between the two runs. The
+ * others are in a collapsed section.
+ */
+export function timeSeriesSection(now: ShownRun, before: ShownRun | undefined): Charts {
   const data = compared(now, before);
   const [first, ...others] = data.series.toSorted((a, b) => spread(b) - spread(a));
   const root = element("section", "course-of-run");
   if (first === undefined) return { root, draw: () => {} };
-  const shown = pictured(drawSeries, { ...data, series: [first] });
+  const shown = chartSection(drawSeries, { ...data, series: [first] });
   root.append(shown.root);
   if (others.length === 0) return { root, draw: shown.draw };
-  const rest = pictured(drawSeries, { ...data, series: others });
+  const rest = chartSection(drawSeries, { ...data, series: others });
   const more = element("details");
   more.append(element("summary", "", `More charts (${others.length})`), rest.root);
   more.addEventListener("toggle", rest.draw);
@@ -104,28 +110,28 @@ export function course(now: ShownRun, before: ShownRun | undefined): Pictures {
   };
 }
 
-/** Between two runs where there are two, else between the best and the worst moment. */
+/** The largest difference between the first two series, or the range of the values if there is only one. */
 function spread({ values }: SeriesChart): number {
   const [one = [], other] = values;
   if (other !== undefined && other.length > 0)
-    return one.reduce((most, value, at) => Math.max(most, Math.abs(value - (other[at] ?? value))), 0);
+    return one.reduce((highest, value, at) => Math.max(highest, Math.abs(value - (other[at] ?? value))), 0);
   return (
-    one.reduce((most, value) => Math.max(most, value), 0) -
-    one.reduce((least, value) => Math.min(least, value), 1)
+    one.reduce((highest, value) => Math.max(highest, value), 0) -
+    one.reduce((lowest, value) => Math.min(lowest, value), 1)
   );
 }
 
-export function plots(now: ShownRun, before: ShownRun | undefined): Pictures {
+export function plots(now: ShownRun, before: ShownRun | undefined): Charts {
   const both = compared(now, before);
-  // Of two runs, the one that was asked for is looked at first.
+  // The new run comes first, so that it is selected by default.
   const data = before === undefined ? both : { ...both, policies: both.policies.toReversed() };
   const root = element("div");
-  const part = (title: string, drawing: Drawing) => {
-    const pictures = pictured(drawing, data);
+  const part = (title: string, drawing: DrawChart) => {
+    const charts = chartSection(drawing, data);
     const section = element("section");
-    section.append(element("h2", "", title), pictures.root);
+    section.append(element("h2", "", title), charts.root);
     root.append(section);
-    return pictures.draw;
+    return charts.draw;
   };
   const parts = [
     ...(data.breakdowns.length > 0 ? [part("Recovery time by stage", drawBreakdowns)] : []),
@@ -140,11 +146,13 @@ export function plots(now: ShownRun, before: ShownRun | undefined): Pictures {
 }
 
 function compared(now: ShownRun, before: ShownRun | undefined): PageData {
-  return before === undefined ? now.ran.data : besides(before.ran.data, now.ran.data);
+  return before === undefined ? now.result.data : sideBySide(before.result.data, now.result.data);
 }
 
-/** Two runs of one policy each, as if they were two policies; others are not drawn together. */
-function besides(before: PageData, now: PageData): PageData {
+/**
+ * Combines two single-policy runs as if they were two policies. Runs with several policies are not combined.
+ */
+function sideBySide(before: PageData, now: PageData): PageData {
   if (before.policies.length !== 1 || now.policies.length !== 1) return now;
   const names = ["before", "with your change"];
   const series = now.series.map((one, index) => {
@@ -162,23 +170,23 @@ function besides(before: PageData, now: PageData): PageData {
   };
 }
 
-export function scenarioFile({ ran }: ShownRun): HTMLElement {
-  const { folder, digests, name } = ran;
+export function scenarioFile({ result }: ShownRun): HTMLElement {
+  const { folder, digests, name } = result;
   const text = folder.files.find(({ path }) => path === folder.path)?.text ?? "";
   const root = element("section");
-  const said = element("span", "note");
-  said.setAttribute("role", "status");
-  const copy = pressed("Copy", () => {
+  const status = element("span", "note");
+  status.setAttribute("role", "status");
+  const copy = actionButton("Copy", () => {
     navigator.clipboard.writeText(text).then(
-      () => said.replaceChildren("Copied."),
+      () => status.replaceChildren("Copied."),
       () =>
-        said.replaceChildren(
+        status.replaceChildren(
           "The browser blocked access to the clipboard. Open the file below and copy its text.",
         ),
     );
   });
   const isAlone = folder.files.length === 1;
-  const save = pressed(isAlone ? "Save" : "Save with all files", () => {
+  const save = actionButton(isAlone ? "Save" : "Save with all files", () => {
     const [data, file]: [BlobPart, string] = isAlone
       ? [text, "scenario.yaml"]
       : [zipOf(folder.files), `${name}.zip`];
@@ -188,7 +196,7 @@ export function scenarioFile({ ran }: ShownRun): HTMLElement {
     link.click();
   });
   const row = element("div", "controls");
-  row.append(copy, save, said);
+  row.append(copy, save, status);
   const shown = element("details");
   shown.append(element("summary", "", folder.path), element("pre", "", text));
   const digest = element("p", "note", "Digest of the first run: ");

@@ -1,17 +1,23 @@
-/** How the scenario is run: by which policies, how long, how often with other draws. */
+/**
+ * The controls that run the scenario again with other policies, another duration or another number of
+ * replications.
+ */
 import { element } from "../../../report/page/colours.js";
 import type { Change } from "../changes.js";
 import type { RunChoice } from "../messages.js";
-import { pressed } from "./hand.js";
 import type { ShownRun } from "./result.js";
+import { actionButton } from "./what-if.js";
 
-/** `onRun` gets the choice, and a change where policies are compared that the scenario does not list yet. */
+/**
+ * `onRun` receives the choice. It also receives a change if the comparison needs a policy that the scenario
+ * does not list yet.
+ */
 export function runOptions(
-  { ran }: ShownRun,
+  { result }: ShownRun,
   choice: RunChoice,
   onRun: (choice: RunChoice, changes: readonly Change[]) => void,
 ): HTMLElement {
-  const { changeable, policies } = ran;
+  const { changeable, policies } = result;
   const policy = element("select");
   policy.setAttribute("aria-label", "Policy");
   policy.append(...policies.map((name) => new Option(name)));
@@ -33,7 +39,7 @@ export function runOptions(
     horizon,
     " replications ",
     runs,
-    pressed("Run again", () => {
+    actionButton("Run again", () => {
       const chosen = { horizon: horizon.value.trim(), runs: runs.value.trim() };
       if (other.value === "") return onRun({ policy: policy.value, ...chosen }, []);
       const listed = changeable.arePoliciesWritten ? [other.value] : [...policies, other.value];

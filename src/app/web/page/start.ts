@@ -1,24 +1,29 @@
-/** Where files come in: dropped anywhere on the page, chosen, pasted, or one of the shipped scenarios. */
+/**
+ * The start section. Files can be dropped anywhere on the page, selected or pasted, or a shipped scenario can
+ * be chosen.
+ */
 
 import type { TextFile } from "../../../kube/read/texts.js";
 import { element } from "../../../report/page/colours.js";
 import { questionOf } from "../../../scenario/question.js";
-import type { Folder, GivenFile } from "../messages.js";
-import { chosenFiles, droppedFiles, pastedFile, Refused } from "./given.js";
-import { pressed } from "./hand.js";
+import type { Folder, InputFile } from "../messages.js";
+import { chosenFiles, droppedFiles, pastedFile, RejectedFiles } from "./input-files.js";
+import { actionButton } from "./what-if.js";
 
 export interface StartOptions {
-  /** All files below scenarios/. */
+  /** All files in scenarios/. */
   readonly shipped: readonly TextFile[];
-  readonly onFiles: (files: readonly GivenFile[]) => void;
+  readonly onFiles: (files: readonly InputFile[]) => void;
   readonly onScenario: (folder: Folder) => void;
-  readonly onRefused: (line: string) => void;
+  readonly onRejected: (line: string) => void;
 }
 
-export function startSection({ shipped, onFiles, onScenario, onRefused }: StartOptions): HTMLElement {
-  const take = (reading: Promise<readonly GivenFile[]>): void => {
+export function startSection({ shipped, onFiles, onScenario, onRejected }: StartOptions): HTMLElement {
+  const open = (reading: Promise<readonly InputFile[]>): void => {
     reading.then(onFiles, (error: unknown) =>
-      onRefused(error instanceof Refused ? error.message : `The files could not be read (${String(error)}).`),
+      onRejected(
+        error instanceof RejectedFiles ? error.message : `The files could not be read (${String(error)}).`,
+      ),
     );
   };
   const root = element("section", "drop");
@@ -41,11 +46,11 @@ export function startSection({ shipped, onFiles, onScenario, onRefused }: StartO
     input.webkitdirectory = isFolder;
     input.hidden = true;
     input.addEventListener("change", () => {
-      if (input.files !== null && input.files.length > 0) take(chosenFiles(input.files));
+      if (input.files !== null && input.files.length > 0) open(chosenFiles(input.files));
       input.value = "";
     });
     pickers.append(
-      pressed(text, () => input.click()),
+      actionButton(text, () => input.click()),
       input,
     );
   }
@@ -55,10 +60,10 @@ export function startSection({ shipped, onFiles, onScenario, onRefused }: StartO
   paste.append(
     element("summary", "", "Paste YAML or JSON"),
     text,
-    pressed("Use this text", () => onFiles([pastedFile(text.value)])),
+    actionButton("Use this text", () => onFiles([pastedFile(text.value)])),
   );
   root.append(pickers, paste, shippedChoice(shipped, onScenario));
-  acceptDrops(take);
+  acceptDrops(open);
   return root;
 }
 
@@ -70,18 +75,18 @@ function shippedChoice(shipped: readonly TextFile[], onScenario: StartOptions["o
     if (name !== undefined && /^kind: Scenario$/m.test(text))
       choice.append(new Option(`${name}: ${questionOf(text)}`, path));
   }
-  const isFirst = "node-failure-defaults/scenario.yaml";
-  choice.value = isFirst;
+  const defaultPath = "node-failure-defaults/scenario.yaml";
+  choice.value = defaultPath;
   const row = element("div", "controls");
   row.append(
     element("span", "", "Or try an example scenario:"),
     choice,
-    pressed("Run", () => onScenario({ path: choice.value, files: shipped })),
+    actionButton("Run", () => onScenario({ path: choice.value, files: shipped })),
   );
   return row;
 }
 
-function acceptDrops(take: (reading: Promise<readonly GivenFile[]>) => void): void {
+function acceptDrops(open: (reading: Promise<readonly InputFile[]>) => void): void {
   document.addEventListener("dragover", (event) => {
     event.preventDefault();
     document.body.classList.add("over");
@@ -93,11 +98,11 @@ function acceptDrops(take: (reading: Promise<readonly GivenFile[]>) => void): vo
     event.preventDefault();
     document.body.classList.remove("over");
     if (event.dataTransfer !== null && event.dataTransfer.items.length > 0)
-      take(droppedFiles(event.dataTransfer));
+      open(droppedFiles(event.dataTransfer));
   });
   document.addEventListener("paste", (event) => {
     const isTyped = event.target instanceof HTMLTextAreaElement || event.target instanceof HTMLInputElement;
     const text = event.clipboardData?.getData("text/plain") ?? "";
-    if (!isTyped && text.trim() !== "") take(Promise.resolve([pastedFile(text)]));
+    if (!isTyped && text.trim() !== "") open(Promise.resolve([pastedFile(text)]));
   });
 }

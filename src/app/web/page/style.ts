@@ -1,4 +1,4 @@
-/** What the page has besides the report's looks. */
+/** The page's styles in addition to those of the report. */
 export const PAGE_STYLE = `
 main { max-width: 76rem; }
 [hidden] { display: none !important; }

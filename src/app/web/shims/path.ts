@@ -1,4 +1,4 @@
-/** In place of node:path, for the paths of files that a page was given: "/"-separated, relative to no folder in particular. */
+/** Replaces node:path in the web page. Paths are separated by "/", and there is no working directory. */
 
 export const sep = "/";
 
@@ -6,23 +6,24 @@ export function isAbsolute(path: string): boolean {
   return path.startsWith("/");
 }
 
-/** Without `.`, doubled separators, and `..` where a folder stands before it. */
+/** Removes `.` segments and repeated separators, and resolves `..` where possible. */
 export function normalize(path: string): string {
   const kept: string[] = [];
-  for (const step of path.split("/")) {
-    if (step === "" || step === ".") continue;
-    if (step !== ".." || kept.at(-1) === ".." || (kept.length === 0 && !isAbsolute(path))) kept.push(step);
+  for (const segment of path.split("/")) {
+    if (segment === "" || segment === ".") continue;
+    if (segment !== ".." || kept.at(-1) === ".." || (kept.length === 0 && !isAbsolute(path)))
+      kept.push(segment);
     else kept.pop();
   }
-  const steps = kept.join("/");
-  const end = path.endsWith("/") && steps !== "" ? "/" : "";
+  const joined = kept.join("/");
+  const end = path.endsWith("/") && joined !== "" ? "/" : "";
   return isAbsolute(path)
-    ? `/${steps}${end}`
-    : steps === ""
+    ? `/${joined}${end}`
+    : joined === ""
       ? path.endsWith("/")
         ? "./"
         : "."
-      : steps + end;
+      : joined + end;
 }
 
 export function join(...paths: readonly string[]): string {
@@ -41,21 +42,21 @@ export function basename(path: string): string {
   return trimmed.slice(trimmed.lastIndexOf("/") + 1);
 }
 
-/** The way from one folder to another, both below the same one. */
+/** The relative path from `from` to `to`. Both must be relative to the same folder. */
 export function relative(from: string, to: string): string {
-  const [start, end] = [stepsOf(from), stepsOf(to)];
+  const [start, end] = [segmentsOf(from), segmentsOf(to)];
   let shared = 0;
   while (shared < start.length && start[shared] === end[shared]) shared++;
   return [...start.slice(shared).map(() => ".."), ...end.slice(shared)].join("/");
 }
 
-function stepsOf(path: string): string[] {
+function segmentsOf(path: string): string[] {
   return normalize(`/${path}`)
     .split("/")
-    .filter((step) => step !== "");
+    .filter((segment) => segment !== "");
 }
 
 export const posix = { sep, isAbsolute, normalize, join, dirname, basename, relative };
-/** Of paths that were written on Windows only the last name is asked for. */
+/** Only `basename` is ever called with Windows paths. */
 export const win32 = { ...posix, basename: (path: string): string => basename(path.replaceAll("\\", "/")) };
 export default posix;

@@ -1,4 +1,4 @@
-/** In place of policies/load.ts: a page loads no programs from files. */
+/** Replaces policies/load.ts in the web page, which cannot load code from files. */
 import type { PluginFactory } from "../../../policies/framework/types.js";
 
 export class PolicyFileError extends Error {

@@ -1,10 +1,10 @@
-/** A change at a moment leaves everything before it as it was, and beliefs follow the truth. */
+/** A change must not affect anything before its time, and the observed state must follow the actual state. */
 import { describe, expect, it } from "vitest";
 import { nodePlaces } from "../../../src/analysis/results/report-input.js";
-import { lanesOf, lanesOfSights, textAt } from "../../../src/app/web/beliefs.js";
-import { partsAt } from "../../../src/app/web/branch.js";
 import { changedScenario } from "../../../src/app/web/changed-scenario.js";
 import type { Change } from "../../../src/app/web/changes.js";
+import { divergenceTime } from "../../../src/app/web/divergence.js";
+import { lanesOf, lanesOfViews, textAt } from "../../../src/app/web/lanes.js";
 import { playbackOf } from "../../../src/app/web/playback.js";
 import { simulateNodeViews } from "../../../src/cluster/node-views/node-views.js";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -38,7 +38,7 @@ spec:
     traffic: [{ service: default/web, from: { here: 10/s } }]
 `;
 
-function played(changes: readonly Change[]) {
+function simulated(changes: readonly Change[]) {
   const text = changedScenario(SCENARIO, changes);
   const { study, problems } = loadScenario("s.yaml", withTexts(NO_FILES, "", [{ path: "s.yaml", text }]));
   const [policy] = study?.policies ?? [];
@@ -50,8 +50,8 @@ function played(changes: readonly Change[]) {
 
 const POWER = { kind: "fail", failure: "power", forSeconds: 120, isLast: false } as const;
 
-describe("a run with a change by hand", () => {
-  const before = played([]);
+describe("a run with a manual change", () => {
+  const before = simulated([]);
 
   it.each<[string, Change]>([
     ["a failure", { ...POWER, scope: { centre: "b" }, atSeconds: 200 }],
@@ -62,25 +62,25 @@ describe("a run with a change by hand", () => {
     ["nodes that join", { kind: "nodes", like: "b-web-0", count: 2, atSeconds: 200 }],
     ["another policy", { kind: "policy", policy: "BestFit", atSeconds: 200 }],
     ["a timer", { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 20, atSeconds: 200 }],
-  ])("is the one before up to the moment of the change, event by event: %s", (_, change) => {
-    const parts = partsAt(before.playback, played([change]).playback);
-    expect(parts).toBeGreaterThanOrEqual(200);
-    expect(parts).toBeLessThan(201);
+  ])("is identical to the original run until the time of the change: %s", (_, change) => {
+    const divergesAt = divergenceTime(before.playback, simulated([change]).playback);
+    expect(divergesAt).toBeGreaterThanOrEqual(200);
+    expect(divergesAt).toBeLessThan(201);
   });
 
-  it("never parts from itself", () => {
-    expect(partsAt(before.playback, played([]).playback)).toBeUndefined();
+  it("never diverges from an identical run", () => {
+    expect(divergenceTime(before.playback, simulated([]).playback)).toBeUndefined();
   });
 });
 
-describe("beliefs about a thing", () => {
-  const { model, policy, playback } = played([{ ...POWER, scope: { centre: "b" }, atSeconds: 200 }]);
-  const inside = playback.nodes.flatMap(({ centre }, id) => (centre === "b" ? [id] : []));
+describe("the state lanes", () => {
+  const { model, policy, playback } = simulated([{ ...POWER, scope: { centre: "b" }, atSeconds: 200 }]);
+  const nodeIds = playback.nodes.flatMap(({ centre }, id) => (centre === "b" ? [id] : []));
 
-  it("lag behind the truth: a centre without power is Ready for a while, and lost for a while when it is back", () => {
-    const [truth, control] = lanesOf(playback, { kind: "centre", name: "b" }, inside);
-    if (truth === undefined || control === undefined) throw new Error("there are two lanes");
-    const at = (seconds: number) => [textAt(truth, seconds), textAt(control, seconds)];
+  it("show the delay with which the node controller notices a power failure and its repair", () => {
+    const [actual, control] = lanesOf(playback, { kind: "centre", name: "b" }, nodeIds);
+    if (actual === undefined || control === undefined) throw new Error("there are two lanes");
+    const at = (seconds: number) => [textAt(actual, seconds), textAt(control, seconds)];
     expect(at(199)).toEqual(["healthy", "Ready"]);
     expect(at(210)).toEqual(["no power", "Ready"]);
     expect(at(300)).toEqual(["no power", "Unknown"]);
@@ -91,8 +91,8 @@ describe("beliefs about a thing", () => {
     ]);
   });
 
-  it("are those of each part of the cluster where a node is asked about", () => {
-    const lanes = lanesOfSights(simulateNodeViews(model, policy, inside[0] ?? -1, 0));
+  it("show each component's view of a node", () => {
+    const lanes = lanesOfViews(simulateNodeViews(model, policy, nodeIds[0] ?? -1, 0));
     const at = (seconds: number) =>
       Object.fromEntries(lanes.map((lane) => [lane.who, textAt(lane, seconds)]));
     expect(at(210)).toMatchObject({ kubelet: "off", "node controller": "Ready", scheduler: "takes pods" });

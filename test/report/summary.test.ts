@@ -1,4 +1,4 @@
-/** The answer in sentences: each said from rows whose meaning is known. */
+/** Tests the summary sentences with constructed rows. */
 
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
@@ -13,7 +13,10 @@ import type { ReportInput } from "../../src/report/report-input.js";
 import { summaryOf } from "../../src/report/summary.js";
 import { listText, nameText, subjectText } from "../../src/report/words.js";
 
-/** A node that is lost at 3 min: users back after `rto` s, replicas after `full` s or never. */
+/**
+ * A node fails at 3m. The success rate recovers after `rto` seconds, and the replicas after `full` seconds
+ * (null for never).
+ */
 function failure(rto: number, full: number | null): FailureRow {
   const noticedUs = (rto - 2) * SECOND;
   return {
@@ -42,7 +45,7 @@ function failure(rto: number, full: number | null): FailureRow {
   };
 }
 
-function study(
+function resultOf(
   failures: readonly (readonly FailureRow[])[],
   conditions: readonly ConditionRow[] = [],
   more: Partial<ReportInput> = {},
@@ -72,9 +75,9 @@ function study(
 
 const CONDITION = { amount: 1, unit: "pods", fromUs: 5 * MINUTE, untilUs: null, detail: "" } as const;
 
-describe("the answer", () => {
-  it("says what happened, how long users and replicas took, and which stage took most of it", () => {
-    const { main } = summaryOf(study([[failure(50, 350)], [failure(54, 360)]]));
+describe("the summary", () => {
+  it("reports the failure, the recovery times and the longest stages", () => {
+    const { main } = summaryOf(resultOf([[failure(50, 350)], [failure(54, 360)]]));
     expect(main).toEqual([
       "Node w-1 lost its power at 3m, permanently.",
       "The success rate recovered after 52s (web). Main delay: 50s until the lost pods are marked not Ready. At worst 50 % of its requests succeeded.",
@@ -82,8 +85,8 @@ describe("the answer", () => {
     ]);
   });
 
-  it("says that replicas never came back, once, with the cause where one is known", () => {
-    const alone = summaryOf(study([[failure(50, null)]]));
+  it("reports unreplaced replicas once, with the cause if it is known", () => {
+    const alone = summaryOf(resultOf([[failure(50, null)]]));
     expect(alone.main.at(-1)).toBe("Deployment web did not return to full capacity.");
     const waits = {
       ...CONDITION,
@@ -91,15 +94,15 @@ describe("the answer", () => {
       condition: "notReplaced",
       cause: "tolerated",
     } as const;
-    const told = summaryOf(study([[failure(50, null)]], [waits]));
-    expect(told.main.join(" ")).not.toContain("did not return");
-    expect(told.conditions).toEqual([
+    const explained = summaryOf(resultOf([[failure(50, null)]], [waits]));
+    expect(explained.main.join(" ")).not.toContain("did not return");
+    expect(explained.conditions).toEqual([
       "1 pod of Deployment web was not replaced: when the run ended, it still tolerated the lost node's taint (tolerationSeconds).",
     ]);
   });
 
-  it("counts the nines of a long run, with their interval", () => {
-    const figures = {
+  it("gives the availability of a long run in nines, with its interval", () => {
+    const base = {
       policy: "default",
       metric: "availability",
       of: "cluster",
@@ -107,18 +110,18 @@ describe("the answer", () => {
       n: 4,
       censored: 0,
     };
-    const summary = [{ ...figures, mean: 0.9995, ci95Low: 0.999, ci95High: 1 }];
-    const { main } = summaryOf(study([[]], [], { summary, horizonUs: 30 * 24 * 60 * MINUTE }));
+    const summary = [{ ...base, mean: 0.9995, ci95Low: 0.999, ci95High: 1 }];
+    const { main } = summaryOf(resultOf([[]], [], { summary, horizonUs: 30 * 24 * 60 * MINUTE }));
     expect(main).toContain(
       "Availability is 3.3 nines (95 % interval: 3.0 to infinite), or 4h 22m 48s of downtime a year.",
     );
   });
 
-  it("tells by how much a promise is missed, and keeps what was not judged apart", () => {
+  it("reports by how much an objective was missed, and lists unevaluated ones separately", () => {
     const objective = { metric: "availability", atLeast: 0.99 };
     const base = { policy: "default", of: "service/default/web", unit: "share", detail: "", objective };
     const { objectives } = summaryOf(
-      study([[]], [], {
+      resultOf([[]], [], {
         objectives: [
           { ...base, met: false, value: 0.981 },
           { ...base, met: false, judged: false, value: null },
@@ -134,7 +137,7 @@ describe("the answer", () => {
   it("says so when an objective is met only because no failure affected the workload", () => {
     const objective = { metric: "rto", atMost: 60 };
     const verdict = { policy: "default", of: "deployment/shop/web", unit: "s", detail: "", objective };
-    const answer = summaryOf(study([[]], [], { objectives: [{ ...verdict, met: true, value: null }] }));
+    const answer = summaryOf(resultOf([[]], [], { objectives: [{ ...verdict, met: true, value: null }] }));
     expect(answer.objectives).toEqual([
       "The objective is met.",
       "Not tested, because no failure affected the workload: rto of shop/web.",
@@ -151,14 +154,14 @@ describe("the answer", () => {
       difference: { n: 8, mean, ci95Low: null, ci95High: null, significant },
     });
     const policies = ["default", "a", "b"];
-    const differ = study([[]], [], {
+    const differ = resultOf([[]], [], {
       policies,
       comparison: [row("a", -0.0056, true), row("b", 0.001, false)],
     });
     expect(summaryOf(differ).policies).toEqual([
       "Success rate, compared with default: a is worse by 0.56 percentage points; the other one shows no significant difference.",
     ]);
-    const same = study([[]], [], {
+    const same = resultOf([[]], [], {
       policies,
       comparison: [row("a", -0.0056, false), row("b", 0.001, false)],
     });
@@ -166,10 +169,10 @@ describe("the answer", () => {
   });
 });
 
-describe("the sentences on conditions", () => {
-  const say = (...rows: ConditionRow[]) => conditionSentences(study([[]], rows), "default");
+describe("the condition sentences", () => {
+  const sentencesOf = (...rows: ConditionRow[]) => conditionSentences(resultOf([[]], rows), "default");
 
-  it("name a lost quorum and leave out what follows from it", () => {
+  it("report a lost quorum and omit its consequences", () => {
     const etcd = {
       ...CONDITION,
       of: "etcd",
@@ -179,13 +182,16 @@ describe("the sentences on conditions", () => {
     } as const;
     const pods = { ...CONDITION, of: "deployment/default/web", condition: "notReplaced" } as const;
     expect(
-      say({ ...etcd, detail: "2 of 3 members are down (production)" }, { ...pods, cause: "noControllers" }),
+      sentencesOf(
+        { ...etcd, detail: "2 of 3 members are down (production)" },
+        { ...pods, cause: "noControllers" },
+      ),
     ).toEqual([
       "etcd had no leader from 5m onwards: 2 of 3 members are down (production), so it had no quorum; no writes were possible and no controller could act.",
     ]);
   });
 
-  it("tell of a Service that comes late when each of its callers finds it, before what people did", () => {
+  it("report for each caller when it found a late Service, before less severe conditions", () => {
     const waits = {
       ...CONDITION,
       cause: null,
@@ -205,7 +211,7 @@ describe("the sentences on conditions", () => {
       untilUs: 9 * MINUTE,
     } as const;
     expect(
-      say(
+      sentencesOf(
         { ...rollOut, detail: "" },
         { ...waits, of: "service/shop/a", untilUs: 4.2 * MINUTE, ...awaiting(false) },
         { ...waits, of: "service/shop/b", untilUs: 10.5 * MINUTE, ...awaiting(true) },
@@ -217,17 +223,17 @@ describe("the sentences on conditions", () => {
     ]);
   });
 
-  it("tell of a drain that had nothing to do where others would wait for ever", () => {
+  it("report an empty drain, and that draining another node would never finish", () => {
     const drain = { ...CONDITION, of: "node/w-1", condition: "drain", untilUs: 5 * MINUTE } as const;
-    expect(say({ ...drain, amount: 0, cause: null })).toEqual([
+    expect(sentencesOf({ ...drain, amount: 0, cause: null })).toEqual([
       "The drain of w-1, started at 5m, found no pod to evict.",
     ]);
-    expect(say({ ...drain, cause: "budget", detail: "default/gw-1" })).toEqual([
+    expect(sentencesOf({ ...drain, cause: "budget", detail: "default/gw-1" })).toEqual([
       "The drain of w-1, started at 5m, found no pod to evict; draining the node of default/gw-1 would never finish, because its PodDisruptionBudget allows no disruption.",
     ]);
   });
 
-  it("keep the scheduler's words, without what it says of preemption", () => {
+  it("quote the scheduler's message without its preemption part", () => {
     const pods = {
       ...CONDITION,
       of: "statefulset/default/db",
@@ -237,13 +243,17 @@ describe("the sentences on conditions", () => {
     const detail =
       "0/3 nodes are available: 3 Insufficient cpu. no new claims to deallocate, preemption: 0/3 nodes are available: 3 x.";
     expect(
-      say({ ...pods, detail, facts: { filterMessage: "0/3 nodes are available: 3 Insufficient cpu." } }),
+      sentencesOf({
+        ...pods,
+        detail,
+        facts: { filterMessage: "0/3 nodes are available: 3 Insufficient cpu." },
+      }),
     ).toEqual([
       "1 pod of StatefulSet db was still Pending at the end: 0/3 nodes are available: 3 Insufficient cpu.",
     ]);
   });
 
-  it("say in how many runs it was so", () => {
+  it("say in how many runs the condition occurred", () => {
     const rows = {
       ...CONDITION,
       of: "nodes",
@@ -251,7 +261,7 @@ describe("the sentences on conditions", () => {
       cause: "unheard",
       unit: "nodes",
     } as const;
-    const result = study([[], []], []);
+    const result = resultOf([[], []], []);
     const [first, second] = result.runs;
     if (first === undefined || second === undefined) throw new Error("two runs");
     const runs = [
@@ -264,8 +274,8 @@ describe("the sentences on conditions", () => {
   });
 });
 
-describe("words", () => {
-  it("give spans, shares, names and lists as people say them", () => {
+describe("the text helpers", () => {
+  it("format durations, percentages, names and lists", () => {
     expect([0.4, 75.2, 558, 600, 7500].map((seconds) => durationText(seconds * SECOND))).toEqual([
       "400ms",
       "1m 15s",
@@ -273,7 +283,7 @@ describe("words", () => {
       "10m",
       "2h 05m",
     ]);
-    // Never rounded to all or nothing.
+    // A value is never rounded to exactly 0 % or 100 %.
     expect([1, 0.99996, 0.981, 0.5, 0.0004, 0].map(percentText)).toEqual([
       "100 %",
       "99.996 %",
@@ -287,7 +297,7 @@ describe("words", () => {
     expect(listText(["a", "b", "c", "d"])).toBe("a, b, c and 1 more");
   });
 
-  it("name a line that is cut in both directions once", () => {
+  it("name a link once if it is down in both directions", () => {
     const cut = {
       name: "x",
       kind: "cut" as const,
@@ -298,7 +308,7 @@ describe("words", () => {
     expect(incidentSentence([cut])).toBe("the link between a and b was down at 1m, for 1m.");
   });
 
-  it("calls nothing final whose repair comes after the run, or that kubelets start again", () => {
+  it("do not call a failure permanent if it is repaired after the run or restarted by the kubelet", () => {
     const plug = { name: "plug", kind: "power" as const, scope: "node/n1", atUs: 3 * MINUTE, endedUs: null };
     expect(incidentSentence([plug])).toBe("node n1 lost its power at 3m, permanently.");
     expect(incidentSentence([{ ...plug, repairDueUs: 123 * MINUTE }])).toBe(
@@ -311,10 +321,14 @@ describe("words", () => {
   });
 });
 
-describe("a mean ledger", () => {
-  it("adds up to the mean of its recoveries, whatever stages the runs have", () => {
-    const [ledger] = meanBreakdowns(study([[failure(50, 300)], [failure(70, 400)]]), "default", "users");
-    expect(ledger?.totalUs).toBe(60 * SECOND);
-    expect(ledger?.stages.reduce((sum, { us }) => sum + us, 0)).toBe(60 * SECOND);
+describe("a mean recovery breakdown", () => {
+  it("has stages that add up to the mean recovery time", () => {
+    const [breakdown] = meanBreakdowns(
+      resultOf([[failure(50, 300)], [failure(70, 400)]]),
+      "default",
+      "users",
+    );
+    expect(breakdown?.totalUs).toBe(60 * SECOND);
+    expect(breakdown?.stages.reduce((sum, { us }) => sum + us, 0)).toBe(60 * SECOND);
   });
 });

@@ -1,17 +1,20 @@
-/** Beliefs over time: a row for each who has one, with its words at the moment shown and the whole run as a strip. */
+/**
+ * Shows a row for each lane: the observer, its state at the selected time, and a coloured strip for the whole
+ * run.
+ */
 import { colourOf, element } from "../../../report/page/colours.js";
 import { timeText } from "../../../report/page/time.js";
-import { type Lane, textAt } from "../beliefs.js";
+import { type Lane, textAt } from "../lanes.js";
 
 interface Row {
   readonly lane: Lane;
-  /** Each text has a colour; the first is grey. */
+  /** The lane's distinct texts. The index selects the colour, and the first is grey. */
   readonly texts: readonly string[];
   readonly words: HTMLElement;
   readonly key: HTMLElement;
 }
 
-export class BeliefRows {
+export class LaneRows {
   readonly root = element("div", "views");
   readonly #endSeconds: number;
   #rows: readonly Row[] = [];
@@ -49,11 +52,11 @@ export class BeliefRows {
   #strip({ lane, texts }: Row): HTMLElement {
     const strip = element("div", "strip");
     strip.append(
-      ...lane.spans.map(({ from, text }, nth) => {
-        const to = lane.spans[nth + 1]?.from ?? this.#endSeconds;
+      ...lane.spans.map(({ from, text }, index) => {
+        const to = lane.spans[index + 1]?.from ?? this.#endSeconds;
         const span = element("span");
         span.title = `${timeText(from)}: ${text}`;
-        span.style.left = `${(100 * (nth === 0 ? 0 : from)) / this.#endSeconds}%`;
+        span.style.left = `${(100 * (index === 0 ? 0 : from)) / this.#endSeconds}%`;
         span.style.right = `${100 - (100 * to) / this.#endSeconds}%`;
         span.style.background = colour(texts.indexOf(text));
         return span;

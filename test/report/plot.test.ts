@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { plotLines } from "../../../src/report/terminal/plot.js";
+import { plotLines } from "../../src/report/terminal/plot.js";
 
-describe("a plot of points", () => {
-  it("puts 0 before a logarithmic scale, the largest to the right and the highest on top", () => {
+describe("the text scatter plot", () => {
+  it("puts 0 left of the logarithmic x axis, and the largest values at the right and the top", () => {
     const lines = plotLines(
       [
         { letter: "a", x: 0, y: 0 },
@@ -23,7 +23,7 @@ describe("a plot of points", () => {
     ]);
   });
 
-  it("puts points that fall together beside each other", () => {
+  it("places points with the same position side by side", () => {
     const same = ["a", "b", "c"].map((letter) => ({ letter, x: 5, y: 1 }));
     expect(plotLines(same, 40)[0]).toBe(" 1 │  cab");
     const zeros = ["a", "b", "c"].map((letter) => ({ letter, x: 0, y: 1 }));

@@ -1,24 +1,24 @@
-/** What a user meets who has made a mistake: every mistake with its line, exit code 2, and nothing written. */
+/** Invalid input must report every error with its line, exit with 2 and write nothing. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workshop } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
-let workshop: Workshop;
+let workspace: Workspace;
 
 beforeAll(() => {
-  workshop = new Workshop();
+  workspace = new Workspace();
 });
 
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
-interface Mistake {
-  /** What replaces what in the scenario. */
+interface InvalidCase {
+  /** The replacement that makes the scenario invalid. */
   readonly scenario?: readonly [from: string | RegExp, to: string];
   readonly manifest?: readonly [from: string | RegExp, to: string];
   readonly expected: readonly RegExp[];
 }
 
-/** Title → the mistake and what is said about it. Line numbers are those of the changed file. */
-const MISTAKES: Readonly<Record<string, Mistake>> = {
+/** The invalid inputs by test title, with the expected messages. Line numbers refer to the modified file. */
+const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
   "a scenario that is no YAML": {
     scenario: ["kind: Scenario", "kind: [Scenario"],
     expected: [/^scenario\.yaml:3:1: expected well-formed YAML: /m],
@@ -162,28 +162,28 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
   },
 };
 
-describe("a scenario or manifest with a mistake", () => {
-  it("is tested in at least twenty kinds", () => {
-    expect(Object.keys(MISTAKES).length).toBeGreaterThanOrEqual(20);
+describe("an invalid scenario or manifest", () => {
+  it("is covered by at least twenty cases", () => {
+    expect(Object.keys(INVALID_CASES).length).toBeGreaterThanOrEqual(20);
   });
 
-  it("would run without it", async () => {
-    workshop.write("good/scenario.yaml", PLACEMENT);
-    workshop.write("good/pods.yaml", deployment(2));
-    const { code, stderr } = await workshop.inProcess("validate", "good/scenario.yaml", "good/pods.yaml");
+  it("is valid before the modification", async () => {
+    workspace.write("good/scenario.yaml", PLACEMENT);
+    workspace.write("good/pods.yaml", deployment(2));
+    const { code, stderr } = await workspace.inProcess("validate", "good/scenario.yaml", "good/pods.yaml");
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   });
 
-  it.concurrent.each(Object.entries(MISTAKES))("%s", async (title, { scenario, manifest, expected }) => {
+  it.concurrent.each(Object.entries(INVALID_CASES))("%s", async (title, { scenario, manifest, expected }) => {
     const folder = title.replace(/[^a-z]+/gi, "-");
     const [from, to] = scenario ?? ["", ""];
     const [manifestFrom, manifestTo] = manifest ?? ["", ""];
-    const file = workshop.write(`${folder}/scenario.yaml`, PLACEMENT.replace(from, to));
-    workshop.write(`${folder}/pods.yaml`, deployment(2).replace(manifestFrom, manifestTo));
-    const { code, stdout, stderr } = await workshop.inProcess("run", file, "--out", `${folder}/out`);
-    const said = stderr.replaceAll(`${workshop.folder}/`, "").replaceAll(`${folder}/`, "");
-    for (const line of expected) expect(said).toMatch(line);
-    expect({ code, stdout, written: workshop.has(`${folder}/out`) }, said).toEqual({
+    const file = workspace.write(`${folder}/scenario.yaml`, PLACEMENT.replace(from, to));
+    workspace.write(`${folder}/pods.yaml`, deployment(2).replace(manifestFrom, manifestTo));
+    const { code, stdout, stderr } = await workspace.inProcess("run", file, "--out", `${folder}/out`);
+    const output = stderr.replaceAll(`${workspace.folder}/`, "").replaceAll(`${folder}/`, "");
+    for (const line of expected) expect(output).toMatch(line);
+    expect({ code, stdout, written: workspace.has(`${folder}/out`) }, output).toEqual({
       code: 2,
       stdout: "",
       written: false,
@@ -191,7 +191,7 @@ describe("a scenario or manifest with a mistake", () => {
   });
 });
 
-describe("a command line with a mistake", () => {
+describe("an invalid command line", () => {
   const LINES: readonly (readonly [string, RegExp])[] = [
     ["run", /missing required argument 'file'/],
     ["run nowhere.yaml", /nowhere\.yaml: expected a scenario file/m],
@@ -222,8 +222,8 @@ describe("a command line with a mistake", () => {
   ];
 
   it.each(LINES)("%s", async (line, expected) => {
-    const { code, stdout, stderr } = await workshop.inProcess(...line.split(" "));
-    expect(stderr.replaceAll(`${workshop.folder}/`, "")).toMatch(expected);
-    expect({ code, stdout, written: workshop.has("out") }).toEqual({ code: 2, stdout: "", written: false });
+    const { code, stdout, stderr } = await workspace.inProcess(...line.split(" "));
+    expect(stderr.replaceAll(`${workspace.folder}/`, "")).toMatch(expected);
+    expect({ code, stdout, written: workspace.has("out") }).toEqual({ code: 2, stdout: "", written: false });
   });
 });

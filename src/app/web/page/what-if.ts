@@ -1,4 +1,7 @@
-/** What if, by hand: the chosen thing fails or is drained at the moment that is shown, workloads are scaled, timers changed. */
+/**
+ * The "What if?" controls. They inject a failure at the selected time, scale a workload, add nodes or change
+ * a setting.
+ */
 
 import {
   FAILURE_KIND_NAMES,
@@ -10,30 +13,30 @@ import { element } from "../../../report/page/colours.js";
 import { capitalised } from "../../../report/words.js";
 import { type Change, TIMERS, type TimerName } from "../changes.js";
 import type { Changeable } from "../messages.js";
-import { elementText, type Playback, type Thing } from "../playback.js";
+import { elementText, type MapElement, type Playback } from "../playback.js";
 
-/** More nodes than these are chosen on the map alone. */
+/** In a cluster with more nodes, a node can be selected only on the map. */
 const NODES_LISTED = 500;
 
-export interface HandOptions {
+export interface WhatIfOptions {
   readonly playback: Playback;
   readonly lines: readonly string[];
   readonly changeable: Changeable;
-  /** The moment at which the next change happens, s. */
+  /** Returns the time at which the next change takes effect, in seconds. */
   readonly now: () => number;
-  readonly onThing: (thing: Thing) => void;
+  readonly onSelect: (target: MapElement) => void;
   readonly onChange: (change: Change) => void;
 }
 
-export class Hand {
+export class WhatIfControls {
   readonly root = element("section");
-  readonly #things = element("select");
-  readonly #deeds = element("span", "controls");
-  readonly #span = element("select");
-  readonly #isLast = element("input");
-  readonly #options: HandOptions;
+  readonly #targets = element("select");
+  readonly #failureButtons = element("span", "controls");
+  readonly #duration = element("select");
+  readonly #skipLater = element("input");
+  readonly #options: WhatIfOptions;
 
-  constructor(options: HandOptions) {
+  constructor(options: WhatIfOptions) {
     this.#options = options;
     this.root.append(
       element("h2", "", "What if?"),
@@ -45,79 +48,79 @@ export class Hand {
       this.#failures(),
     );
     if (options.changeable.workloads.length > 0) this.root.append(this.#scaling());
-    if (options.changeable.models.length > 0) this.root.append(this.#joining());
+    if (options.changeable.templateNodes.length > 0) this.root.append(this.#joining());
     this.root.append(this.#settings());
   }
 
-  show(thing: Thing): void {
-    const value = optionOf(thing);
-    if (![...this.#things.options].some((option) => option.value === value))
-      this.#things.append(new Option(elementText(thing, this.#options.playback), value));
-    this.#things.value = value;
-    this.#offer(thing);
+  show(target: MapElement): void {
+    const value = optionOf(target);
+    if (![...this.#targets.options].some((option) => option.value === value))
+      this.#targets.append(new Option(elementText(target, this.#options.playback), value));
+    this.#targets.value = value;
+    this.#showButtonsFor(target);
   }
 
   #failures(): HTMLElement {
-    const { playback, lines, onThing } = this.#options;
+    const { playback, lines, onSelect } = this.#options;
     const { nodes } = playback;
     const names = (kind: "centre" | "rack" | "name"): string[] =>
       [...new Set(nodes.map((node) => node[kind]))].filter((name) => name !== "");
-    const group = (label: string, kind: Thing["kind"], all: readonly string[]): HTMLOptGroupElement => {
-      const made = element("optgroup");
-      made.label = label;
-      made.append(
+    const group = (label: string, kind: MapElement["kind"], all: readonly string[]): HTMLOptGroupElement => {
+      const optionGroup = element("optgroup");
+      optionGroup.label = label;
+      optionGroup.append(
         ...all.map((name) => new Option(elementText({ kind, name }, playback), optionOf({ kind, name }))),
       );
-      return made;
+      return optionGroup;
     };
-    this.#things.setAttribute("aria-label", "Failure target");
+    this.#targets.setAttribute("aria-label", "Failure target");
     const all = [
       group(capitalised(`${termFor("centre", playback.terms)}s`), "centre", names("centre")),
       group("Links", "link", lines),
       group("Racks", "rack", names("rack")),
       group("Nodes", "node", nodes.length > NODES_LISTED ? [] : names("name")),
     ];
-    this.#things.append(...all.filter(({ childElementCount }) => childElementCount > 0));
-    this.#things.addEventListener("change", () => onThing(thingOf(this.#things.value)));
-    this.#span.append(
+    this.#targets.append(...all.filter(({ childElementCount }) => childElementCount > 0));
+    this.#targets.addEventListener("change", () => onSelect(targetOf(this.#targets.value)));
+    this.#duration.append(
       new Option("for 1 minute", "60"),
       new Option("for 10 minutes", "600", true, true),
       new Option("permanently", ""),
     );
-    this.#span.setAttribute("aria-label", "Failure duration");
+    this.#duration.setAttribute("aria-label", "Failure duration");
     const row = element("div", "controls");
-    row.append(this.#things, this.#span, this.#deeds);
-    this.#isLast.type = "checkbox";
-    this.#isLast.checked = playback.failures.length > 0;
-    const isLast = element("label", "");
-    isLast.append(this.#isLast, "skip the scenario’s later failures");
-    if (playback.failures.length > 0) row.append(isLast);
-    if (this.#things.value !== "") this.#offer(thingOf(this.#things.value));
+    row.append(this.#targets, this.#duration, this.#failureButtons);
+    this.#skipLater.type = "checkbox";
+    this.#skipLater.checked = playback.failures.length > 0;
+    const skipLabel = element("label", "");
+    skipLabel.append(this.#skipLater, "skip the scenario’s later failures");
+    if (playback.failures.length > 0) row.append(skipLabel);
+    if (this.#targets.value !== "") this.#showButtonsFor(targetOf(this.#targets.value));
     return row;
   }
 
-  #offer(thing: Thing): void {
+  #showButtonsFor(target: MapElement): void {
     const button = (text: string, failure: FailureKindName): HTMLElement =>
-      pressed(text, () => {
-        const [from = "", to = ""] = thing.name.split(" – ");
+      actionButton(text, () => {
+        const [from = "", to = ""] = target.name.split(" – ");
         this.#options.onChange({
           kind: "fail",
           failure,
           scope:
-            thing.kind === "link"
+            target.kind === "link"
               ? { between: [from, to] }
-              : { [termFor(thing.kind, this.#options.playback.terms)]: thing.name },
+              : { [termFor(target.kind, this.#options.playback.terms)]: target.name },
           atSeconds: this.#now(),
-          forSeconds: this.#span.value === "" ? null : Number(this.#span.value),
-          isLast: this.#isLast.checked,
+          forSeconds: this.#duration.value === "" ? null : Number(this.#duration.value),
+          isLast: this.#skipLater.checked,
         });
       });
-    const scope = thing.kind === "link" ? "between" : thing.kind;
+    const scope = target.kind === "link" ? "between" : target.kind;
     const buttons = FAILURE_KIND_NAMES.flatMap((name) => {
       const { button: text, scopes } = FAILURE_KINDS[name];
       return text !== undefined && scopes.includes(scope) ? [button(text, name)] : [];
     });
-    this.#deeds.replaceChildren(...buttons);
+    this.#failureButtons.replaceChildren(...buttons);
   }
 
   #scaling(): HTMLElement {
@@ -131,7 +134,7 @@ export class Hand {
       replicas.value = String(chosen()?.replicas ?? 1);
     });
     const row = element("div", "controls");
-    const apply = pressed("Scale", () => {
+    const apply = actionButton("Scale", () => {
       const workload = chosen();
       if (workload === undefined || !replicas.reportValidity()) return;
       const { kind, name } = workload;
@@ -151,9 +154,9 @@ export class Hand {
     const count = numberInput("Number of nodes to add", 1, 1);
     const choice = element("select");
     choice.setAttribute("aria-label", "Node to copy");
-    choice.append(...this.#options.changeable.models.map((name) => new Option(name)));
+    choice.append(...this.#options.changeable.templateNodes.map((name) => new Option(name)));
     const row = element("div", "controls");
-    const apply = pressed("Add nodes", () => {
+    const apply = actionButton("Add nodes", () => {
       if (!count.reportValidity()) return;
       const [like, atSeconds] = [choice.value, Math.max(1, this.#now())];
       this.#options.onChange({ kind: "nodes", like, count: Number(count.value), atSeconds });
@@ -181,7 +184,7 @@ export class Hand {
     choice.setAttribute("aria-label", "Scheduling policy");
     choice.append(...this.#options.changeable.policies.map((name) => new Option(name)));
     const row = element("div", "controls");
-    const apply = pressed("Apply at this time", () =>
+    const apply = actionButton("Apply at this time", () =>
       this.#options.onChange({ kind: "policy", policy: choice.value, atSeconds: this.#now() }),
     );
     row.append(labelled("Scheduling policy", choice), apply);
@@ -192,10 +195,10 @@ export class Hand {
     const { text, changesLater } = TIMERS[timer];
     const input = numberInput(text, this.#options.changeable.timers[timer] ?? 0, 1);
     const row = element("div", "controls");
-    const apply = (label: string, moment: () => number | null): HTMLElement =>
-      pressed(label, () => {
+    const apply = (label: string, time: () => number | null): HTMLElement =>
+      actionButton(label, () => {
         if (!input.reportValidity()) return;
-        this.#options.onChange({ kind: "timer", timer, seconds: Number(input.value), atSeconds: moment() });
+        this.#options.onChange({ kind: "timer", timer, seconds: Number(input.value), atSeconds: time() });
       });
     row.append(
       labelled(`${text} (s)`, input),
@@ -205,25 +208,25 @@ export class Hand {
     return row;
   }
 
-  /** To the second: a moment that reads well in the scenario. */
+  /** Rounded to the second, so that the time is readable in the scenario file. */
   #now(): number {
     return Math.round(this.#options.now());
   }
 }
 
-function optionOf({ kind, name }: Thing): string {
+function optionOf({ kind, name }: MapElement): string {
   return `${kind}/${name}`;
 }
 
-function thingOf(value: string): Thing {
+function targetOf(value: string): MapElement {
   const end = value.indexOf("/");
-  return { kind: value.slice(0, end) as Thing["kind"], name: value.slice(end + 1) };
+  return { kind: value.slice(0, end) as MapElement["kind"], name: value.slice(end + 1) };
 }
 
-function numberInput(name: string, value: number, least = 0): HTMLInputElement {
+function numberInput(name: string, value: number, min = 0): HTMLInputElement {
   const input = element("input");
   input.type = "number";
-  input.min = String(least);
+  input.min = String(min);
   input.step = "1";
   input.required = true;
   input.value = String(value);
@@ -237,7 +240,7 @@ function labelled(text: string, control: HTMLElement): HTMLElement {
   return label;
 }
 
-export function pressed(text: string, onClick: () => void, className = ""): HTMLButtonElement {
+export function actionButton(text: string, onClick: () => void, className = ""): HTMLButtonElement {
   const button = element("button", className, text);
   button.type = "button";
   button.addEventListener("click", onClick);

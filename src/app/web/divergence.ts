@@ -1,14 +1,14 @@
-/** Two runs that began alike: up to when they are the same, event by event. */
+/** Compares two runs event by event to find the time at which they diverge. */
 import { NODE, type Playback } from "./playback.js";
 
-/** The first moment at which they differ, s; undefined: they never do. */
-export function partsAt(before: Playback, now: Playback): number | undefined {
-  const moments = [
+/** Returns the time of the first difference in seconds, or undefined if the runs are identical. */
+export function divergenceTime(before: Playback, now: Playback): number | undefined {
+  const times = [
     firstDifference(eventsOf(before), eventsOf(now)),
     firstDifference(podsOf(before), podsOf(now)),
     firstDifference(nodesOf(before), nodesOf(now)),
-  ].filter((moment) => moment !== undefined);
-  return moments.length === 0 ? undefined : Math.min(...moments);
+  ].filter((time) => time !== undefined);
+  return times.length === 0 ? undefined : Math.min(...times);
 }
 
 interface Step {
@@ -16,15 +16,15 @@ interface Step {
   readonly what: string;
 }
 
-/** In step with each other: none of it is kept. */
+/** Reads both sequences in lockstep, so that neither has to be held in memory. */
 function firstDifference(before: Iterator<Step>, now: Iterator<Step>): number | undefined {
   for (;;) {
-    const [old, own] = [before.next(), now.next()];
-    if (old.done === true && own.done === true) return undefined;
-    if (old.done === true) return own.value.at;
-    if (own.done === true) return old.value.at;
-    if (old.value.at !== own.value.at || old.value.what !== own.value.what)
-      return Math.min(old.value.at, own.value.at);
+    const [old, current] = [before.next(), now.next()];
+    if (old.done === true && current.done === true) return undefined;
+    if (old.done === true) return current.value.at;
+    if (current.done === true) return old.value.at;
+    if (old.value.at !== current.value.at || old.value.what !== current.value.what)
+      return Math.min(old.value.at, current.value.at);
   }
 }
 
@@ -39,7 +39,7 @@ function* podsOf({ podSteps, pods, nodes }: Playback): Generator<Step, undefined
   }
 }
 
-/** Nodes that are not there yet make no difference. */
+/** Absent nodes are skipped, so a node that joins later is not a difference until it joins. */
 function* nodesOf({ nodeSteps, nodes }: Playback): Generator<Step, undefined> {
   for (const [step, node] of nodeSteps.node.entries()) {
     const state = nodeSteps.state[step];

@@ -1,38 +1,41 @@
-/** Closer looks at the first run of the first policy: why pods wait at a moment, and who takes a node for what. */
+/**
+ * Inspects the first run of the first policy: why pods are Pending at a given time, and how each component
+ * sees a node.
+ */
 
 import { explainPendingAt, type InspectedRun, nodeViews } from "../../analysis/inspect/run-state.js";
 import { SECOND } from "../../base/units/time.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { explanationsText } from "../../report/terminal/explanations.js";
-import { lanesOfSights } from "./beliefs.js";
+import { lanesOfViews } from "./lanes.js";
 import type { EngineReply, EngineRequest, Folder, RunChoice } from "./messages.js";
-import { compiledStudy, type Mistaken } from "./run.js";
+import { compiledStudy, type InvalidInput } from "./run.js";
 
-/** Characters of a line, as in a terminal that is not narrow. */
+/** The line width of explanations, in characters. */
 const WIDTH = 120;
 
-export function explainMoment({
+export function explainAt({
   folder,
   choice,
   atSeconds,
 }: EngineRequest & { readonly kind: "explain" }): EngineReply {
-  const played = playedIn(folder, choice);
-  if ("kind" in played) return played;
-  const explanations = explainPendingAt(played, Math.round(atSeconds * SECOND));
+  const inspected = inspectedRun(folder, choice);
+  if ("kind" in inspected) return inspected;
+  const explanations = explainPendingAt(inspected, Math.round(atSeconds * SECOND));
   return { kind: "explained", text: explanationsText(explanations, WIDTH) };
 }
 
-export async function believeNode({
+export async function inspectNode({
   folder,
   choice,
   node: name,
 }: EngineRequest & { readonly kind: "nodeViews" }): Promise<EngineReply> {
-  const played = playedIn(folder, choice);
-  if ("kind" in played) return played;
-  return { kind: "lanes", lanes: lanesOfSights(await nodeViews(played, name)) };
+  const inspected = inspectedRun(folder, choice);
+  if ("kind" in inspected) return inspected;
+  return { kind: "lanes", lanes: lanesOfViews(await nodeViews(inspected, name)) };
 }
 
-function playedIn({ path, files }: Folder, choice: RunChoice): InspectedRun | Mistaken {
+function inspectedRun({ path, files }: Folder, choice: RunChoice): InspectedRun | InvalidInput {
   const compiled = compiledStudy(path, withTexts(NO_FILES, "", files), choice);
   if ("kind" in compiled) return compiled;
   const { model, policies } = compiled.study;
