@@ -60,7 +60,7 @@ describe("an election", () => {
   it("never ends if identical timers always fire together", () => {
     expect(simulateElection(DETERMINISTIC, new RandomStreams("test"), 0)).toMatchObject({
       electedUs: Number.POSITIVE_INFINITY,
-      heardUs: Number.POSITIVE_INFINITY,
+      announcedUs: Number.POSITIVE_INFINITY,
     });
   });
 

@@ -24,7 +24,7 @@ export interface CatchUpPlan {
   readonly follower: number;
   readonly valueBytes: number;
   readonly runs: readonly CatchUpRun[];
-  /** Whether each run uses a new cluster, so that it does not inherit the database of earlier runs. */
+  /** Whether each entry of `runs` uses a new cluster instead of the database that earlier ones left. */
   readonly isFresh: boolean;
 }
 
