@@ -48,7 +48,7 @@ kind: Scenario
 metadata: { name: broken }
 spec:
   horizon: 20m
-  topology: { sites: [{ name: m, centres: [{ name: a, nodePools: [{ name: w, count: 3, allocatable: { cpu: "4", memory: 8Gi } }] }] }] }
+  topology: { sites: [{ name: m, centres: [{ name: a, nodePools: [{ name: w, count: 3, allocatable: { cpu: "4", memory: 8Gi } }] }, { name: b, nodePools: [] }] }] }
   network: { addresses: { pods: 10.244.0.0/16 } }
   workload: { manifests: [objects.yaml], traffic: [{ service: web, from: { a: 1/s } }] }
 `,
@@ -370,7 +370,11 @@ const OVERRIDE_CASES: readonly (readonly [rule: string, override: Fixture["overr
   [
     ["two pods share an address", { offset: 7 }, /every pod has an address of its own/],
     ["a container has its own address", { allocations: 2 }, /addresses are given to pods, not to containers/],
-    ["packets pass in only one direction", { connected: everyOther() }, /all pods are in one network/],
+    [
+      "packets pass in only one direction",
+      { connected: everyOther() },
+      /every pod can reach every other pod/,
+    ],
     ["a success rate above 1", { successRate: 1.1 }, /success rate 1.1 is outside/],
     ["requests succeed without a serving pod", { serving: false }, /although no pod is serving/],
     [

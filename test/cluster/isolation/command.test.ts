@@ -295,8 +295,8 @@ describe("isolation-eight-ways", () => {
     const { stdout } = await workshop.inProcess(...args, "--out", "out");
     const table = stdout.slice(stdout.indexOf("\nIsolation "));
     expect(table).toMatch(/^\nIsolation +default +default-unruled +packed +packed-unruled\n/);
-    expect(table).toMatch(/\none-a-rack, broken for +never +never +never +120 s\n/);
-    expect(table).toMatch(/\nPods pending, mean( +[\d.]+){4}\nNodes used, mean( +[\d.]+){4}\n/);
+    expect(table).toMatch(/\none-a-rack, broken for +never +never +never +2m\n/);
+    expect(table).toMatch(/\nPending pods \(mean\)( +[\d.]+){4}\nNodes in use \(mean\)( +[\d.]+){4}\n/);
     expect(workshop.list("out")).toEqual(expect.arrayContaining(["blast-radius.csv", "isolation.csv"]));
     workshop.remove();
   });

@@ -36,7 +36,7 @@ describe("spec.isolation", () => {
   it("reports all validation errors at once, each with its position and the expected value", () => {
     const found = messages(
       withRules(
-        `{ name: a, ${WEB}, over: center }`,
+        `{ name: a, ${WEB}, over: cenre }`,
         "{ name: b, of: deployment/default/wbe, apart: rack }",
         `{ name: c, ${WEB}, over: centre, survivors: 3/2 }`,
         `{ name: d, ${WEB} }`,
@@ -44,7 +44,7 @@ describe("spec.isolation", () => {
     );
     expect(found).toEqual([
       expect.stringMatching(
-        /^scenario.yaml:29:.*spec.isolation\[0\].over: expected site, centre, rack or node, got "center"; did you mean "centre"\?$/,
+        /^scenario.yaml:29:.*spec.isolation\[0\].over: expected site, centre, rack or node, got "cenre"; did you mean "centre"\?$/,
       ),
       expect.stringMatching(
         /^scenario.yaml:31:.*spec.isolation\[2\].survivors: expected less than all.*got "3\/2"$/,
