@@ -47,11 +47,11 @@ describe("a cluster with idle fast-forward", () => {
       const { model, policy } = modelOf(run);
       const fast = simulate(model, policy, 0, { events: true });
       const reference = simulate(model, policy, 0, { events: true, literal: true });
-      expect(fast.events, `life ${run}`).toEqual(reference.events);
-      expect({ ...fast, steps: 0 }, `life ${run}`).toEqual({ ...reference, steps: 0 });
-      expect(fast.steps, `life ${run} takes fewer events`).toBeLessThan(reference.steps);
+      expect(fast.events, `run ${run}`).toEqual(reference.events);
+      expect({ ...fast, steps: 0 }, `run ${run}`).toEqual({ ...reference, steps: 0 });
+      expect(fast.steps, `run ${run} takes fewer events`).toBeLessThan(reference.steps);
       elections += fast.events.filter(({ subject }) => subject === "etcd").length;
     }
-    expect(elections, "the lead changed often enough to tell").toBeGreaterThan(5 * RUNS);
+    expect(elections, "there were enough leader changes for a meaningful test").toBeGreaterThan(5 * RUNS);
   });
 });

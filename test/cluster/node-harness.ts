@@ -216,7 +216,7 @@ export class NodeHarness {
       this.sim.now,
     );
     const pod = this.store.lastCreated;
-    if (outcome !== "ok" || pod === undefined) throw new Error("the pod was not made");
+    if (outcome !== "ok" || pod === undefined) throw new Error("the pod was not created");
     this.store.apply({ type: "bindPod", pod: pod.id, node }, this.sim.now);
     return pod;
   }

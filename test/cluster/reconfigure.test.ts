@@ -61,7 +61,7 @@ describe("during a run", () => {
   it("the node controller uses a shorter grace period after it is reconfigured and restarted", () => {
     const lostAfter = (more: string): number => {
       const { events } = run(
-        `  failures: [{ name: dark, kind: power, scope: { node: a-web-0 }, at: 5m }]\n${more}`,
+        `  failures: [{ name: outage, kind: power, scope: { node: a-web-0 }, at: 5m }]\n${more}`,
       );
       const lost = events.find(({ kind, detail }) => kind === "Node/Ready" && detail === "Unknown");
       return ((lost?.atUs ?? 0) - 5 * MINUTE) / 1e6;

@@ -440,7 +440,7 @@ function refuse(name: EventName): Handler {
 }
 
 function never(): never {
-  throw new Error("cannot be");
+  throw new Error("unreachable");
 }
 
 export function podTemplate(app: string, spec: Partial<PodSpec> = {}, annotations = {}): PodTemplate {

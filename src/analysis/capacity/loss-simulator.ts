@@ -156,7 +156,7 @@ function hopelessText(runs: readonly Replication[]): string | undefined {
   const leaderless = rows.find(({ condition, untilUs }) => condition === "noLeader" && untilUs === null);
   if (leaderless !== undefined) {
     const why = leaderless.cause === null ? "" : ` (${CAUSES[leaderless.cause]})`;
-    return `${leaderless.of} has no leader any more${why}: nothing that is lost is replaced`;
+    return `${leaderless.of} has no leader${why}, so no lost pod is replaced`;
   }
   const tolerated = rows.find(({ condition, cause }) => condition === "notReplaced" && cause === "tolerated");
   if (tolerated === undefined) return undefined;

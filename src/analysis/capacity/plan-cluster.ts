@@ -307,7 +307,7 @@ function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal
   const nothing = { requests: {}, limits: {} };
   const withoutRequests = (containers: Pod["spec"]["containers"]) =>
     containers.map((container) => ({ ...container, resources: nothing }));
-  const metadata = { ...object.metadata, name: `${object.metadata.name} (asking for nothing)` };
+  const metadata = { ...object.metadata, name: `${object.metadata.name} (without requests)` };
   const containers = withoutRequests(spec.containers);
   const initContainers = withoutRequests(spec.initContainers);
   const probe = { ...object, metadata, spec: { ...spec, containers, initContainers, overhead: {} } };
@@ -318,7 +318,7 @@ function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal
 }
 
 export function poolOf({ centres }: Topology, { centre, pool }: TopologyNode): string {
-  return `${present(centres[centre], "a node stands in a centre").name}/${pool}`;
+  return `${present(centres[centre], "a node is in a centre").name}/${pool}`;
 }
 
 function nodeOf(template: TopologyNode, name: string, rack: string | undefined): Node {

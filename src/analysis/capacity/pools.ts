@@ -50,10 +50,10 @@ export function searchPools(
   const names = configured.length > 0 ? configured.map(([name]) => name) : Object.keys(now);
   for (const name of (plan?.ratios ?? []).flatMap((ratio) => Object.keys(ratio))) {
     if (!names.includes(name))
-      problems.push(`${file}: spec.plan.ratios: expected pools that are counted, got "${name}"`);
+      problems.push(`${file}: spec.plan.ratios: expected pools that the plan sizes, got "${name}"`);
   }
   if (names.length === 0)
-    problems.push(`${file}: expected node pools in spec.topology, whose nodes can be counted`);
+    problems.push(`${file}: expected node pools in spec.topology, because a plan sizes pools`);
   if (problems.length > 0) throw new BadInput(problems);
   return names.map((name) => {
     const { min = 0, max = defaultMax(name) } = plan?.pools?.[name] ?? {};

@@ -75,7 +75,7 @@ function rulesOf(
     const objects = withoutRules(planCluster.objects, workload);
     if (objects === undefined) {
       throw new BadInput([
-        `--without-rules: expected a workload with hard rules as namespace/name, got "${workload}"`,
+        `--without-rules: expected a workload with required affinity or spread rules as namespace/name, got "${workload}"`,
       ]);
     }
     const { search } = planStatic(task, new FitCache(planCluster.with({ objects })));

@@ -92,7 +92,7 @@ class Search {
       for (const point of all) for (let count = min; count <= max; count++) longer.push([...point, count]);
       all = longer;
     }
-    assert(all.length === combinations, "every combination is there once");
+    assert(all.length === combinations, "each combination is listed once");
     const keyed = all.map((point) => ({ point, cost: this.#cost(point), nodes: this.#nodes(point) }));
     keyed.sort((a, b) => a.cost - b.cost || a.nodes - b.nodes || compare(a.point, b.point));
     for (const { point } of keyed) {

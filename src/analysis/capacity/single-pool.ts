@@ -101,7 +101,7 @@ function rangeOf(
   const max = options.max ?? configured?.max;
   if (pool === undefined || max === undefined) {
     const missing = pool === undefined ? "--pool centre/pool" : "--max";
-    throw new BadInput([`${missing}: expected it, since ${file} has no spec.plan that says so`]);
+    throw new BadInput([`${missing}: expected this flag, because ${file} does not set it in spec.plan`]);
   }
   const problems = new Problems();
   checkPool(parsed, pool, "--pool", problems);

@@ -53,14 +53,14 @@ const RULES: readonly Rule[] = [
     rank: 9,
     moreNodesHelp: true,
     text: (reason) =>
-      `no node has enough ${reason.replace("Insufficient ", "")} free in one piece: more or larger nodes, or a smaller request`,
+      `no single node has enough free ${reason.replace("Insufficient ", "")}; add more or larger nodes, or lower the request`,
   },
   {
     kind: "pods",
     matches: /^Too many pods/,
     rank: 9,
     moreNodesHelp: true,
-    text: () => "nodes hold as many pods as they may (maxPods): more nodes, or a higher maxPods",
+    text: () => "the nodes are at their pod limit; add nodes or raise maxPods",
   },
   {
     kind: "label",
@@ -68,7 +68,7 @@ const RULES: readonly Rule[] = [
     rank: 8,
     moreNodesHelp: false,
     text: () =>
-      "a spread constraint asks for a label that nodes lack: label the nodes, or make the constraint ScheduleAnyway",
+      "the nodes lack the topologyKey label of a spread constraint; label the nodes or use ScheduleAnyway",
   },
   {
     kind: "spread",
@@ -76,14 +76,15 @@ const RULES: readonly Rule[] = [
     rank: 8,
     moreNodesHelp: false,
     text: () =>
-      "a spread constraint allows no further pod where there is room; domains that cannot take one count too: nodeTaintsPolicy: Honor leaves out tainted and dead nodes, else a higher maxSkew or ScheduleAnyway",
+      "a spread constraint rejects the nodes that have free capacity, and it also counts domains that cannot take a pod; set nodeTaintsPolicy: Honor to exclude tainted and failed nodes, raise maxSkew, or use ScheduleAnyway",
   },
   {
     kind: "antiAffinity",
     matches: /anti-affinity/,
     rank: 8,
     moreNodesHelp: true,
-    text: () => "anti-affinity keeps the pods apart: more nodes (or zones), or a preferred rule",
+    text: () =>
+      "required pod anti-affinity rejects the nodes; add nodes or zones, or make the rule preferred",
   },
   {
     kind: "affinity",
@@ -91,7 +92,7 @@ const RULES: readonly Rule[] = [
     rank: 8,
     moreNodesHelp: false,
     text: () =>
-      "the pods that it wants to be beside are nowhere, or where there is no room: give up the term, or make it preferred",
+      "the pods that its required pod affinity selects do not exist or have no free capacity near them; remove the term or make it preferred",
   },
   {
     kind: "volume",
@@ -100,35 +101,36 @@ const RULES: readonly Rule[] = [
     rank: 7,
     moreNodesHelp: true,
     text: () =>
-      "its volume can be reached from other nodes only: room, or a node, is needed in the volume's own zone",
+      "its volume cannot be mounted on the available nodes; free some capacity or add a node in the volume's zone",
   },
   {
     kind: "ports",
     matches: /free ports/,
     rank: 7,
     moreNodesHelp: true,
-    text: () => "its host port is taken on every node: more nodes, or another port",
+    text: () => "its host port is in use on every node; add nodes or use another port",
   },
   {
     kind: "claim",
     matches: /PersistentVolumeClaim|persistentvolumeclaim|storageclass/i,
     rank: 7,
     moreNodesHelp: false,
-    text: (reason) => `its volume claim cannot be used (${reason}): a StorageClass or a volume for it`,
+    text: (reason) =>
+      `its volume claim cannot be used (${reason}); provide a StorageClass or a PersistentVolume for it`,
   },
   {
     kind: "quota",
     matches: /exceeded quota/,
     rank: 9,
     moreNodesHelp: false,
-    text: (reason) => `${reason}: raise the quota`,
+    text: (reason) => `${reason}; raise the quota`,
   },
   {
     kind: "gate",
     matches: /scheduling gates/,
     rank: 9,
     moreNodesHelp: false,
-    text: (reason) => `${reason}: whoever set the gate has to take it away`,
+    text: (reason) => `${reason}; the controller that set the gate must remove it`,
   },
   {
     kind: "nodeSelector",
@@ -136,14 +138,14 @@ const RULES: readonly Rule[] = [
     rank: 3,
     moreNodesHelp: false,
     text: () =>
-      "no node has the labels that its nodeSelector or node affinity asks for, and more nodes of the same kind change nothing: label nodes, or drop the rule",
+      "no node matches the pod's nodeSelector or node affinity, so more nodes of the same kind will not help; label a node or relax the rule",
   },
   {
     kind: "cordon",
     matches: /unschedulable/,
     rank: 2,
     moreNodesHelp: true,
-    text: () => "the nodes are cordoned: kubectl uncordon",
+    text: () => "the nodes are cordoned; run kubectl uncordon",
   },
   {
     kind: "taint",
@@ -152,8 +154,8 @@ const RULES: readonly Rule[] = [
     moreNodesHelp: false,
     text: (reason) =>
       /node\.kubernetes\.io\/(unreachable|not-ready)/.test(reason)
-        ? "the nodes that could take it are down"
-        : `nodes are tainted (${/\{.*\}/.exec(reason)?.[0] ?? reason}) and the pod does not tolerate it`,
+        ? "the nodes that could run it are down"
+        : `the nodes have a taint that the pod does not tolerate (${/\{.*\}/.exec(reason)?.[0] ?? reason})`,
   },
 ];
 

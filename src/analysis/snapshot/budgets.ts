@@ -27,7 +27,7 @@ export class Budgets {
         return undefined;
       case "multipleBudgets": {
         const names = budgets.map(({ name }) => name).join(", ");
-        return `it has ${budgets.length} budgets (${names}), and the eviction API serves no pod with more than one`;
+        return `${budgets.length} budgets select it (${names}), and the eviction API rejects a pod with more than one`;
       }
       case "budgetExhausted":
         return budgets[0]?.refusal;
@@ -95,8 +95,8 @@ class TrackedBudget {
     const cause =
       needsScale && !this.#expectedScale
         ? "it selects pods that do not belong to a workload with replicas"
-        : `${currentHealthy} of the ${desiredHealthy} pods that it wants are healthy`;
-    return `budget ${this.name} (${boundText(this.#object)}) allows no disruption, ${cause}`;
+        : `currentHealthy is ${currentHealthy} and desiredHealthy is ${desiredHealthy}`;
+    return `budget ${this.name} (${boundText(this.#object)}) allows no disruption: ${cause}`;
   }
 
   addHealthy(pods: number): void {
@@ -146,5 +146,7 @@ function boundText({ minAvailable, maxUnavailable }: PodDisruptionBudget): strin
   const text = (amount: IntOrPercent): string =>
     "absolute" in amount ? String(amount.absolute) : `${amount.percent}%`;
   if (maxUnavailable !== undefined) return `maxUnavailable ${text(maxUnavailable)}`;
-  return minAvailable === undefined ? "without a bound" : `minAvailable ${text(minAvailable)}`;
+  return minAvailable === undefined
+    ? "no minAvailable or maxUnavailable"
+    : `minAvailable ${text(minAvailable)}`;
 }

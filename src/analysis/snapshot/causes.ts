@@ -52,9 +52,9 @@ function fragmentationCauses(cluster: PlacementCluster, info: PodInfo, full: rea
     }
     const text = (value: number): string => formatQuantity(quantityOf(resource, value));
     if (largest >= amount) return [];
-    const fragmentation = sum >= amount ? `, but at most ${text(largest)} in one piece` : "";
+    const fragmentation = sum >= amount ? `, but at most ${text(largest)} on any one node` : "";
     return [
-      `${text(sum)} ${name} free on these ${nodes.length} nodes${fragmentation}; the pod asks for ${text(amount)}`,
+      `${text(sum)} ${name} free on these ${nodes.length} nodes${fragmentation}; the pod requests ${text(amount)}`,
     ];
   });
 }
@@ -69,10 +69,13 @@ function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
   return hard.flatMap((constraint) => {
     const { topologyKey: key, minDomains = 1, maxSkew } = constraint;
     const domains = domainsOf(cluster, info, constraint);
-    if (domains.size === 0) return [`no node has the label ${key}, over which the pod is to be spread`];
+    if (domains.size === 0)
+      return [`no node has the label ${key}, which is the topologyKey of a spread constraint`];
     if (domains.size < minDomains) {
       const there = `there ${domains.size === 1 ? "is" : "are"} ${domains.size} (${namesOf([...domains.keys()])})`;
-      return [`minDomains asks for ${minDomains} domains of ${key}, ${there}: a node in another is needed`];
+      return [
+        `minDomains requires ${minDomains} domains of ${key}, but ${there}; add a node in another domain`,
+      ];
     }
     const least = Math.min(...Array.from(domains.values(), ({ pods }) => pods));
     const blocking = [...domains].filter(([, { pods, open }]) => pods === least && !open);
@@ -80,7 +83,7 @@ function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
     const why = blocking.flatMap(([, { closed }]) => closed)[0] ?? "";
     const verb = blocking.length === 1 ? "counts as a domain" : "count as domains";
     return [
-      `${namesOf(blocking.map(([value]) => value))} ${verb} of ${key} with ${least} of these pods but cannot take any${why === "" ? "" : ` (${why})`}, so that no other may have more than ${least + maxSkew}`,
+      `${namesOf(blocking.map(([value]) => value))} ${verb} of ${key} with ${least} matching pods but cannot take a new one${why === "" ? "" : ` (${why})`}, so no other domain may have more than ${least + maxSkew}`,
     ];
   });
 }
@@ -159,9 +162,9 @@ function volumeCauses(cluster: PlacementCluster, info: PodInfo): string[] {
       .map((id) => cluster.cache.node(id))
       .filter((node) => bound.reaches(node))
       .map(({ name }) => name);
-    const nodes = reachable.length === 0 ? "no node there" : `only ${namesOf(reachable)}`;
+    const nodes = reachable.length === 0 ? "no node" : `only ${namesOf(reachable)}`;
     return [
-      `volume ${bound.object.metadata.name} of its claim ${claim.metadata.name} is in ${places.join(", ")}: ${nodes} can mount it`,
+      `volume ${bound.object.metadata.name} of its claim ${claim.metadata.name} is restricted to ${places.join(", ")}, so ${nodes} can mount it`,
     ];
   });
 }

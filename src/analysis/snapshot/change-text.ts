@@ -8,7 +8,7 @@ import type { Change } from "./changes.js";
 export function describeChanges(changes: readonly Change[]): string {
   const [first] = changes;
   if (first?.kind === "addNode" && changes.length > 1 && changes.every(({ kind }) => kind === "addNode")) {
-    return describeChange(first).replace("one more node", `${changes.length} more nodes`);
+    return describeChange(first).replace("add a node", `add ${changes.length} nodes`);
   }
   return changes.map(describeChange).join(", and ");
 }
@@ -17,53 +17,53 @@ export function describeChanges(changes: readonly Change[]): string {
 export function describeChange(change: Change): string {
   switch (change.kind) {
     case "increaseAllocatable":
-      return `${change.by} more ${amountName(change.resource, change.by)} on node ${change.node}`;
+      return `increase allocatable ${change.resource} of node ${change.node} by ${change.by}`;
     case "setNodeLabel":
-      return `the label ${change.key}=${change.value} on node ${change.node}`;
+      return `label node ${change.node} with ${change.key}=${change.value}`;
     case "removeNodeLabel":
-      return `node ${change.node} without its label ${change.key}`;
+      return `remove the label ${change.key} from node ${change.node}`;
     case "removeTaint":
       return isCondition(change.taint)
-        ? `node ${change.node} healthy again (taint ${taintText(change.taint)} gone)`
-        : `node ${change.node} without its taint ${taintText(change.taint)}`;
+        ? `repair node ${change.node} (which clears the taint ${taintText(change.taint)})`
+        : `remove the taint ${taintText(change.taint)} from node ${change.node}`;
     case "uncordon":
-      return `node ${change.node} uncordoned`;
+      return `uncordon node ${change.node}`;
     case "addNode": {
       const own = Object.entries(change.labels ?? {}).map(([key, value]) => `${key}=${value}`);
-      return `one more node like ${change.like}${own.length === 0 ? "" : ` in another domain (${own.join(", ")})`}`;
+      return `add a node like ${change.like}${own.length === 0 ? "" : ` in another domain (${own.join(", ")})`}`;
     }
     case "labelNodes":
-      return `the label ${change.key} on every node that lacks it`;
+      return `add the label ${change.key} to every node that lacks it`;
     case "movePod":
-      return `pod ${change.pod} moved from node ${change.from} to ${change.to}`;
+      return `move pod ${change.pod} from node ${change.from} to ${change.to}`;
     case "removePod":
-      return `pod ${change.pod} gone from node ${change.node}`;
+      return `remove pod ${change.pod} from node ${change.node}`;
     case "addToleration":
-      return `a toleration for ${tolerationText(change.toleration)}`;
+      return `add a toleration for ${tolerationText(change.toleration)}`;
     case "reduceRequest":
-      return `a request of at most ${change.to} ${change.resource} in place of ${change.from}`;
+      return `lower the ${change.resource} request from ${change.from} to ${change.to}`;
     case "changeHostPort":
-      return `host port ${change.to} in place of ${change.from} (${change.protocol})`;
+      return `change host port ${change.from} to ${change.to} (${change.protocol})`;
     case "removeNodeSelector":
-      return `no nodeSelector for ${change.key}`;
+      return `remove the nodeSelector for ${change.key}`;
     case "removeRequiredNodeAffinity":
-      return "no required node affinity";
+      return "remove the required node affinity";
     case "removeAffinityTerm": {
       const rule = change.rule === "podAffinity" ? "pod affinity" : "pod anti-affinity";
-      return `no required ${rule} to ${termText(change.term)}`;
+      return `remove the required ${rule} to ${termText(change.term)}`;
     }
     case "setMaxSkew":
-      return `maxSkew ${change.maxSkew} in the spread constraint over ${change.topologyKey}`;
+      return `set maxSkew: ${change.maxSkew} in the spread constraint over ${change.topologyKey}`;
     case "softenSpreadConstraint":
-      return `ScheduleAnyway in the spread constraint over ${change.topologyKey}`;
+      return `set whenUnsatisfiable: ScheduleAnyway in the spread constraint over ${change.topologyKey}`;
     case "honorNodeTaints":
-      return `nodeTaintsPolicy: Honor in the spread constraint over ${change.topologyKey}`;
+      return `set nodeTaintsPolicy: Honor in the spread constraint over ${change.topologyKey}`;
     case "setPriority":
       return change.priorityClassName === undefined
-        ? `a priority of at least ${change.priority}`
-        : `the priority class ${change.priorityClassName} (${change.priority})`;
+        ? `raise the priority to at least ${change.priority}`
+        : `use the PriorityClass ${change.priorityClassName} (${change.priority})`;
     case "removeSchedulingGates":
-      return `its scheduling ${change.gates.length === 1 ? "gate" : "gates"} removed (${change.gates.join(", ")})`;
+      return `remove the scheduling ${change.gates.length === 1 ? "gate" : "gates"} (${change.gates.join(", ")})`;
   }
 }
 
@@ -87,10 +87,5 @@ function termText({ labelSelector, topologyKey }: PodAffinityTerm): string {
       `${key} ${operator}${values.length === 0 ? "" : ` (${values.join(", ")})`}`,
   );
   const what = [...labels, ...others].join(", ");
-  return `pods ${what === "" ? "of any labels" : `with ${what}`} over ${topologyKey}`;
-}
-
-/** Uses the singular for "1 more pod". */
-function amountName(resource: string, by: string): string {
-  return resource === "pods" && by === "1" ? "pod" : resource;
+  return `pods ${what === "" ? "with any labels" : `with ${what}`} over ${topologyKey}`;
 }

@@ -111,11 +111,11 @@ export class PlacementCluster {
     if (volumes !== undefined) this.cache.setVolumes(volumes);
     for (const { metadata } of namespaces) this.cache.setNamespaceLabels(metadata.name, metadata.labels);
     const streams = new RandomStreams(options.seed ?? "placement");
-    const shelf = options.registry ?? options.shelf ?? registryWith();
+    const registry = options.registry ?? options.shelf ?? registryWith();
     this.#frameworks = new Map(
       options.profiles.map((profile) => [
         profile.schedulerName,
-        new SchedulingFramework(profile, shelf, {
+        new SchedulingFramework(profile, registry, {
           cache: this.cache,
           nominator: this.#nominator,
           streams,
@@ -277,8 +277,8 @@ export class PlacementCluster {
   relist(key: string, object: Pod): void {
     const { info, node } = this.removePod(key);
     const { name, deletionTimestamp } = object.metadata;
-    const again = { ...info, id: this.#podIds++, name, terminating: deletionTimestamp !== undefined };
-    this.#insertPod({ key: podKey(object), object, info: again, node });
+    const updated = { ...info, id: this.#podIds++, name, terminating: deletionTimestamp !== undefined };
+    this.#insertPod({ key: podKey(object), object, info: updated, node });
   }
 
   removePod(key: string): PlacedPod {

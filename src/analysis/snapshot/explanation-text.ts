@@ -30,7 +30,7 @@ function headText(explanation: Explanation): string {
   const { pods, boundTo, nominatedNode, message, schedulerName, priority, nodes } = explanation;
   const lines = [`${namesText(pods, PODS_SHOWN)}: ${verdictText(explanation)}`];
   const facts = [`scheduler ${schedulerName}`, `priority ${priority}`];
-  if (boundTo !== undefined) facts.push(`on node ${boundTo}; what follows is as if it were placed again`);
+  if (boundTo !== undefined) facts.push(`on node ${boundTo}; explained as if it were scheduled again`);
   if (nominatedNode !== undefined) facts.push(`nominated to node ${nominatedNode}`);
   lines.push(`  ${facts.join(", ")}`);
   if (message !== undefined) lines.push(`  ${eventNote(message)}`);
@@ -50,13 +50,13 @@ function verdictText({ verdict }: Explanation): string {
     case "gated":
       return `waits for its scheduling gates (${verdict.gates.join(", ")})`;
     case "otherScheduler":
-      return `is left to the scheduler "${verdict.schedulerName}", of which there is no profile here`;
+      return `uses the scheduler "${verdict.schedulerName}", which has no profile in this configuration`;
     case "forever":
-      return "pending for ever: no pod that leaves would help; nodes, the pod or what it names must change";
+      return "pending indefinitely: removing other pods would not help; the nodes, the pod or an object that it references must change";
     case "untilCapacity":
-      return "pending until there is more capacity: no node has room for it, nor would one pod's leaving make it";
+      return "pending until there is more capacity: no node has enough free, even with any one pod removed";
     case "untilRuleChanges":
-      return "pending until a rule or the nodes change: a pod that left would be made again, and wait in its place";
+      return "pending until a rule or the nodes change: the conflicting pods have the same controller, so removing one would leave its replacement Pending";
     case "untilPodLeaves":
       return "pending until another pod leaves";
   }
@@ -69,7 +69,7 @@ function preemptionText(preemption: Preemption): string {
       const budget =
         pdbViolations === 0
           ? ""
-          : `, ${counted(pdbViolations, "of them", "of them")} against a disruption budget`;
+          : `, ${counted(pdbViolations, "of them", "of them")} violating a disruption budget`;
       return `preemption would help: node ${node}, evicting ${namesText(victims, PODS_SHOWN)}${budget}`;
     }
     case "doesNotHelp":
@@ -77,7 +77,7 @@ function preemptionText(preemption: Preemption): string {
     case "notEligible":
       return `preemption: ${preemption.message}`;
     case "off":
-      return "preemption is off";
+      return "preemption is disabled";
   }
 }
 
@@ -111,14 +111,14 @@ function scoresText(feasible: readonly Feasible[], width: number): string[] {
   };
   const lines = tableBlocks(table, width).flatMap((block, index) => (index === 0 ? block : ["", ...block]));
   const more = ranked.length - shown.length;
-  return more > 0 ? [...lines, `… and ${counted(more, "more node")} that would take it`] : lines;
+  return more > 0 ? [...lines, `… and ${counted(more, "more feasible node")}`] : lines;
 }
 
 /** Lists a few nodes one per line, or many nodes grouped by plugin and reason. */
 function refusalsText(refused: readonly Refused[]): string[] {
   if (refused.length <= NODES_SHOWN) {
     return listLines([
-      ["NODE", "REFUSED BY", "REASON"],
+      ["NODE", "REJECTED BY", "REASON"],
       ...refused.map((node) => [node.node, node.plugin, reasonText(node)]),
     ]);
   }
@@ -140,12 +140,12 @@ function refusalsText(refused: readonly Refused[]): string[] {
         NAMES_SHOWN,
       ),
     ]);
-  return listLines([["NODES", "REFUSED BY", "REASON", "WHICH"], ...rows]);
+  return listLines([["NODES", "REJECTED BY", "REASON", "NAMES"], ...rows]);
 }
 
 function reasonText({ reasons, shortages }: Refused): string {
   const lacks = shortages.map(({ resource, requested, by }) =>
-    resource === "pods" ? `${by} too many` : `asks ${requested} ${resource}, ${by} short`,
+    resource === "pods" ? `${by} over the limit` : `requests ${requested} ${resource}, ${by} short`,
   );
   return lacks.length === 0 ? reasons.join(", ") : `${reasons.join(", ")} (${lacks.join("; ")})`;
 }
@@ -178,7 +178,7 @@ function rangeText(group: readonly Refused[], resource: string): string {
   const range =
     least === most ? formatQuantity(least) : `${formatQuantity(least)} to ${formatQuantity(most)}`;
   if (resource !== "pods") return `${range} more ${resource}`;
-  return `room for ${least === most && least === 1_000_000_000n ? "one more pod" : `${range} more pods`}`;
+  return `capacity for ${least === most && least === 1_000_000_000n ? "one more pod" : `${range} more pods`}`;
 }
 
 function amountOf(shortages: readonly NodeShortage[], resource: string): bigint {
@@ -197,9 +197,9 @@ function suggestionsText(suggestions: readonly Suggestion[]): string[] {
   const lineOf = (suggestion: Suggestion, number: number): string =>
     `  ${String(number).padStart(2)}. ${suggestionText(suggestion)}`;
   return [
-    ...(whole.length === 0 ? [] : ["", "Any one of these would do:"]),
+    ...(whole.length === 0 ? [] : ["", "Any one of these changes would make it schedulable:"]),
     ...whole.map((suggestion, index) => lineOf(suggestion, index + 1)),
-    ...(partly.length === 0 ? [] : ["", "Each of these helps some of the pods:"]),
+    ...(partly.length === 0 ? [] : ["", "Each of these changes helps some of the pods:"]),
     ...partly.map((suggestion, index) => {
       const { places } = suggestion;
       return `${lineOf(suggestion, whole.length + index + 1)}: ${places?.pods} of ${places?.of}`;
@@ -210,10 +210,10 @@ function suggestionsText(suggestions: readonly Suggestion[]): string[] {
 function suggestionText({ changes, nodes, evicts }: Suggestion): string {
   const where =
     evicts !== undefined
-      ? `, evicting ${namesText(evicts, NAMES_SHOWN)} from node ${nodes.join()}`
+      ? `, preempting ${namesText(evicts, NAMES_SHOWN)} on node ${nodes.join()}`
       : changes.some(namesNode)
         ? ""
-        : ` (opens ${namesText(nodes, NAMES_SHOWN)})`;
+        : ` (then fits on ${namesText(nodes, NAMES_SHOWN)})`;
   return `${describeChanges(changes)}${where}`;
 }
 

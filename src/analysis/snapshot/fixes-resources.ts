@@ -130,8 +130,10 @@ export function podsToRemove(pods: readonly PlacedPod[], shortages: readonly Sho
   if (alone !== undefined) return [alone];
   const remaining = new Map(shortages.map((shortage) => [shortage, shortage.by]));
   const chosen: PlacedPod[] = [];
-  const order = pods.map((pod) => ({ pod, share: coverageOf(pod) })).filter(({ share }) => share > 0);
-  order.sort((a, b) => b.share - a.share || byPriority(a.pod, b.pod));
+  const order = pods
+    .map((pod) => ({ pod, coverage: coverageOf(pod) }))
+    .filter(({ coverage }) => coverage > 0);
+  order.sort((a, b) => b.coverage - a.coverage || byPriority(a.pod, b.pod));
   for (const { pod } of order) {
     if ([...remaining.values()].every((left) => left <= 0)) break;
     chosen.push(pod);

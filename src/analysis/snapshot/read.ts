@@ -100,8 +100,8 @@ class Unmodelled {
 
   report(): void {
     for (const [what, { first, count }] of this.#found) {
-      const repeats = count === 1 ? "" : ` (${count} times, here first)`;
-      first.problem(`${what} decides where pods go and is not modelled; it has no effect here${repeats}`, {
+      const repeats = count === 1 ? "" : ` (first of ${count} occurrences)`;
+      first.problem(`${what} affects pod placement but is not modelled, so it is ignored${repeats}`, {
         severity: this.#severity,
         hideValue: true,
       });

@@ -72,7 +72,7 @@ export class Sandbox {
 
   /** Refreshes the current pod after a caller has removed it from `cluster` and added it again unchanged. */
   resume(key: string): void {
-    assert(this.#pod?.key === key, "the pod is the one taken up");
+    assert(this.#pod?.key === key, "the pod is the sandbox's current pod");
     this.#pod = this.cluster.pod(key);
   }
 
@@ -82,7 +82,7 @@ export class Sandbox {
   }
 
   rollBack(mark: number): void {
-    assert(mark >= 1, "the pod stays taken up");
+    assert(mark >= 1, "a rollback keeps the current pod");
     this.#rewind(mark);
   }
 
@@ -204,7 +204,7 @@ export class Sandbox {
   }
 
   #current(): PlacedPod {
-    assert(this.#pod !== undefined, "a pod is taken up");
+    assert(this.#pod !== undefined, "the sandbox has a current pod");
     return this.#pod;
   }
 }

@@ -60,15 +60,15 @@ const WORK_MAX = 2000;
 interface FixStrategy {
   readonly order: readonly Side[];
   /** The index of the fix to take, as for Array.at. If there is no such fix, the first is taken. */
-  readonly way: number;
+  readonly fixIndex: number;
 }
 
 const STRATEGIES: readonly FixStrategy[] = [
-  { order: ["pod", "node", "evict"], way: 0 },
-  { order: ["pod", "node", "evict"], way: 1 },
-  { order: ["pod", "node", "evict"], way: -1 },
-  { order: ["node", "pod", "evict"], way: 0 },
-  { order: ["evict", "pod", "node"], way: 0 },
+  { order: ["pod", "node", "evict"], fixIndex: 0 },
+  { order: ["pod", "node", "evict"], fixIndex: 1 },
+  { order: ["pod", "node", "evict"], fixIndex: -1 },
+  { order: ["node", "pod", "evict"], fixIndex: 0 },
+  { order: ["evict", "pod", "node"], fixIndex: 0 },
 ];
 
 /** Returns suggestions for the sandbox's pod, simplest first. The list is empty if the pod already fits. */
@@ -218,14 +218,14 @@ class Search {
   #fix(
     node: string,
     refusal: Rejection,
-    { order, way: at }: FixStrategy,
+    { order, fixIndex }: FixStrategy,
     seen: ReadonlySet<string>,
   ): Fix | undefined {
     for (const side of order) {
       const fixes = fixesFor(this.#sandbox, node, refusal, side);
       const alternatives = fixes.filter(({ changes }) => !seen.has(JSON.stringify(changes)));
-      const way = alternatives.at(at) ?? alternatives[0];
-      if (way !== undefined) return way;
+      const fix = alternatives.at(fixIndex) ?? alternatives[0];
+      if (fix !== undefined) return fix;
     }
     return undefined;
   }
@@ -263,7 +263,7 @@ class Search {
       return true;
     }
     sandbox.apply(plain);
-    const rest = this.#repair(name, { order: ["pod"], way: 0 }, sandbox.mark());
+    const rest = this.#repair(name, { order: ["pod"], fixIndex: 0 }, sandbox.mark());
     sandbox.rollBack(ungatedMark);
     if (rest !== undefined) this.#add(gates, [plain, ...rest], name);
     return rest !== undefined;

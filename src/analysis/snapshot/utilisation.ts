@@ -23,18 +23,18 @@ export interface ZoneUtilisation {
 export function utilisationOf({ cache, nodes }: PlacementCluster): ZoneUtilisation[] {
   const zones = new Map<
     string,
-    { nodes: number; shares: Map<string, { requested: number; allocatable: number }> }
+    { nodes: number; byResource: Map<string, { requested: number; allocatable: number }> }
   >();
   for (const node of nodes) {
     if (isNodeDown(node)) continue;
     const { zone } = placeOf(node);
-    const sums = zones.get(zone) ?? { nodes: 0, shares: new Map() };
+    const sums = zones.get(zone) ?? { nodes: 0, byResource: new Map() };
     zones.set(zone, sums);
     sums.nodes++;
     const id = cache.nodeByName(node.metadata.name);
     const add = (name: string, requested: number, allocatable: number): void => {
-      const totals = sums.shares.get(name) ?? { requested: 0, allocatable: 0 };
-      sums.shares.set(name, totals);
+      const totals = sums.byResource.get(name) ?? { requested: 0, allocatable: 0 };
+      sums.byResource.set(name, totals);
       totals.requested += requested;
       totals.allocatable += allocatable;
     };
@@ -46,8 +46,8 @@ export function utilisationOf({ cache, nodes }: PlacementCluster): ZoneUtilisati
   }
   return [...zones]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([zone, { nodes: count, shares }]) => {
-      const { pods = { requested: 0, allocatable: 0 }, ...resources } = Object.fromEntries(shares);
+    .map(([zone, { nodes: count, byResource }]) => {
+      const { pods = { requested: 0, allocatable: 0 }, ...resources } = Object.fromEntries(byResource);
       return { zone, nodes: count, pods, resources: new Map(Object.entries(resources)) };
     });
 }

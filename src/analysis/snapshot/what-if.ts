@@ -1,4 +1,5 @@
 /** Applies changes to a snapshot: adding nodes, losing zones, draining nodes and applying manifests. */
+import { counted } from "../../base/text-table.js";
 import type { KubernetesObject, Node, Pod, Taint } from "../../kube/api/objects.js";
 import { toleratesTaint } from "../../kube/api/tolerations.js";
 import { TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
@@ -258,7 +259,7 @@ class SnapshotEditor implements ChangedSnapshot {
       else if (this.#objects.has(keyOf(object))) {
         this.#problems.addFileError(
           "--add",
-          `expected a new pod, ${podKey(object)} is in the snapshot already`,
+          `expected a new pod, but ${podKey(object)} is in the snapshot already`,
         );
       } else this.#add(object);
     }
@@ -285,7 +286,7 @@ class SnapshotEditor implements ChangedSnapshot {
       for (const pod of pods) if (this.added.has(podKey(pod))) existing.add(pod);
       if (surplus > 0) {
         const { namespace, name } = workload.metadata;
-        const message = `${workload.kind} ${namespace}/${name} has ${surplus} pods more than replicas; none is removed`;
+        const message = `${workload.kind} ${namespace}/${name} has ${counted(surplus, "pod")} more than its replicas; none is removed`;
         this.#problems.add({ file: "--add", path: "", message, severity: "warning" });
       }
     }

@@ -8,79 +8,79 @@ import type { Micros } from "../units/time.js";
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
   noLeader:
-    "nobody leads it: no write, no controller, no new pod; with the unit `times`: again and again, so often",
-  notRecovered: "a member of etcd that was not made to go on alone (detail: why)",
-  notReady: "nodes that no failure struck turned NotReady",
-  unscheduled: "pods without a node when the run ended",
-  notReplaced: "pods on lost nodes that nothing replaced, until they had ended there or the run was over",
-  notComplete: "old pods on lost nodes that a Job waits for before it is Complete, though its work is done",
-  dataLost: "acknowledged writes that the copy did not have when the source was lost",
-  unanswered: "the share of the users' requests that is not answered, up to the run's end",
+    "1 for a component that has no leader, which stops its writes, controllers or scheduling; with the unit `times`, the number of such periods in close succession",
+  notRecovered: "1 for an etcd recovery (forceNewCluster or restore) that was refused (detail: the reason)",
+  notReady: "healthy nodes that were marked NotReady",
+  unscheduled: "pods that were Pending at the end of the run",
+  notReplaced: "pods on failed nodes that were not replaced until they terminated or the run ended",
+  notComplete: "old pods on failed nodes that keep a Job from being Complete although its work is done",
+  dataLost: "acknowledged writes that no surviving replica had when the primary was lost",
+  unanswered: "the fraction of requests that were failing at the end of the run",
   notStarted:
-    "the share of the users' requests that is not answered before the first pods run, after the warm-up (detail: the Service made during the run that they wait for, and when)",
-  rollOut: "pods of the new version that are Ready: a roll-out, from its start until that is all of them",
+    "the fraction of requests that failed after the warm-up because the service had not started yet (detail: a required Service that was created during the run, and when)",
+  rollOut:
+    "Ready pods of the new revision; the row covers a rollout from its start until all pods are updated",
   rollOutFailed:
-    "pods of the new version: a roll-out without progress for progressDeadlineSeconds (detail), which Kubernetes reports and does not undo",
-  unprobed: "pods of a new version that got requests before they answered: they have no readiness probe",
+    "pods of the new revision in a rollout that exceeded progressDeadlineSeconds (detail: the deadline); Kubernetes reports this but does not roll back",
+  unprobed: "new pods that got requests before they could serve them, because they have no readiness probe",
   stoppedEarly:
-    "requests that went to pods which had been told to go and had ended, before the proxies knew (detail: how many pods)",
-  drain: "pods that a drain could not evict: a drain, from its start until its node is empty",
-  volume: "pods that waited for a volume which a lost node held",
-  image: "pods that waited for their images: the registry was out of reach (detail: its centre)",
-  address: "pods that waited for an address: the range of their node, or of the cluster, was used up",
+    "requests sent to terminating pods that had exited before the proxies removed them (detail: the number of pods)",
+  drain: "pods that a drain could not evict; the row covers the drain from its start until the node is empty",
+  volume: "pods that waited for a volume that was attached to a failed node",
+  image:
+    "pods that waited for their images because the registry was unreachable (detail: the registry's centre)",
+  address:
+    "pods that waited for an IP address because the range of their node or of the cluster was exhausted",
   refused:
-    "tries to make a pod that were refused, since an admission webhook did not answer (detail: its name)",
+    "pod creations that were rejected because an admission webhook did not respond (detail: the webhook)",
   tooManyRequests:
-    "requests that an API server refused (429), since it had as many in hand as it may; their clients tried again each second",
-  noAccess: "what people did by hand was taken by no API server, and repeated until it was",
+    "requests that an API server rejected with 429 because it was at its in-flight limit; their clients retried every second",
+  noAccess: "a manual action that no API server accepted, and that was retried until one did",
   ranTwice:
-    "pods of a StatefulSet whose containers ran in two places at a time (detail: its name): the old one on a node that nobody reached",
+    "StatefulSet pods that ran twice at once, with the old pod on an unreachable node (detail: the pod's name)",
   upgrade:
-    "nodes that are done: a rolling upgrade, from its start until that is all of them (detail: how many)",
-  preempted: "pods that a scheduler deleted to make room for pods of higher priority (detail: whose)",
-  missedRuns: "runs of a CronJob that were due and never began (detail: of how many)",
+    "upgraded nodes; the row covers a rolling upgrade from its start until all nodes are done (detail: the total)",
+  preempted: "pods that were preempted by pods of higher priority (detail: the preemptors' workloads)",
+  missedRuns: "CronJob runs that were due but never started (detail: the number that were due)",
   shutOut:
-    "nodes whose kubelets were started when no API server had a valid certificate: none lets them in, and their pods don't start",
-  noNames:
-    "the share of the lookups at the cluster's DNS that fail: all of them, since none of its pods answers",
-  noRange: "nodes that are never Ready: no range of pod addresses was left for them",
+    "nodes whose kubelets started while no API server had a valid certificate, so that their pods could not start",
+  noNames: "the fraction of cluster DNS lookups that failed, which is 1 because no DNS pod responded",
+  noRange: "nodes that never became Ready because no pod CIDR was left for them",
 } as const;
 
 export type ConditionName = keyof typeof CONDITIONS;
 
 /** The meaning of each cause. Only conditions that can have several causes report one. */
 export const CAUSES = {
-  quorumLost: "too few of etcd's members run to make a majority",
-  cutOff: "etcd's members run, and no majority of them reaches each other",
-  slowDisk: "syncs of their disks take etcd's members longer than they wait for a leader",
-  processesLost: "every process that could lead is down",
+  quorumLost: "too few etcd members are running to form a quorum",
+  cutOff: "enough etcd members are running, but a network partition leaves no quorum connected",
+  slowDisk: "the disk syncs of etcd members take longer than the election timeout",
+  processesLost: "every instance of the component is down",
   expired:
-    "certificates have expired: no process that could lead is let in, or etcd's members can't connect to each other again",
-  stillRunning: "the run before had not ended, and concurrencyPolicy is Forbid",
-  noApi: "no API server answered, or let its processes in",
-  unheard: "the control plane did not hear of their kubelets for the grace period",
-  allUnheard:
-    "the same, and no other node was Ready either: all endpoints are gone where proxies hear of it, and nothing is evicted",
-  clock: "their clocks had been set back: what their kubelets wrote looked older than what was there",
-  shortGrace: "the grace period is shorter than two heartbeats: one that comes late is enough",
-  message: "what the scheduler said",
-  waitsForNode:
-    "the old pod stays until its node is back or its Node object is deleted; there is no new one before",
-  evictionsHeldBack: "too many nodes of the zone are not Ready: Kubernetes stops evicting",
-  allZonesLost: "no node at all is Ready: Kubernetes evicts nothing",
-  noControllers: "there is no leader to evict them",
-  tolerated: "the pods tolerate the lost node for longer",
-  noOwner: "no controller makes a bare pod again",
-  lostPods: "pods on lost nodes use up what the roll-out may take away",
+    "certificates have expired, so the component's instances are rejected or etcd members cannot reconnect",
+  stillRunning: "the previous run had not finished, and concurrencyPolicy is Forbid",
+  noApi: "no API server responded to the component or accepted its connections",
+  unheard: "the control plane received no heartbeats from their kubelets for the grace period",
+  allUnheard: "the same, and no other node was Ready, so all endpoints are removed and nothing is evicted",
+  clock: "their clocks were set back, so their lease renewals looked older than the previous ones",
+  shortGrace: "the grace period is shorter than two heartbeat intervals, so one late heartbeat exceeds it",
+  message: "see the scheduler's message in the detail",
+  waitsForNode: "no replacement is created until the old pod's node returns or its Node object is deleted",
+  evictionsHeldBack: "Kubernetes has stopped evictions because too many nodes of the zone are not Ready",
+  allZonesLost: "Kubernetes evicts nothing because no node in the cluster is Ready",
+  noControllers: "no controller manager is leading",
+  tolerated: "the pods still tolerate the taint of their failed node",
+  noOwner: "a bare pod has no controller to replace it",
+  lostPods: "pods on failed nodes use up the rollout's maxUnavailable",
   paused: "the Deployment is paused",
-  undone: "somebody went back to the version before",
+  undone: "the rollout was rolled back",
   budget: "their PodDisruptionBudget allowed no disruption",
   silentNode:
-    "a node that says nothing keeps its volumes until 6 minutes after their pods were told to go, or until it is marked out of service",
-  noCopy: "no copy was left",
+    "an unreachable node keeps its volumes until 6 minutes after their pods were deleted, or until it is marked out of service",
+  noCopy: "no replica of the data survived",
   restored:
-    "etcd went on from a backup, or from one member's copy (detail: seconds of writes that it lacked)",
-  underWay: "it was still going on",
+    "etcd was restored from a backup or from one member's data (detail: the seconds of writes that were lost)",
+  underWay: "it was still in progress",
 } as const;
 
 export type CauseName = keyof typeof CAUSES;

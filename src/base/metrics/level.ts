@@ -25,7 +25,7 @@ export class Level {
 
   /** Sets the value from `atUs` on. Times must not decrease. */
   set(atUs: Micros, value: number): void {
-    assert(atUs >= this.#changedUs, "a level changed in the past");
+    assert(atUs >= this.#changedUs, "a level cannot be changed in the past");
     this.#integral += this.#since(atUs);
     // A value that lasts for no time is an intermediate state between two events at one instant, so the
     // maximum ignores it.
@@ -40,7 +40,7 @@ export class Level {
 
   /** Returns the integral (value × µs) from `fromUs` to `endUs`, which must not be before the last change. */
   integral(endUs: Micros): number {
-    assert(endUs >= this.#changedUs, "a level read in the past");
+    assert(endUs >= this.#changedUs, "a level cannot be read in the past");
     return this.#integral + this.#since(endUs);
   }
 

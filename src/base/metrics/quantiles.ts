@@ -12,7 +12,7 @@ export class Quantiles {
 
   /** Adds an observation, which must not be NaN. */
   add(value: number): void {
-    assert(!Number.isNaN(value), "NaN observed");
+    assert(!Number.isNaN(value), "an observation is not NaN");
     if (this.#count === this.#values.length) {
       const larger = new Float64Array(this.#count * 2);
       larger.set(this.#values);
@@ -44,7 +44,7 @@ export class Quantiles {
  * spreadsheets use.
  */
 export function quantileSorted(values: ArrayLike<number>, p: number): number | undefined {
-  assert(p >= 0 && p <= 1, "a quantile's share lies between 0 and 1");
+  assert(p >= 0 && p <= 1, "a quantile's fraction is between 0 and 1");
   if (values.length === 0) return undefined;
   const position = p * (values.length - 1);
   const index = Math.floor(position);

@@ -9,32 +9,32 @@ import type { Micros } from "../units/time.js";
 
 /** The stages until the success rate has recovered, each with the event that ends it. */
 export const USER_STAGES = {
-  repaired: "the fault itself is repaired",
+  repaired: "the fault is repaired",
   controlPlane: "etcd and the controller manager have leaders again",
   noticed: "the lost pods are marked not Ready",
-  endpointsOut: "the lost pods are out of the EndpointSlices",
+  endpointsOut: "the lost pods are removed from the EndpointSlices",
   podsReady: "a pod that can take their place is Ready",
-  endpointsIn: "that pod is in the EndpointSlices",
+  endpointsIn: "that pod is added to the EndpointSlices",
   proxies: "the proxies have the new endpoints",
-  clients: "the users have found another way in",
-  checks: "the front door's checks have noticed",
-  name: "the name leads the users to another centre",
-  door: "the users' address leads to a living host",
-  balancer: "the balancers send elsewhere",
-  routes: "the container network uses the lines again",
-  names: "the pods find a service by its name",
-  load: "the pods can answer as many requests again",
+  clients: "the clients have failed over to another entry point",
+  checks: "the entry point's health checks detect the change",
+  name: "DNS sends the users to another centre",
+  door: "the virtual IP or route leads to a healthy host",
+  balancer: "the load balancers switch to other backends",
+  routes: "the container network has restored its routes",
+  names: "the pods can resolve the service's name",
+  load: "the pods can handle the load again",
 } as const;
 
 /** The stages until the workload has all its replicas again, each with the event that ends it. */
 export const CAPACITY_STAGES = {
-  repaired: "the fault itself is repaired",
+  repaired: "the fault is repaired",
   controlPlane: "etcd and the controller manager have leaders again",
   noticed: "the lost pod is marked not Ready",
   decided: "the lost pod is marked for deletion",
-  created: "its replacement exists",
-  scheduled: "the pod has a node",
-  started: "its containers run",
+  created: "its replacement is created",
+  scheduled: "the replacement is scheduled",
+  started: "its containers have started",
   ready: "it is Ready",
   endpointsIn: "the proxies send requests to it",
 } as const;
@@ -72,6 +72,6 @@ export function spansUpTo<Stage extends string>(
     spans.push({ stage, fromUs, toUs });
     fromUs = toUs;
   }
-  assert(fromUs === endUs, "a ledger's last milestone is its end");
+  assert(fromUs === endUs, "the last milestone of a recovery breakdown is not before its end");
   return spans;
 }

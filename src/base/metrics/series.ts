@@ -17,7 +17,7 @@ export class SeriesRecorder {
 
   constructor(intervalUs: Micros, columns: readonly string[]) {
     assert(Number.isSafeInteger(intervalUs) && intervalUs > 0, "a series needs an interval of whole µs");
-    assert(new Set(columns).size === columns.length, "a series' columns have names of their own");
+    assert(new Set(columns).size === columns.length, "the columns of a series have unique names");
     this.#intervalUs = intervalUs;
     this.#columns = columns;
     this.#values = new Float64Array(columns.length);
@@ -53,7 +53,7 @@ export class SeriesRecorder {
   /** Adds the column's current value, up to `atUs`, to the intervals that it covered. */
   #advance(column: number, atUs: Micros): void {
     let from = this.#changedUs[column] as number;
-    assert(atUs >= from, "a series changed in the past");
+    assert(atUs >= from, "a series cannot be changed in the past");
     const value = this.#values[column] as number;
     const integrals = this.#integrals[column] as number[];
     while (from < atUs) {

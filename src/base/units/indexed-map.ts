@@ -4,7 +4,7 @@ interface Entry<T> {
   /** The position of its name in insertion order. */
   readonly rank: number;
   readonly value: T;
-  readonly headings: readonly string[];
+  readonly indexKeys: readonly string[];
 }
 
 /** The entries that have one index key. Both lists are ordered by rank. */
@@ -39,10 +39,10 @@ export class IndexedMap<T> {
   set(name: string, value: T): void {
     const before = this.#entries.get(name);
     if (before !== undefined) this.#removeFromIndex(before);
-    const headings = [...new Set(this.#indexKeysOf(value))];
-    const entry = { rank: before?.rank ?? this.#nextRank++, value, headings };
+    const indexKeys = [...new Set(this.#indexKeysOf(value))];
+    const entry = { rank: before?.rank ?? this.#nextRank++, value, indexKeys };
     this.#entries.set(name, entry);
-    for (const indexKey of headings) {
+    for (const indexKey of indexKeys) {
       const list = this.#lists.get(indexKey) ?? { entries: [], values: [] };
       this.#lists.set(indexKey, list);
       const at = list.entries.findLastIndex(({ rank }) => rank < entry.rank) + 1;
@@ -67,9 +67,9 @@ export class IndexedMap<T> {
    * Returns the values that have any of these index keys, without duplicates. The list is valid until the
    * next change.
    */
-  withAnyKey(headings: readonly string[]): readonly T[] {
+  withAnyKey(indexKeys: readonly string[]): readonly T[] {
     const lists: Bucket<T>[] = [];
-    for (const indexKey of headings) {
+    for (const indexKey of indexKeys) {
       const list = this.#lists.get(indexKey);
       if (list !== undefined) lists.push(list);
     }
@@ -79,7 +79,7 @@ export class IndexedMap<T> {
   }
 
   #removeFromIndex(entry: Entry<T>): void {
-    for (const indexKey of entry.headings) {
+    for (const indexKey of entry.indexKeys) {
       const { entries, values } = this.#lists.get(indexKey) as Bucket<T>;
       const at = entries.indexOf(entry);
       entries.splice(at, 1);

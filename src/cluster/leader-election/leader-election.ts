@@ -52,10 +52,10 @@ interface Candidate {
    */
   expired: number;
   /** Whether it started while no API server accepted new connections, and has not connected since. */
-  shutOut: boolean;
+  cannotConnect: boolean;
   /** Whether it lost the lease while it was paused and resumed still acting as the leader. */
-  woken: boolean;
-  overdue: boolean;
+  staleLeader: boolean;
+  hasOverdueTick: boolean;
   leading: boolean;
   /** Whether it has lost the lease and its request to release the lease is hanging. */
   exiting: boolean;
@@ -116,9 +116,9 @@ export abstract class LeaderElection {
       running: false,
       paused: false,
       expired: 0,
-      shutOut: false,
-      woken: false,
-      overdue: false,
+      cannotConnect: false,
+      staleLeader: false,
+      hasOverdueTick: false,
       leading: false,
       exiting: false,
       unanswered: false,
@@ -153,7 +153,7 @@ export abstract class LeaderElection {
    */
   leaders(): number[] {
     const acting = this.#candidates.filter(
-      (candidate) => candidate.leading && !isStalled(candidate) && !candidate.woken,
+      (candidate) => candidate.leading && !isStalled(candidate) && !candidate.staleLeader,
     );
     return acting.map(({ centre }) => centre);
   }
@@ -203,9 +203,9 @@ export abstract class LeaderElection {
     for (const candidate of this.#candidates) {
       if (candidate.centre !== centre || !candidate.paused) continue;
       candidate.paused = false;
-      candidate.woken = candidate.leading && this.#lease.holder !== candidate.index;
+      candidate.staleLeader = candidate.leading && this.#lease.holder !== candidate.index;
       if (candidate.leading && !isStalled(candidate)) this.#callbacks.onResumed(centre);
-      if (candidate.overdue) this.#tickAfter(candidate, 0);
+      if (candidate.hasOverdueTick) this.#tickAfter(candidate, 0);
     }
   }
 
@@ -246,7 +246,7 @@ export abstract class LeaderElection {
   protected tick(index: number, generation: number): void {
     const candidate = this.#candidate(index);
     if (candidate.generation !== generation || !candidate.running) return;
-    candidate.overdue = candidate.paused;
+    candidate.hasOverdueTick = candidate.paused;
     candidate.hanging = false;
     if (candidate.paused) return;
     if (candidate.exiting) this.#exitAndRestart(candidate);
@@ -261,7 +261,8 @@ export abstract class LeaderElection {
     candidate.running = true;
     candidate.observedVersion = -1;
     const { api } = this.#core;
-    candidate.shutOut = api.attached(candidate.centre) >= 0 && !api.acceptsConnections(candidate.centre);
+    candidate.cannotConnect =
+      api.attached(candidate.centre) >= 0 && !api.acceptsConnections(candidate.centre);
     this.#core.api.clientStarted(this.#component, candidate.centre);
     this.#core.observer.process(this.#name(candidate), "start");
     this.#tickAfter(candidate, 0);
@@ -317,7 +318,7 @@ export abstract class LeaderElection {
    */
   #hangTimeUs(candidate: Candidate): Micros {
     const { api } = this.#core;
-    const isRefused = candidate.expired > 0 || candidate.shutOut;
+    const isRefused = candidate.expired > 0 || candidate.cannotConnect;
     const isUnresponsive =
       !isRefused && api.attached(candidate.centre) >= 0 && !api.writable(candidate.centre);
     candidate.hanging = isUnresponsive && candidate.unanswered;
@@ -326,8 +327,8 @@ export abstract class LeaderElection {
   }
 
   /** Whether a write by this process would succeed now. */
-  #canWrite({ centre, expired, shutOut }: Candidate): boolean {
-    return expired === 0 && !shutOut && this.#core.api.writable(centre);
+  #canWrite({ centre, expired, cannotConnect }: Candidate): boolean {
+    return expired === 0 && !cannotConnect && this.#core.api.writable(centre);
   }
 
   /**
@@ -341,7 +342,7 @@ export abstract class LeaderElection {
       if (noise.uniform("elector-left-behind") < LATE_RENEWAL_PROBABILITY) this.#lease.version++;
     }
     for (const candidate of this.#candidates) {
-      if (candidate.shutOut) candidate.shutOut = !api.acceptsConnections(candidate.centre);
+      if (candidate.cannotConnect) candidate.cannotConnect = !api.acceptsConnections(candidate.centre);
       if (!candidate.hanging || !api.writable(candidate.centre)) continue;
       candidate.hanging = false;
       this.#tickAfter(candidate, 0);
@@ -377,7 +378,7 @@ export abstract class LeaderElection {
     if (!candidate.running) return;
     candidate.running = false;
     candidate.paused = false;
-    candidate.woken = false;
+    candidate.staleLeader = false;
     candidate.exiting = false;
     candidate.hanging = false;
     this.#core.observer.process(this.#name(candidate), "exit");

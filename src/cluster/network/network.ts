@@ -176,7 +176,7 @@ export class NetworkState implements Network {
 
   /** Undoes one {@link powerOffCentre}. Returns true if the centre has power again. */
   powerOnCentre(centre: number): boolean {
-    assert(this.#outagesOf(centre) > 0, "a centre is lit again only after it went dark");
+    assert(this.#outagesOf(centre) > 0, "a centre is powered on only after it was powered off");
     this.#centreOutages[centre] = this.#outagesOf(centre) - 1;
     this.#notifyChange();
     return this.#outagesOf(centre) === 0;
@@ -221,9 +221,9 @@ export class NetworkState implements Network {
   /** Undoes one {@link addSlowdown}. */
   removeSlowdown(from: number, to: number, slowdown: Slowdown): void {
     const link = this.#link(from, to);
-    const place = link.slowdowns.indexOf(slowdown);
-    assert(place >= 0, "a line recovers from what made it slow");
-    link.slowdowns.splice(place, 1);
+    const index = link.slowdowns.indexOf(slowdown);
+    assert(index >= 0, "a slowdown is removed only after it was added");
+    link.slowdowns.splice(index, 1);
     applySlowdowns(link);
     this.#notifyChange();
   }
@@ -237,7 +237,7 @@ export class NetworkState implements Network {
   heal(from: number, to: number): void {
     const { sim, model } = this.#core;
     const link = this.#link(from, to);
-    assert(link.activePartitions > 0, "a link heals only after a cut");
+    assert(link.activePartitions > 0, "a link is repaired only after a partition");
     link.activePartitions--;
     this.#notifyChange();
     if (!model.network.healRetransmission || link.blockingPartitions > 1) {
@@ -256,7 +256,7 @@ export class NetworkState implements Network {
   /** Handles a `link-carries` event. */
   carriesAgain(linkIndex: number): void {
     const link = this.#links[linkIndex];
-    assert(link !== undefined && link.blockingPartitions > 0, "a link that carries again was cut");
+    assert(link !== undefined && link.blockingPartitions > 0, "a link-carries event follows a partition");
     link.blockingPartitions--;
   }
 
@@ -266,7 +266,7 @@ export class NetworkState implements Network {
 
   #count(counts: Int32Array, node: number, by: number): number {
     const count = (counts[node] as number) + by;
-    assert(count >= 0, "a node's repair follows its failure");
+    assert(count >= 0, "a node is repaired only after it has failed");
     counts[node] = count;
     return count;
   }

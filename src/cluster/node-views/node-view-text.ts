@@ -3,9 +3,9 @@ import type { CentreView, NodeView } from "./node-views.js";
 
 const KUBELET: Readonly<Record<NodeView["kubelet"], string>> = {
   off: "off",
-  cutOff: "runs, cut off",
-  noApi: "runs, no API",
-  well: "runs",
+  cutOff: "running, isolated",
+  noApi: "running, no API",
+  well: "running",
 };
 
 const READY = { True: "Ready", False: "NotReady", Unknown: "Unknown" } as const;
@@ -15,8 +15,8 @@ export const NODE_VIEW_COLUMNS = [
   "kubelet",
   "node controller",
   "scheduler",
-  "proxies send to",
-  "users are answered by",
+  "proxy endpoints",
+  "responding endpoints",
 ] as const;
 
 /** Returns one row of cells for each view. */
@@ -25,10 +25,10 @@ export function nodeViewCells(rows: readonly NodeView[]): string[][] {
 }
 
 function cellsOf({ kubelet, nodeController, scheduler, centres }: NodeView): string[] {
-  const isEvicted = nodeController?.taints.some((taint) => taint.endsWith(":NoExecute")) === true;
+  const hasNoExecute = nodeController?.taints.some((taint) => taint.endsWith(":NoExecute")) === true;
   return [
     KUBELET[kubelet],
-    nodeController === null ? "nobody leads" : READY[nodeController.ready] + (isEvicted ? ", evicts" : ""),
+    nodeController === null ? "no leader" : READY[nodeController.ready] + (hasNoExecute ? ", NoExecute" : ""),
     schedulerText(scheduler),
     byCentre(centres, ({ sentTo }) => podsText(sentTo)),
     byCentre(centres, ({ sentTo, answering }) => (sentTo === 0 ? "–" : `${answering} of ${sentTo}`)),
@@ -36,10 +36,10 @@ function cellsOf({ kubelet, nodeController, scheduler, centres }: NodeView): str
 }
 
 function schedulerText(scheduler: NodeView["scheduler"]): string {
-  if (scheduler === null) return "nobody leads";
-  if (!scheduler.known) return "knows no such node";
+  if (scheduler === null) return "no leader";
+  if (!scheduler.known) return "not in cache";
   const keys = [...new Set(scheduler.taints)].map((key) => key.replace(/^node\.kubernetes\.io\//, ""));
-  return keys.length === 0 ? "takes pods" : `avoids it: ${keys.join(", ")}`;
+  return keys.length === 0 ? "schedulable" : `tainted: ${keys.join(", ")}`;
 }
 
 function podsText(count: number): string {
@@ -50,5 +50,5 @@ function podsText(count: number): string {
 function byCentre(centres: readonly CentreView[], text: (centre: CentreView) => string): string {
   const texts = centres.map(text);
   if (new Set(texts).size <= 1) return texts[0] ?? "–";
-  return centres.map((centre, nth) => `${centre.centre}: ${texts[nth]}`).join(", ");
+  return centres.map((centre, index) => `${centre.centre}: ${texts[index]}`).join(", ");
 }

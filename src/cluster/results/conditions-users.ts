@@ -13,7 +13,7 @@ export function failingServiceRows(
   { horizonUs, warmUpUs, metrics, discovery }: Model,
   store: ClusterStore,
   service: string,
-  { atUs, shares }: SuccessHistory,
+  { atUs, successRates }: SuccessHistory,
 ): ConditionRow[] {
   const isHealthy = (successRate: number): boolean => successRate >= metrics.recoveryShare;
   const row = (
@@ -32,7 +32,7 @@ export function failingServiceRows(
     detail: "",
   });
   const rows: ConditionRow[] = [];
-  const first = shares.findIndex(isHealthy);
+  const first = successRates.findIndex(isHealthy);
   const startedUs = atUs[first];
   if (startedUs !== undefined && startedUs > warmUpUs) {
     const later = discovery === undefined ? [] : laterServicesOf(service, store, discovery);
@@ -51,8 +51,8 @@ export function failingServiceRows(
       });
     }
   }
-  const last = shares.at(-1);
+  const last = successRates.at(-1);
   if (last === undefined || isHealthy(last) || horizonUs === 0) return rows;
-  const since = atUs[shares.findLastIndex(isHealthy) + 1] ?? 0;
+  const since = atUs[successRates.findLastIndex(isHealthy) + 1] ?? 0;
   return [...rows, row("unanswered", since, null, last)];
 }

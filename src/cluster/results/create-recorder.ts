@@ -25,8 +25,8 @@ export function createRecorder(
     network.connected(centre, model.topology.nodes[node]?.centre ?? -1);
   const recorder = new ClusterRecorder(model, store, () => sim.now, totals, reaches, keepEvents);
   recorder.recordInitialState();
-  (load ?? traffic).onSuccessRate((service, _, share, cause, via) =>
-    recorder.successRate(service, share, cause, via),
+  (load ?? traffic).onSuccessRate((service, _, successRate, cause, via) =>
+    recorder.successRate(service, successRate, cause, via),
   );
   return recorder;
 }

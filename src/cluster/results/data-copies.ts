@@ -24,28 +24,28 @@ interface Loss {
   centre: number;
 }
 
-interface Item {
+interface DataState {
   readonly model: DataModel;
   isSourceUp: boolean;
   /** For each copy, the time since which it has been unreachable; undefined if it is reachable. */
-  readonly cutSinceUs: (Micros | undefined)[];
+  readonly unreachableSinceUs: (Micros | undefined)[];
   /** The time up to which `stoppedUs`, the total time with blocked writes, has been accumulated. */
-  settledUs: Micros;
+  accumulatedToUs: Micros;
   stoppedUs: Micros;
   readonly losses: Loss[];
 }
 
 export class DataCopies {
   readonly #core: ClusterCore;
-  readonly #items: readonly Item[];
+  readonly #states: readonly DataState[];
 
   constructor(core: ClusterCore, data: readonly DataModel[]) {
     this.#core = core;
-    this.#items = data.map((model) => ({
+    this.#states = data.map((model) => ({
       model,
       isSourceUp: true,
-      cutSinceUs: (model.source?.copies ?? []).map(() => undefined),
-      settledUs: core.model.warmUpUs,
+      unreachableSinceUs: (model.source?.copies ?? []).map(() => undefined),
+      accumulatedToUs: core.model.warmUpUs,
       stoppedUs: 0,
       losses: [],
     }));
@@ -55,19 +55,19 @@ export class DataCopies {
 
   /** Also called when etcd has gained or lost a leader. */
   networkChanged(): void {
-    for (const state of this.#items) this.#update(state);
+    for (const state of this.#states) this.#update(state);
   }
 
   metrics(): Measurement[] {
-    for (const state of this.#items) this.#accumulate(state);
-    return this.#items.flatMap(metricsOf);
+    for (const state of this.#states) this.#accumulate(state);
+    return this.#states.flatMap(metricsOf);
   }
 
   conditions(): ConditionRow[] {
-    return this.#items.flatMap((state) => this.#rowsOf(state));
+    return this.#states.flatMap((state) => this.#rowsOf(state));
   }
 
-  #update(state: Item): void {
+  #update(state: DataState): void {
     this.#accumulate(state);
     const { network, sim } = this.#core;
     const { source } = state.model;
@@ -82,20 +82,20 @@ export class DataCopies {
     } else if (!state.isSourceUp && isSourceUp && last !== undefined) last.untilUs = sim.now;
     state.isSourceUp = isSourceUp;
     if (source === undefined || !isSourceUp) return;
-    for (const [nth, { centre }] of source.copies.entries()) {
-      if (network.connected(source.centre, centre)) state.cutSinceUs[nth] = undefined;
-      else state.cutSinceUs[nth] ??= sim.now;
+    for (const [index, { centre }] of source.copies.entries()) {
+      if (network.connected(source.centre, centre)) state.unreachableSinceUs[index] = undefined;
+      else state.unreachableSinceUs[index] ??= sim.now;
     }
   }
 
   /** Finds the most up-to-date copy and how far it is behind. */
-  #missing({ model: { source }, cutSinceUs }: Item): Pick<Loss, "missingUs" | "centre"> {
+  #missing({ model: { source }, unreachableSinceUs }: DataState): Pick<Loss, "missingUs" | "centre"> {
     const { network, sim } = this.#core;
     if (source === undefined) return { missingUs: this.#etcdMissingUs(), centre: -1 };
     let best = { missingUs: Number.POSITIVE_INFINITY, centre: -1 };
-    for (const [nth, { centre, mode, lagUs, timeoutUs }] of source.copies.entries()) {
+    for (const [index, { centre, mode, lagUs, timeoutUs }] of source.copies.entries()) {
       if (!network.isCentrePowered(centre)) continue;
-      const since = cutSinceUs[nth];
+      const since = unreachableSinceUs[index];
       const unreachableUs = since === undefined ? 0 : sim.now - since;
       const missingUs =
         mode === "sync" ? 0 : Math.min(sim.now, Math.max(0, unreachableUs - timeoutUs) + lagUs);
@@ -127,15 +127,15 @@ export class DataCopies {
   }
 
   /** Adds the time with blocked writes since the last update. */
-  #accumulate(state: Item): void {
+  #accumulate(state: DataState): void {
     const { now } = this.#core.sim;
-    const fromUs = state.settledUs;
+    const fromUs = state.accumulatedToUs;
     if (now <= fromUs) return;
-    state.settledUs = now;
+    state.accumulatedToUs = now;
     state.stoppedUs += state.isSourceUp ? blockedUs(state, fromUs, now) : now - fromUs;
   }
 
-  #rowsOf({ model: { of, writesPerSecond }, losses }: Item): ConditionRow[] {
+  #rowsOf({ model: { of, writesPerSecond }, losses }: DataState): ConditionRow[] {
     const { centres } = this.#core.model.topology;
     return losses.map(({ atUs, untilUs, missingUs, centre }) => ({
       of,
@@ -151,9 +151,13 @@ export class DataCopies {
 }
 
 /** Returns how long within an interval the running source blocked writes to wait for an unreachable copy. */
-function blockedUs({ model: { source }, cutSinceUs }: Item, fromUs: Micros, toUs: Micros): Micros {
-  const waits = (source?.copies ?? []).map(({ mode, timeoutUs }, nth) => {
-    const since = cutSinceUs[nth];
+function blockedUs(
+  { model: { source }, unreachableSinceUs }: DataState,
+  fromUs: Micros,
+  toUs: Micros,
+): Micros {
+  const waits = (source?.copies ?? []).map(({ mode, timeoutUs }, index) => {
+    const since = unreachableSinceUs[index];
     if (since === undefined || mode === "async") return 0;
     const untilUs = mode === "sync" ? toUs : Math.min(toUs, since + timeoutUs);
     return Math.max(0, untilUs - Math.max(fromUs, since));
@@ -161,7 +165,7 @@ function blockedUs({ model: { source }, cutSinceUs }: Item, fromUs: Micros, toUs
   return Math.max(0, ...waits);
 }
 
-function metricsOf({ model: { of, writesPerSecond }, losses, stoppedUs }: Item): Measurement[] {
+function metricsOf({ model: { of, writesPerSecond }, losses, stoppedUs }: DataState): Measurement[] {
   const worstUs = Math.max(0, ...losses.map(({ missingUs }) => missingUs));
   const stopped = measurement("writesStopped", of, stoppedUs / SECOND);
   if (worstUs === Number.POSITIVE_INFINITY) {

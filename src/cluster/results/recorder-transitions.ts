@@ -63,7 +63,7 @@ export class TransitionLog {
   readonly #events: EventRow[] | undefined;
 
   constructor(model: Model, store: ClusterStore, keepEvents: boolean) {
-    assert(model.topology.centres.length < CENTRES_END, "no two pairs of service and centre have one number");
+    assert(model.topology.centres.length < CENTRES_END, "there are fewer than 1,000 centres");
     this.#model = model;
     this.#store = store;
     this.#events = keepEvents ? [] : undefined;

@@ -17,7 +17,7 @@ export interface TrafficTotals {
 }
 
 /** A service that receives traffic. */
-interface AskedService {
+interface TrafficService {
   readonly id: number;
   /** `namespace/name` */
   readonly name: string;
@@ -25,12 +25,12 @@ interface AskedService {
   readonly workloads: readonly string[];
   /** The success rate is `successRates[i]` from `atUs[i]` on. */
   readonly atUs: Micros[];
-  readonly shares: number[];
+  readonly successRates: number[];
 }
 
 export class SuccessRates {
   readonly #traffic: TrafficTotals;
-  readonly #services: readonly AskedService[];
+  readonly #services: readonly TrafficService[];
 
   /** The initial objects must already be in the store. */
   constructor(store: ClusterStore, traffic: TrafficTotals) {
@@ -42,7 +42,7 @@ export class SuccessRates {
         name: `${namespace}/${name}`,
         workloads: workloadsBehind(store, id),
         atUs: [],
-        shares: [],
+        successRates: [],
       };
     });
   }
@@ -67,10 +67,10 @@ export class SuccessRates {
    * first.
    */
   answered(column: number, successRate: number, now: Micros): number {
-    const { atUs, shares } = this.#services[column] as AskedService;
-    const before = shares.at(-1) ?? 0;
+    const { atUs, successRates } = this.#services[column] as TrafficService;
+    const before = successRates.at(-1) ?? 0;
     atUs.push(now);
-    shares.push(successRate);
+    successRates.push(successRate);
     return before;
   }
 
@@ -112,12 +112,12 @@ export class SuccessRates {
     return [measurement("availability", "cluster", value), ...values];
   }
 
-  #servicesBackedBy(workload: string): AskedService[] {
+  #servicesBackedBy(workload: string): TrafficService[] {
     return this.#services.filter(({ workloads }) => workloads.includes(workload));
   }
 
-  #historyOf({ id, atUs, shares }: AskedService): SuccessHistory {
-    return { atUs, shares, ratePerSecond: this.#traffic.ratePerSecond(id) };
+  #historyOf({ id, atUs, successRates }: TrafficService): SuccessHistory {
+    return { atUs, successRates, ratePerSecond: this.#traffic.ratePerSecond(id) };
   }
 }
 

@@ -364,17 +364,17 @@ export class ClusterRecorder implements Observer {
     this.#log.proxies(service, centre, pods, now);
   }
 
-  entryPoint(name: string, words: string, way: PathChange): void {
+  entryPoint(name: string, description: string, path: PathChange): void {
     const now = this.#now();
-    this.#causes.routingChanged(way, now);
-    if (words !== "") this.#log.entryPoint(name, words, now);
+    this.#causes.routingChanged(path, now);
+    if (description !== "") this.#log.entryPoint(name, description, now);
   }
 
   /** Records the new success rate of a service. */
   successRate(service: number, successRate: number, cause: SuccessRateCause, via = service): void {
     const now = this.#now();
     const column = this.#users.columnOf(service);
-    this.#usage.share(column, now, successRate);
+    this.#usage.successRate(column, now, successRate);
     const before = this.#users.answered(column, successRate, now);
     if (successRate > before && this.#recovery.hasOpenFailures)
       this.#causes.improved(service, cause, now, via);

@@ -12,7 +12,7 @@ const PRE_FAULT_US = 30 * SECOND;
 /** A success rate over time. `successRates[i]` applies from `atUs[i]` until the next entry. */
 export interface SuccessHistory {
   readonly atUs: readonly Micros[];
-  readonly shares: readonly number[];
+  readonly successRates: readonly number[];
   readonly ratePerSecond: number;
 }
 
@@ -53,7 +53,7 @@ export function recoveryOf(
   const preShare = meanSuccessRate(history, Math.max(0, faultUs - PRE_FAULT_US), faultUs);
   const threshold = metrics.recoveryShare * preShare;
   const isBelow = (successRate: number): boolean => successRate + 1e-12 < threshold;
-  const hasImpact = [...intervalsOf(history, faultUs, impactDeadlineUs)].some(({ share: successRate }) =>
+  const hasImpact = [...intervalsOf(history, faultUs, impactDeadlineUs)].some(({ successRate }) =>
     isBelow(successRate),
   );
   let since: Micros | null = faultUs;
@@ -61,7 +61,7 @@ export function recoveryOf(
   let rtoUs: Micros | null = null;
   let minShare = Number.POSITIVE_INFINITY;
   let missing = 0;
-  for (const { fromUs, toUs, share: successRate } of intervalsOf(history, faultUs, horizonUs)) {
+  for (const { fromUs, toUs, successRate } of intervalsOf(history, faultUs, horizonUs)) {
     if (isBelow(successRate)) {
       since = null;
       hasImpactBegun = true;
@@ -86,15 +86,15 @@ export function recoveryOf(
 }
 
 function* intervalsOf(
-  { atUs, shares }: SuccessHistory,
+  { atUs, successRates }: SuccessHistory,
   fromUs: Micros,
   toUs: Micros,
-): Generator<{ fromUs: Micros; toUs: Micros; share: number }> {
+): Generator<{ fromUs: Micros; toUs: Micros; successRate: number }> {
   for (let i = Math.max(0, firstAfter(atUs, fromUs) - 1); i < atUs.length; i++) {
     if ((atUs[i] as number) >= toUs) return;
     const from = Math.max(fromUs, atUs[i] as number);
     const to = Math.min(toUs, atUs[i + 1] ?? toUs);
-    if (to > from) yield { fromUs: from, toUs: to, share: shares[i] as number };
+    if (to > from) yield { fromUs: from, toUs: to, successRate: successRates[i] as number };
   }
 }
 
@@ -114,7 +114,7 @@ function meanSuccessRate(history: SuccessHistory, fromUs: Micros, toUs: Micros):
   let integral = 0;
   let length = 0;
   for (const interval of intervalsOf(history, fromUs, toUs)) {
-    integral += interval.share * (interval.toUs - interval.fromUs);
+    integral += interval.successRate * (interval.toUs - interval.fromUs);
     length += interval.toUs - interval.fromUs;
   }
   return length === 0 ? 0 : integral / length;
@@ -125,17 +125,17 @@ export function mergeHistories(histories: readonly SuccessHistory[]): SuccessHis
   const times = [...new Set(histories.flatMap((history) => history.atUs))].sort((a, b) => a - b);
   const ratePerSecond = histories.reduce((sum, history) => sum + history.ratePerSecond, 0);
   const cursors = histories.map(() => -1);
-  const shares = times.map((at) => {
+  const successRates = times.map((at) => {
     let answered = 0;
     histories.forEach((history, i) => {
       let cursor = cursors[i] as number;
       while (cursor + 1 < history.atUs.length && (history.atUs[cursor + 1] as number) <= at) cursor++;
       cursors[i] = cursor;
-      answered += (history.shares[cursor] ?? 0) * history.ratePerSecond;
+      answered += (history.successRates[cursor] ?? 0) * history.ratePerSecond;
     });
     return ratePerSecond === 0 ? 0 : answered / ratePerSecond;
   });
-  return { atUs: times, shares, ratePerSecond };
+  return { atUs: times, successRates, ratePerSecond };
 }
 
 /**

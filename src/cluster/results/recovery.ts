@@ -41,7 +41,7 @@ import { WorkloadLoss } from "./workload-loss.js";
  * Effects are attributed to a failure until the node monitor grace period plus this time has passed since its
  * repair.
  */
-const AFTERMATH_US = MINUTE;
+const SETTLE_US = MINUTE;
 /**
  * If etcd has no leader for longer than this, it counts as a control plane outage and not as a normal
  * election.
@@ -100,7 +100,7 @@ export class RecoveryTracker {
   /** The occurrences that can still reach further stages. */
   #open: Occurrence[] = [];
   /** The occurrences that are repaired but not yet settled, in order of repair. */
-  readonly #aftermath: Occurrence[] = [];
+  readonly #settling: Occurrence[] = [];
   readonly #trafficWorkloads: readonly string[];
   #etcdLeaderlessUs: Micros | undefined;
 
@@ -179,7 +179,7 @@ export class RecoveryTracker {
     const found = this.#open.find((o) => o.failure === failure && o.occurrence === occurrence);
     if (found === undefined) return;
     found.endedUs = now;
-    this.#aftermath.push(found);
+    this.#settling.push(found);
   }
 
   /** Records that etcd has lost its leader. */
@@ -365,7 +365,7 @@ export class RecoveryTracker {
         for (const loss of open.workloads.values()) loss.excludeReadyPods();
       // A drop that begins after the next failure may be caused by that failure instead.
       const nextUs = this.#occurrences[index + 1]?.atUs ?? horizonUs;
-      const impactDeadlineUs = Math.min(nextUs, open.atUs + nodeMonitorGracePeriodUs + AFTERMATH_US);
+      const impactDeadlineUs = Math.min(nextUs, open.atUs + nodeMonitorGracePeriodUs + SETTLE_US);
       const leaders = controlPlaneMilestones(open);
       return [...open.workloads].map(([workload, loss]) => {
         const history = historyOf(workload);
@@ -444,9 +444,9 @@ export class RecoveryTracker {
   #settle(now: Micros): void {
     const nodeMonitorGracePeriodUs = this.#longestGraceUs;
     for (;;) {
-      const first = this.#aftermath[0];
-      if (first === undefined || (first.endedUs ?? 0) + nodeMonitorGracePeriodUs + AFTERMATH_US > now) return;
-      this.#aftermath.shift();
+      const first = this.#settling[0];
+      if (first === undefined || (first.endedUs ?? 0) + nodeMonitorGracePeriodUs + SETTLE_US > now) return;
+      this.#settling.shift();
       first.settled = true;
       first.lostLeaders.clear();
       for (const loss of first.workloads.values()) {

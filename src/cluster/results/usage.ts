@@ -90,8 +90,8 @@ export class Usage {
   }
 
   /** Records the new success rate of a service. */
-  share(service: number, now: Micros, share: number): void {
-    this.#series.set(this.#firstServiceColumn + service, now, share);
+  successRate(service: number, now: Micros, rate: number): void {
+    this.#series.set(this.#firstServiceColumn + service, now, rate);
   }
 
   /** Starts counting the pod's requests. A second call has no effect. */
@@ -117,9 +117,9 @@ export class Usage {
     add("podsReady", ready.mean(horizonUs) ?? 0);
     add("nodesReady", nodes.mean(horizonUs) ?? 0);
     this.#resources.forEach((name, i) => {
-      const share = this.#utilisation?.[i];
-      const capacity = share === undefined ? (this.#capacity[i] as number) : 1;
-      const level = share ?? (this.#allocated[i] as Level);
+      const utilisation = this.#utilisation?.[i];
+      const capacity = utilisation === undefined ? (this.#capacity[i] as number) : 1;
+      const level = utilisation ?? (this.#allocated[i] as Level);
       if (capacity === 0) return;
       const of = `resource/${name}`;
       values.push(measurement("utilisation", of, (level.mean(horizonUs) ?? 0) / capacity));
@@ -152,9 +152,9 @@ export class Usage {
   #recordUtilisation(resource: number, now: Micros): void {
     const capacity = this.#capacity[resource] as number;
     if (capacity <= 0) return;
-    const share = (this.#allocated[resource] as Level).value / capacity;
-    this.#series.set(FIXED_COLUMNS.length + resource, now, share);
-    this.#utilisation?.[resource]?.set(now, share);
+    const utilisation = (this.#allocated[resource] as Level).value / capacity;
+    this.#series.set(FIXED_COLUMNS.length + resource, now, utilisation);
+    this.#utilisation?.[resource]?.set(now, utilisation);
   }
 
   #requestsOf(spec: PodSpec): readonly number[] {

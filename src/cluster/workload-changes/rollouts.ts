@@ -58,7 +58,7 @@ export class Rollouts {
 
 function operationOf(store: ClusterStore, { kind, namespace, name, change }: RolloutModel): ApiWrite {
   const record = findRecord(recordsOf(store, kind), kind, { namespace, name });
-  assert(record !== undefined, `a roll-out names ${kind} ${namespace}/${name}, which exists`);
+  assert(record !== undefined, `${kind} ${namespace}/${name} of a rollout exists`);
   return change.kind === "scale"
     ? { type: "scale", kind, id: record.id, replicas: change.replicas }
     : { type: "newRevision", kind, id: record.id };

@@ -7,7 +7,7 @@ async function search(
   min: number,
   max: number,
   met: (count: number) => boolean,
-): Promise<CapacityResult & { asked: number[] }> {
+): Promise<CapacityResult & { evaluated: number[] }> {
   const evaluated: number[] = [];
   const result = await findCapacity({
     min,
@@ -17,7 +17,7 @@ async function search(
       return { met: met(count), detail: `${count} nodes` };
     },
   });
-  return { ...result, asked: evaluated };
+  return { ...result, evaluated };
 }
 
 describe("the capacity search", () => {
@@ -35,7 +35,7 @@ describe("the capacity search", () => {
           const result = await search(min, max, met);
           expect(result.count).toBe(expected);
           expect(result.nonMonotone).toEqual([]);
-          expect(new Set(result.asked).size).toBe(result.asked.length);
+          expect(new Set(result.evaluated).size).toBe(result.evaluated.length);
           if (expected === null) return;
           expect(result.enough).toEqual({ count: expected, met: true, detail: `${expected} nodes` });
           if (expected > min) expect(result.tooFew).toMatchObject({ count: expected - 1, met: false });
@@ -46,7 +46,7 @@ describe("the capacity search", () => {
   });
 
   it("evaluates only a few of a thousand counts, and lists them in ascending order", async () => {
-    const { count, asked: evaluated, evaluations } = await search(1, 1_000, (n) => n >= 618);
+    const { count, evaluated, evaluations } = await search(1, 1_000, (n) => n >= 618);
     expect(count).toBe(618);
     expect(evaluated.length).toBeLessThanOrEqual(17);
     expect(evaluations.map((one) => one.count)).toEqual([...evaluated].sort((a, b) => a - b));

@@ -81,11 +81,11 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: PlanCase): P
   all.sort((a, b) => costOf(a) - costOf(b));
   const base = compiled(parsed).study;
   const profiles = base.policies[0]?.profiles ?? [];
-  const estate = new PlanCluster(base.model, { profiles, survive });
+  const planCluster = new PlanCluster(base.model, { profiles, survive });
   for (const counts of all) {
     if (costOf(counts) === 0) continue;
     const scenario = withCounts(parsed.scenario, named(counts));
-    if (await survivesAll({ ...parsed, scenario }, [undefined, ...estate.losses(named(counts))], base))
+    if (await survivesAll({ ...parsed, scenario }, [undefined, ...planCluster.losses(named(counts))], base))
       return costOf(counts);
   }
   return null;
@@ -124,15 +124,15 @@ interface Printed {
 
 describe("a plan verified by simulation", () => {
   it.each([...Array(CASES).keys()])("has the same cost as a brute-force search: cluster %i", async (seed) => {
-    const estate = randomCase(seed);
-    const file = shop.write(`estate-${seed}.yaml`, estate.text);
+    const planCase = randomCase(seed);
+    const file = shop.write(`case-${seed}.yaml`, planCase.text);
     const out = `plan-${seed}`;
     const { stdout } = await shop.inProcess("plan", file, "--json", "--workers", "0", "--out", out);
     const { plan, proofs } = JSON.parse(stdout) as Printed;
     const { scenario } = parseScenario(join(shop.folder, file), fileSource());
     if (scenario === undefined) throw new Error("the case is a scenario");
     const found = plan.search.counts === null ? null : plan.search.cost;
-    expect(found, estate.text).toBe(await leastCost(scenario, estate));
+    expect(found, planCase.text).toBe(await leastCost(scenario, planCase));
     // Running a counter-example by itself must show the failure.
     const replay = proofs
       .find(({ met }) => !met)

@@ -63,14 +63,14 @@ describe("a spread constraint that counts a domain which cannot take pods", () =
     ]);
     expect(found.verdict.kind).toBe("untilRuleChanges");
     expect(found.causes).toEqual([
-      `cp-1 counts as a domain of ${HOSTNAME} with 0 of these pods but cannot take any (node cp-1 has the taint ${CONTROL_PLANE.key}), so that no other may have more than 1`,
+      `cp-1 counts as a domain of ${HOSTNAME} with 0 matching pods but cannot take a new one (node cp-1 has the taint ${CONTROL_PLANE.key}), so no other domain may have more than 1`,
     ]);
     const texts = remedies(found);
-    expect(texts[0]).toBe(`nodeTaintsPolicy: Honor in the spread constraint over ${HOSTNAME}`);
+    expect(texts[0]).toBe(`set nodeTaintsPolicy: Honor in the spread constraint over ${HOSTNAME}`);
     // With maxSkew 2, the three workers take two pods each, so the seventh stays Pending.
-    expect(texts).toContain(`maxSkew 2 in the spread constraint over ${HOSTNAME} (3 of 4)`);
-    expect(texts).toContain("4 more nodes like w-1");
-    expect(texts.join()).not.toContain("gone from node");
+    expect(texts).toContain(`set maxSkew: 2 in the spread constraint over ${HOSTNAME} (3 of 4)`);
+    expect(texts).toContain("add 4 nodes like w-1");
+    expect(texts.join()).not.toContain("remove pod");
   });
 
   it("never gets a suggestion to tolerate a failed node", () => {
@@ -83,7 +83,7 @@ describe("a spread constraint that counts a domain which cannot take pods", () =
     expect(found.suggestions.flatMap(({ nodes }) => nodes)).toContain("a");
     const texts = remedies(found).join("\n");
     expect(texts).toContain("nodeTaintsPolicy: Honor");
-    expect(texts).toContain("node c healthy again");
+    expect(texts).toContain("repair node c");
     expect(texts).not.toContain("a toleration for node.kubernetes.io");
   });
 });
@@ -96,9 +96,9 @@ describe("a spread constraint over missing domains", () => {
       ...replicas(["a-1", undefined], spread(ZONE, { minDomains: 2 })),
     ]);
     expect(found.causes).toEqual([
-      `minDomains asks for 2 domains of ${ZONE}, there is 1 (a): a node in another is needed`,
+      `minDomains requires 2 domains of ${ZONE}, but there is 1 (a); add a node in another domain`,
     ]);
-    expect(remedies(found)).toContain(`one more node like a-1 in another domain (${ZONE}=another)`);
+    expect(remedies(found)).toContain(`add a node like a-1 in another domain (${ZONE}=another)`);
   });
 
   it("suggests the label if no node has it", () => {
@@ -107,8 +107,10 @@ describe("a spread constraint over missing domains", () => {
       nodeJson("n-2"),
       ...replicas([undefined, undefined], spread(ZONE)),
     ]);
-    expect(found.causes).toEqual([`no node has the label ${ZONE}, over which the pod is to be spread`]);
-    expect(remedies(found)).toContain(`the label ${ZONE} on every node that lacks it`);
+    expect(found.causes).toEqual([
+      `no node has the label ${ZONE}, which is the topologyKey of a spread constraint`,
+    ]);
+    expect(remedies(found)).toContain(`add the label ${ZONE} to every node that lacks it`);
   });
 });
 
@@ -126,10 +128,10 @@ describe("a lack of free capacity", () => {
     ]);
     // Moving "one" to g-3 lets "pair" move to g-1, which frees g-2.
     expect(remedies(found)).toContain(
-      "pod default/one moved from node g-1 to g-3, and pod default/pair moved from node g-2 to g-1",
+      "move pod default/one from node g-1 to g-3, and move pod default/pair from node g-2 to g-1",
     );
     expect(found.causes).toEqual([
-      "4 example.com/gpu free on these 3 nodes, but at most 2 in one piece; the pod asks for 4",
+      "4 example.com/gpu free on these 3 nodes, but at most 2 on any one node; the pod requests 4",
     ]);
   });
 

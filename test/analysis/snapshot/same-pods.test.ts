@@ -61,9 +61,9 @@ it("the what-if and the simulation create the same pods, and a drain moves the s
 });
 
 function podsAfter(objects: readonly KubernetesObject[], changes: SnapshotChanges): Pod[] {
-  const aftermath = whatIf(objects, changes, new Problems());
-  const cluster = clusterOf(aftermath.objects);
-  scheduleAfterChanges(cluster, aftermath);
+  const changed = whatIf(objects, changes, new Problems());
+  const cluster = clusterOf(changed.objects);
+  scheduleAfterChanges(cluster, changed);
   return Array.from(cluster.pods, ({ object, node }) =>
     node === undefined ? object : { ...object, spec: { ...object.spec, nodeName: node } },
   );

@@ -89,7 +89,7 @@ describe("a drain", () => {
     expect(held.get("default/web-0")).toEqual({
       node: "d-1",
       reason:
-        "budget default/web (minAvailable 1) allows no disruption, 1 of the 1 pods that it wants are healthy",
+        "budget default/web (minAvailable 1) allows no disruption: currentHealthy is 1 and desiredHealthy is 1",
     });
   });
 

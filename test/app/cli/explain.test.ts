@@ -42,13 +42,13 @@ describe("seatrial explain", () => {
     expect(code).toBe(0);
     expect(stdout.match(/^shop\/.*$/gm)).toEqual([
       "shop/web-6b7f9-xxxxx: pending until another pod leaves",
-      "shop/train-0: pending for ever: no pod that leaves would help; nodes, the pod or what it names must change",
-      "shop/cache-0: pending for ever: no pod that leaves would help; nodes, the pod or what it names must change",
+      "shop/train-0: pending indefinitely: removing other pods would not help; the nodes, the pod or an object that it references must change",
+      "shop/cache-0: pending indefinitely: removing other pods would not help; the nodes, the pod or an object that it references must change",
       "shop/small: fits now, best on one of dr-1, prod-1, prod-2, remote-1 (total 429)",
     ]);
     expect(stderr).toBe("left out, deciding nothing about placement: 1 ConfigMap\n");
     expect(stdout).toContain("  needs 200m more cpu on any of 4 nodes\n");
-    expect(stdout).toContain("a toleration for dedicated=gpu:NoSchedule (opens gpu-1)\n");
+    expect(stdout).toContain("add a toleration for dedicated=gpu:NoSchedule (then fits on gpu-1)\n");
   });
 
   it("explains a scenario at a given time, and rejects --at beyond the run or for a snapshot", async () => {
@@ -88,7 +88,7 @@ describe("seatrial explain", () => {
     expect(web?.suggestions).toContainEqual({
       changes: [{ kind: "increaseAllocatable", node: "prod-1", resource: "cpu", by: "200m" }],
       nodes: ["prod-1"],
-      text: "200m more cpu on node prod-1",
+      text: "increase allocatable cpu of node prod-1 by 200m",
     });
   });
 
@@ -138,7 +138,7 @@ describe("seatrial explain", () => {
     const { stdout } = await workspace.inProcess("explain", "--snapshot", "folder");
     expect(stdout).toContain("default/gated: waits for its scheduling gates (example.com/quota)\n");
     expect(stdout).toContain("waiting for scheduling gates: [example.com/quota]");
-    expect(stdout).toContain("its scheduling gate removed (example.com/quota) (opens n1)");
+    expect(stdout).toContain("remove the scheduling gate (example.com/quota) (then fits on n1)");
     const one = await workspace.inProcess("explain", "--snapshot", "folder/nodes.yaml");
     expect(one.stdout).toBe("No pod is Pending.\n");
   });

@@ -174,7 +174,7 @@ describe("seatrial schedule", () => {
     );
     expect(code).toBe(0);
     expect(stderr).toContain(
-      "warning: Deployment default/web has 1 pods more than replicas; none is removed",
+      "warning: Deployment default/web has 1 pod more than its replicas; none is removed",
     );
   });
 
@@ -399,7 +399,7 @@ describe("seatrial schedule", () => {
     [
       "a pod that is there already",
       ["--add", "small.json"],
-      /--add: expected a new pod, shop\/small is in the snapshot already/,
+      /--add: expected a new pod, but shop\/small is in the snapshot already/,
     ],
     [
       "a class of the manifests",

@@ -39,12 +39,12 @@ describe("seatrial views", () => {
       .trimEnd()
       .split("\n")
       .map((line) => line.split(/ {3,}/).slice(1).join(" | "));
-    expect(rows[0]).toBe("kubelet | node controller | scheduler | proxies send to | users are answered by");
-    const healthy = "runs | Ready | takes pods | 1 pod | 1 of 1";
+    expect(rows[0]).toBe("kubelet | node controller | scheduler | proxy endpoints | responding endpoints");
+    const healthy = "running | Ready | schedulable | 1 pod | 1 of 1";
     expect([rows[1], rows.at(-1)]).toEqual([healthy, healthy]);
     const positions = [
-      "runs, no API | Ready | takes pods | 1 pod | 1 of 1",
-      "runs, no API | Unknown, evicts | avoids it: unreachable | no pod | –",
+      "running, no API | Ready | schedulable | 1 pod | 1 of 1",
+      "running, no API | Unknown, NoExecute | tainted: unreachable | no pod | –",
     ].map((row) => rows.indexOf(row));
     expect(positions[0]).toBe(2);
     expect(positions[1]).toBeGreaterThan(2);

@@ -95,7 +95,7 @@ describe("the state lanes", () => {
     const lanes = lanesOfViews(simulateNodeViews(model, policy, nodeIds[0] ?? -1, 0));
     const at = (seconds: number) =>
       Object.fromEntries(lanes.map((lane) => [lane.who, textAt(lane, seconds)]));
-    expect(at(210)).toMatchObject({ kubelet: "off", "node controller": "Ready", scheduler: "takes pods" });
-    expect(at(300)).toMatchObject({ kubelet: "off", "node controller": "Unknown, evicts" });
+    expect(at(210)).toMatchObject({ kubelet: "off", "node controller": "Ready", scheduler: "schedulable" });
+    expect(at(300)).toMatchObject({ kubelet: "off", "node controller": "Unknown, NoExecute" });
   });
 });

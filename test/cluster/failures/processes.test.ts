@@ -128,8 +128,8 @@ describe("a paused API server", () => {
 describe("an API server that uses only its local etcd members (stacked topology)", () => {
   const AFTER_LOSS = { all: true, ownCentre: false };
   it.each([
-    ["all", "its centre goes on with another one within half a minute"],
-    ["ownCentre", "its centre writes nothing until the member is back"],
+    ["all", "its centre fails over to another server within half a minute"],
+    ["ownCentre", "its centre cannot write until the member is back"],
   ] as const)("loses those members, with clients %s: %s", (clients, _) => {
     const failure = "    - { kind: crash, scope: { etcdMember: etcd-remote-dr-0 }, at: 3m, for: 1m }";
     const study = threeCentresStudy(failure, { horizon: "6m" });

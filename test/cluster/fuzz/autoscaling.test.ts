@@ -7,7 +7,7 @@ import type { ScenarioModel } from "../../../src/cluster/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
-const FUZZ_RUNS = Number(process.env.SWARM_LIVES ?? 200) / 5;
+const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 200) / 5;
 
 const FAILURES = [
   "kind: power, scope: { centre: beta }",
@@ -127,7 +127,7 @@ describe("fuzz runs with autoscalers", () => {
           cluster.nodeGroups?.onResize(() => resizes++);
           cluster.sim.run(study.model.horizonUs);
         } catch (cause) {
-          throw new Error(`life ${seed}: elasticLife(${seed})`, { cause });
+          throw new Error(`seed ${seed}: autoscalingStudy(${seed})`, { cause });
         }
       }
       expect(scalings).toBeGreaterThan(FUZZ_RUNS);

@@ -12,7 +12,7 @@ import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
 import { FUZZED_FAILURES, kindOf, randomStudy, SLOW_DISK } from "./random-study.js";
 
 /** `npm run nightly` uses more runs. */
-const FUZZ_RUNS = Number(process.env.SWARM_LIVES ?? 200);
+const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 200);
 const TIMES_MIN = 10;
 
 describe("the cluster fuzzer", () => {
@@ -33,13 +33,13 @@ describe("the cluster fuzzer", () => {
             injected.set(kindOf(failure), (injected.get(kindOf(failure)) ?? 0) + 1);
           }
         } catch (cause) {
-          failed.push(`randomLife(${seed}) in test/cluster/fuzz/random-study.ts: ${cause}`);
+          failed.push(`randomStudy(${seed}) in test/cluster/fuzz/random-study.ts: ${cause}`);
           console.error(failed.at(-1), cause instanceof Error ? cause.stack : "");
         }
       }
-      expect(failed, "lives that went wrong").toEqual([]);
+      expect(failed, "failed fuzz runs").toEqual([]);
       const counts = FUZZED_FAILURES.map((kind) => `${kind} ${injected.get(kind) ?? 0}`).join(", ");
-      console.log(`swarm: ${FUZZ_RUNS} lives, ${checks} events checked; ${counts}`);
+      console.log(`cluster fuzzer: ${FUZZ_RUNS} runs, ${checks} events checked; ${counts}`);
       for (const kind of [...FUZZED_FAILURES, SLOW_DISK, ...REQUEST_PATH_FAILURES]) {
         expect(injected.get(kind) ?? 0, `${kind} occurred`).toBeGreaterThanOrEqual(TIMES_MIN);
       }
@@ -93,7 +93,7 @@ function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
     );
     expect(
       pending.filter((pod) => pod.message === "").map((pod) => pod.name),
-      "a pod that pends was told why",
+      "every Pending pod has a scheduler message",
     ).toEqual([]);
   }
   for (const { workload, replicas } of store.statefulSets) {
@@ -107,7 +107,7 @@ function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
   for (const { workload } of store.daemonSets) {
     const own = [...store.livePods].filter((pod) => pod.workload === workload && pod.deletingUs < 0);
     const there = own.filter((pod) => pod.ready || pod.message !== "");
-    expect(there.length, `${workload} is everywhere`).toBe(model.topology.nodes.length);
+    expect(there.length, `${workload} has a pod on every node`).toBe(model.topology.nodes.length);
   }
   const serving = store.service(0).endpoints;
   const ready = [...store.livePods].filter(
@@ -116,7 +116,7 @@ function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
   expect([...serving].sort(), "endpoints are the ready pods").toEqual(ready.map((pod) => pod.id).sort());
   // Requests can only succeed if every service has a pod that fits.
   if (store.services.every(({ endpoints }) => endpoints.length > 0))
-    expect(cluster.traffic.successRate(0), "users are answered").toBeGreaterThan(0.98);
+    expect(cluster.traffic.successRate(0), "requests succeed").toBeGreaterThan(0.98);
 }
 
 function fuzzWithoutFilter(plugin: string): void {

@@ -13,10 +13,10 @@ import { studyOf, threeCentresStudy } from "../scenarios.js";
 const METRICS = { seriesIntervalUs: SECOND, recoveryShare: 0.99, recoveryHoldUs: 30 * SECOND };
 const WEB = "deployment/shop/web";
 
-function history(...pieces: readonly [seconds: number, share: number][]): SuccessHistory {
+function history(...pieces: readonly [seconds: number, successRate: number][]): SuccessHistory {
   return {
     atUs: pieces.map(([at]) => at * SECOND),
-    shares: pieces.map(([, share]) => share),
+    successRates: pieces.map(([, successRate]) => successRate),
     ratePerSecond: 10,
   };
 }
@@ -35,30 +35,30 @@ function rowOf({ failures }: Replication, failure: string): FailureRow {
 }
 
 describe("the recovery time of a success rate", () => {
-  const recovery = (shares: SuccessHistory, faultAt: number, horizon: number) =>
-    recoveryOf(shares, faultAt * SECOND, horizon * SECOND, METRICS);
+  const recovery = (successRates: SuccessHistory, faultAt: number, horizon: number) =>
+    recoveryOf(successRates, faultAt * SECOND, horizon * SECOND, METRICS);
 
   it("runs from the fault until the rate recovers and stays up", () => {
     // The rate drops at 100 s, recovers at 140 s for only 20 s, and stays up from 170 s on.
-    const shares = history([0, 1], [100, 0.5], [140, 1], [160, 0.9], [170, 1]);
-    const found = recovery(shares, 100, 300);
+    const successRates = history([0, 1], [100, 0.5], [140, 1], [160, 0.9], [170, 1]);
+    const found = recovery(successRates, 100, 300);
     expect(found).toMatchObject({ rtoUs: 70 * SECOND, censoredAtUs: null, preShare: 1, minShare: 0.5 });
     expect(found.lostRequests).toBeCloseTo(10 * (40 * 0.5 + 10 * 0.1), 9);
   });
 
   it("is censored at the last time below the threshold if the run ends first", () => {
-    const shares = history([0, 1], [100, 0.5], [140, 1]);
-    expect(recovery(shares, 100, 130)).toMatchObject({ rtoUs: null, censoredAtUs: 30 * SECOND });
+    const successRates = history([0, 1], [100, 0.5], [140, 1]);
+    expect(recovery(successRates, 100, 130)).toMatchObject({ rtoUs: null, censoredAtUs: 30 * SECOND });
     // The rate is back, but not yet for 30 s, so the RTO is at least 40 s.
-    expect(recovery(shares, 100, 165)).toMatchObject({ rtoUs: null, censoredAtUs: 40 * SECOND });
-    expect(recovery(shares, 100, 170)).toMatchObject({ rtoUs: 40 * SECOND, censoredAtUs: null });
+    expect(recovery(successRates, 100, 165)).toMatchObject({ rtoUs: null, censoredAtUs: 40 * SECOND });
+    expect(recovery(successRates, 100, 170)).toMatchObject({ rtoUs: 40 * SECOND, censoredAtUs: null });
     // There is no drop, but the run ends before the hold period does.
-    expect(recovery(shares, 90, 100)).toMatchObject({ rtoUs: null, censoredAtUs: 0 });
+    expect(recovery(successRates, 90, 100)).toMatchObject({ rtoUs: null, censoredAtUs: 0 });
   });
 
   it("is undefined if no request succeeded before the fault", () => {
-    const shares = history([0, 1], [50, 0], [200, 1]);
-    expect(recovery(shares, 100, 400)).toMatchObject({ rtoUs: null, censoredAtUs: null, preShare: 0 });
+    const successRates = history([0, 1], [50, 0], [200, 1]);
+    expect(recovery(successRates, 100, 400)).toMatchObject({ rtoUs: null, censoredAtUs: null, preShare: 0 });
   });
 
   it("depends only on the period around the fault, anywhere in a long history", () => {
