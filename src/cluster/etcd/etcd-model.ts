@@ -15,7 +15,7 @@ export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, s
   const { etcd } = model.controlPlane;
   return {
     skips,
-    // The spread must not come first in the literal: see "Compiling" in docs/internals/performance.md.
+    // V8 deoptimises readers of a literal that begins with a spread (docs/internals/performance.md).
     ...ETCD_MODEL_DEFAULTS,
     hosts: etcd.members.map(({ name, centre }) => ({
       name,

@@ -108,7 +108,7 @@ export class WorkloadStorage {
       name: `${name}-${revision}`,
       workload,
       deployment: deploymentId,
-      // The template is copied field by field: see "Compiling" in docs/internals/performance.md.
+      // Copied field by field, because a leading spread deoptimises readers (docs/internals/performance.md).
       template: {
         labels: { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: String(revision) },
         annotations: template.annotations,

@@ -56,7 +56,7 @@ spec:
       submitNoop: () => {},
       reset: () => {},
     }),
-    unheardPods: () => new Set<number>(),
+    unobservedPods: () => new Set<number>(),
     onDispatch: (listener: (centre: number, change: ApiChange) => void) => {
       dispatch = (change) => listener(0, change);
     },
