@@ -13,35 +13,46 @@ import { name, wholeNumber } from "./scalars.js";
 import { addProblem, type Place } from "./shape.js";
 
 const range = z
-  .string({ error: 'expected a range of addresses such as "10.244.0.0/16"' })
-  .meta({ title: "range of addresses" });
+  .string({ error: 'expected a CIDR range such as "10.244.0.0/16"' })
+  .meta({ title: "CIDR range" });
 const ranges = z
-  .union([range, z.array(range).min(1)], { error: "expected a range of addresses, or a list of them" })
-  .meta({ title: "range or list of ranges" });
+  .union([range, z.array(range).min(1)], { error: "expected a CIDR range, or a list of them" })
+  .meta({ title: "CIDR range or list of CIDR ranges" });
 
 export const addresses = z.strictObject({
   pods: optional(
     ranges,
-    "--cluster-cidr: what nodes get their pods' ranges from. Two for dual stack, IPv4 and IPv6.",
+    "The range from which each node gets its pod CIDR (kube-controller-manager --cluster-cidr). For dual stack, give one IPv4 and one IPv6 range.",
   ),
-  services: optional(ranges, "--service-cluster-ip-range. Two for dual stack, in the pods' order."),
-  nodes: optional(ranges, "Where the nodes' own addresses are."),
-  virtual: optional(ranges, "Pools of virtual addresses, of load balancers and front doors."),
+  services: optional(
+    ranges,
+    "The range of the Services' cluster IPs (kube-apiserver --service-cluster-ip-range). For dual stack, give two ranges, with the IP families in the same order as in `pods`.",
+  ),
+  nodes: optional(ranges, "The ranges of the nodes' own addresses."),
+  virtual: optional(ranges, "The pools of virtual IP addresses for load balancers and other entry points."),
   nodeMask: optional(
     wholeNumber(1),
-    "Prefix length of a node's IPv4 range (--node-cidr-mask-size).",
+    "The prefix length of each node's IPv4 pod CIDR (kube-controller-manager --node-cidr-mask-size).",
     NODE_MASK_DEFAULT.IPv4,
   ),
-  nodeMaskIPv6: optional(wholeNumber(1), "The same for IPv6.", NODE_MASK_DEFAULT.IPv6),
+  nodeMaskIPv6: optional(
+    wholeNumber(1),
+    "The prefix length of each node's IPv6 pod CIDR (kube-controller-manager --node-cidr-mask-size-ipv6).",
+    NODE_MASK_DEFAULT.IPv6,
+  ),
   peers: optional(
     z.array(
       z.strictObject({
-        name: name.describe("Unique; for messages."),
-        ranges: ranges.describe("All that is in use there."),
-        routed: optional(flag, "Routes go between the clusters: overlaps are then mistakes.", true),
+        name: name.describe("A unique name for the peer, used in messages."),
+        ranges: ranges.describe("All ranges that the peer uses."),
+        routed: optional(
+          flag,
+          "Whether traffic is routed between this cluster and the peer. If it is, overlapping ranges are an error.",
+          true,
+        ),
       }),
     ),
-    "Other clusters and sites.",
+    "Other clusters and networks, whose ranges are checked for overlaps with this cluster's.",
   ),
 });
 

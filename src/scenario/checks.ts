@@ -98,7 +98,7 @@ function checkUnique(
 ): void {
   const seen = new Set<string>();
   for (const { name, path } of items) {
-    if (seen.has(name)) report(path, `expected each ${what} to have a name of its own`, { value: name });
+    if (seen.has(name)) report(path, `expected each ${what} to have a unique name`, { value: name });
     seen.add(name);
   }
 }
@@ -110,7 +110,7 @@ function checkTimes(spec: ScenarioSpec, report: Report): void {
     report(["warmUp"], `expected warmUp to be below the horizon of ${spec.horizon}`, { value: warmUp });
   const warnIfLate = (path: YamlPath, input: string | undefined, what: string): void => {
     if (input === undefined || durationUs(input) < horizonUs) return;
-    report(path, `${what} not before the horizon of ${spec.horizon}: it has no effect`, {
+    report(path, `${what} at or after the horizon of ${spec.horizon}, so it has no effect`, {
       value: input,
       severity: "warning",
     });
@@ -124,15 +124,15 @@ function checkTimes(spec: ScenarioSpec, report: Report): void {
     }
   }
   for (const [index, rollout] of (spec.workload?.rollouts ?? []).entries()) {
-    warnIfLate(["workload", "rollouts", index, "at"], rollout.at, "happens");
+    warnIfLate(["workload", "rollouts", index, "at"], rollout.at, "occurs");
   }
   for (const [index, failure] of (spec.failures ?? []).entries()) {
     const { at, start, every } = failure;
-    if (typeof at === "string") warnIfLate(["failures", index, "at"], at, "strikes");
+    if (typeof at === "string") warnIfLate(["failures", index, "at"], at, "occurs");
     else
-      for (const [i, time] of (at ?? []).entries()) warnIfLate(["failures", index, "at", i], time, "strikes");
-    if (start !== undefined) warnIfLate(["failures", index, "start"], start, "strikes");
-    else warnIfLate(["failures", index, "every"], every, "strikes");
+      for (const [i, time] of (at ?? []).entries()) warnIfLate(["failures", index, "at", i], time, "occurs");
+    if (start !== undefined) warnIfLate(["failures", index, "start"], start, "occurs");
+    else warnIfLate(["failures", index, "every"], every, "occurs");
   }
 }
 
@@ -150,17 +150,17 @@ function checkEtcd(spec: ScenarioSpec, report: Report): void {
     etcd.electionTimeout === undefined ? "heartbeatInterval" : "electionTimeout",
   ];
   if (durationUs(electionTimeout) < ELECTION_TICKS_MIN * durationUs(heartbeatInterval)) {
-    const message = `expected electionTimeout to be at least ${ELECTION_TICKS_MIN} × heartbeatInterval (${heartbeatInterval}), as etcd does`;
+    const message = `expected electionTimeout to be at least ${ELECTION_TICKS_MIN} × heartbeatInterval (${heartbeatInterval}), as etcd requires`;
     report(path, message, { value: electionTimeout });
   } else if (durationUs(electionTimeout) > ELECTION_TIMEOUT_MAX_US) {
-    report(path, "expected electionTimeout to be at most 50s, as etcd does", { value: electionTimeout });
+    report(path, "expected electionTimeout to be at most 50s, as etcd requires", { value: electionTimeout });
   }
   if (etcd.members === undefined) return;
   const count = Object.values(etcd.members).reduce((sum, members) => sum + members, 0);
   const members = ["controlPlane", "etcd", "members"];
   if (count === 0) report(members, "expected at least one etcd member");
   else if (count % 2 === 0) {
-    const message = `${count} members survive no more losses than ${count - 1}: an odd number is usual`;
+    const message = `${count} members tolerate no more failures than ${count - 1}; use an odd number`;
     report(members, message, { severity: "warning" });
   }
 }
@@ -180,7 +180,10 @@ function checkIdealMode(spec: ScenarioSpec, report: Report): void {
     report(["workload", "traffic"], "expected no traffic with controlPlane.mode: ideal");
   }
   if ((spec.topology?.joining ?? []).length > 0) {
-    report(["topology", "joining"], "expected controlPlane.mode full: in an ideal one no node can join");
+    report(
+      ["topology", "joining"],
+      "expected controlPlane.mode full, because nodes cannot join in ideal mode",
+    );
   }
 }
 
@@ -201,13 +204,15 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
   checkFailureParameters(failure, index, report);
   const [scopeKey = ""] = keysGiven(failure.scope);
   if (timeToFailure === "published" && !SCOPES_WITH_PUBLISHED_RATES.includes(scopeKey)) {
-    const message = `expected a distribution: "published" is known of ${SCOPES_WITH_PUBLISHED_RATES.join(", ")}`;
+    const message = `expected a distribution, because "published" rates exist only for the scopes ${SCOPES_WITH_PUBLISHED_RATES.join(", ")}`;
     report(["failures", index, "timeToFailure"], message, { value: timeToFailure });
   }
   const scopes = failure.scope.all ?? [failure.scope];
   const isDisk = scopes.every((one) => DISK_SCOPES.some((scope) => keysGiven(one).includes(scope)));
   if (hasTrait(kind, "slowsDisks") && isDisk && loss !== undefined)
-    report(["failures", index, "loss"], "expected latency alone: a slow disk loses nothing", { value: loss });
+    report(["failures", index, "loss"], "expected only latency, because loss does not apply to a slow disk", {
+      value: loss,
+    });
   const allowedScopes: readonly (keyof ScopeInput)[] = FAILURE_KINDS[kind].scopes;
   for (const [nth, one] of scopes.entries()) {
     const [scope] = keysGiven(one);
@@ -221,7 +226,7 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
       ? undefined
       : lastOccurrenceUs(failure.every, failure.count ?? 1, failure.start);
   if (last !== undefined && last >= durationUs(spec.horizon)) {
-    const message = `the last of ${failure.count} strikes is not before the horizon of ${spec.horizon}`;
+    const message = `the last of the ${failure.count} occurrences is at or after the horizon of ${spec.horizon}`;
     report(["failures", index, "count"], message, { value: failure.count, severity: "warning" });
   }
 }

@@ -35,37 +35,46 @@ export const container = withExactlyOneOf(
   z.strictObject({
     plugin: optional(
       z.string().min(1),
-      `A container network of the shelf: ${CONTAINER_NETWORKS.map((one) => one.name).join(", ")}.`,
+      `The name of a built-in container network: ${CONTAINER_NETWORKS.map((one) => one.name).join(", ")}.`,
     ),
-    file: optional(path, "One of your own, as YAML (docs/concepts/network.md)."),
-    mode: optional(z.string().min(1), "How it carries packets between nodes; default: its own."),
-    mtu: optional(wholeNumber(576, 65_535), "Largest packet that the network takes.", ETHERNET_MTU),
-    podMtu: optional(wholeNumber(576, 65_535), "Largest packet that pods send; default: what fits."),
+    file: optional(
+      path,
+      "A YAML file that describes a custom container network (see docs/concepts/network.md).",
+    ),
+    mode: optional(
+      z.string().min(1),
+      "How the plugin carries packets between nodes, such as vxlan. Default: the plugin's default mode.",
+    ),
+    mtu: optional(wholeNumber(576, 65_535), "The MTU of the underlying network, in bytes.", ETHERNET_MTU),
+    podMtu: optional(
+      wholeNumber(576, 65_535),
+      "The MTU of the pods' interfaces, in bytes. Default: `mtu` minus the encapsulation overhead.",
+    ),
   }),
   ["plugin", "file"],
 );
 
 const networkFile = z.strictObject({
-  name: name.describe("Its name in messages."),
-  says: optional(z.string(), "One line about it.", ""),
+  name: name.describe("The name of the network, used in messages."),
+  says: optional(z.string(), "A one-line description.", ""),
   ipam: optional(
     oneOf(["podCIDR", "blocks", "shared"]),
-    "Addresses: a range for each node, blocks of 64, or one range for all.",
+    "How pod IPs are allocated: from one CIDR per node (podCIDR), in blocks of 64 addresses (blocks), or from one range for all nodes (shared).",
     "podCIDR",
   ),
-  policies: optional(flag, "NetworkPolicies are enforced.", false),
+  policies: optional(flag, "Whether the network enforces NetworkPolicies.", false),
   nodesMax: optional(
     wholeNumber(1),
-    "Beyond so many nodes it needs more than its default set-up; default: never.",
+    "The largest number of nodes that the default setup supports. Default: no limit.",
   ),
   modes: z
     .record(
       name,
       z.strictObject({
-        overhead: optional(wholeNumber(0, 500), "Bytes around each packet.", 0),
-        hop: optional(duration, "Added to each way between nodes.", "5us"),
-        encrypts: optional(flag, "Packets are encrypted.", false),
-        stream: optional(fraction, "Throughput of one stream, of the bare machine's."),
+        overhead: optional(wholeNumber(0, 500), "The encapsulation overhead of each packet, in bytes.", 0),
+        hop: optional(duration, "The one-way latency that the mode adds between nodes.", "5us"),
+        encrypts: optional(flag, "Whether packets are encrypted.", false),
+        stream: optional(fraction, "The throughput of one TCP stream, as a fraction of bare metal."),
         convergence: optional(
           exactlyOne({
             bgp: z
@@ -73,11 +82,11 @@ const networkFile = z.strictObject({
               .optional(),
             mesh: z.strictObject({ heartbeat: positiveDuration, missed: wholeNumber(1, 100) }).optional(),
           }),
-          "How it learns of cut lines; default: not at all, it uses each line that carries.",
+          "How the network detects that a link is down. Default: it has no routing protocol and uses every link that is up.",
         ),
       }),
     )
-    .describe("The first is the default."),
+    .describe("The modes, by name. The first one is the default."),
 });
 
 export type ContainerInput = z.infer<typeof container>;
@@ -107,14 +116,14 @@ export function compileContainer(
   if (input.podMtu !== undefined && input.podMtu > podMtuMax) {
     warn(
       ["podMtu"],
-      `${network.name} puts ${mode.overheadBytes} bytes around each packet: those of pods above ${podMtuMax} are lost, so that small answers come and large ones hang`,
+      `${network.name} adds ${mode.overheadBytes} bytes to each packet, so pod packets larger than ${podMtuMax} bytes are dropped: small responses arrive and large ones hang`,
     );
   }
   const nodes = topology.nodes.length;
   if (network.nodesMax !== undefined && nodes > network.nodesMax) {
     warn(
       [],
-      `${network.name} needs more than its default set-up beyond ${network.nodesMax} nodes; here are ${nodes}`,
+      `the default setup of ${network.name} supports up to ${network.nodesMax} nodes, but this cluster has ${nodes}`,
     );
   }
   return { network, modeName, mode };
@@ -124,7 +133,7 @@ function builtInNetwork({ plugin = "" }: ContainerInput, place: Place, { problem
   const found = CONTAINER_NETWORKS.find((one) => one.name === plugin);
   if (found !== undefined) return found;
   const known = CONTAINER_NETWORKS.map((one) => one.name);
-  addUnknown(place, ["plugin"], { what: "a container network of the shelf", value: plugin, known }, problems);
+  addUnknown(place, ["plugin"], { what: "a built-in container network", value: plugin, known }, problems);
   return undefined;
 }
 

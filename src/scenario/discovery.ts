@@ -19,30 +19,37 @@ import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 import type { ServiceUsers } from "./traffic.js";
 
 export const call = z.strictObject({
-  from: z.string().min(1).describe("The workload whose pods ask, such as deployment/shop/frontend."),
-  to: namespacedName.describe("namespace/name of the Service that they ask."),
-  share: optional(fraction, "Share of their requests that need it.", 1),
+  from: z
+    .string()
+    .min(1)
+    .describe("The workload whose pods make the call, such as deployment/shop/frontend."),
+  to: namespacedName.describe("The Service that they call, as namespace/name."),
+  share: optional(fraction, "The fraction of the caller's requests that need this call.", 1),
   by: optional(
     oneOf(["dns", "environment", "address"]),
-    "How they find it: by name; by the variables that the kubelet gives a container when it makes it, and never again; or by a fixed cluster IP.",
+    "How the caller finds the Service. dns: by a DNS lookup. environment: by the environment variables that the kubelet sets when it creates the container, which are never updated. address: by a fixed cluster IP.",
     "dns",
   ),
-  retries: optional(wholeNumber(0, 10), "Further tries where there was no answer.", 0),
+  retries: optional(wholeNumber(0, 10), "The number of times that a failed call is retried.", 0),
 });
 
 export const dns = z.strictObject({
   service: optional(
     namespacedName,
-    "The Service of CoreDNS. Where the manifests have none, names are always found.",
+    "The CoreDNS Service. If the manifests do not define it, DNS lookups always succeed.",
     DNS_DEFAULTS.service,
   ),
-  nodeLocal: optional(flag, "Each node has a cache of its own (NodeLocal DNSCache).", false),
+  nodeLocal: optional(flag, "Whether each node runs a DNS cache (NodeLocal DNSCache).", false),
   cache: optional(
     duration,
-    "How long answers are kept, by CoreDNS and by a node's cache.",
+    "How long CoreDNS and the node-local caches keep an answer (the `cache` setting in the Corefile).",
     DNS_DEFAULTS.cache,
   ),
-  lookups: optional(fraction, "Share of the calls that look the name up: those on a new connection.", 1),
+  lookups: optional(
+    fraction,
+    "The fraction of calls that open a new connection and therefore need a DNS lookup.",
+    1,
+  ),
 });
 
 /**
@@ -132,7 +139,7 @@ function serviceNamed(
   const found = all.find(({ namespace, service }) => `${namespace}/${service}` === name);
   if (found === undefined && loaded.complete) {
     const known = all.map(({ namespace, service }) => `${namespace}/${service}`);
-    addUnknown(place, [], { what: "a Service of the manifests", value: input, known }, problems);
+    addUnknown(place, [], { what: "a Service in the manifests", value: input, known }, problems);
   }
   return found;
 }
@@ -146,7 +153,7 @@ function checkWorkload(
   const known = objects.filter(isWorkload).map(subjectOf);
   if (known.includes(input)) return true;
   if (complete)
-    addUnknown(place, ["from"], { what: "a workload of the manifests", value: input, known }, problems);
+    addUnknown(place, ["from"], { what: "a workload in the manifests", value: input, known }, problems);
   return false;
 }
 
@@ -162,17 +169,19 @@ function checkEnvironmentVariables(
   const report = (message: string, severity: "error" | "warning" = "error"): void =>
     addProblem(place, ["by"], { message, value: "environment", severity }, problems);
   if (from.split("/")[1] !== namespace) {
-    report(`containers get variables for Services of their own namespace alone: there is no ${variable}`);
+    report(
+      `${variable} is not set, because containers get environment variables only for Services in their own namespace`,
+    );
   }
   const object = objects.find(
     (one) => one.kind === "Service" && one.metadata.namespace === namespace && one.metadata.name === service,
   );
   if (object?.kind === "Service" && object.headless) {
-    report(`a headless Service has no address for ${variable}`);
+    report(`${variable} is not set, because a headless Service has no cluster IP`);
   }
   if (isLater) {
     report(
-      `${from} starts before ${namespace}/${service} is made: its containers have no ${variable} until they are started anew`,
+      `${from} starts before ${namespace}/${service} is created, so its containers have no ${variable} until they are restarted`,
       "warning",
     );
   }
@@ -206,7 +215,7 @@ function checkCycles(
         if (one.from === workload) for (const more of next.get(one) ?? []) reached.add(more);
     }
     if (!reached.has(start.from)) continue;
-    const message = `these calls go round in a circle: ${start.from} is asked again before it has answered`;
+    const message = `these calls form a cycle: ${start.from} is called again before it has responded`;
     addProblem(place, [index], { message }, problems);
     return;
   }

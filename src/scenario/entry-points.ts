@@ -29,93 +29,129 @@ import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 import { documentedValue } from "./spellings.js";
 
 const check = z.strictObject({
-  every: optional(positiveDuration, "From one check to the next.", "dns 10s, loadBalancer and others 2s"),
-  timeout: optional(positiveDuration, "How long a check waits for an answer.", "dns 4s, others: as `every`"),
-  failures: optional(wholeNumber(1, 100), "So many failed checks in a row are a loss.", 3),
-  successes: optional(wholeNumber(1, 100), "So many good ones in a row are a return.", "dns 3, others 2"),
+  every: optional(positiveDuration, "The interval between health checks.", "10s for dns, otherwise 2s"),
+  timeout: optional(
+    positiveDuration,
+    "How long a health check waits for a response.",
+    "4s for dns, otherwise the value of every",
+  ),
+  failures: optional(
+    wholeNumber(1, 100),
+    "The number of consecutive failed checks that mark a backend as down (HAProxy `fall`).",
+    3,
+  ),
+  successes: optional(
+    wholeNumber(1, 100),
+    "The number of consecutive successful checks that mark a backend as up again (HAProxy `rise`).",
+    "3 for dns, otherwise 2",
+  ),
 });
 
 const ejection = z.strictObject({
   failures: optional(
     wholeNumber(1, 1000),
-    "So many failed requests take a server out.",
+    "The number of failed requests after which a backend is ejected (nginx max_fails).",
     ENTRY_POINT_DEFAULTS.failures,
   ),
   for: optional(
     positiveDuration,
-    "How long it is left out; then a request tries it.",
+    "How long a backend stays ejected before a request tries it again (nginx fail_timeout).",
     ENTRY_POINT_DEFAULTS.failTimeout,
   ),
   most: optional(
     fraction,
-    "Share of the servers that may be out at a time (Envoy: 10%); below 1, all are asked where none is left.",
+    "The largest fraction of the backends that may be ejected at once (Envoy max_ejection_percent, which defaults to 10%). If it is below 1 and no backend is left, requests go to all of them.",
     1,
   ),
 });
 
 export const entryPoint = z.strictObject({
-  name: name.describe("Unique; for results and failures."),
+  name: name.describe("A unique name, used in results and in failure scopes."),
   kind: oneOf(["dns", "vrrp", "bgp", "balancer", "nginx", "nodePort", "ingress"]).describe(
-    "dns: a name that leads to the nearest centre that is found well. vrrp: an address that one host has at a time (keepalived). bgp: an address that all hosts announce (BIRD). loadBalancer: shares connections out among nodes that answer its checks (HAProxy, a cloud's). nginx: the same without checks, as a plain nginx does it. nodePort: node addresses that nobody checks. ingress: proxies that run as pods.",
+    "The kind of entry point. dns: a DNS name that resolves to the nearest healthy centre. vrrp: a virtual IP that one host holds at a time (keepalived). bgp: an anycast address that all hosts announce (BIRD). loadBalancer: distributes connections among the nodes that pass its health checks (HAProxy or a cloud load balancer). nginx: a load balancer without active health checks, like open-source nginx. nodePort: clients connect to node addresses, without health checks. ingress: proxies that run as pods.",
   ),
   in: optional(
     z.array(name).min(1),
-    "Centres. vrrp, bgp, loadBalancer, nginx: one host in each, the first has the address; a centre may stand there twice. dns: where it may lead. nodePort: whose nodes. Default: all centres.",
+    "A list of centres. For vrrp, bgp, loadBalancer and nginx, there is one host per entry, so a centre may be listed twice; with vrrp, the first host starts with the address. For dns, the name can resolve to these centres. For nodePort, clients use their nodes. Default: all centres.",
   ),
   nodes: optional(
     z.array(name).min(1),
-    "vrrp, bgp, loadBalancer, nginx: nodes of the cluster that it runs on, in place of machines of its own in `in`.",
+    "For vrrp, bgp, loadBalancer and nginx: the cluster nodes that the entry point runs on. Use it instead of `in`, which creates dedicated hosts.",
   ),
   check: optional(
     check,
-    "dns, loadBalancer: how losses are noticed. vrrp, bgp: a script that gives the address away when nothing behind the host answers; default: none.",
+    "The health check. For dns and loadBalancer, it detects failed backends. For vrrp and bgp, it is a script that gives up the address when nothing behind the host responds, and there is none by default.",
   ),
-  ttl: optional(duration, "dns: how long users' resolvers keep an answer.", ENTRY_POINT_DEFAULTS.ttl),
-  advert: optional(positiveDuration, "vrrp: advert_int.", ENTRY_POINT_DEFAULTS.advert),
-  preempt: optional(flag, "vrrp: false: nopreempt, whoever has the address keeps it.", true),
-  hold: optional(positiveDuration, "bgp: hold time.", ENTRY_POINT_DEFAULTS.hold),
+  ttl: optional(
+    duration,
+    "For dns: the TTL of the record, for which the clients' resolvers cache an answer.",
+    ENTRY_POINT_DEFAULTS.ttl,
+  ),
+  advert: optional(
+    positiveDuration,
+    "For vrrp: the interval between advertisements (keepalived advert_int).",
+    ENTRY_POINT_DEFAULTS.advert,
+  ),
+  preempt: optional(
+    flag,
+    "For vrrp: whether a host with a higher priority takes the address back. false is keepalived's nopreempt.",
+    true,
+  ),
+  hold: optional(
+    positiveDuration,
+    "For bgp: the hold time, after which a silent peer's routes are withdrawn.",
+    ENTRY_POINT_DEFAULTS.hold,
+  ),
   bfd: optional(
     z.strictObject({
-      interval: optional(positiveDuration, "Between two packets.", ENTRY_POINT_DEFAULTS.bfdInterval),
+      interval: optional(
+        positiveDuration,
+        "The interval between BFD packets.",
+        ENTRY_POINT_DEFAULTS.bfdInterval,
+      ),
       multiplier: optional(
         wholeNumber(1, 255),
-        "So many missed ones are a loss.",
+        "The number of missed BFD packets after which the session is down.",
         ENTRY_POINT_DEFAULTS.bfdMultiplier,
       ),
     }),
-    "bgp: losses are noticed by BFD; default: by the hold time alone.",
+    "For bgp: detects failures with BFD. By default, only the hold timer detects them.",
   ),
   paths: optional(
     oneOf(["equal", "nearest"]),
-    "bgp: connections go to all hosts alike, or to the nearest.",
+    "For bgp: whether connections are spread equally over all hosts (ECMP) or go to the nearest host.",
     "equal",
   ),
   hostCapacity: optional(
     positiveRate,
-    "vrrp, bgp, loadBalancer, nginx: requests that one host carries; what is more is lost. Default: any number.",
+    "For vrrp, bgp, loadBalancer and nginx: the highest request rate that one host can handle. Requests above it fail. Default: no limit.",
   ),
   to: optional(
     z.array(name).min(1),
-    "loadBalancer, nginx: centres whose nodes it sends to; default: its own.",
+    "For loadBalancer and nginx: the centres whose nodes are the backends. Default: the centre of each host.",
   ),
-  redispatch: optional(flag, "loadBalancer: what a dead node does not take goes to another one.", false),
+  redispatch: optional(
+    flag,
+    "For loadBalancer: whether a connection that fails on one node is retried on another (HAProxy `option redispatch`).",
+    false,
+  ),
   workload: optional(
     z.string().min(1),
-    "ingress: the proxies, such as deployment/ingress/nginx; a Service has to select them.",
+    "For ingress: the workload that runs the proxies, such as deployment/ingress/nginx. A Service must select its pods.",
   ),
   connectTimeout: optional(
     positiveDuration,
-    "ingress, nginx: how long a silent server is waited for before the next is asked (proxy_connect_timeout). Users wait 5 s.",
-    `ingress ${ENTRY_POINT_DEFAULTS.connectTimeout}, nginx ${ENTRY_POINT_DEFAULTS.nginxConnectTimeout}`,
+    "For ingress and nginx: how long the proxy waits for an unresponsive backend before it tries the next one (proxy_connect_timeout). Clients give up after 5 s.",
+    `${ENTRY_POINT_DEFAULTS.connectTimeout} for ingress, ${ENTRY_POINT_DEFAULTS.nginxConnectTimeout} for nginx`,
   ),
   tries: optional(
     wholeNumber(1, 100),
-    "ingress: pods that one request may be sent to where they fail (proxy-next-upstream-tries).",
+    "For ingress: the largest number of pods that one request is tried on (ingress-nginx proxy-next-upstream-tries).",
     ENTRY_POINT_DEFAULTS.tries,
   ),
   ejection: optional(
     ejection,
-    "ingress, nginx: servers that are left out because requests to them failed; default: nginx max_fails 1 and fail_timeout 10 s, ingress none.",
+    "For ingress and nginx: passive health checking, which ejects backends after failed requests. By default, nginx uses max_fails 1 and fail_timeout 10s, and ingress ejects nothing.",
   ),
 });
 
@@ -146,13 +182,16 @@ export function compileEntryPoints(
     const at = placeBelow(place, index);
     const report = (below: (string | number)[], message: string, value?: unknown): void =>
       addProblem(at, below, { message, ...(value === undefined ? {} : { value }) }, problems);
-    if (names.has(one.name)) report(["name"], "expected each door to have a name of its own", one.name);
+    if (names.has(one.name)) report(["name"], "expected each entry point to have a unique name", one.name);
     names.add(one.name);
     for (const key of keysGiven(one) as (keyof EntryPointInput)[]) {
       if (key === "name" || key === "kind" || FIELDS[one.kind].includes(key)) continue;
       const kinds = Object.entries(FIELDS).filter(([, keys]) => keys.includes(key));
       const owners = kinds.map(([kind]) => documentedValue(kind)).join(", ");
-      report([key], `an entry point of kind ${documentedValue(one.kind)} has no ${key} (${owners})`);
+      report(
+        [key],
+        `an entry point of kind ${documentedValue(one.kind)} has no ${key}; it applies only to ${owners}`,
+      );
     }
     if (one.in !== undefined && one.nodes !== undefined)
       report(["nodes"], "expected at most one of in and nodes");
@@ -320,7 +359,7 @@ function serviceOf(
       addProblem(
         place,
         ["workload"],
-        { message: "expected the proxies' workload, but it is missing" },
+        { message: "expected the workload that runs the proxies, but it is missing" },
         problems,
       );
     } else if (complete) {
@@ -328,7 +367,7 @@ function serviceOf(
       addUnknown(
         place,
         ["workload"],
-        { what: "a workload of the manifests", value: workload, known },
+        { what: "a workload in the manifests", value: workload, known },
         problems,
       );
     }

@@ -14,12 +14,12 @@ interface ParameterGroup<Group extends keyof FailureParameters> {
 export const PARAMETER_GROUPS: { readonly [Group in keyof FailureParameters]-?: ParameterGroup<Group> } = {
   slow: {
     fields: ["latency", "loss"],
-    missing: "expected latency, loss or both: how slow it gets",
+    missing: "expected latency, loss or both with kind: slow",
     compile: ({ latency = 1, loss = 0 }) => ({ slow: { latency, loss: fractionOf(loss) } }),
   },
   clock: {
     fields: ["back", "rate"],
-    missing: "expected back, rate or both: what is wrong with the clocks",
+    missing: "expected back, rate or both with kind: clock",
     compile: ({ back = "0", rate = 1 }) => ({ clock: { byUs: -durationUs(back), rate } }),
   },
 };

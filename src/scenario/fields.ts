@@ -38,7 +38,10 @@ export function exactlyOne<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   const keys = Object.keys(shape).map(documentedKey);
   return z
     .strictObject(shape)
-    .refine((value) => keysGiven(value).length === 1, { error: `expected exactly one of ${keys.join(", ")}` })
+    .refine((value) => keysGiven(value).length === 1, {
+      error: `expected exactly one of ${keys.join(", ")}`,
+      params: { alternatives: keys },
+    })
     .meta({ minProperties: 1, maxProperties: 1 });
 }
 
@@ -58,7 +61,10 @@ export function withExactlyOneOf<Schema extends z.ZodObject>(
     keys.filter((key) => value[key] !== undefined).length;
   const list = `${keys.slice(0, -1).join(", ")} and ${keys.at(-1)}`;
   return schema
-    .refine((value) => given(value) === 1, { error: `expected exactly one of ${list}` })
+    .refine((value) => given(value) === 1, {
+      error: `expected exactly one of ${list}`,
+      params: { alternatives: keys },
+    })
     .meta({ oneOf: keys.map((key) => ({ required: [key] })) });
 }
 

@@ -9,21 +9,21 @@ export function checkIsolation(rules: readonly IsolationRuleInput[], report: Rep
   const seen = new Set<string>();
   rules.forEach((rule, index) => {
     const { name, over, skew, survivors, apartFrom, level = "required", weight } = rule;
-    if (seen.has(name))
-      report([index, "name"], "expected each rule to have a name of its own", { value: name });
+    if (seen.has(name)) report([index, "name"], "expected each rule to have a unique name", { value: name });
     seen.add(name);
-    if (over === undefined && skew !== undefined) report([index, "skew"], "expected `over` beside skew");
+    if (over === undefined && skew !== undefined)
+      report([index, "skew"], "expected `over` together with skew");
     if (over === undefined && survivors !== undefined) {
-      report([index, "survivors"], "expected `over` beside survivors: what is lost?");
+      report([index, "survivors"], "expected `over` together with survivors, to name the failure domain");
     }
     if (skew !== undefined && survivors !== undefined) {
       report([index, "skew"], "expected either skew or survivors, not both");
     }
     if (apartFrom === undefined && rule.in !== undefined) {
-      report([index, "in"], "expected `apartFrom` beside in", { value: rule.in });
+      report([index, "in"], "expected `apartFrom` together with in", { value: rule.in });
     }
     if (level === "required" && weight !== undefined) {
-      report([index, "weight"], "expected level: preferred beside a weight", { value: weight });
+      report([index, "weight"], "expected level: preferred together with weight", { value: weight });
     }
   });
 }

@@ -32,7 +32,7 @@ export function contradictions(
   const allowed = nodesFor(enforced, nodes);
   if (allowed.length === 0) {
     return [
-      `no node is left for ${key}: its rules and its own nodeSelector, affinity and tolerations exclude each other`,
+      `no node is left for ${key}: its isolation rules conflict with its nodeSelector, affinity and tolerations`,
     ];
   }
   const pods = `${replicas} ${replicas === 1 ? "pod" : "pods"} of ${key}`;
@@ -43,7 +43,7 @@ export function contradictions(
       // number of pods.
       const unlabelled = allowed.some(({ labels }) => labels[TOPOLOGY_KEYS[demand.in]] === undefined);
       if (replicas <= domains || (unlabelled && domains > 0)) return [];
-      return [`${pods} cannot stand apart in ${formatCount(domains, demand.in)}`];
+      return [`${pods} cannot be kept apart in ${formatCount(domains, demand.in)}`];
     }
     case "survivors": {
       // A node counts only if it has the topology keys of all DoNotSchedule constraints.
@@ -56,11 +56,11 @@ export function contradictions(
       const least = minSurvivors(demand.least, replicas);
       if (replicas === 0) return [];
       if (needed === undefined)
-        return [`${pods}: ${least} cannot be left when one ${demand.over} with some is lost`];
+        return [`${pods}: ${least} cannot survive the loss of a ${demand.over} that has any of them`];
       if (needed <= domains) return collisions(rule, original);
       const survivors = domains === 0 ? 0 : replicas - Math.ceil(replicas / domains);
       return [
-        `${pods} over ${formatCount(domains, demand.over)}: the loss of one leaves ${survivors}, and ${least} are asked for`,
+        `${pods} over ${formatCount(domains, demand.over)}: the loss of one leaves ${survivors}, but at least ${least} must survive`,
       ];
     }
     case "spread":
@@ -70,7 +70,9 @@ export function contradictions(
       return computeProblems(demand.promise, enforced, hasStaticCpuManager);
     case "security": {
       const reason = securityViolation(enforced.spec, demand.least);
-      return reason === undefined ? [] : [`the pods of ${key} are not ${demand.least}: ${reason}`];
+      return reason === undefined
+        ? []
+        : [`the pods of ${key} do not meet the ${demand.least} Pod Security Standard: ${reason}`];
     }
     default:
       return [];
@@ -78,16 +80,16 @@ export function contradictions(
 }
 
 function computeProblems(
-  promise: ComputeGuarantee,
+  guarantee: ComputeGuarantee,
   { key, spec }: Workload,
   hasStaticCpuManager: boolean,
 ): string[] {
-  if (!isGuaranteed(spec)) return [`${key} has a container without requests of cpu and memory`];
-  if (promise === "guaranteed") return [];
+  if (!isGuaranteed(spec)) return [`${key} has a container without cpu and memory requests`];
+  if (guarantee === "guaranteed") return [];
   if (!hasExclusiveCores(spec))
-    return [`${key} has a container without whole cores: a part of one is shared`];
+    return [`${key} has a container that requests a fraction of a core, so it cannot get exclusive cores`];
   if (hasStaticCpuManager) return [];
-  return ["no kubelet gives pods cores of their own: expected spec.kubelet.cpuManagerPolicy: static"];
+  return ["expected spec.kubelet.cpuManagerPolicy: static, without which kubelets assign no exclusive cores"];
 }
 
 /**
@@ -100,7 +102,7 @@ function collisions(rule: IsolationRule, workload: Workload): string[] {
     const other = own.find((one) => collides(one, added) && !isSame(one.labelSelector, added.labelSelector));
     if (other === undefined) return [];
     return [
-      `${workload.key} has a topologySpreadConstraint for ${added.topologyKey} that counts other pods, and Kubernetes takes one for each key`,
+      `${workload.key} has a topologySpreadConstraint for ${added.topologyKey} that selects other pods, and Kubernetes allows only one per key`,
     ];
   });
 }

@@ -61,7 +61,7 @@ export class Subjects {
       .filter(({ namespace }) => !wholeNamespaces.includes(namespace))
       .flatMap(({ key, namespace, selector }): PodSelection[] => {
         if (selector !== undefined) return [{ namespaces: [namespace], selector }];
-        const message = `the pods of ${key} have no labels: nothing tells them from others`;
+        const message = `the pods of ${key} have no labels, so no selector can match them`;
         addProblem(place, [], { message }, this.#problems);
         return [];
       });
@@ -76,7 +76,7 @@ export class Subjects {
         Object.entries(labels).every(([key, value]) => workload.labels[key] === value),
     );
     if (found.length === 0 && this.#complete) {
-      addProblem(place, [], { message: "expected labels that the pods of a workload have" }, this.#problems);
+      addProblem(place, [], { message: "expected labels that match the pods of a workload" }, this.#problems);
     }
     return found;
   }

@@ -49,11 +49,11 @@ export function deniedFlows(
     addProblem(at, [], { message, severity: "warning" }, problems);
   const policiesText = policies.length === 1 ? "the NetworkPolicy" : `the ${policies.length} NetworkPolicies`;
   if (container?.network.policies === undefined) {
-    const who =
+    const reason =
       container === undefined
-        ? "no container network is named (spec.network.container)"
-        : `${container.network.name} has no NetworkPolicy`;
-    warn(place, `${who}: ${policiesText} of the manifests forbid nothing`);
+        ? "spec.network.container is not set"
+        : `${container.network.name} does not enforce NetworkPolicies`;
+    warn(place, `${reason}, so nothing is blocked by ${policiesText} in the manifests`);
     return [];
   }
   const delayUs = container.network.policies.delayMs * MILLISECOND;
@@ -75,8 +75,11 @@ export function deniedFlows(
       });
       const [first] = spans;
       if (first === undefined) continue;
-      const who = flow.from === "" ? "users" : flow.from;
-      warn(flow.at, `${first.by.join(", ")} keeps ${who} from ${subjectOf(owner)}: these requests are lost`);
+      const source = flow.from === "" ? "users" : flow.from;
+      warn(
+        flow.at,
+        `${first.by.join(", ")} blocks requests from ${source} to ${subjectOf(owner)}, so they fail`,
+      );
       for (const { fromUs, untilUs } of spans)
         denied.push({ from: flow.from, to: subjectOf(owner), fromUs, untilUs });
     }
@@ -104,7 +107,7 @@ function laterPolicies(
       addUnknown(
         here,
         [],
-        { what: "a NetworkPolicy of the manifests", value: networkPolicy, known },
+        { what: "a NetworkPolicy in the manifests", value: networkPolicy, known },
         problems,
       );
     }

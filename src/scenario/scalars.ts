@@ -19,7 +19,7 @@ const QUANTITY_PATTERN = /^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)(Ki|Mi|Gi|Ti|Pi|Ei|[eE
 const NAME_PATTERN = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 const REFERENCE_PATTERN = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
-const FRACTION_EXPECTED = 'expected a share between 0 and 1, or a percentage such as "99.5%"';
+const FRACTION_EXPECTED = 'expected a fraction between 0 and 1, or a percentage such as "99.5%"';
 const NAME_EXPECTED = 'expected a name of lower-case letters, digits, "-" and "."';
 
 /** A string that must match `pattern`. Any other value gets the same error message. */
@@ -62,7 +62,7 @@ export const fraction = z
     ],
     { error: FRACTION_EXPECTED },
   )
-  .meta({ title: "share" });
+  .meta({ title: "fraction" });
 
 /** A Kubernetes quantity of at least 0. */
 export const quantity = z
@@ -177,18 +177,33 @@ const gamma = z
   });
 
 const distributionObject = exactlyOne({
-  uniform: uniform.describe("Between min and max, all equally likely.").optional(),
-  exponential: z.strictObject({ mean: positiveDuration }).describe("Memoryless, with this mean.").optional(),
+  uniform: uniform.describe("A uniform distribution between min and max.").optional(),
+  exponential: z
+    .strictObject({ mean: positiveDuration })
+    .describe("An exponential distribution with the given mean.")
+    .optional(),
   logNormal: logNormal
-    .describe("By median and p90, p99 or sigma (of the logarithm), or by mean and sd (standard deviation).")
+    .describe(
+      "A log-normal distribution. Give the median with p90, p99 or sigma (the standard deviation of the logarithm), or the mean with sd (the standard deviation).",
+    )
     .optional(),
   weibull: z
     .strictObject({ shape: positiveNumber(), scale: positiveDuration })
-    .describe("Shape below 1: failures early in life; above 1: wear.")
+    .describe(
+      "A Weibull distribution. A shape below 1 models early failures, and a shape above 1 models wear.",
+    )
     .optional(),
-  pareto: pareto.describe("Bounded Pareto: a heavy tail cut at max.").optional(),
-  gamma: gamma.describe("By shape and scale or mean; a whole shape is Erlang's.").optional(),
-  empirical: z.array(duration).min(1).describe("One of these durations, each equally likely.").optional(),
+  pareto: pareto.describe("A bounded Pareto distribution, whose heavy tail ends at max.").optional(),
+  gamma: gamma
+    .describe(
+      "A gamma distribution. Give the shape with either scale or mean. A whole-number shape gives an Erlang distribution.",
+    )
+    .optional(),
+  empirical: z
+    .array(duration)
+    .min(1)
+    .describe("A list of durations, each of which is equally likely.")
+    .optional(),
 });
 
 /** A duration, or a distribution of durations. */

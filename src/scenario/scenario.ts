@@ -35,7 +35,7 @@ export function parseScenario(file: string, from: FileSource): ParsedScenario {
   const problems = new Problems();
   const text = from.readFile(file);
   if (text === undefined) {
-    problems.addFileError(file, "expected a scenario file, but there is none that can be read");
+    problems.addFileError(file, "expected a scenario file, but it does not exist or cannot be read");
     return { problems };
   }
   const [document, ...more] = readYaml(text, file, problems);
@@ -45,7 +45,7 @@ export function parseScenario(file: string, from: FileSource): ParsedScenario {
   }
   const second = more[0];
   if (second !== undefined) {
-    const message = "expected one document: a scenario stands alone in its file";
+    const message = "expected only one YAML document in a scenario file";
     problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
   }
   const scenario = checkShape(scenarioSchema, document.data, { document, at: [] }, problems);

@@ -72,7 +72,7 @@ export function readSchedulerConfiguration(
   );
   checkSchedulerNames(profileInputs, place, problems);
   if ((input.extenders ?? []).length > 0) {
-    const message = "extenders are called over the network and are not simulated; this has no effect";
+    const message = "extenders are not simulated, so this has no effect";
     addProblem(place, ["extenders"], { message, severity: unmodelled }, problems);
   }
   for (const { field, message, value } of leaderElectionProblems(input.leaderElection ?? {})) {
@@ -120,12 +120,12 @@ function checkSchedulerNames(profiles: readonly ProfileInput[], place: Place, pr
   const seen = new Set<string>();
   for (const [index, { schedulerName }] of profiles.entries()) {
     if (schedulerName === undefined && profiles.length > 1) {
-      const message = "expected a schedulerName, as there are several profiles";
+      const message = "expected a schedulerName, because there are several profiles";
       addProblem(place, ["profiles", index, "schedulerName"], { message }, problems);
     }
     const name = schedulerName ?? DEFAULT_SCHEDULER_NAME;
     if (seen.has(name) && schedulerName !== undefined) {
-      const message = "expected each profile to have a schedulerName of its own";
+      const message = "expected each profile to have a unique schedulerName";
       addProblem(place, ["profiles", index, "schedulerName"], { message, value: name }, problems);
     }
     seen.add(name);
@@ -149,7 +149,7 @@ function readProfile(
   checkPluginNames(sets, place, context);
   const enabled = expandMultiPoint(sets);
   if (enabled.at.queueSort.length !== 1) {
-    const message = "expected exactly one queueSort plugin; PrioritySort is the one there is";
+    const message = "expected exactly one queueSort plugin, such as PrioritySort";
     addProblem(place, ["plugins"], { message }, problems);
   }
   if (enabled.at.bind.length === 0) {
@@ -189,12 +189,17 @@ function checkPluginNames(sets: PluginSets, place: Place, context: ReadContext):
         addProblem(
           place,
           below,
-          { message: `expected a plugin that acts at ${point}`, value: name },
+          { message: `expected a plugin that implements ${point}`, value: name },
           problems,
         );
       }
       if (seen.has(name))
-        addProblem(place, below, { message: "expected each plugin once", value: name }, problems);
+        addProblem(
+          place,
+          below,
+          { message: "expected each plugin to be listed only once", value: name },
+          problems,
+        );
       seen.add(name);
     }
     for (const [index, { name }] of (set?.disabled ?? []).entries()) {
@@ -224,7 +229,7 @@ function addUnknownPlugin(
     addProblem(place, below, { message: "unknown plugin", value, suggestion }, problems);
     return;
   }
-  const message = `${value} is a plugin of neither Kubernetes nor the shelf and is not simulated; it has no effect`;
+  const message = `${value} is neither a Kubernetes plugin nor a registered policy, so it is not simulated and has no effect`;
   addProblem(place, below, { message, severity: unmodelled }, problems);
 }
 
@@ -313,7 +318,7 @@ function readArgs(input: ProfileInput, place: Place, context: ReadContext): Reco
       addProblem(
         at,
         ["name"],
-        { message: "expected the arguments of each plugin once", value: name },
+        { message: "expected only one pluginConfig entry for each plugin", value: name },
         problems,
       );
     }

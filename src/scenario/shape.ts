@@ -5,7 +5,7 @@
 
 import type { z } from "zod";
 import { Field, formatPath, unquotedHint } from "../kube/read/field.js";
-import { closestOf, Problems } from "../kube/read/problems.js";
+import { closestOf, Problems, UNKNOWN_FIELD } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { suggestedKeys, suggestedValues, withStoredNames } from "./aliases.js";
 import { schemasAt } from "./schema-walk.js";
@@ -41,8 +41,8 @@ export function checkShape<Schema extends z.ZodType>(
   const result = schema.safeParse(data, { error: defaultMessage });
   if (result.success) return hasDuplicates ? undefined : result.data;
   const errors = result.error.issues.flatMap((issue) => errorsOf(issue, schema, data, []));
-  for (const mistake of errors.filter((candidate) => !isCausedByTypo(candidate, errors))) {
-    addProblem(place, mistake.path, mistake, problems);
+  for (const error of errors.filter((candidate) => !isCausedByTypo(candidate, errors))) {
+    addProblem(place, error.path, error, problems);
   }
   return undefined;
 }
@@ -158,7 +158,7 @@ function defaultMessage(issue: z.core.$ZodRawIssue): string {
     case "invalid_value":
       return `expected ${issue.values.map(String).map(documentedValue).join(", ")}`;
     default:
-      return "expected something else here";
+      return "invalid value";
   }
 }
 
@@ -167,20 +167,27 @@ interface ShapeError {
   readonly message: string;
   readonly value?: unknown;
   readonly suggestion?: string | undefined;
+  /** True if the field at `path` is required but absent. */
+  readonly isMissing?: true;
+  /** The keys of which the mapping at `path` must have exactly one, if it breaks that rule. */
+  readonly alternatives?: readonly string[] | undefined;
 }
 
 /**
  * Returns true if a field is reported as missing only because its name is misspelled. The error about the
  * typo is then enough.
  */
-function isCausedByTypo({ path, message }: ShapeError, errors: readonly ShapeError[]): boolean {
+function isCausedByTypo(
+  { path, isMissing, alternatives = [] }: ShapeError,
+  errors: readonly ShapeError[],
+): boolean {
   return errors.some((typo) => {
     if (typo.message !== UNKNOWN_FIELD || typo.suggestion === undefined) return false;
     const intendedPath = [...typo.path.slice(0, -1), typo.suggestion];
-    if (message.endsWith(MISSING)) return samePath(path, intendedPath);
-    const needed = /^expected exactly one of (.*)$/.exec(message)?.[1]?.split(/, | and /) ?? [];
+    if (isMissing === true) return samePath(path, intendedPath);
     return (
-      samePath(path, intendedPath.slice(0, -1)) && needed.some((key) => isSameStep(key, typo.suggestion))
+      samePath(path, intendedPath.slice(0, -1)) &&
+      alternatives.some((key) => isSameStep(key, typo.suggestion))
     );
   });
 }
@@ -188,9 +195,6 @@ function isCausedByTypo({ path, message }: ShapeError, errors: readonly ShapeErr
 function samePath(a: YamlPath, b: YamlPath): boolean {
   return a.length === b.length && a.every((step, index) => isSameStep(step, b[index]));
 }
-
-const UNKNOWN_FIELD = "unknown field";
-const MISSING = ", but it is missing";
 
 /**
  * Converts one zod issue to validation errors. For a union, these are the errors of the alternative that fits
@@ -210,7 +214,7 @@ function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, abo
     }
     case "invalid_union": {
       const fitting = fittingBranch(issue);
-      if (fitting === undefined) return [mistake(path, issue.message, value)];
+      if (fitting === undefined) return [shapeError(path, issue.message, value)];
       return fitting.flatMap((inner) => errorsOf(inner, schema, data, path));
     }
     case "invalid_key":
@@ -218,15 +222,17 @@ function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, abo
     case "invalid_value": {
       const suggestion =
         typeof value === "string" ? closestOf(value, suggestedValues(issue.values.map(String))) : undefined;
-      return [{ ...mistake(path, issue.message, value), suggestion }];
+      return [{ ...shapeError(path, issue.message, value), suggestion }];
     }
     case "invalid_type": {
       // YAML reads an unquoted word such as `no` as a boolean, so the message suggests quotes.
       const hint = issue.expected === "string" && typeof value === "boolean" ? unquotedHint(value) : "";
-      return [mistake(path, `${issue.message}${hint}`, value)];
+      return [shapeError(path, `${issue.message}${hint}`, value)];
     }
+    case "custom":
+      return [{ ...shapeError(path, issue.message, value, true), alternatives: issue.params?.alternatives }];
     default:
-      return [mistake(path, issue.message, value, issue.code === "custom")];
+      return [shapeError(path, issue.message, value)];
   }
 }
 
@@ -234,8 +240,8 @@ function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, abo
  * An undefined value is reported as missing. If a rule about a whole mapping or list fails, the value is not
  * shown, because it would not help.
  */
-function mistake(path: YamlPath, message: string, value: unknown, custom = false): ShapeError {
-  if (value === undefined) return { path, message: `${message}${MISSING}` };
+function shapeError(path: YamlPath, message: string, value: unknown, custom = false): ShapeError {
+  if (value === undefined) return { path, message: `${message}, but it is missing`, isMissing: true };
   if (typeof value === "object" && custom) return { path, message };
   return { path, message, value };
 }

@@ -16,13 +16,13 @@ export function compileStandby(
     const id = known.indexOf(name);
     if (id < 0) addUnknown(place, [index], { what: "a centre", value: name, known }, problems);
     else if (nodes.some(({ centre }) => centre === id)) {
-      const message = "expected a centre without nodes of this cluster: another one stands there";
+      const message = "expected a centre without nodes, because a standby centre hosts another cluster";
       addProblem(place, [index], { message, value: name }, problems);
     }
     return id < 0 ? [] : [id];
   });
   if (ids.length === centres.length)
-    addProblem(place, [], { message: "expected a centre that is left for this cluster" }, problems);
+    addProblem(place, [], { message: "expected at least one centre that is not a standby centre" }, problems);
   return ids;
 }
 
@@ -44,7 +44,7 @@ export function checkStandby(
   ];
   for (const { name, centre } of used) {
     if (!standby.includes(centre)) continue;
-    const message = `expected no process of this cluster in ${centres[centre]?.name}, where network.standby has another one`;
+    const message = `expected no control plane component in ${centres[centre]?.name}, because it is listed in network.standby`;
     addProblem(placeBelow(place, "controlPlane"), [], { message, value: name }, problems);
   }
 }

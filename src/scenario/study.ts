@@ -57,7 +57,7 @@ export interface StudyFile {
 export function parseStudy(file: string, from: FileSource, problems: Problems): StudyFile | undefined {
   const text = from.readFile(file);
   if (text === undefined) {
-    problems.addFileError(file, "expected a study, but there is no file that can be read");
+    problems.addFileError(file, "expected a study file, but it does not exist or cannot be read");
     return undefined;
   }
   const [document, second] = readYaml(text, file, problems);
@@ -66,7 +66,7 @@ export function parseStudy(file: string, from: FileSource, problems: Problems): 
     return undefined;
   }
   if (second !== undefined) {
-    const message = "expected one document: a study stands alone in its file";
+    const message = "expected only one YAML document in a study file";
     problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
   }
   const place: Place = { document, at: [] };
@@ -81,7 +81,7 @@ export function parseStudy(file: string, from: FileSource, problems: Problems): 
     return undefined;
   }
   if (from.readFile(path) === undefined) {
-    const message = "expected a scenario's file that can be read";
+    const message = "expected a scenario file that can be read";
     addProblem(place, ["spec", "base"], { message, value: baseName }, problems);
   } else for (const problem of baseProblems.list()) problems.add(problem);
   const varied: VariedDocument = {
@@ -132,7 +132,7 @@ export function variantScenario(
   const { base, document } = study;
   const localProblems = new Problems();
   const data = withSettings(scenarioSchema, base.document.data, settings, (setting) => {
-    const message = `expected the path of something that ${base.file} has`;
+    const message = `expected a path that exists in ${base.file}`;
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });
   // Positions refer to the base. `relocateToStudy` moves a problem to the study if the study set the field.

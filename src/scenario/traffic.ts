@@ -21,16 +21,16 @@ import { addProblem, type Place, placeBelow } from "./shape.js";
 export interface ServiceUsers {
   /** The Service, as namespace/name. */
   readonly service: string;
-  readonly written: NonNullable<WorkloadInput["traffic"]>[number];
+  readonly input: NonNullable<WorkloadInput["traffic"]>[number];
   /** The index of the entry in `spec.workload.traffic`. */
   readonly index: number;
   /** The fraction of the entry's requests that go to this Service. */
-  readonly share: number;
+  readonly fraction: number;
 }
 
 /** Returns true if the entry sets a traffic shape, a timeout or retries. */
-export function hasLoadSettings({ written }: ServiceUsers): boolean {
-  return written.shape !== undefined || written.timeout !== undefined || written.retries !== undefined;
+export function hasLoadSettings({ input }: ServiceUsers): boolean {
+  return input.shape !== undefined || input.timeout !== undefined || input.retries !== undefined;
 }
 
 /**
@@ -59,51 +59,55 @@ export function usersOfServices(
   );
   const hasProxies = spec.network?.doors?.some(({ kind }) => kind === "ingress") === true;
   const missing = new Map<string, Service>();
-  const users = (spec.workload?.traffic ?? []).flatMap((written, index): ServiceUsers[] => {
+  const users = (spec.workload?.traffic ?? []).flatMap((input, index): ServiceUsers[] => {
     const at = placeBelow(place, "workload", "traffic", index);
     const reject = (key: string, message: string, value?: unknown): ServiceUsers[] => {
       if (complete) addProblem(at, [key], { message, value }, problems);
       return [];
     };
-    if (written.service !== undefined) {
+    if (input.service !== undefined) {
       for (const key of ["path", "method", "headers", "query"] as const) {
-        const value = written[key];
+        const value = input[key];
         if (value !== undefined)
-          addProblem(at, [key], { message: `expected a host besides the ${key}`, value }, problems);
+          addProblem(at, [key], { message: `expected a host together with ${key}`, value }, problems);
       }
-      const service = written.service.includes("/") ? written.service : `default/${written.service}`;
+      const service = input.service.includes("/") ? input.service : `default/${input.service}`;
       const refusal =
         hasProxies && routes.length > 0 && services.has(service)
           ? routingError(service, routes, services)
           : "";
       return refusal === ""
-        ? [{ service, written, index, share: 1 }]
-        : reject("service", refusal, written.service);
+        ? [{ service, input, index, fraction: 1 }]
+        : reject("service", refusal, input.service);
     }
-    const { host = "", path = "/", method, headers, query } = written;
+    const { host = "", path = "/", method, headers, query } = input;
     const request = { host, path, method, headers, query };
     if (!hasProxies)
-      return reject("host", "expected a front door of kind ingress: only proxies know hosts", host);
+      return reject(
+        "host",
+        "expected an entry point of kind ingress, because only ingress proxies route by host",
+        host,
+      );
     const match = ruleFor(routes, request);
     const backendShares = match === undefined ? [] : backendFractions(match, (name) => services.get(name));
     if (match === undefined || backendShares.length === 0) {
       const status = match === undefined ? 404 : 500;
-      const expected = `an Ingress or HTTPRoute that leads ${path} of this host to a Service`;
+      const expected = `an Ingress or HTTPRoute that routes ${path} on this host to a Service`;
       const other = match === undefined ? nearMissFor(routes, request) : undefined;
       const hint =
         other === undefined
           ? ""
-          : `; ${other.route.kind} ${other.route.metadata.namespace}/${other.route.metadata.name} takes those with ${describeConditions(other.rule)}`;
-      return reject("host", `expected ${expected}: the proxies answer ${status}${hint}`, host);
+          : `; ${other.route.kind} ${other.route.metadata.namespace}/${other.route.metadata.name} matches only requests with ${describeConditions(other.rule)}`;
+      return reject("host", `expected ${expected}: the proxies return ${status}${hint}`, host);
     }
-    return backendShares.map(({ backend, fraction: share, refusal }) => {
-      if (refusal === undefined) return { service: backend.service, written, index, share };
+    return backendShares.map(({ backend, fraction, refusal }) => {
+      if (refusal === undefined) return { service: backend.service, input, index, fraction };
       const [namespace = "", name = ""] = backend.service.split("/");
       const known = refusal.missing === "port" ? `${name}:${backend.port}` : name;
       const service = `${namespace}/${known}`;
       missing.set(service, placeholderService(namespace, known, match.route));
-      if (complete) addProblem(at, ["host"], warningOf(match.route, backend, share, refusal), problems);
-      return { service, written, index, share };
+      if (complete) addProblem(at, ["host"], warningOf(match.route, backend, fraction, refusal), problems);
+      return { service, input, index, fraction };
     });
   });
   return { users, missing: [...missing.values()] };
@@ -125,22 +129,23 @@ function routingError(
     ),
   );
   if (backends.length === 0)
-    return "expected an Ingress or HTTPRoute that leads to this Service: the proxies answer 404";
+    return "expected an Ingress or HTTPRoute that routes to this Service: the proxies return 404";
   if (backends.some(({ refusal }) => refusal === undefined)) return "";
   const [first] = backends;
-  return `expected an Ingress or HTTPRoute with a port that this Service has, not ${first?.backend.port}: the proxies answer ${first?.refusal?.status}`;
+  return `expected an Ingress or HTTPRoute with a port that this Service has, not ${first?.backend.port}: the proxies return ${first?.refusal?.status}`;
 }
 
 function warningOf(
   { kind, metadata }: RouteObject,
   { service, port }: RoutedFraction["backend"],
-  share: number,
+  fraction: number,
   { status, missing }: NonNullable<RoutedFraction["refusal"]>,
 ): { readonly message: string; readonly severity: "warning" } {
   const route = `${kind} ${metadata.namespace}/${metadata.name}`;
   const what = missing === "Service" ? `Service ${service}` : `port ${port} of Service ${service}`;
-  const affected = share === 1 ? "these requests" : `${Math.round(1000 * share) / 10} % of these requests`;
-  const message = `${route} leads ${affected} to ${what}, which is not there: the proxies answer ${status}`;
+  const affected =
+    fraction === 1 ? "these requests" : `${Math.round(1000 * fraction) / 10} % of these requests`;
+  const message = `${route} routes ${affected} to ${what}, which does not exist: the proxies return ${status}`;
   return { message, severity: "warning" };
 }
 

@@ -74,9 +74,11 @@ spec:
   horizon: 20m
   topology: { sites: [{ name: m, centres: [{ name: a, nodePools: [{ name: w, count: 2, allocatable: { cpu: "4" } }] }, { name: b }] }] }
   ${more}`);
-    expect(study("network: { standby: [a] }")).toThrow(/expected a centre without nodes of this cluster/);
+    expect(study("network: { standby: [a] }")).toThrow(
+      /expected a centre without nodes, because a standby centre/,
+    );
     expect(study("network: { standby: [c] }")).toThrow(/a centre/);
     const inside = "network: { standby: [b] }\n  controlPlane: { etcd: { members: { a: 2, b: 1 } } }";
-    expect(study(inside)).toThrow(/expected no process of this cluster in b.*etcd-b-0/s);
+    expect(study(inside)).toThrow(/expected no control plane component in b.*etcd-b-0/s);
   });
 });

@@ -558,7 +558,7 @@ profiles:
     );
     const compiled = edited(...UNCHANGED, { "web.yaml": manifest });
     expect(messages(compiled)).toEqual([
-      'scenario.yaml:5:1: warning: spec.policies[0]: Deployment default/web asks for the scheduler "gang", for which policy default has no profile: it stays pending',
+      'scenario.yaml:5:1: warning: spec.policies[0]: Deployment default/web has the schedulerName "gang", but policy default has no such profile, so its pods stay Pending',
     ]);
     expect(compiled.study).toBeDefined();
   });

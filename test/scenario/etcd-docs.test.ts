@@ -1,4 +1,4 @@
-/** docs/reference/etcd-study.md is true: its example compiles, its table of fields is the schema's, its table of studies is whole. */
+/** Checks the EtcdStudy reference against the schema and the shipped studies, and compiles its example. */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

@@ -154,8 +154,8 @@ describe("the sweep", () => {
   it("reports an invalid value once at its position, and suggests a correction for a misspelled path", () => {
     const text = withSpec(SWEEP).replace("[500ms, 2s]", "[500ms, 200ms, 60s, soon]");
     expect(problemsOf(text)).toEqual([
-      'study.yaml:14:53: spec.sweep[0].values[1]: expected electionTimeout to be at least 5 × heartbeatInterval (100ms), as etcd does, got "200ms"',
-      'study.yaml:14:60: spec.sweep[0].values[2]: expected electionTimeout to be at most 50s, as etcd does, got "60s"',
+      'study.yaml:14:53: spec.sweep[0].values[1]: expected electionTimeout to be at least 5 × heartbeatInterval (100ms), as etcd requires, got "200ms"',
+      'study.yaml:14:60: spec.sweep[0].values[2]: expected electionTimeout to be at most 50s, as etcd requires, got "60s"',
       'study.yaml:14:65: spec.sweep[0].values[3]: expected a duration such as "15s", "5m", "1h30m", "250ms" or "2d", above 0, got "soon"',
     ]);
     expect(problemsOf(withSpec(SWEEP).replace("etcd.electionTimeout", "etcd.electionTimout"))).toEqual([
@@ -165,7 +165,7 @@ describe("the sweep", () => {
 
   it("reports a list index that is out of range", () => {
     expect(problemsOf(withSpec(SWEEP).replace("links[0]", "links[4]"))).toEqual([
-      'study.yaml:18:91: spec.sweep[1].variants[1].set["network.links[4].oneWay"]: expected the path of something that the file has',
+      'study.yaml:18:91: spec.sweep[1].variants[1].set["network.links[4].oneWay"]: expected a path that exists in the file',
     ]);
   });
 
@@ -175,10 +175,10 @@ describe("the sweep", () => {
     - { name: metric, path: etcd.checkQuorum, values: [false] }
 `);
     expect(problemsOf(twice).map((line) => line.replace(/\(.*\)/, "(…)"))).toEqual([
-      'study.yaml:14:7: spec.sweep[0]: expected a name that is no column of the results (…), got "metric"',
+      'study.yaml:14:7: spec.sweep[0]: expected a name that is not a column of the results (…), got "metric"',
       'study.yaml:14:58: spec.sweep[0].values[1]: expected each value once, got "true"',
-      'study.yaml:15:7: spec.sweep[1]: expected each axis to have a name of its own, got "metric"',
-      'study.yaml:15:7: spec.sweep[1]: expected a name that is no column of the results (…), got "metric"',
+      'study.yaml:15:7: spec.sweep[1]: expected each axis to have a unique name, got "metric"',
+      'study.yaml:15:7: spec.sweep[1]: expected a name that is not a column of the results (…), got "metric"',
     ]);
   });
 });
@@ -205,10 +205,10 @@ spec:
     expect(problemsOf(text)).toEqual([
       'study.yaml:6:11: spec.warmUp: expected warmUp to be below the horizon of 1m, got "2m"',
       'study.yaml:9:31: spec.network.links[0].between[1]: expected a centre or member (here, there, a, a), got "tere"; did you mean "here"?',
-      "study.yaml:9:91: spec.network.links[0].jitter: expected no jitter beside a oneWay that is a distribution already",
-      'study.yaml:10:3: spec.members: expected each member to have a name of its own, got "a"',
+      "study.yaml:9:91: spec.network.links[0].jitter: expected no jitter, because oneWay is already a distribution",
+      'study.yaml:10:3: spec.members: expected each member to have a unique name, got "a"',
       'study.yaml:11:26: spec.members[0].centre: expected a centre (here, there), got "her"; did you mean "here"?',
-      'study.yaml:13:30: spec.etcd.heartbeatInterval: expected electionTimeout to be at least 5 × heartbeatInterval (300ms), as etcd does, got "1s"',
+      'study.yaml:13:30: spec.etcd.heartbeatInterval: expected electionTimeout to be at least 5 × heartbeatInterval (300ms), as etcd requires, got "1s"',
       'study.yaml:15:31: spec.clients[0].centre: expected a centre (here, there), got "elsewhere"',
       'study.yaml:15:48: spec.clients[0].asks: expected a member or nearest (nearest, a, a), got "neerest"; did you mean "nearest"?',
       'study.yaml:15:64: spec.clients[0].pause: expected less than metrics.outageGap (500ms): a longer pause would count as an outage, got "1s"',
@@ -237,11 +237,11 @@ spec:
     ],
     [
       "{ kind: promote, scope: { member: here-0 }, at: 20s, for: 1s }",
-      "for: expected for with a kind that ends: one of crash, power, isolate, linkDown, slow",
+      "for: expected `for` only with a kind that can be undone: one of crash, power, isolate, linkDown, slow",
     ],
     [
       "{ kind: kill, scope: { leader: true }, at: 20s, loss: 1% }",
-      "loss: expected loss with kind: slow on a link only",
+      "loss: expected loss only with kind: slow on a link",
     ],
     [
       "{ kind: degrade, scope: { between: [here, there] }, at: 20s }",
@@ -253,15 +253,18 @@ spec:
     ],
     [
       "{ kind: restore, scope: { member: here-0 }, at: 20s, from: x }",
-      'from: expected the name of a backup further up, but there is none, got "x"',
+      'from: expected the name of an earlier backup event in the list, but there is none, got "x"',
     ],
     [
       "{ kind: start, scope: { member: here-0 }, after: { event: crsh } }",
-      'after.event: expected the name of an event further up, but there is none, got "crsh"',
+      'after.event: expected the name of an earlier event in the list, but there is none, got "crsh"',
     ],
-    ["{ kind: kill, scope: { leader: true }, at: 20s, count: 2 }", "count: expected count with every only"],
-    ["{ kind: kill, scope: { leader: true }, at: 5s }", "at: warning: within the warm-up"],
-    ["{ kind: kill, scope: { leader: true }, at: 1h }", "at: warning: not before the horizon"],
+    [
+      "{ kind: kill, scope: { leader: true }, at: 20s, count: 2 }",
+      "count: expected count only together with every",
+    ],
+    ["{ kind: kill, scope: { leader: true }, at: 5s }", "at: warning: occurs within the warm-up"],
+    ["{ kind: kill, scope: { leader: true }, at: 1h }", "at: warning: occurs at or after the horizon"],
     ["{ kind: crahs, scope: { leader: true }, at: 20s }", 'did you mean "crash"?'],
   ])("in events: %s", (event, expected) => {
     const lines = problemsOf(SMALL.replace(EVENT, event));
@@ -276,9 +279,9 @@ spec:
     expect(problemsOf(SMALL.replace("kind: EtcdStudy", "kind: EtcdStdy"))).toEqual([
       'study.yaml:2:7: kind: expected EtcdStudy, got "EtcdStdy"; did you mean "EtcdStudy"?',
     ]);
-    expect(problemsOf("")).toEqual(["study.yaml: expected a study of etcd, but the file is empty"]);
+    expect(problemsOf("")).toEqual(["study.yaml: expected an EtcdStudy, but the file is empty"]);
     expect(loadEtcdStudy("none.yaml", memory({})).problems.list().map(formatProblem)).toEqual([
-      "none.yaml: expected a study of etcd, but there is no file that can be read",
+      "none.yaml: expected an EtcdStudy file, but it does not exist or cannot be read",
     ]);
   });
 });

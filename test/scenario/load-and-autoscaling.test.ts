@@ -59,12 +59,39 @@ describe("load", () => {
     ],
     [
       "    traffic: [{ service: web, from: { one: 10/s }, shape: { steps: [{ at: 5m, times: 1 }, { at: 2m, times: 3 }] } }]",
-      /steps\[1\]\.at: expected a moment after that of the step before/,
+      /steps\[1\]\.at: expected a time later than that of the previous step/,
     ],
   ])("reports the error in %s", (workload, message) => {
     const { model, problems } = compiled(text(workload));
     expect(model).toBeUndefined();
     expect(problems.join("\n")).toMatch(message);
+  });
+
+  const withSeries = (csv: string) =>
+    compiled(text("    traffic: [{ service: web, from: { one: 1/s }, shape: { series: load.csv } }]"), {
+      "load.csv": csv,
+    });
+
+  it("rejects a point that may separate thousands in a series with semicolons", () => {
+    const { model, problems } = withSeries("seconds;requests\n0;800\n60;1.200\n1.234;900\n");
+    expect(model).toBeUndefined();
+    expect(problems).toEqual([
+      'load.csv:3: requests: expected a number that is unambiguous in a table with semicolons (write 1200 if the point separates thousands, or 1.2 if it is the decimal mark), got "1.200"',
+      'load.csv:4: seconds: expected a number that is unambiguous in a table with semicolons (write 1234 if the point separates thousands, or 1.2340 if it is the decimal mark), got "1.234"',
+    ]);
+  });
+
+  it.each([
+    ["a later value has one decimal", "seconds;requests\n0;1.200\n60;2.5\n", [1.2, 2.5]],
+    ["a value begins with 0", "seconds;requests\n0;0.800\n60;1.200\n", [0.8, 1.2]],
+    ["a value has four digits before the point", "seconds;requests\n0;1500.000\n60;1.200\n", [1500, 1.2]],
+    ["another column has decimals", "seconds;requests;cpu\n0;1.200;0.25\n", [1.2]],
+    ["it has four decimals", "seconds;requests\n0;1.2340\n", [1.234]],
+    ["the separator is a comma", "seconds,requests\n0,1.200\n", [1.2]],
+  ])("reads a point in a series as the decimal mark if %s", (_, csv, rates) => {
+    const { model, problems } = withSeries(csv);
+    expect(problems).toEqual([]);
+    expect(model?.load?.users.get("default/web")?.demand.steps?.map(({ times }) => times)).toEqual(rates);
   });
 
   it("reports the line of each error in a series", () => {
@@ -74,7 +101,7 @@ describe("load", () => {
     );
     expect(problems).toEqual([
       'load.csv:2: requests: expected a number of at least 0, got "many"',
-      'load.csv:4: seconds: expected a moment after that of the row before, got "10"',
+      'load.csv:4: seconds: expected a time later than that of the previous row, got "10"',
     ]);
   });
 });
@@ -90,7 +117,7 @@ spec: { scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: web }, ma
     const { model, problems } = compiled(text(""), { "web.yaml": `${WEB_MANIFEST}\n${hpa}` });
     expect(model?.autoscaling).toBeUndefined();
     expect(problems.join("\n")).toMatch(
-      /warning: .*default\/web only keeps its target within its range: workload\.load does not say/,
+      /warning: .*default\/web only keeps its target between minReplicas and maxReplicas, because workload\.load has no request cost/,
     );
   });
 
@@ -230,9 +257,9 @@ spec: { schedule: "*/5 * * * *", jobTemplate: { spec: { template: { spec: ${pod.
     ["{ of: deployment/default/api, container: fetsh, duration: 1s }", /container: .*did you mean "fetch"/],
     [
       "{ of: deployment/default/api, container: proxy, duration: 1s }",
-      /container: .*init container that ends by itself/,
+      /container: .*init container that is not a sidecar/,
     ],
-    ["{ of: deployment/default/web, duration: 1s }", /of: .*init container that ends by itself/],
+    ["{ of: deployment/default/web, duration: 1s }", /of: .*init container that is not a sidecar/],
   ])("report the error in %s", (entry, message) => {
     expect(scenario(entry).problems.join("\n")).toMatch(message);
   });

@@ -62,12 +62,12 @@ describe("entry points", () => {
 `,
     });
     expect(messages).toEqual([
-      "spec.network.doors[0].ttl: an entry point of kind vrrp has no ttl (dns)",
-      'spec.network.doors[1].name: expected each door to have a name of its own, got "vip"',
+      "spec.network.doors[0].ttl: an entry point of kind vrrp has no ttl; it applies only to dns",
+      'spec.network.doors[1].name: expected each entry point to have a unique name, got "vip"',
       'spec.network.doors[1].in[0]: expected a centre (production, local-dr), got "prodution"; did you mean "production"?',
       'spec.network.doors[2].nodes[0]: expected a node (production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1), got "production-web-9"; did you mean "production-web-0"?',
-      'spec.network.doors[3].workload: expected a workload of the manifests (deployment/default/web, deployment/default/back), got "deployment/default/wep"; did you mean "deployment/default/web"?',
-      "spec.network.doors[4].workload: expected the proxies' workload, but it is missing",
+      'spec.network.doors[3].workload: expected a workload in the manifests (deployment/default/web, deployment/default/back), got "deployment/default/wep"; did you mean "deployment/default/web"?',
+      "spec.network.doors[4].workload: expected the workload that runs the proxies, but it is missing",
     ]);
   });
 
@@ -85,7 +85,7 @@ describe("entry points", () => {
       load({ network, manifest: route("HTTPRoute", "{ backendRefs: [{ name: web }] }") }).messages,
     ).toEqual([]);
     expect(load({ network, manifest: ingress("back") }).messages).toEqual([
-      'spec.workload.traffic[0].service: expected an Ingress or HTTPRoute that leads to this Service: the proxies answer 404, got "web"',
+      'spec.workload.traffic[0].service: expected an Ingress or HTTPRoute that routes to this Service: the proxies return 404, got "web"',
     ]);
   });
 
@@ -117,7 +117,7 @@ spec:
     const { study, messages } = byHost([entry("/cart"), entry("/cart/7"), entry("/back")].join(", "));
     expect(messages).toEqual(
       Array(2).fill(
-        "HTTPRoute default/shop leads 25 % of these requests to Service default/cart, which is not there: the proxies answer 500",
+        "HTTPRoute default/shop routes 25 % of these requests to Service default/cart, which does not exist: the proxies return 500",
       ),
     );
     expect(study?.model.traffic.map(({ service, ratePerSecond }) => [service, ratePerSecond[0]])).toEqual([
@@ -126,16 +126,16 @@ spec:
       ["back", 8],
     ]);
     expect(byHost(`${entry("/cart")}, ${entry("/cart", ", timeout: 1s")}`).messages).toContain(
-      "expected the traffic of each service once",
+      "expected only one traffic entry for each Service",
     );
     expect(byHost("{ service: web, path: /cart, from: { production: 8/s } }").messages).toContain(
-      "expected a host besides the path",
+      "expected a host together with path",
     );
     expect(byHost(entry("/elsewhere")).messages).toEqual([
-      "expected an Ingress or HTTPRoute that leads /elsewhere of this host to a Service: the proxies answer 404",
+      "expected an Ingress or HTTPRoute that routes /elsewhere on this host to a Service: the proxies return 404",
     ]);
     expect(byHost(entry("/beta", ", method: POST")).messages).toEqual([
-      "expected an Ingress or HTTPRoute that leads /beta of this host to a Service: the proxies answer 404; HTTPRoute default/shop takes those with method POST, header beta: 1",
+      "expected an Ingress or HTTPRoute that routes /beta on this host to a Service: the proxies return 404; HTTPRoute default/shop matches only requests with method POST, header beta: 1",
     ]);
     const beta = entry("/beta", ", method: POST, headers: { beta: '1' }");
     const both = byHost(`${entry("/cart")}, ${beta}`);
@@ -171,7 +171,7 @@ modes:
     expect(study?.model.network.container).toMatchObject({ modeName: "vxlan", mode: { overheadBytes: 50 } });
     const own = load({ network: "    container: { file: ours.yaml }\n", files: { "ours.yaml": OWN } });
     expect(own.messages).toEqual([
-      "warning: spec.network.container: ours needs more than its default set-up beyond 4 nodes; here are 5",
+      "warning: spec.network.container: the default setup of ours supports up to 4 nodes, but this cluster has 5",
     ]);
     expect(own.study?.model.network.container).toMatchObject({
       modeName: "routed",
@@ -188,13 +188,13 @@ modes:
     const messagesFor = (container: string, text = OWN) =>
       load({ network: `    container: ${container}\n`, files: { "ours.yaml": text } }).messages;
     expect(messagesFor("{ plugin: calicoo }")).toEqual([
-      'spec.network.container.plugin: expected a container network of the shelf (flannel, calico, canal, weave, cilium, kube-router), got "calicoo"; did you mean "calico"?',
+      'spec.network.container.plugin: expected a built-in container network (flannel, calico, canal, weave, cilium, kube-router), got "calicoo"; did you mean "calico"?',
     ]);
     expect(messagesFor("{ plugin: weave, mode: vxlan }")).toEqual([
       'spec.network.container.mode: expected a mode of weave (fastdp, sleeve), got "vxlan"',
     ]);
     expect(messagesFor("{ plugin: canal, podMtu: 1500 }")).toEqual([
-      "warning: spec.network.container.podMtu: canal puts 50 bytes around each packet: those of pods above 1450 are lost, so that small answers come and large ones hang",
+      "warning: spec.network.container.podMtu: canal adds 50 bytes to each packet, so pod packets larger than 1450 bytes are dropped: small responses arrive and large ones hang",
     ]);
     expect(messagesFor("{ file: ours.yaml }", OWN.replace("hop: 5us", "hop: near"))).toEqual([
       expect.stringMatching(/^ours\.yaml:6:\d+: modes\.routed\.hop: expected a duration .*, got "near"$/),
@@ -262,7 +262,7 @@ describe("calls", () => {
 `,
     });
     expect(messages).toEqual([
-      'warning: spec.workload.calls[0].by: deployment/default/web starts before default/back is made: its containers have no BACK_SERVICE_HOST until they are started anew, got "environment"',
+      'warning: spec.workload.calls[0].by: deployment/default/web starts before default/back is created, so its containers have no BACK_SERVICE_HOST until they are restarted, got "environment"',
     ]);
     expect(study?.model.discovery?.later).toEqual([{ namespace: "default", service: "back", atUs: 180e6 }]);
   });
@@ -277,9 +277,9 @@ describe("calls", () => {
 `,
     });
     expect(messages).toEqual([
-      "spec.workload.calls[0]: these calls go round in a circle: deployment/default/web is asked again before it has answered",
-      'spec.workload.calls[2].from: expected a workload of the manifests (deployment/default/web, deployment/default/back), got "deployment/default/wep"; did you mean "deployment/default/web"?',
-      'spec.workload.calls[2].to: expected a Service of the manifests (default/web, default/back), got "beck"',
+      "spec.workload.calls[0]: these calls form a cycle: deployment/default/web is called again before it has responded",
+      'spec.workload.calls[2].from: expected a workload in the manifests (deployment/default/web, deployment/default/back), got "deployment/default/wep"; did you mean "deployment/default/web"?',
+      'spec.workload.calls[2].to: expected a Service in the manifests (default/web, default/back), got "beck"',
       "spec.workload.rollouts[0].change: expected create for a Service or a NetworkPolicy, and for nothing else",
     ]);
   });

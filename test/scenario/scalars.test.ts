@@ -63,8 +63,8 @@ describe("distributions", () => {
     ["a median alone", { logNormal: { median: "1s" } }],
     ["a median and two percentiles", { logNormal: { median: "1s", p90: "2s", p99: "3s" } }],
     ["gamma with scale and mean", { gamma: { shape: 2, scale: "1s", mean: "2s" } }],
-    ["a Pareto without room", { pareto: { shape: 2, min: "1s", max: "1s" } }],
-    ["nothing to choose from", { empirical: [] }],
+    ["a Pareto distribution with min equal to max", { pareto: { shape: 2, min: "1s", max: "1s" } }],
+    ["an empty empirical list", { empirical: [] }],
     ["a parameter that does not exist", { weibull: { shape: 1, scale: "1s", k: 2 } }],
   ])("rejects %s", (_name, spec) => {
     expect(distribution.safeParse(spec).success).toBe(false);

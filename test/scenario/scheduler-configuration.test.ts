@@ -136,7 +136,7 @@ describe("a KubeSchedulerConfiguration's plugins", () => {
       defaultsWith({ DefaultPreemption: "0 -postFilter" }),
     ],
     [
-      "a policy of the shelf comes after kube-scheduler's",
+      "a built-in policy comes after kube-scheduler's plugins",
       "multiPoint: { enabled: [{ name: BestFit, weight: 4 }] }",
       defaultsWith({}, "BestFit 4"),
     ],
@@ -327,7 +327,7 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       "a plugin at a point where it does nothing",
       "profiles:\n  - plugins:\n      score: { enabled: [{ name: NodeName }] }\n",
       [
-        'scheduler.yaml:5:34: profiles[0].plugins.score.enabled[0].name: expected a plugin that acts at score, got "NodeName"',
+        'scheduler.yaml:5:34: profiles[0].plugins.score.enabled[0].name: expected a plugin that implements score, got "NodeName"',
       ],
     ],
     [
@@ -339,7 +339,7 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       "no queueSort and no bind plugin left",
       'profiles:\n  - plugins:\n      multiPoint: { disabled: [{ name: "*" }] }\n',
       [
-        "scheduler.yaml:4:5: profiles[0].plugins: expected exactly one queueSort plugin; PrioritySort is the one there is",
+        "scheduler.yaml:4:5: profiles[0].plugins: expected exactly one queueSort plugin, such as PrioritySort",
         "scheduler.yaml:4:5: profiles[0].plugins: expected a bind plugin, such as DefaultBinder",
       ],
     ],
@@ -347,14 +347,14 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       "two profiles for one scheduler",
       "profiles:\n  - schedulerName: a\n  - schedulerName: a\n",
       [
-        'scheduler.yaml:5:20: profiles[1].schedulerName: expected each profile to have a schedulerName of its own, got "a"',
+        'scheduler.yaml:5:20: profiles[1].schedulerName: expected each profile to have a unique schedulerName, got "a"',
       ],
     ],
     [
       "a profile without a name among several",
       "profiles:\n  - schedulerName: a\n  - {}\n",
       [
-        "scheduler.yaml:5:5: profiles[1].schedulerName: expected a schedulerName, as there are several profiles",
+        "scheduler.yaml:5:5: profiles[1].schedulerName: expected a schedulerName, because there are several profiles",
       ],
     ],
     [
@@ -379,7 +379,7 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       ],
     ],
     [
-      "a shape that goes back",
+      "a shape with decreasing utilization",
       "profiles:\n  - pluginConfig:\n      - name: NodeResourcesFit\n        args: { scoringStrategy: { type: RequestedToCapacityRatio, requestedToCapacityRatio: { shape: [{ utilization: 50, score: 1 }, { utilization: 20, score: 2 }] } } }\n",
       [
         "scheduler.yaml:6:96: profiles[0].pluginConfig[0].args.scoringStrategy.requestedToCapacityRatio.shape: expected every utilization to be above the one before it",
@@ -393,14 +393,14 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       ],
     ],
     [
-      "default constraints beside the system's",
+      "default constraints with defaultingType System",
       "profiles:\n  - pluginConfig:\n      - name: PodTopologySpread\n        args: { defaultConstraints: [{ maxSkew: 1, topologyKey: zone, whenUnsatisfiable: ScheduleAnyway }] }\n",
       [
         "scheduler.yaml:6:17: profiles[0].pluginConfig[0].args.defaultConstraints: expected no defaultConstraints with defaultingType System",
       ],
     ],
     [
-      "an affinity that is none, deep inside",
+      "an invalid nested affinity term",
       "profiles:\n  - pluginConfig:\n      - name: NodeAffinity\n        args:\n          addedAffinity:\n            requiredDuringSchedulingIgnoredDuringExecution:\n              nodeSelectorTerms:\n                - matchExpressions: [{ key: a, operator: In }]\n",
       [
         "scheduler.yaml:10:38: profiles[0].pluginConfig[0].args.addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].values: expected at least one value for the operator In",
@@ -434,7 +434,7 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       ],
     ],
     [
-      "a back-off upside down",
+      "an initial backoff above the maximum",
       "podInitialBackoffSeconds: 20\n",
       [
         "scheduler.yaml:1:1: podMaxBackoffSeconds: expected podMaxBackoffSeconds to be at least podInitialBackoffSeconds",
@@ -444,16 +444,16 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       "extenders and device claims, which are not simulated",
       "extenders: [{ urlPrefix: http://x }]\nprofiles:\n  - pluginConfig: [{ name: DynamicResources, args: { filterTimeout: 10s } }]\n",
       [
-        "scheduler.yaml:3:1: warning: extenders: extenders are called over the network and are not simulated; this has no effect",
+        "scheduler.yaml:3:1: warning: extenders: extenders are not simulated, so this has no effect",
         "scheduler.yaml:5:20: warning: profiles[0].pluginConfig[0]: DynamicResources is not simulated; its arguments have no effect",
       ],
     ],
     [
-      "a plugin of somebody's own scheduler",
+      "a plugin of a custom scheduler",
       "profiles:\n  - plugins:\n      multiPoint: { enabled: [{ name: NetworkTraffic }] }\n    pluginConfig: [{ name: NetworkTraffic, args: { permitWaitingTimeSeconds: 10 } }]\n",
       [
-        "scheduler.yaml:5:39: warning: profiles[0].plugins.multiPoint.enabled[0].name: NetworkTraffic is a plugin of neither Kubernetes nor the shelf and is not simulated; it has no effect",
-        "scheduler.yaml:6:28: warning: profiles[0].pluginConfig[0].name: NetworkTraffic is a plugin of neither Kubernetes nor the shelf and is not simulated; it has no effect",
+        "scheduler.yaml:5:39: warning: profiles[0].plugins.multiPoint.enabled[0].name: NetworkTraffic is neither a Kubernetes plugin nor a registered policy, so it is not simulated and has no effect",
+        "scheduler.yaml:6:28: warning: profiles[0].pluginConfig[0].name: NetworkTraffic is neither a Kubernetes plugin nor a registered policy, so it is not simulated and has no effect",
       ],
     ],
   ])("%s", (_what, body, expected) => {

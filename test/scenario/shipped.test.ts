@@ -10,7 +10,7 @@ import { generateOpenbSample } from "../../tools/generators/openb-sample.js";
 
 const NAMES = shippedScenarios("./");
 const EXPECTED_WARNINGS: Readonly<Record<string, readonly string[]>> = {
-  "late-service": ["its containers have no STOCK_SERVICE_HOST until they are started anew"],
+  "late-service": ["its containers have no STOCK_SERVICE_HOST until they are restarted"],
 };
 
 describe("the shipped scenarios", () => {
@@ -135,7 +135,9 @@ describe("the GPU scenario", () => {
   const traces = "../shared/traces/openb-2023";
   const hasTraces = fileSource().list(traces) !== undefined;
   it.skipIf(!hasTraces)(
-    hasTraces ? "takes the real trace whole" : `takes the real trace whole (skipped: ${traces} is not there)`,
+    hasTraces
+      ? "loads the complete real trace"
+      : `loads the complete real trace (skipped: ${traces} is not there)`,
     () => {
       const { study, problems } = loadScenario("scenarios/gpu-packing/scenario.yaml", fileSource(), {
         tracesFolder: traces,

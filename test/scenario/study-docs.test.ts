@@ -1,4 +1,4 @@
-/** docs/reference/study.md is true: its example compiles, its table of fields is the schema's. */
+/** Checks the Study reference against the schema, and compiles its example. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";

@@ -81,7 +81,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "a quantity with a unit too many",
+    "a quantity with an invalid suffix",
     'cpu: "4", memory: 16Gi }\n          - name: local-dr',
     'cpu: "4", memory: 16GiB }\n          - name: local-dr',
     [
@@ -97,15 +97,15 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "two centres of one name",
+    "two centres with the same name",
     "- name: local-dr",
     "- name: production",
     [
-      'scenario.yaml:17:19: spec.topology.sites[0].centres[1].name: expected each centre to have a name of its own, got "production"',
+      'scenario.yaml:17:19: spec.topology.sites[0].centres[1].name: expected each centre to have a unique name, got "production"',
     ],
   ],
   [
-    "etcd members in a centre that is not there",
+    "etcd members in a centre that does not exist",
     "production: 2, local-dr: 1",
     "prodution: 2, local-dr: 1",
     [
@@ -117,7 +117,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "production: 2, local-dr: 1",
     "production: 2, local-dr: 2",
     [
-      "scenario.yaml:22:7: warning: spec.controlPlane.etcd.members: 4 members survive no more losses than 3: an odd number is usual",
+      "scenario.yaml:22:7: warning: spec.controlPlane.etcd.members: 4 members tolerate no more failures than 3; use an odd number",
     ],
   ],
   [
@@ -131,7 +131,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "      members: { production: 2, local-dr: 1 }",
     "      electionTimeout: 400ms",
     [
-      'scenario.yaml:22:24: spec.controlPlane.etcd.electionTimeout: expected electionTimeout to be at least 5 × heartbeatInterval (100ms), as etcd does, got "400ms"',
+      'scenario.yaml:22:24: spec.controlPlane.etcd.electionTimeout: expected electionTimeout to be at least 5 × heartbeatInterval (100ms), as etcd requires, got "400ms"',
     ],
   ],
   [
@@ -143,16 +143,16 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "traffic to a service that is not there",
+    "traffic to a service that does not exist",
     "service: web",
     "service: shop/web",
     [
-      'scenario.yaml:26:18: spec.workload.traffic[0].service: expected a Service of the manifests (default/web), got "shop/web"',
+      'scenario.yaml:26:18: spec.workload.traffic[0].service: expected a Service in the manifests (default/web), got "shop/web"',
       'scenario.yaml:35:11: spec.objectives[0].of: expected a Service with traffic (service/shop/web), got "service/default/web"',
     ],
   ],
   [
-    "traffic from nowhere",
+    "traffic from an unknown site",
     "metro: 10/s",
     "metr: 10/s",
     [
@@ -174,7 +174,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ["scenario.yaml:29:13: spec.failures[0].kind: expected power, isolate, …"],
   ],
   [
-    "a failure that cannot strike its scope",
+    "a failure kind that does not apply to its scope",
     "kind: power",
     "kind: cut",
     [
@@ -212,19 +212,19 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ["scenario.yaml:30:7: spec.failures[0].scope: expected exactly one of node, rack, centre, site, …"],
   ],
   [
-    "a clock that is set by nothing",
+    "a clock failure without back or rate",
     "kind: power",
     "kind: clock",
-    ["scenario.yaml:29:7: spec.failures[0]: expected back, rate or both: what is wrong with the clocks"],
+    ["scenario.yaml:29:7: spec.failures[0]: expected back, rate or both with kind: clock"],
   ],
   [
-    "a dark centre's clock",
+    "a clock setting on a power failure",
     "for: 1m",
     "for: 1m\n      back: 3m",
     ['scenario.yaml:33:13: spec.failures[0].back: expected back only with kind: clock, got "3m"'],
   ],
   [
-    "how slow a dark centre is",
+    "a latency on a power failure",
     "kind: power\n      scope: { centre: production }",
     "kind: power\n      latency: 3\n      scope: { centre: production }",
     ["scenario.yaml:30:16: spec.failures[0].latency: expected latency only with kind: slow, got 3"],
@@ -240,7 +240,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "at: 2m",
     "at: 2h",
     [
-      'scenario.yaml:31:11: warning: spec.failures[0].at: strikes not before the horizon of 10m: it has no effect, got "2h"',
+      'scenario.yaml:31:11: warning: spec.failures[0].at: occurs at or after the horizon of 10m, so it has no effect, got "2h"',
     ],
   ],
   [
@@ -256,7 +256,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ["scenario.yaml:29:7: spec.failures[0]: expected every and count together"],
   ],
   [
-    "two ways to say when it is repaired",
+    "both for and timeToRepair",
     "for: 1m",
     "for: 1m\n      timeToRepair: 1m",
     ["scenario.yaml:29:7: spec.failures[0]: expected at most one of for and timeToRepair"],
@@ -268,13 +268,13 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ['scenario.yaml:32:14: spec.failures[0].for.unifrom: unknown field; did you mean "uniform"?'],
   ],
   [
-    "a distribution upside down",
+    "a distribution whose min exceeds its max",
     "for: 1m",
     "for: { uniform: { min: 3s, max: 2s } }",
     ["scenario.yaml:32:14: spec.failures[0].for.uniform: expected min to be at most max"],
   ],
   [
-    "half a distribution",
+    "an incomplete distribution",
     "for: 1m",
     "for: { logNormal: { median: 1m } }",
     [
@@ -320,7 +320,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "a manifest that is not there",
+    "a manifest that does not exist",
     "manifests: [web.yaml]",
     "manifests: [web.yaml, api.yaml]",
     [
@@ -328,7 +328,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "a mistake in a manifest",
+    "an error in  a manifest",
     "manifests: [web.yaml]",
     "manifests: [web.yaml, api.yaml]",
     ["api.yaml:6:13: spec.replicas: …"],
@@ -349,7 +349,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     { "map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n" },
   ],
   [
-    "a mistake in an inline object",
+    "an error in  an inline object",
     "manifests: [web.yaml]",
     "manifests: [web.yaml]\n    objects:\n      - apiVersion: v1\n        kind: Namespace\n        metadata: { nme: x }",
     ['scenario.yaml:28:26: spec.workload.objects[0].metadata.nme: unknown field; did you mean "name"?'],
@@ -359,17 +359,17 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "  workload:",
     "  policies: [default, BestFitt]\n  workload:",
     [
-      'scenario.yaml:23:23: spec.policies[1]: expected a policy of the shelf, got "BestFitt"; did you mean "BestFit"?',
+      'scenario.yaml:23:23: spec.policies[1]: expected a built-in policy, got "BestFitt"; did you mean "BestFit"?',
     ],
   ],
   [
-    "two policies of one name",
+    "two policies with the same name",
     "  workload:",
     "  policies: [default, default]\n  workload:",
-    ['scenario.yaml:23:23: spec.policies[1]: expected each policy to have a name of its own, got "default"'],
+    ['scenario.yaml:23:23: spec.policies[1]: expected each policy to have a unique name, got "default"'],
   ],
   [
-    "a weight for a plugin that the profile has not",
+    "a weight for a plugin that is not in the profile",
     "  workload:",
     "  policies:\n    - name: spread\n      weights: { PodTopologySpred: 5 }\n  workload:",
     [
@@ -377,7 +377,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "a mistake in a scheduler configuration",
+    "an error in  a scheduler configuration",
     "  workload:",
     "  policies:\n    - { name: packing, configuration: packing.yaml }\n  workload:",
     [
@@ -399,7 +399,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "two documents",
     "kind: Scenario\n",
     "kind: Scenario\nmetadata: { name: x }\nspec: { horizon: 1m }\n---\n",
-    ["scenario.yaml:6:1: expected one document: a scenario stands alone in its file"],
+    ["scenario.yaml:6:1: expected only one YAML document in a scenario file"],
   ],
   [
     "failures in an ideal cluster",
@@ -411,11 +411,11 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "a roll-out of a Deployment that is not there",
+    "a roll-out of a Deployment that does not exist",
     "    traffic:",
     "    rollouts:\n      - { at: 1m, deployment: default/wep, change: template }\n    traffic:",
     [
-      'scenario.yaml:26:31: spec.workload.rollouts[0].deployment: expected a Deployment of the manifests (default/web), got "default/wep"; did you mean "default/web"?',
+      'scenario.yaml:26:31: spec.workload.rollouts[0].deployment: expected a Deployment in the manifests (default/web), got "default/wep"; did you mean "default/web"?',
     ],
   ],
   [
@@ -425,7 +425,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ['scenario.yaml:26:16: spec.workload.arrivals[0].job: expected a file with one Job, got "web.yaml"'],
   ],
   [
-    "a plan for a pool that is not there",
+    "a plan for a pool that does not exist",
     "  workload:",
     "  plan: { pool: production/wep, min: 1, max: 3 }\n  workload:",
     [
@@ -437,7 +437,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "manifests: [web.yaml]",
     "manifests: [web.yaml, node.yaml]",
     [
-      'scenario.yaml:8:5: spec.topology.sites: expected Node n1 to have the label topology.kubernetes.io/zone with a centre of this topology; it stands in "local-drr"; did you mean "local-dr"?',
+      'scenario.yaml:8:5: spec.topology.sites: expected Node n1 to have the label topology.kubernetes.io/zone with the name of a centre in the topology, but its zone is "local-drr"; did you mean "local-dr"?',
     ],
     {
       "node.yaml":
@@ -479,7 +479,7 @@ describe("validation of a scenario file", () => {
   it("reports a missing file by name, without a line", () => {
     const { problems } = loadScenario("nowhere.yaml", memory({}));
     expect(problems.list().map(formatProblem)).toEqual([
-      "nowhere.yaml: expected a scenario file, but there is none that can be read",
+      "nowhere.yaml: expected a scenario file, but it does not exist or cannot be read",
     ]);
   });
 

@@ -57,7 +57,7 @@ describe("vary in an EtcdStudy", () => {
       'spec.vary["spec.etcd.preVote"][1]: expected true or false',
     ],
     ["vary: { spec.seed: [a, b] }", "the study has its own seed"],
-    ["vary: { metric: { one: {} } }", "expected a name that is no column of the results"],
+    ["vary: { metric: { one: {} } }", "expected a name that is not a column of the results"],
     ["vary: { size: {} }", "expected at least one value"],
     ["vary: {}\n  sweep: []", "expected only vary, which replaces sweep"],
     ["objectives: [{ metric: writeOutag, atMost: 1s }]", 'did you mean "writeOutage"?'],

@@ -41,7 +41,7 @@ export async function initScenario(
       options.onStart?.(name);
     },
   });
-  if ("mistakes" in generated) throw new BadInput(generated.mistakes);
+  if ("errors" in generated) throw new BadInput(generated.errors);
   const { files, source, scenario } = generated;
   const { pools = [], zones = [] } = scenario.layout ?? {};
   return {

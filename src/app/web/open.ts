@@ -79,7 +79,7 @@ async function firstScenario(
   let result: ExperimentResult | undefined;
   const generated = await generateScenario({ paths, name, out: "" }, input, {
     workers,
-    tell: note,
+    warn: note,
     onSource: () => tell({ kind: "progress", text: "Sizing the nodes", fraction: 0 }),
     // The page replays the first run, so its events are recorded.
     run: async (study, runOptions) => {
@@ -90,7 +90,7 @@ async function firstScenario(
     onProgress: ({ finished, total }) =>
       tell({ kind: "progress", text: "Running a trial", fraction: finished / total }),
   });
-  if ("mistakes" in generated) return { kind: "invalid", lines: generated.mistakes };
+  if ("errors" in generated) return { kind: "invalid", lines: generated.errors };
   const { files: generatedFiles, source } = generated;
   const isNamed = ({ path }: TextFile): boolean =>
     source.manifests.some((named) => path === named || path.startsWith(`${named}/`));

@@ -14,12 +14,12 @@ export class CsvRow {
   ok = true;
   readonly #invalidColumns = new Set<string>();
   readonly #cells: readonly string[];
-  readonly #table: Header;
+  readonly #table: Table;
   readonly #file: string;
   readonly #line: number;
   readonly #problems: Problems;
 
-  constructor(cells: readonly string[], table: Header, file: string, line: number, problems: Problems) {
+  constructor(cells: readonly string[], table: Table, file: string, line: number, problems: Problems) {
     this.#cells = cells;
     this.#table = table;
     this.#file = file;
@@ -62,6 +62,22 @@ export class CsvRow {
     return 0;
   }
 
+  /** Reads a non-negative number whose decimal mark, if it has one, is a point. */
+  amount(column: string): number {
+    const text = this.optionalText(column);
+    if (!/^[0-9]+(\.[0-9]+)?$/.test(text)) {
+      this.problem(column, "expected a number of at least 0");
+      return 0;
+    }
+    if (this.#table.mayGroupWithPoints && POSSIBLY_GROUPED.test(text)) {
+      const decimal = text.endsWith("0") ? Number(text) : `${text}0`;
+      const fix = `write ${text.replace(".", "")} if the point separates thousands, or ${decimal} if it is the decimal mark`;
+      this.problem(column, `expected a number that is unambiguous in a table with semicolons (${fix})`);
+      return 0;
+    }
+    return Number(text);
+  }
+
   optionalCount(column: string): number | undefined {
     return MISSING.test(this.optionalText(column)) ? undefined : this.count(column);
   }
@@ -76,6 +92,21 @@ interface Header {
   readonly columns: ReadonlyMap<string, number>;
   /** The number of columns, ignoring trailing columns that have no name. */
   readonly width: number;
+}
+
+interface Table extends Header {
+  /**
+   * Spreadsheets write semicolons in the locales where 1.200 means 1200. This is true for such a table, unless
+   * one of its cells, such as 2.5 or 0.125, shows that the point is the decimal mark.
+   */
+  readonly mayGroupWithPoints: boolean;
+}
+
+/** A number whose point could be either the decimal mark or a thousands separator. */
+const POSSIBLY_GROUPED = /^[1-9][0-9]{0,2}\.[0-9]{3}$/;
+
+function provesDecimalPoint(cell: string): boolean {
+  return /^-?(?:0|[1-9][0-9]*)\.[0-9]+$/.test(cell) && !POSSIBLY_GROUPED.test(cell.replace("-", ""));
 }
 
 /** Returns the rows below the header. The header must contain the `required` columns, in any order. */
@@ -107,8 +138,11 @@ export function readCsv(
   if (missing.length > 0) return [];
   const rows: CsvRow[] = [];
   const { width } = header;
-  for (const { cells, line, hasUnclosedQuote } of recordsOf(lines, header.separator)) {
-    if (line <= record.line) continue;
+  const body = [...recordsOf(lines, header.separator)].filter(({ line }) => line > record.line);
+  const mayGroupWithPoints =
+    header.separator === ";" && !body.some(({ cells }) => cells.some(provesDecimalPoint));
+  const table = { ...header, mayGroupWithPoints };
+  for (const { cells, line, hasUnclosedQuote } of body) {
     if (hasUnclosedQuote) add(line, "expected a closing quote for a quoted cell");
     if (cells.every((cell) => cell === "")) continue;
     if (TOTALS.test(cells.find((cell) => cell !== "") ?? "")) {
@@ -118,7 +152,7 @@ export function readCsv(
     const last = cells.findLastIndex((cell) => cell !== "");
     if (cells.length < width || last >= width) {
       add(line, `expected ${width} cells as in the header, got ${Math.max(cells.length, last + 1)}`);
-    } else rows.push(new CsvRow(cells, header, file, line, problems));
+    } else rows.push(new CsvRow(cells, table, file, line, problems));
   }
   return rows;
 }

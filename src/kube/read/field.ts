@@ -83,7 +83,12 @@ export class Field {
   /** Reports a problem at this field. The message includes the value unless `hideValue` is set. */
   problem(
     message: string,
-    options: { suggestion?: string | undefined; severity?: Severity; hideValue?: boolean } = {},
+    options: {
+      suggestion?: string | undefined;
+      severity?: Severity;
+      hideValue?: boolean;
+      isMissing?: true;
+    } = {},
   ): void {
     const path = this.path();
     const { document, problems } = this.#source;
@@ -96,8 +101,14 @@ export class Field {
       ...(options.hideValue === true || this.value === undefined ? {} : { value: this.value }),
       message,
       ...(options.suggestion === undefined ? {} : { suggestion: options.suggestion }),
+      ...(options.isMissing === true ? { isMissing: true } : {}),
       severity: options.severity ?? "error",
     });
+  }
+
+  /** Reports that this field is absent. `expected` completes "expected ...". */
+  reportMissing(expected: string): void {
+    this.problem(`expected ${expected}, but it is missing`, { hideValue: true, isMissing: true });
   }
 
   path(): (string | number)[] {
@@ -244,7 +255,7 @@ export class Field {
   }
 
   #missing<Value>(expected: string, value: Value): Value {
-    this.problem(`expected ${expected}, but it is missing`, { hideValue: true });
+    this.reportMissing(expected);
     return value;
   }
 }

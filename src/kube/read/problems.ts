@@ -21,6 +21,8 @@ export interface Problem {
   readonly message: string;
   /** Shown as `did you mean "…"?`. */
   readonly suggestion?: string;
+  /** True if the problem is that a required field is absent. */
+  readonly isMissing?: true;
   readonly severity: Severity;
 }
 
@@ -76,7 +78,6 @@ export class OnlyWarnings extends Problems {
 
 /** The message for a field that the API type does not have. */
 export const UNKNOWN_FIELD = "unknown field";
-const MISSING = "but it is missing";
 
 /**
  * Removes redundant problems that several readers found in one object. Nothing is kept after the first error
@@ -89,8 +90,8 @@ export function withoutDuplicates(problems: readonly Problem[]): Problem[] {
     ),
   );
   const pathsWithError = new Set<string>();
-  return problems.filter(({ path, message, severity }) => {
-    if (pathsWithError.has(path) || (misspelledPaths.has(path) && message.endsWith(MISSING))) return false;
+  return problems.filter(({ path, isMissing, severity }) => {
+    if (pathsWithError.has(path) || (misspelledPaths.has(path) && isMissing === true)) return false;
     if (severity === "error") pathsWithError.add(path);
     return true;
   });

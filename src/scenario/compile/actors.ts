@@ -28,7 +28,12 @@ export function compileActors(
   return input.map((actor, index) => {
     const at = placeBelow(place, "actors", index);
     if (names.has(actor.name)) {
-      addProblem(at, ["name"], { message: "expected each actor's name once", value: actor.name }, problems);
+      addProblem(
+        at,
+        ["name"],
+        { message: "expected each actor to have a unique name", value: actor.name },
+        problems,
+      );
     }
     names.add(actor.name);
     const steps = actor.do.flatMap((step, nth) => {
@@ -40,13 +45,18 @@ export function compileActors(
           ("member" in compiled && compiled.member === "seen")) &&
         actor.when === undefined
       ) {
-        addProblem(below, [], { message: 'expected a place: "seen" needs `when`' }, problems);
+        addProblem(
+          below,
+          [],
+          { message: 'expected an explicit target, because "observed" needs a `when` condition' },
+          problems,
+        );
       }
       return compiled ?? [];
     });
     if (actor.when?.rolloutFailed !== undefined) {
       const input = actor.when.rolloutFailed;
-      scalableOf(input, "Deployment", cluster.read, placeBelow(at, "when"), "rolloutFailed", problems);
+      scalableOf(input, "Deployment", cluster.loaded, placeBelow(at, "when"), "rolloutFailed", problems);
     }
     return { name: actor.name, trigger: triggerOf(actor), afterUs: variateUs(actor.after ?? "0s"), steps };
   });
@@ -95,12 +105,12 @@ function stepOf(
     }
     case "scale": {
       const { of, replicas } = step.scale ?? { of: "", replicas: 0 };
-      const found = scalableOf(of, undefined, cluster.read, placeBelow(place, "scale"), "of", problems);
+      const found = scalableOf(of, undefined, cluster.loaded, placeBelow(place, "scale"), "of", problems);
       return found && { kind: "scale", ...found, replicas };
     }
     case "rolloutUndo": {
       const input = step.rolloutUndo ?? "";
-      const found = scalableOf(input, "Deployment", cluster.read, place, "rolloutUndo", problems);
+      const found = scalableOf(input, "Deployment", cluster.loaded, place, "rolloutUndo", problems);
       return found && { kind: "rolloutUndo", ...found };
     }
     case "upgrade": {

@@ -88,7 +88,7 @@ function checkHasLoad(
   const { kind, name } = spec.scaleTargetRef;
   const target = subjectOf({ kind, metadata: { namespace: metadata.namespace, name } });
   if (load?.costs.has(target) === true) return true;
-  const message = `HorizontalPodAutoscaler ${metadata.namespace}/${metadata.name} only keeps its target within its range: workload.load does not say what a request costs ${target}`;
+  const message = `HorizontalPodAutoscaler ${metadata.namespace}/${metadata.name} only keeps its target between minReplicas and maxReplicas, because workload.load has no request cost for ${target}`;
   addProblem(place, ["workload"], { message, severity: "warning" }, problems);
   return false;
 }
@@ -162,7 +162,7 @@ function checkPools(
         problems,
       );
     if (!hasAutoscaler) {
-      const message = "no autoscaler orders or gives back nodes: see spec.autoscaling.nodes";
+      const message = "this has no effect without a node autoscaler; set spec.autoscaling.nodes";
       addProblem(
         poolPlace,
         [pool.max === undefined ? "min" : "max"],
@@ -173,14 +173,14 @@ function checkPools(
   }
   if (!hasAutoscaler) return;
   if (scalablePools.length === 0) {
-    const message = "expected a node pool with min or max, which an autoscaler can change";
+    const message = "expected a node pool with min or max for the autoscaler to resize";
     addProblem(place, ["autoscaling", "nodes"], { message }, problems);
   }
   const { by = "cluster-autoscaler", ...given } = spec.autoscaling?.nodes ?? {};
   const other = by === "karpenter" ? "cluster-autoscaler" : "karpenter";
   for (const field of AUTOSCALER_SPECIFIC_FIELDS[other]) {
     if (!(field in given)) continue;
-    const message = `expected by: ${other} beside it, which alone knows it`;
+    const message = `expected by: ${other}, because only that autoscaler has this setting`;
     addProblem(place, ["autoscaling", "nodes", field], { message }, problems);
   }
   for (const [value, patterns] of Object.entries(spec.autoscaling?.nodes?.priorities ?? {})) {
@@ -191,7 +191,7 @@ function checkPools(
     }
   }
   if (spec.controlPlane?.mode === "ideal") {
-    const message = "expected controlPlane.mode full: in an ideal one no node can join";
+    const message = "expected controlPlane.mode full, because nodes cannot join in ideal mode";
     addProblem(place, ["autoscaling", "nodes"], { message }, problems);
   }
 }

@@ -44,7 +44,7 @@ export function checkSchedulerNames(
   for (const [index, policy] of policies.entries()) {
     for (const [schedulerName, user] of firstUserOf) {
       if (policy.profiles.some((profile) => profile.schedulerName === schedulerName)) continue;
-      const message = `${user} asks for the scheduler "${schedulerName}", for which policy ${policy.name} has no profile: it stays pending`;
+      const message = `${user} has the schedulerName "${schedulerName}", but policy ${policy.name} has no such profile, so its pods stay Pending`;
       addProblem(place, ["policies", index], { message, severity: "warning" }, problems);
     }
   }
@@ -71,7 +71,7 @@ export function checkWithout(
     const { without = [] } = typeof policy === "string" ? {} : policy;
     for (const [nth, value] of without.entries()) {
       if (known.includes(value)) continue;
-      const what = "an autoscaler, a workload of the manifests or a rule of isolation";
+      const what = "an autoscaler, a workload in the manifests or an isolation rule";
       addUnknown(place, ["policies", index, "without", nth], { what, value, known }, problems);
     }
   }
@@ -106,7 +106,7 @@ export function checkObjectives(
   for (const [index, { metric, of = "cluster" }] of (scenario.spec.objectives ?? []).entries()) {
     const isPriced = model.autoscaling?.nodes?.groups.some(({ price }) => price > 0) === true;
     if (metric === "cost" && !isPriced) {
-      const message = "expected a node pool with a price, without which nothing costs anything";
+      const message = "expected a node pool with a price, because the cost is otherwise always 0";
       addProblem(place, ["objectives", index, "metric"], { message }, problems);
     }
     const subjects = METRICS.Scenario.find(metric)?.subjects;
@@ -146,26 +146,25 @@ function subjectsOf(
   }
   if (kind === "resource") {
     const resources = new Set(model.topology.nodes.flatMap(({ allocatable }) => Object.keys(allocatable)));
-    return [[...resources].map((name) => `resource/${name}`), "a resource of the nodes"];
+    return [[...resources].map((name) => `resource/${name}`), "a resource that the nodes have"];
   }
   if (kind === "pool") {
     const pools = model.autoscaling?.nodes?.groups ?? [];
     return [pools.map(({ name }) => `pool/${name}`), "a node pool with a price or with autoscaling"];
   }
-  if (kind === "arrival")
-    return [model.arrivals.map(({ name }) => `arrival/${name}`), "a stream of arrivals"];
+  if (kind === "arrival") return [model.arrivals.map(({ name }) => `arrival/${name}`), "an arrival stream"];
   if (kind === "isolation") {
     const rules = model.isolation?.rules ?? [];
-    return [rules.map(({ name }) => `isolation/${name}`), "a rule of spec.isolation"];
+    return [rules.map(({ name }) => `isolation/${name}`), "a rule in spec.isolation"];
   }
   if (DOMAINS.some((domain) => domain === kind)) {
     const workloads = workloadsOf(model.objects).filter(({ replicas = 0 }) => replicas > 0);
-    return [workloads.map(({ key }) => `${kind}/${key}`), "a workload of the manifests"];
+    return [workloads.map(({ key }) => `${kind}/${key}`), "a workload in the manifests"];
   }
   const names = model.objects.map(
     ({ kind: objectKind, metadata }) => `${objectKind.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
   );
-  return [names.filter((name) => name.startsWith(`${kind}/`)), `a ${kind} of the manifests`];
+  return [names.filter((name) => name.startsWith(`${kind}/`)), `a ${kind} in the manifests`];
 }
 
 function dataSubjects(

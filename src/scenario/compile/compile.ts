@@ -234,8 +234,8 @@ function compileModel(
   const cluster = {
     topology,
     controlPlane,
-    read: loaded,
-    doors: hostsOf(network.doors),
+    loaded,
+    entryPointHosts: hostsOf(network.doors),
     policyOf: (name: string, at: Place) => {
       const policy = policyOf(name, at);
       return policy && withTypicalPods([policy], isolated.arrivals)[0];

@@ -23,7 +23,7 @@ export function compileData(
     if (copies === undefined) return [{ of: name, writesPerSecond }];
     const of = fullReference(name);
     if (!known.includes(of) && complete)
-      addUnknown(at, ["of"], { what: "a workload of the manifests", value: name, known }, problems);
+      addUnknown(at, ["of"], { what: "a workload in the manifests", value: name, known }, problems);
     const isList = Array.isArray(copies);
     const all = [copies].flat().map((copy, nth) => {
       const place = isList ? placeBelow(at, "copies", nth) : placeBelow(at, "copies");
@@ -35,11 +35,16 @@ export function compileData(
         addProblem(
           place,
           ["from"],
-          { message: "expected one source for all copies", value: copy.from },
+          { message: "expected all copies to have the same source", value: copy.from },
           problems,
         );
       if (copy.from === copy.to)
-        addProblem(place, ["to"], { message: "expected another centre", value: copy.to }, problems);
+        addProblem(
+          place,
+          ["to"],
+          { message: "expected a centre other than the source", value: copy.to },
+          problems,
+        );
     }
     return [
       {

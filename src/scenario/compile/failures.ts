@@ -28,8 +28,8 @@ interface TargetGroup {
 export interface ScopeContext {
   readonly topology: Topology;
   readonly controlPlane: ControlPlaneModel;
-  readonly read: ScenarioObjects;
-  readonly doors: readonly EntryPointHost[];
+  readonly loaded: ScenarioObjects;
+  readonly entryPointHosts: readonly EntryPointHost[];
 }
 
 /** `place` points to `spec`. */
@@ -43,12 +43,12 @@ export function compileFailures(
   return input.flatMap((failure, index) => {
     const at = placeBelow(place, "failures", index, "scope");
     const each = keysGiven(failure.scope).some((key) => key.startsWith("each"));
-    return resolveScope(failure.scope, cluster, at, problems).map((struck) => {
-      const base = failure.name ?? `${failure.kind}-${struck.name}`;
-      const fullName = each && failure.name !== undefined ? `${base}/${struck.name}` : base;
+    return resolveScope(failure.scope, cluster, at, problems).map((group) => {
+      const base = failure.name ?? `${failure.kind}-${group.name}`;
+      const fullName = each && failure.name !== undefined ? `${base}/${group.name}` : base;
       const name = failure.name !== undefined && !each ? fullName : uniqueName(fullName, names);
       names.add(name);
-      return { ...failureModel(failure, struck), name };
+      return { ...failureModel(failure, group), name };
     });
   });
 }
@@ -60,14 +60,14 @@ function uniqueName(wanted: string, taken: ReadonlySet<string>): string {
   }
 }
 
-function failureModel(failure: FailureInput, struck: TargetGroup): Omit<FailureModel, "name"> {
-  const published = failure.timeToFailure === "published" ? ratesOf(struck.targets[0]) : undefined;
+function failureModel(failure: FailureInput, group: TargetGroup): Omit<FailureModel, "name"> {
+  const published = failure.timeToFailure === "published" ? ratesOf(group.targets[0]) : undefined;
   const repair = failure.for ?? failure.timeToRepair ?? published?.repair;
   const { parameters } = FAILURE_KINDS[failure.kind];
-  const isPowerLoss = hasTrait(failure.kind, "isPowerLossOnMachines") && struck.targets.every(isMachine);
+  const isPowerLoss = hasTrait(failure.kind, "isPowerLossOnMachines") && group.targets.every(isMachine);
   return {
     kind: isPowerLoss ? "power" : failure.kind,
-    targets: struck.targets,
+    targets: group.targets,
     occurrence: occurrenceOf(failure, published?.failure),
     ...(repair === undefined ? {} : { repairUs: variateUs(repair) }),
     ...(parameters === undefined ? {} : PARAMETER_GROUPS[parameters].compile(failure)),
@@ -110,11 +110,14 @@ interface NamedTarget {
 
 /** A kind of target that a scope selects, either one by name or all of them. */
 interface TargetKind {
+  /** The kind in words. It is part of the default failure names in the results, so it must not change. */
   readonly what: string;
+  /** Replaces `what` in error messages. */
+  readonly label?: string;
   readonly targetsOf: (
     topology: Topology,
     controlPlane: ControlPlaneModel,
-    doors: readonly EntryPointHost[],
+    entryPointHosts: readonly EntryPointHost[],
   ) => readonly NamedTarget[];
 }
 
@@ -162,7 +165,9 @@ const SCHEDULERS: TargetKind = {
 
 const ENTRY_POINT_HOSTS: TargetKind = {
   what: "host of a front door",
-  targetsOf: (_, __, doors) => doors.map(({ name }, host) => ({ name, target: { kind: "door", host } })),
+  label: "entry point host",
+  targetsOf: (_, __, entryPointHosts) =>
+    entryPointHosts.map(({ name }, host) => ({ name, target: { kind: "door", host } })),
 };
 
 type LinkScope = "link" | "between" | "eachLink";
@@ -198,18 +203,18 @@ export function resolveScope(
   problems: Problems,
 ): TargetGroup[] {
   const key = keysGiven(scope)[0] as keyof ScopeInput;
-  const { topology, controlPlane, doors } = cluster;
+  const { topology, controlPlane, entryPointHosts } = cluster;
   const { centres } = topology;
   switch (key) {
     case "nodeOf": {
       const workload = fullReference(scope.nodeOf ?? "");
-      if (!checkWorkloadExists(workload, cluster.read, placeBelow(place, key), problems)) return [];
+      if (!checkWorkloadExists(workload, cluster.loaded, placeBelow(place, key), problems)) return [];
       return [{ name: `node-of-${workload.replaceAll("/", "-")}`, targets: [{ kind: "nodeOf", workload }] }];
     }
     case "containersOf":
     case "sandboxesOf": {
       const workload = fullReference(scope[key] ?? "");
-      if (!checkWorkloadExists(workload, cluster.read, placeBelow(place, key), problems)) return [];
+      if (!checkWorkloadExists(workload, cluster.loaded, placeBelow(place, key), problems)) return [];
       const what = key === "containersOf" ? "containers" : "sandboxes";
       return [
         {
@@ -255,19 +260,19 @@ export function resolveScope(
     case "eachEtcdMember":
     case "eachApiServer": {
       const { what, targetsOf } = EACH_SCOPES[key];
-      return targetsOf(topology, controlPlane, doors).map((item) => struck(what, item));
+      return targetsOf(topology, controlPlane, entryPointHosts).map((item) => groupOf(what, item));
     }
     default: {
-      const { what, targetsOf } = SINGLE_SCOPES[key];
+      const { what, label = what, targetsOf } = SINGLE_SCOPES[key];
       const found = find(
-        targetsOf(topology, controlPlane, doors),
+        targetsOf(topology, controlPlane, entryPointHosts),
         scope[key] ?? "",
-        what,
+        label,
         [key],
         place,
         problems,
       );
-      return found === undefined ? [] : [struck(what, found)];
+      return found === undefined ? [] : [groupOf(what, found)];
     }
   }
 }
@@ -286,11 +291,11 @@ function checkWorkloadExists(
   const known = objects.flatMap((object) => (isWorkload(object) ? [subjectOf(object)] : []));
   if (known.includes(workload)) return true;
   if (complete)
-    addUnknown(place, [], { what: "a workload of the manifests", value: workload, known }, problems);
+    addUnknown(place, [], { what: "a workload in the manifests", value: workload, known }, problems);
   return false;
 }
 
-function struck(what: string, { name, target }: NamedTarget): TargetGroup {
+function groupOf(what: string, { name, target }: NamedTarget): TargetGroup {
   return { name: `${what.replaceAll(" ", "-")}-${name}`, targets: [target] };
 }
 

@@ -31,7 +31,7 @@ export function compileInitContainers(
     );
     const selected = containers.filter(({ name }) => container === undefined || name === container);
     if (selected.length === 0 && workloads.length > 0) {
-      const what = "an init container that ends by itself";
+      const what = "an init container that is not a sidecar";
       const known = [...new Set(containers.map(({ name }) => name))];
       addUnknown(
         at,

@@ -141,17 +141,18 @@ function checkSubjects(
           namespaces.includes(namespace) &&
           Object.entries(selector.matchLabels).every(([label, value]) => labels[label] === value),
       );
-      if (matchesItself) report(`${key} cannot stand apart from itself; \`apart\` keeps its own pods apart`);
+      if (matchesItself)
+        report(`${key} cannot be kept apart from itself; use \`apart\` to separate its own pods`);
     }
   }
   if (demand.kind !== "spread" && demand.kind !== "survivors" && demand.kind !== "apart") return;
   for (const { key, selector, replicas } of found) {
     if (workloadKindOfSubject(key)?.size === "nodes")
-      report(`${key} has a pod on each node: nothing spreads it`);
+      report(`${key} runs one pod on every node, so it cannot be spread`);
     else if (selector === undefined)
-      report(`the pods of ${key} have no labels: nothing tells them from others`);
+      report(`the pods of ${key} have no labels, so no selector can match them`);
     else if (demand.kind === "survivors" && replicas === undefined) {
-      report(`${key} has no number of pods of which something could be left`);
+      report(`${key} has no replica count, which survivors needs`);
     }
   }
 }
@@ -212,7 +213,7 @@ function demandOf(
     const found = classes.find(({ metadata }) => metadata.name === value);
     if (found !== undefined) return { kind: "runtimeClass", runtimeClass: found };
     const known = classes.map(({ metadata }) => metadata.name);
-    const what = "a RuntimeClass of the manifests";
+    const what = "a RuntimeClass in the manifests";
     addUnknown(place, ["runtimeClass"], { what, value, known }, problems);
     return { kind: "security", least: "privileged" };
   }
@@ -230,7 +231,7 @@ function atMostOf(
 ): Demand {
   const [, namespace = ""] = (typeof of === "string" ? /^namespace\/([^*]+)$/.exec(of) : null) ?? [];
   if (namespace === "") {
-    const message = "expected one namespace/NAME: Kubernetes holds a whole namespace to its quota";
+    const message = "expected one namespace/NAME, because a ResourceQuota applies to a whole namespace";
     addProblem(place, ["of"], { message, value: of }, problems);
   }
   const amounts = Object.entries(input).map(([resource, limit]): Bound => {

@@ -40,9 +40,9 @@ export function compileLoad(
     }
   }
   const models = new Map<string, UsersModel>();
-  for (const { service: name, written: entry, index, share } of usersWithSettings) {
+  for (const { service: name, input: entry, index, fraction } of usersWithSettings) {
     const compiled = traffic.find(({ namespace, service }) => `${namespace}/${service}` === name);
-    const rate = (compiled?.ratePerSecond.reduce((sum, one) => sum + one, 0) ?? 0) / share;
+    const rate = (compiled?.ratePerSecond.reduce((sum, one) => sum + one, 0) ?? 0) / fraction;
     const at = placeBelow(place, "traffic", index, "shape");
     models.set(name, {
       demand: demandOf(entry.shape ?? {}, rate, at, context),
@@ -69,7 +69,7 @@ function costOf(input: RequestCostInput, place: Place, { problems }: ObjectConte
   if (serviceUs < cpuUs || serviceUs === 0) {
     const message =
       serviceUs === 0
-        ? "expected a serviceTime above 0, as a request without one costs nothing"
+        ? "expected a serviceTime above 0, because a request would otherwise cost nothing"
         : `expected at least the CPU time of a request, ${input.cpu}`;
     addProblem(place, ["serviceTime"], { message, value: input.serviceTime }, problems);
   }
@@ -106,7 +106,7 @@ function checkOrder(steps: readonly DemandStep[], place: Place, { problems }: Ob
       addProblem(
         place,
         [index, "at"],
-        { message: "expected a moment after that of the step before" },
+        { message: "expected a time later than that of the previous step" },
         problems,
       );
     }
@@ -126,25 +126,19 @@ function readSeries(
     return [];
   }
   if (ratePerSecond <= 0) {
-    const message = "expected a rate above 0 in `from`, to say how the requests divide over their places";
+    const message =
+      "expected a rate above 0 in `from`, which determines how the series is divided among the centres";
     addProblem(place, [], { message }, problems);
     return [];
   }
   const steps: DemandStep[] = [];
   for (const row of readCsv(text, path, ["seconds", "requests"], problems)) {
-    const atUs = amountOf(row, "seconds") * SECOND;
-    const requests = amountOf(row, "requests");
+    const atUs = row.amount("seconds") * SECOND;
+    const requests = row.amount("requests");
     if (!row.ok) continue;
     if (atUs <= (steps.at(-1)?.atUs ?? -1))
-      row.problem("seconds", "expected a moment after that of the row before");
+      row.problem("seconds", "expected a time later than that of the previous row");
     else steps.push({ atUs, times: requests / ratePerSecond });
   }
   return steps;
-}
-
-function amountOf(row: ReturnType<typeof readCsv>[number], column: string): number {
-  const text = row.optionalText(column).trim();
-  if (/^[0-9]+(\.[0-9]+)?$/.test(text)) return Number(text);
-  row.problem(column, "expected a number of at least 0");
-  return 0;
 }

@@ -81,7 +81,7 @@ export function workloadsNamed(
   const found = objects.filter((object) => pattern.test(subjectOf(object)));
   if (found.length === 0 && complete) {
     const known = objects.map(subjectOf);
-    addUnknown(place, ["of"], { what: "a workload of the manifests", value: of, known }, problems);
+    addUnknown(place, ["of"], { what: "a workload in the manifests", value: of, known }, problems);
   }
   return found;
 }

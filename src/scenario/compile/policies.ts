@@ -76,7 +76,7 @@ export function policyNamed(
   const found = input.find((policy) => policy.name === name);
   if (found === undefined) return namedPolicy(name, clusterScheduler, at, context)[0];
   if (found.file === undefined && found.without === undefined) return found;
-  const message = "expected a policy that only changes how pods are placed, without a file of its own";
+  const message = "expected a policy that sets neither file nor without";
   addProblem(at, [], { message, value: name }, context.problems);
   return undefined;
 }
@@ -96,12 +96,7 @@ function namedPolicy(
 }
 
 function reportUnknownPolicy(at: Place, value: string, { pluginNames, problems }: PolicyContext): void {
-  addUnknown(
-    at,
-    [],
-    { what: "a policy of the shelf", value, known: [DEFAULT_POLICY, ...pluginNames] },
-    problems,
-  );
+  addUnknown(at, [], { what: "a built-in policy", value, known: [DEFAULT_POLICY, ...pluginNames] }, problems);
 }
 
 /** Returns one profile for each scheduler name of the cluster, so that every pod still has a scheduler. */

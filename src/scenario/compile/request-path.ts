@@ -31,7 +31,7 @@ export function compileRequestPath(
   const entryPoints =
     network.doors && compileEntryPoints(network.doors, topology, loaded, placeBelow(at, "doors"), problems);
   if (entryPoints !== undefined && network.entryFailover !== undefined) {
-    const message = "users get in through the doors: this has no effect";
+    const message = "this has no effect, because network.entryPoints is set";
     const warning = { message, value: network.entryFailover, severity: "warning" } as const;
     addProblem(at, ["entryFailover"], warning, problems);
   }

@@ -90,7 +90,7 @@ function joiningSpecs(
     for (let ordinal = 0; ordinal < count; ordinal++) {
       const own = `${targetCentre.name}-${name}-${ordinal}`;
       if (taken.has(own)) {
-        const message = `expected a name of its own for each node; there is a ${own} already`;
+        const message = `expected unique node names, but ${own} already exists`;
         addProblem(place, [...path, "name"], { message, value: name }, problems);
         return [];
       }
@@ -171,7 +171,7 @@ function checkNodeNames(
   }
   for (const { metadata } of nodes) {
     if (names.has(metadata.name)) {
-      const message = `expected each node to have a name of its own; "${metadata.name}" is there twice`;
+      const message = `expected unique node names, but "${metadata.name}" occurs twice`;
       addProblem(place, ["topology"], { message }, problems);
     }
     names.add(metadata.name);
@@ -193,12 +193,12 @@ function placeNodes(
     const { zone } = placeOf(node);
     const centre = centres.get(zone) ?? centres.get(only ?? "");
     if (centre === undefined) {
-      const message = `expected Node ${name} to have the label ${LABEL_ZONE} with a centre of this topology`;
+      const message = `expected Node ${name} to have the label ${LABEL_ZONE} with the name of a centre in the topology`;
       addProblem(
         place,
         ["topology", "sites"],
         {
-          message: `${message}; it stands in "${zone}"`,
+          message: `${message}, but its zone is "${zone}"`,
           suggestion: closestOf(zone, centres.keys()),
         },
         problems,
@@ -277,7 +277,7 @@ function compileLinks(
     const directions = link.between === undefined ? [[a, b] as const] : [[a, b] as const, [b, a] as const];
     for (const [from, to] of directions) {
       if (links.some((other) => other.from === from && other.to === to)) {
-        addProblem(place, path, { message: `expected one link from ${from} to ${to}` }, problems);
+        addProblem(place, path, { message: `expected only one link from ${from} to ${to}` }, problems);
       }
       links.push({ from, to, oneWayUs, loss });
     }

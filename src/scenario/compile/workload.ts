@@ -149,7 +149,7 @@ function warnOfLatePods(arriving: ArrivalModel, horizonUs: Micros, at: Place, pr
   const late = atUs.filter((timeUs) => timeUs >= horizonUs).length;
   if (late === 0) return;
   const lastSeconds = Math.ceil((atUs.at(-1) ?? 0) / SECOND);
-  const message = `${late} of ${atUs.length} pods arrive after the horizon and are left out; the last comes at ${lastSeconds}s`;
+  const message = `${late} of ${atUs.length} pods arrive after the horizon and are left out; the last one arrives at ${lastSeconds}s`;
   addProblem(at, [], { message, severity: "warning" }, problems);
 }
 
@@ -177,7 +177,12 @@ export function compileRollouts(
     const found = findObject(rollout[key] ?? "", kind, { objects, complete }, placeBelow(at, key), problems);
     if (found === undefined) return [];
     if (kind === "DaemonSet" && rollout.change !== "template") {
-      addProblem(at, ["change"], { message: "expected template: a DaemonSet has no replicas" }, problems);
+      addProblem(
+        at,
+        ["change"],
+        { message: "expected template, because a DaemonSet has no replicas" },
+        problems,
+      );
     }
     const { namespace, name } = found.metadata;
     // `create` is not valid for a workload. `compileDiscovery` reports that error.
@@ -201,11 +206,11 @@ export function compileTraffic(
   const first = new Map<string, ServiceUsers>();
   const compiled = new Map<string, TrafficModel>();
   for (const one of users) {
-    const { written: input, index, service } = one;
+    const { input, index, service } = one;
     const { from, kept, host } = input;
     const at = placeBelow(place, "workload", "traffic", index);
     const rates = ratesByCentre(from, topology, placeBelow(at, "from"), problems).map(
-      (rate) => rate * one.share,
+      (rate) => rate * one.fraction,
     );
     const reference = input.service ?? service;
     const found = findObject(
@@ -224,14 +229,14 @@ export function compileTraffic(
         const ratePerSecond = sum.ratePerSecond.map((rate, centre) => rate + (rates[centre] ?? 0));
         compiled.set(service, { ...sum, ratePerSecond });
       } else {
-        const message = "expected the traffic of each service once";
+        const message = "expected only one traffic entry for each Service";
         addProblem(at, [host === undefined ? "service" : "host"], { message, value: reference }, problems);
       }
       continue;
     }
     first.set(service, one);
     if (host === undefined && found.kind === "Service" && found.selector === undefined) {
-      const message = "this Service selects no pods: nobody will answer";
+      const message = "this Service has no selector, so all requests to it fail";
       addProblem(at, ["service"], { message, severity: "warning" }, problems);
     }
     if (found.kind === "Service") warnOfIgnoredSettings(found, placeBelow(at, "service"), problems);
@@ -251,9 +256,9 @@ export function compileTraffic(
  */
 function canMerge(one: ServiceUsers, other: ServiceUsers): boolean {
   return (
-    one.written.host !== undefined &&
-    other.written.host !== undefined &&
-    one.written.kept === other.written.kept &&
+    one.input.host !== undefined &&
+    other.input.host !== undefined &&
+    one.input.kept === other.input.kept &&
     !hasLoadSettings(one) &&
     !hasLoadSettings(other)
   );
@@ -264,7 +269,7 @@ function warnOfIgnoredSettings(service: Service, place: Place, problems: Problem
   const warn = (message: string) => addProblem(place, [], { message, severity: "warning" }, problems);
   if (service.publishNotReadyAddresses) {
     warn(
-      "publishNotReadyAddresses: clients would also be sent to pods that are not Ready; here they are not",
+      "publishNotReadyAddresses is not simulated: in Kubernetes, clients would also reach pods that are not Ready",
     );
   }
 }
@@ -312,6 +317,6 @@ function findObject(
     .filter((object) => object.kind === kind)
     .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   if (complete)
-    addUnknown(place, [], { what: `a ${kind} of the manifests`, value: reference, known }, problems);
+    addUnknown(place, [], { what: `a ${kind} in the manifests`, value: reference, known }, problems);
   return undefined;
 }

@@ -33,10 +33,10 @@ function checkTimers({ etcd = {} }: EtcdVariantInput, report: Report): void {
   const heartbeatInterval = etcd.heartbeatInterval ?? ETCD_FLAG_DEFAULTS.heartbeatInterval;
   const path = ["etcd", etcd.electionTimeout === undefined ? "heartbeatInterval" : "electionTimeout"];
   if (durationUs(electionTimeout) < ELECTION_TICKS_MIN * durationUs(heartbeatInterval)) {
-    const message = `expected electionTimeout to be at least ${ELECTION_TICKS_MIN} × heartbeatInterval (${heartbeatInterval}), as etcd does`;
+    const message = `expected electionTimeout to be at least ${ELECTION_TICKS_MIN} × heartbeatInterval (${heartbeatInterval}), as etcd requires`;
     report(path, message, { value: electionTimeout });
   } else if (durationUs(electionTimeout) > ELECTION_TIMEOUT_MAX_US) {
-    report(path, "expected electionTimeout to be at most 50s, as etcd does", { value: electionTimeout });
+    report(path, "expected electionTimeout to be at most 50s, as etcd requires", { value: electionTimeout });
   }
 }
 
@@ -50,9 +50,9 @@ function checkTimes(spec: EtcdVariantInput, report: Report): void {
     const atUs = durationUs(input);
     const problem =
       atUs >= horizonUs
-        ? `not before the horizon of ${horizon}: it has no effect`
+        ? `occurs at or after the horizon of ${horizon}, so it has no effect`
         : atUs < warmUpUs && REVERSIBLE_KINDS.includes(kind)
-          ? `within the warm-up of ${warmUp}: its effect is left out of some results`
+          ? `occurs within the warm-up of ${warmUp}, so some results leave out its effect`
           : undefined;
     if (problem !== undefined) report(path, problem, { value: input, severity: "warning" });
   };
@@ -75,7 +75,7 @@ function checkClients({ clients = [], metrics = {} }: EtcdVariantInput, report: 
     }
     if (client.op === undefined || client.op === "put") continue;
     if (client.valueSize !== undefined)
-      report(["clients", index, "valueSize"], "expected no valueSize: it writes nothing");
+      report(["clients", index, "valueSize"], "expected no valueSize, because this client does not write");
   }
 }
 
@@ -131,11 +131,14 @@ function checkFields(event: EtcdEventInput, path: YamlPath, report: Report): voi
   const { kind, latency, oneWay, loss, fsync } = event;
   for (const [field, kinds, described] of KIND_FIELDS) {
     if (event[field] === undefined || kinds.includes(kind)) continue;
-    report([...path, field], `expected ${field} with kind: ${described} only`);
+    report([...path, field], `expected ${field} only with kind: ${described}`);
   }
   if (event.for !== undefined && !REVERSIBLE_KINDS.includes(kind)) {
     const kinds = [...new Set(REVERSIBLE_KINDS.map(documentedValue))];
-    report([...path, "for"], `expected for with a kind that ends: one of ${kinds.join(", ")}`);
+    report(
+      [...path, "for"],
+      `expected \`for\` only with a kind that can be undone: one of ${kinds.join(", ")}`,
+    );
   }
   if (kind === "degrade" && (latency ?? oneWay ?? loss) === undefined) {
     report(path, "expected latency, oneWay or loss with kind: slow on a link");
@@ -151,8 +154,8 @@ function checkFields(event: EtcdEventInput, path: YamlPath, report: Report): voi
   }
   if (kind === "restore" && event.from === undefined) report(path, "expected from with kind: restore");
   if (event.count !== undefined && event.every === undefined)
-    report([...path, "count"], "expected count with every only");
+    report([...path, "count"], "expected count only together with every");
   if (event.start !== undefined && event.every === undefined && event.timeToFailure === undefined) {
-    report([...path, "start"], "expected start with every or timeToFailure only");
+    report([...path, "start"], "expected start only together with every or timeToFailure");
   }
 }

@@ -103,7 +103,7 @@ function membersOf(input: EtcdVariantInput, place: Place, problems: Problems): E
   );
   const voters = list.filter(({ learner, joinsLater }) => learner !== true && joinsLater !== true).length;
   if (voters === 0)
-    addProblem(place, ["members"], { message: "expected at least one founder with a vote" }, problems);
+    addProblem(place, ["members"], { message: "expected at least one initial voting member" }, problems);
   return list;
 }
 
@@ -175,7 +175,7 @@ function checkReaders(
         addProblem(
           place,
           [...path, "reads"],
-          { message: "expected no reads: it writes its own key" },
+          { message: "expected no reads, because a writer uses its own key" },
           problems,
         );
       }
@@ -296,7 +296,7 @@ function pathModel(
   const base = variateUs(oneWay);
   if (jitterUs === 0) return { oneWayUs: base, loss };
   if (base.kind !== "constant") {
-    const message = "expected no jitter beside a oneWay that is a distribution already";
+    const message = "expected no jitter, because oneWay is already a distribution";
     addProblem(place, [...at, link.jitter === undefined ? "oneWay" : "jitter"], { message }, problems);
     return { oneWayUs: base, loss };
   }
@@ -351,7 +351,7 @@ function checkUnique(
       addProblem(
         place,
         path,
-        { message: `expected each ${what} to have a name of its own`, value: name },
+        { message: `expected each ${what} to have a unique name`, value: name },
         problems,
       );
     }

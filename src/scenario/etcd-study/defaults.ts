@@ -68,7 +68,7 @@ function formatVariate(variate: Variate): DistributionSpec {
         logNormal: { median: microseconds(Math.round(Math.exp(variate.mu))), sigma: variate.sigma },
       };
     default:
-      throw new RangeError(`no spelling for a distribution of kind ${variate.kind}`);
+      throw new RangeError(`cannot format a distribution of kind ${variate.kind}`);
   }
 }
 

@@ -56,16 +56,16 @@ export function loadEtcdStudy(
   const problems = new Problems();
   const text = from.readFile(file);
   if (text === undefined) {
-    problems.addFileError(file, "expected a study of etcd, but there is no file that can be read");
+    problems.addFileError(file, "expected an EtcdStudy file, but it does not exist or cannot be read");
     return { problems };
   }
   const [document, second] = readYaml(text, file, problems);
   if (document === undefined) {
-    if (!problems.hasErrors) problems.addFileError(file, "expected a study of etcd, but the file is empty");
+    if (!problems.hasErrors) problems.addFileError(file, "expected an EtcdStudy, but the file is empty");
     return { problems };
   }
   if (second !== undefined) {
-    const message = "expected one document: a study stands alone in its file";
+    const message = "expected only one YAML document in a study file";
     problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
   }
   const unique = new UniqueProblems(problems);
@@ -128,15 +128,10 @@ function readSweep(
   for (const [index, { name }] of axes.entries()) {
     const at = [Object.keys(vary ?? {})[index] ?? index];
     if (axes.findIndex((axis) => axis.name === name) < index) {
-      addProblem(
-        place,
-        at,
-        { message: "expected each axis to have a name of its own", value: name },
-        problems,
-      );
+      addProblem(place, at, { message: "expected each axis to have a unique name", value: name }, problems);
     }
     if (RESERVED_COLUMNS.includes(name)) {
-      const message = `expected a name that is no column of the results (${RESERVED_COLUMNS.join(", ")})`;
+      const message = `expected a name that is not a column of the results (${RESERVED_COLUMNS.join(", ")})`;
       addProblem(place, at, { message, value: name }, problems);
     }
   }
@@ -155,7 +150,7 @@ function readVariant(
   const settings = variant.settings.map((setting) => ({ ...setting, path: setting.path.slice(1) }));
   const place: Place = { document, at: ["spec"], writtenAt: writtenAt(settings) };
   const spec = withSettings(etcdVariantSchema, base, settings, (setting) => {
-    const message = "expected the path of something that the file has";
+    const message = "expected a path that exists in the file";
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });
   const shaped = checkShape(etcdVariantSchema, spec, place, problems);

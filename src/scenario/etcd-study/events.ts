@@ -50,7 +50,7 @@ export function compileEtcdEvents(
       const baseName = event.name ?? `${event.kind}-${target}`;
       const wanted = each && event.name !== undefined ? `${event.name}/${target}` : baseName;
       if (plans.some(({ name }) => name === wanted) && event.name !== undefined) {
-        const message = "expected each event to have a name of its own";
+        const message = "expected each event to have a unique name";
         addProblem(at, ["name"], { message, value: event.name }, problems);
       }
       plans.push({
@@ -101,7 +101,12 @@ function occurrenceOf(
   if (index < 0) {
     const known = plans.map((plan) => plan.name);
     const below = ["after", "event"];
-    addUnknown(place, below, { what: "the name of an event further up", value: name, known }, problems);
+    addUnknown(
+      place,
+      below,
+      { what: "the name of an earlier event in the list", value: name, known },
+      problems,
+    );
   }
   return { kind: "after", event: index, delayUs: variateUs(after?.delay ?? "0s") };
 }
@@ -225,7 +230,7 @@ function memberOperation(
         addUnknown(
           place,
           ["from"],
-          { what: "the name of a backup further up", value: from, known: backups },
+          { what: "the name of an earlier backup event in the list", value: from, known: backups },
           problems,
         );
       }

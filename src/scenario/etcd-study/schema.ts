@@ -26,47 +26,69 @@ import {
 
 /** The two ends of a link, which are centres or members. */
 const ends = {
-  between: z.tuple([name, name]).describe("Two centres or members; both directions."),
+  between: z
+    .tuple([name, name])
+    .describe("Two centres or members. This selects both directions of the link between them."),
   link: z
-    .strictObject({ from: name.describe("A centre or member."), to: name.describe("A centre or member.") })
-    .describe("One direction between two centres or members."),
+    .strictObject({
+      from: name.describe("The centre or member that sends."),
+      to: name.describe("The centre or member that receives."),
+    })
+    .describe("One direction of the link between two centres or members."),
 };
 
 const linkQuality = {
-  oneWay: optional(distribution, "One-way delay of a packet.", NETWORK.oneWay),
+  oneWay: optional(distribution, "The one-way delay of a packet.", NETWORK.oneWay),
   jitter: optional(
     duration,
-    "Maximum extra delay of a packet, uniformly distributed. It requires a constant oneWay.",
+    "The largest extra delay of a packet, which is uniformly distributed. It requires a constant `oneWay`.",
     NETWORK.jitter,
   ),
-  loss: optional(fraction, "Fraction of packets that are lost.", NETWORK.loss),
+  loss: optional(fraction, "The fraction of packets that are lost.", NETWORK.loss),
 };
 
 const link = withExactlyOneOf(
   z.strictObject({
     between: ends.between.optional(),
     link: ends.link.optional(),
-    oneWay: optional(distribution, "One-way delay of a packet. The default is that of betweenCentres."),
-    jitter: optional(duration, "Maximum extra delay of a packet. The default is that of betweenCentres."),
-    loss: optional(fraction, "Fraction of packets that are lost. The default is that of betweenCentres."),
+    oneWay: optional(distribution, "The one-way delay of a packet. Default: the value in `betweenCentres`."),
+    jitter: optional(
+      duration,
+      "The largest extra delay of a packet. Default: the value in `betweenCentres`.",
+    ),
+    loss: optional(
+      fraction,
+      "The fraction of packets that are lost. Default: the value in `betweenCentres`.",
+    ),
   }),
   ["between", "link"],
 );
 
 const network = z.strictObject({
-  centres: z.array(name).min(1).describe("Data centres, each with a name of its own."),
-  withinCentre: optional(distribution, "One-way delay inside a centre.", NETWORK.withinCentre),
-  betweenCentres: optional(z.strictObject(linkQuality), "Between two centres where no link says otherwise."),
-  links: optional(z.array(link), "Links between centres, or between single members; later ones win.", []),
+  centres: z.array(name).min(1).describe("The names of the data centres, which must be unique."),
+  withinCentre: optional(distribution, "The one-way delay within a centre.", NETWORK.withinCentre),
+  betweenCentres: optional(
+    z.strictObject(linkQuality),
+    "The default delay and loss between two centres, which entries of `links` override.",
+  ),
+  links: optional(
+    z.array(link),
+    "Links between centres or between individual members. Later entries override earlier ones.",
+    [],
+  ),
 });
 
 const member = z.strictObject({
-  name: name.describe("Unique."),
+  name: name.describe("A unique name for the member."),
   centre: name.describe("The centre of the member."),
-  learner: optional(flag, "It has no vote; with joinsLater: it is added as a learner.", false),
+  learner: optional(
+    flag,
+    "Whether the member is a learner, which does not vote. With `joinsLater`, it is added as a learner.",
+    false,
+  ),
   joinsLater: optional(
     flag,
-    "It is not an initial member: it stays down and empty until an addMember event.",
+    "If true, the member is not part of the initial cluster. It stays down and empty until an addMember event adds it.",
     false,
   ),
 });
@@ -76,65 +98,112 @@ const members = z.union([z.record(name, wholeNumber(0, 100)), z.array(member).mi
 });
 
 const etcd = z.strictObject({
-  heartbeatInterval: optional(positiveDuration, "--heartbeat-interval: one tick.", FLAG.heartbeatInterval),
+  heartbeatInterval: optional(
+    positiveDuration,
+    "The interval between the leader's heartbeats, which is one Raft tick (etcd --heartbeat-interval).",
+    FLAG.heartbeatInterval,
+  ),
   electionTimeout: optional(
     positiveDuration,
-    "--election-timeout: at least 5 heartbeats, at most 50s.",
+    "How long a follower waits for a heartbeat before it starts an election (etcd --election-timeout). It must be at least 5 heartbeat intervals and at most 50s.",
     FLAG.electionTimeout,
   ),
-  preVote: optional(flag, "--pre-vote.", FLAG.preVote),
-  checkQuorum: optional(flag, "A leader without a quorum steps down; etcd always does it.", FLAG.checkQuorum),
+  preVote: optional(
+    flag,
+    "Whether a member checks that it could win before it starts an election (etcd --pre-vote).",
+    FLAG.preVote,
+  ),
+  checkQuorum: optional(
+    flag,
+    "Whether a leader steps down when it loses contact with a quorum. Real etcd always does.",
+    FLAG.checkQuorum,
+  ),
   tickPhase: optional(
     oneOf(["together", "drawn"]),
-    "Whether the members' tickers run in phase, as those of members started together do.",
+    "Whether the members' Raft ticks are synchronized, as if all had started at the same time, or each have a random phase.",
     FLAG.tickPhase,
   ),
-  snapshotCount: optional(wholeNumber(1), "--snapshot-count: entries between snapshots.", FLAG.snapshotCount),
+  snapshotCount: optional(
+    wholeNumber(1),
+    "The number of applied log entries between snapshots (etcd --snapshot-count).",
+    FLAG.snapshotCount,
+  ),
   snapshotCatchUpEntries: optional(
     wholeNumber(1),
-    "Entries kept behind a snapshot for slow followers.",
+    "The number of log entries that are kept after a snapshot, so that slow followers can catch up.",
     FLAG.snapshotCatchUpEntries,
   ),
-  quota: optional(quantity, "--quota-backend-bytes.", FLAG.quota),
-  strictReconfigCheck: optional(flag, "--strict-reconfig-check.", FLAG.strictReconfigCheck),
-  maxLearners: optional(wholeNumber(0), "--experimental-max-learners.", FLAG.maxLearners),
+  quota: optional(quantity, "The size limit of the database (etcd --quota-backend-bytes).", FLAG.quota),
+  strictReconfigCheck: optional(
+    flag,
+    "Whether membership changes that would lose quorum are rejected (etcd --strict-reconfig-check).",
+    FLAG.strictReconfigCheck,
+  ),
+  maxLearners: optional(
+    wholeNumber(0),
+    "The largest number of learners (etcd --experimental-max-learners).",
+    FLAG.maxLearners,
+  ),
 });
 
 const costs = z.strictObject({
   request: optional(
     distribution,
-    "Handling of one client request, half before and half after.",
+    "The time that a member takes to handle one client request. Half is spent before the operation and half after it.",
     COST.request,
   ),
-  fsync: optional(distribution, "One fsync of the write-ahead log.", COST.fsync),
-  apply: optional(duration, "Applying one entry.", COST.apply),
-  boot: optional(distribution, "From a process' start until it dials its peers.", COST.boot),
+  fsync: optional(distribution, "The duration of one fsync of the write-ahead log.", COST.fsync),
+  apply: optional(duration, "The time to apply one log entry.", COST.apply),
+  boot: optional(
+    distribution,
+    "The time from the start of the process until it connects to its peers.",
+    COST.boot,
+  ),
 });
 
 const client = z
   .strictObject({
-    name: name.describe("Unique; its name in results and, of a writer, its key."),
-    centre: optional(name, "The centre of the client. By default each centre has one, named NAME-CENTRE."),
+    name: name.describe("A unique name, used in results. A writer also uses it as its key."),
+    centre: optional(
+      name,
+      "The centre of the client. By default, there is one such client in each centre, named <name>-<centre>.",
+    ),
     op: optional(
       oneOf(["put", "linearizableRead", "serializableRead"]),
-      "The operation that it sends.",
+      "The operation that the client sends.",
       CLIENT.op,
     ),
-    asks: optional(name, "A member, or `nearest`: by delay, then in the file's order.", CLIENT.asks),
-    failover: optional(flag, "After a failure it asks the next nearest member.", CLIENT.failover),
-    pause: optional(distribution, "One operation at a time: from an answer to the next.", CLIENT.pause),
+    asks: optional(
+      name,
+      "The member that the client connects to, or `nearest` for the one with the lowest delay. Ties go to the member that is listed first.",
+      CLIENT.asks,
+    ),
+    failover: optional(
+      flag,
+      "Whether the client switches to the next nearest member after a failed operation.",
+      CLIENT.failover,
+    ),
+    pause: optional(
+      distribution,
+      "The pause between a response and the next operation. The client has one operation in flight at a time.",
+      CLIENT.pause,
+    ),
     every: optional(
       distribution,
-      "In place of pause: an operation this long after the last began, answered or not.",
+      "The interval at which operations start, whether or not earlier ones have finished. Use it instead of `pause`.",
     ),
     retryPause: optional(
       positiveDuration,
-      "From a failure to the next operation, without `every`.",
+      "The pause between a failed operation and the next one. It does not apply with `every`.",
       CLIENT.retryPause,
     ),
-    timeout: optional(positiveDuration, "An operation that takes longer is given up.", CLIENT.timeout),
-    reads: optional(name, "The writer whose key a reader reads; default: the first."),
-    valueSize: optional(quantity, "Bytes of a written value; default: a few."),
+    timeout: optional(
+      positiveDuration,
+      "The time after which the client gives up on an operation.",
+      CLIENT.timeout,
+    ),
+    reads: optional(name, "For a reader: the writer whose key it reads. Default: the first writer."),
+    valueSize: optional(quantity, "For a writer: the size of each value. Default: a few bytes."),
   })
   .refine((value) => value.pause === undefined || value.every === undefined, {
     error: "expected at most one of pause and every",
@@ -142,13 +211,17 @@ const client = z
   .meta({ not: { required: ["pause", "every"] } });
 
 const scope = exactlyOne({
-  member: name.describe("A member.").optional(),
-  members: z.array(name).min(1).describe("Several members at once.").optional(),
-  centre: name.describe("All members of a centre.").optional(),
-  leader: trueOnly.describe("The leader at that time. If there is none, the event waits for one.").optional(),
-  leaderCentre: trueOnly.describe("The centre of the leader at that time.").optional(),
-  eachMember: trueOnly.describe("Each member by itself.").optional(),
-  eachCentre: trueOnly.describe("Each centre by itself.").optional(),
+  member: name.describe("One member, by name.").optional(),
+  members: z.array(name).min(1).describe("Several members at the same time.").optional(),
+  centre: name.describe("All members in a centre.").optional(),
+  leader: trueOnly
+    .describe(
+      "The member that is the leader when the event occurs. If there is none, the event waits for one.",
+    )
+    .optional(),
+  leaderCentre: trueOnly.describe("The centre that has the leader when the event occurs.").optional(),
+  eachMember: trueOnly.describe("Creates a separate event for each member.").optional(),
+  eachCentre: trueOnly.describe("Creates a separate event for each centre.").optional(),
   between: ends.between.optional(),
   link: ends.link.optional(),
 });
@@ -173,50 +246,60 @@ export const EVENT_KINDS = [
 
 const event = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "A unique name. The default is made of its kind and its target."),
+    name: optional(name, "A unique name, used in results. Default: <kind>-<target>."),
     kind: oneOf(EVENT_KINDS).describe(
       "What happens. Failures: crash (kill -9), power (power loss), isolate (partitions a member from the other members, or a centre from the rest), linkDown (takes a link down), slow (a link, or the disks of members). Operations: start (a stopped process), moveLeader (to the member), addMember, promote, removeMember, forceNewCluster (from the member's data), backup (of its database), restore (into a new cluster of the members).",
     ),
-    scope: scope.describe("What it affects."),
+    scope: scope.describe("The target of the event."),
     at: optional(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
-      "When, counted from the run's start.",
+      "The time or times at which the event occurs, from the start of the run.",
     ),
-    every: optional(positiveDuration, "Repeats at this interval until the horizon."),
+    every: optional(positiveDuration, "The interval at which the event repeats until the horizon."),
     timeToFailure: optional(
       distribution,
-      "Random time until it happens, counted from `start` and from each end.",
+      "The distribution of the time until the event occurs, measured from `start` and then from the end of each occurrence.",
     ),
     after: optional(
       z.strictObject({
-        event: name.describe("Another event's name."),
-        delay: optional(distribution, "This long after it began.", "0s"),
+        event: name.describe("The name of an earlier event in the list."),
+        delay: optional(distribution, "The delay after the other event begins.", "0s"),
       }),
-      "After each occurrence of another event.",
+      "Triggers this event after each occurrence of another event.",
     ),
     start: optional(
       duration,
-      "With every: the first time (default: one interval after the warm-up). With timeToFailure: counted from then (default: the warm-up's end).",
+      "With `every`: the time of the first occurrence, by default one interval after the warm-up. With `timeToFailure`: the time from which it is measured, by default the end of the warm-up.",
     ),
-    count: optional(wholeNumber(1), "With every: the maximum number of occurrences."),
-    spread: optional(duration, "Maximum random delay of each occurrence, uniformly distributed.", "0s"),
-    for: optional(distribution, "How long it lasts. By default it is permanent."),
+    count: optional(wholeNumber(1), "With `every`: the largest number of occurrences."),
+    spread: optional(
+      duration,
+      "The largest random delay of each occurrence, which is uniformly distributed.",
+      "0s",
+    ),
+    for: optional(distribution, "How long the failure lasts. By default, it is permanent."),
     direction: optional(
       oneOf(["both", "in", "out"]),
-      "With isolate: which traffic is blocked, seen from the isolated side.",
+      "For the kind isolate: which traffic is blocked, as seen from the isolated side.",
       "both",
     ),
     latency: optional(
       positiveNumber(),
-      "With slow: the factor by which the link's delay or the fsync time is multiplied.",
+      "For the kind slow: the factor by which the link's delay or the fsync time is multiplied.",
     ),
-    oneWay: optional(distribution, "With slow, on a link: the one-way delay, instead of `latency`."),
+    oneWay: optional(
+      distribution,
+      "For the kind slow on a link: the one-way delay. Use it instead of `latency`.",
+    ),
     loss: optional(
       fraction,
-      "With slow, on a link: the fraction of packets that are lost. It replaces the link's own loss.",
+      "For the kind slow on a link: the fraction of packets that are lost. It replaces the link's own loss.",
     ),
-    fsync: optional(distribution, "With slow, on members: the duration of an fsync, instead of `latency`."),
-    from: optional(name, "With restore: the event that took the backup."),
+    fsync: optional(
+      distribution,
+      "For the kind slow on members: the duration of an fsync. Use it instead of `latency`.",
+    ),
+    from: optional(name, "For the kind restore: the name of the event that took the backup."),
   }),
   ["at", "every", "timeToFailure", "after"],
 );
@@ -225,12 +308,12 @@ const setting = z.record(z.string().min(1), z.unknown());
 
 const axis = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "Its name in results; default: the last part of its path."),
+    name: optional(name, "The name of the axis in results. Default: the last part of `path`."),
     path: optional(
       z.string({ error: "expected the path of a field below spec" }).min(1),
-      "A field below spec, such as etcd.electionTimeout or network.links[0].oneWay.",
+      "The path of a field below spec, such as etcd.electionTimeout or network.links[0].oneWay.",
     ),
-    values: optional(z.array(z.unknown()).min(1), "With path: the field's values."),
+    values: optional(z.array(z.unknown()).min(1), "With `path`: the values of the field."),
     variants: optional(
       z
         .array(
@@ -238,12 +321,12 @@ const axis = withExactlyOneOf(
             name: z
               .string({ error: "expected text (quote numbers)" })
               .min(1)
-              .describe("Its label in results."),
-            set: optional(setting, "Fields below spec, by path, with their values.", {}),
+              .describe("The label of the variant in results."),
+            set: optional(setting, "The values to set, keyed by their paths below spec.", {}),
           }),
         )
         .min(1),
-      "In place of path and values: each sets several fields.",
+      "Named variants that each set several fields. Use them instead of `path` and `values`.",
     ),
   }),
   ["path", "variants"],
@@ -264,7 +347,7 @@ const objective = withExactlyOneOf(
     metric: z
       .string()
       .min(1)
-      .describe("A metric of summary.csv, such as writeOutage, lostWrites or timeToWrite."),
+      .describe("The name of a metric in summary.csv, such as writeOutage, lostWrites or timeToWrite."),
     of: optional(
       z.string().min(1),
       "The subject: group, clients, client/<name> or event/<name>, where * matches any characters. The default is group or clients if the metric has them, and otherwise every client or event.",
@@ -285,21 +368,25 @@ const specFields = {
     "The random seed. The same file and seed give identical results.",
     STUDY.seed,
   ),
-  replications: optional(wholeNumber(1, 100_000), "Runs of each variant.", STUDY.replications),
+  replications: optional(
+    wholeNumber(1, 100_000),
+    "The number of runs of each variant, each with different random numbers.",
+    STUDY.replications,
+  ),
   warmUp: optional(
     duration,
-    "The initial period, in which the cluster starts. Results exclude it.",
+    "The time at the start of each run, in which the cluster starts up, that is excluded from the results.",
     STUDY.warmUp,
   ),
-  horizon: positiveDuration.describe("End of a run, warm-up included."),
-  network: network.describe("Centres and the links between them."),
+  horizon: positiveDuration.describe("The simulated duration of each run, including the warm-up."),
+  network: network.describe("The centres and the network links between them."),
   members: members.describe(
-    "etcd members: a list, or how many in each centre (called CENTRE-ORDINAL, from 0).",
+    "The etcd members, as a list or as the number of members in each centre. In the second form, they are named <centre>-<ordinal from 0>.",
   ),
-  etcd: optional(etcd, "etcd's own settings."),
-  costs: optional(costs, "Processing times at a member."),
-  clients: optional(z.array(client), "The clients of etcd.", []),
-  events: optional(z.array(event), "Failures and operations.", []),
+  etcd: optional(etcd, "The flags of all etcd members."),
+  costs: optional(costs, "The processing times of a member."),
+  clients: optional(z.array(client), "The clients that read from and write to etcd.", []),
+  events: optional(z.array(event), "The failures to inject and the operations to perform.", []),
   objectives: optional(
     z.array(objective),
     "Objectives that every variant must meet; the exit code is 1 otherwise.",
@@ -313,7 +400,7 @@ const specFields = {
         STUDY.outageGap,
       ),
     }),
-    "How results are measured.",
+    "The settings for measuring results.",
   ),
 };
 
@@ -332,14 +419,16 @@ export const etcdStudySchema = z
   .strictObject({
     apiVersion: z
       .literal(SCENARIO_API_VERSION, { error: `expected ${SCENARIO_API_VERSION}` })
-      .describe(`${SCENARIO_API_VERSION}.`),
-    kind: z.literal("EtcdStudy", { error: "expected EtcdStudy" }).describe("EtcdStudy."),
+      .describe("The version of the file format."),
+    kind: z.literal("EtcdStudy", { error: "expected EtcdStudy" }).describe("The kind of file."),
     metadata: z
-      .strictObject({ name: name.describe("Names the folder of results.") })
-      .describe("Identifies the study."),
-    spec: spec.describe("What is simulated."),
+      .strictObject({
+        name: name.describe("The name of the study, which is also the name of its results folder."),
+      })
+      .describe("The metadata of the study."),
+    spec: spec.describe("The etcd cluster, clients and events to simulate."),
   })
-  .describe("A study of etcd.");
+  .describe("A study of an etcd cluster without Kubernetes.");
 
 /** `slow` has two stored names, and the scope decides between them: `degrade` for a link and `slowDisk` for members. */
 export function withStoredKinds(variant: EtcdVariantInput): EtcdVariantInput {

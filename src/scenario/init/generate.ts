@@ -24,16 +24,16 @@ export interface GenerateOptions extends TrialOptions {
 }
 
 export async function generateScenario(
-  wanted: InitRequest,
+  request: InitRequest,
   from: FileSource,
   options: GenerateOptions,
 ): Promise<GeneratedScenario | InputErrors> {
-  const source = readSource(wanted, from, options.tell);
-  if ("mistakes" in source) return source;
+  const source = readSource(request, from, options.warn);
+  if ("errors" in source) return source;
   options.onSource(source);
-  const path = join(wanted.out, SCENARIO_FILE);
-  const scenario = await calibrateScenario(source, path, withTexts(from, wanted.out, source.files), options);
-  if ("mistakes" in scenario) return scenario;
+  const path = join(request.out, SCENARIO_FILE);
+  const scenario = await calibrateScenario(source, path, withTexts(from, request.out, source.files), options);
+  if ("errors" in scenario) return scenario;
   return {
     files: [{ path: SCENARIO_FILE, text: scenarioText(scenario) }, ...source.files],
     source,

@@ -13,7 +13,7 @@ export interface FoundManifests {
   /** The objects of all usable files. */
   readonly objects: readonly KubernetesObject[];
   /** The first error of each file that is invalid or conflicts with another file. */
-  readonly refused: readonly string[];
+  readonly rejected: readonly string[];
   /** Messages about Helm charts, kustomizations and objects that are not simulated. */
   readonly notes: readonly string[];
 }
@@ -54,7 +54,7 @@ export function findManifests(paths: readonly string[], from: FileSource): Found
     return {
       files: [...documents.keys()].filter((file) => relevantFiles.has(file)),
       objects,
-      refused: [...rejected.values()],
+      rejected: [...rejected.values()],
       notes: [...notes.list(), ...localProblems.list()].map(formatProblem),
     };
   }

@@ -21,9 +21,10 @@ export function snapshotManifests(
       ({ kind, metadata }) => `${String(kind)} ${(metadata as { name: string }).name}`,
     );
     warn(
-      `warning: the snapshot has no ${names.join(", no ")}; manifests/${path} has some in their place (kubectl get storageclasses,pv,pvc has the real ones)`,
+      `warning: the snapshot has no ${names.join(", no ")}; manifests/${path} has placeholders for them (to get the real ones, run kubectl get storageclasses,pv,pvc)`,
     );
-    const head = "# Assumed: the snapshot has claims, but not what they are made of.\n";
+    const head =
+      "# Placeholders: the snapshot has PersistentVolumeClaims, but not their StorageClasses or PersistentVolumes.\n";
     files.push({ path, text: head + storage.map(writeYaml).join("---\n") });
   }
   return files.map(({ path, text }) => ({ path: `manifests/${path}`, text }));

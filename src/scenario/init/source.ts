@@ -19,7 +19,7 @@ export interface Source extends Pick<StarterScenario, "name" | "manifests" | "ob
 
 /** Formatted error messages that explain why the input cannot be used. */
 export interface InputErrors {
-  readonly mistakes: readonly string[];
+  readonly errors: readonly string[];
 }
 
 export interface InitRequest {
@@ -44,10 +44,10 @@ export function readSource(
   // Standard input is kept as text, so that it can be saved next to the scenario.
   const rendered = paths.includes("-") ? from.readFile("-") : undefined;
   const found = findManifests(searchPaths, from);
-  if (rendered !== undefined && !found.files.includes("-")) return { mistakes: found.refused };
+  if (rendered !== undefined && !found.files.includes("-")) return { errors: found.rejected };
   if (!found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || isWorkload(object)))
     return withoutManifests(paths, name, found, from);
-  for (const line of found.refused) warn(`left out: ${line}`);
+  for (const line of found.rejected) warn(`left out: ${line}`);
   for (const line of found.notes) warn(line);
   const locations = locationsOf(found);
   const { objects } = found;
@@ -72,12 +72,12 @@ export function readSource(
 function withoutManifests(
   paths: readonly string[],
   name: string,
-  { refused, notes }: FoundManifests,
+  { rejected, notes }: FoundManifests,
   from: FileSource,
 ): Source | InputErrors {
-  if (paths.length > 0 || refused.length > 0) {
-    const message = `${paths.join(" ") || "."}: expected Kubernetes manifests with something that runs, found none`;
-    return { mistakes: [...refused, ...notes, message] };
+  if (paths.length > 0 || rejected.length > 0) {
+    const message = `${paths.join(" ") || "."}: expected Kubernetes manifests with at least one workload, found none`;
+    return { errors: [...rejected, ...notes, message] };
   }
   const files = withTexts(from, ".", EXAMPLE);
   const { objects } = findManifests(

@@ -25,7 +25,7 @@ export interface TrialOptions extends Pick<ExperimentOptions, "workers" | "worke
   /** Executes the runs that determine the objectives. The default is {@link runExperiment}. */
   readonly run?: typeof runExperiment;
   /** Called with warnings about pods that stay Pending. */
-  readonly tell: (line: string) => void;
+  readonly warn: (line: string) => void;
 }
 
 /** The largest number of attempts. Each adds nodes if pods stayed Pending for lack of capacity. */
@@ -47,7 +47,7 @@ export async function calibrateScenario(
   let starter = draftScenario(source, 1);
   for (let attempt = 1, scale = 1.5; ; attempt++, scale *= 1.5) {
     const { study, problems } = compiled(starter, { horizonUs: SIZING_RUN_US, warmUpUs: 0 });
-    if (study === undefined) return { mistakes: problems.list().map(formatProblem) };
+    if (study === undefined) return { errors: problems.list().map(formatProblem) };
     const [policy] = study.policies;
     const pods = policy === undefined ? [] : simulate(study.model, policy, 0, { pendingReasons: true }).pods;
     const pending = pods.filter(({ scheduledUs, endedUs }) => scheduledUs === null && endedUs === null);
@@ -56,14 +56,14 @@ export async function calibrateScenario(
       options.onNodes();
       starter = { ...starter, warmUpUs: warmUpFor(pods) };
       for (const { pod, message } of pending.slice(0, 5))
-        options.tell(`warning: ${pod} gets no node: ${message}`);
-      if (pending.length > 5) options.tell(`warning: and ${pending.length - 5} more pods`);
+        options.warn(`warning: ${pod} stays Pending: ${message}`);
+      if (pending.length > 5) options.warn(`warning: and ${pending.length - 5} more pods`);
       break;
     }
     starter = draftScenario(source, scale);
   }
   const { study, problems } = compiled(starter);
-  if (study === undefined) return { mistakes: problems.list().map(formatProblem) };
+  if (study === undefined) return { errors: problems.list().map(formatProblem) };
   const { workers, workerHeapMiB, onProgress, run = runExperiment } = options;
   const heap = workerHeapMiB === undefined ? {} : { workerHeapMiB };
   const { summary } = await run(study, { workers, ...heap, onProgress });
@@ -118,7 +118,7 @@ function suggestObjectives(summary: readonly SummaryRow[]): SuggestedObjective[]
       metric: "availability",
       of: "cluster",
       bound: `atLeast: ${Number((availabilityBound * 100).toFixed(2))}%`,
-      comment: `of all requests; the trial answered ${(availability * 100).toFixed(2)} %`,
+      comment: `over all requests; the trial run reached ${(availability * 100).toFixed(2)} %`,
     });
   }
   const rtoRows = summary.filter(({ metric }) => metric === "rto");
@@ -131,7 +131,7 @@ function suggestObjectives(summary: readonly SummaryRow[]): SuggestedObjective[]
         metric: "rto",
         of: `${each}/*`,
         bound: `atMost: ${formatDuration(rtoBoundUs)}`,
-        comment: "until the users of each are served as before",
+        comment: "time until each one has recovered",
       });
     }
   }

@@ -14,133 +14,154 @@ const nodeTarget = z.union(
   [
     z.literal("seen"),
     exactlyOne({
-      node: name.describe("A node.").optional(),
-      rack: name.describe("All nodes of a rack.").optional(),
-      centre: name.describe("All nodes of a centre.").optional(),
-      site: name.describe("All nodes of a site.").optional(),
+      node: name.describe("One node, by name.").optional(),
+      rack: name.describe("All nodes in a rack.").optional(),
+      centre: name.describe("All nodes in a centre.").optional(),
+      site: name.describe("All nodes in a site.").optional(),
       nodeOf: workloadReference
-        .describe("The node where this runs at that moment: kind/namespace/name.")
+        .describe("The node that runs this workload or pod when the step starts, as kind/namespace/name.")
         .optional(),
     }),
   ],
-  { error: 'expected {node | rack | centre | site | nodeOf: NAME}, or "observed": what `when` has observed' },
+  {
+    error:
+      'expected {node | rack | centre | site | nodeOf: NAME}, or "observed" for the nodes that triggered `when`',
+  },
 );
 const nodes = nodeTarget.optional();
 
 const workload = workloadReference;
 
 const step = exactlyOne({
-  cordon: nodes.describe("kubectl cordon: no new pods."),
-  uncordon: nodes.describe("kubectl uncordon."),
+  cordon: nodes.describe("Marks nodes as unschedulable (kubectl cordon)."),
+  uncordon: nodes.describe("Marks nodes as schedulable again (kubectl uncordon)."),
   drain: nodes.describe(
-    "kubectl drain, with --ignore-daemonsets and --force: cordons, evicts all pods through the eviction API, tries again each 5 s where a budget refuses, and waits until they are gone.",
+    "Drains nodes (kubectl drain --ignore-daemonsets --force). The step cordons them, evicts their pods through the Eviction API, and waits until the pods are gone. An eviction that a PodDisruptionBudget blocks is retried every 5 s.",
   ),
   outOfService: nodes.describe(
-    "Marks nodes that are off with the taint node.kubernetes.io/out-of-service: their pods and volumes are freed.",
+    "Adds the taint node.kubernetes.io/out-of-service to nodes that are down, so that their pods are deleted and their volumes are detached.",
   ),
-  inService: nodes.describe("Takes that taint off."),
+  inService: nodes.describe("Removes the taint node.kubernetes.io/out-of-service from nodes."),
   deletePods: z
     .strictObject({
       of: optional(
         workload,
-        "kind/namespace/name of a workload, or pod/namespace/name; default: those seen.",
+        "The workload whose pods are deleted, as kind/namespace/name, or one pod, as pod/namespace/name. Default: the pods that triggered `when`.",
       ),
-      force: optional(flag, "kubectl delete --force --grace-period=0: the object goes at once.", false),
+      force: optional(
+        flag,
+        "Whether to remove the Pod objects immediately (kubectl delete --force --grace-period=0).",
+        false,
+      ),
     })
-    .describe("kubectl delete pod.")
+    .describe("Deletes pods (kubectl delete pod).")
     .optional(),
   scale: z
     .strictObject({
-      of: workload.describe("deployment/namespace/name, or another kind that has replicas."),
-      replicas: wholeNumber(0).describe("Its new size."),
+      of: workload.describe(
+        "The workload to scale, as deployment/namespace/name or another kind that has replicas.",
+      ),
+      replicas: wholeNumber(0).describe("The new number of replicas."),
     })
-    .describe("kubectl scale.")
+    .describe("Changes a workload's number of replicas (kubectl scale).")
     .optional(),
   rolloutUndo: workload
-    .describe("kubectl rollout undo deployment/namespace/name: back to the version before.")
+    .describe(
+      "Rolls a Deployment back to its previous revision (kubectl rollout undo). Give it as deployment/namespace/name.",
+    )
     .optional(),
   promote: name
-    .describe("etcdctl member promote, for a learner; tried again each second until the group agrees.")
+    .describe(
+      "Promotes an etcd learner to a voting member (etcdctl member promote). The step is retried every second until it succeeds.",
+    )
     .optional(),
   removeMember: z
-    .union([z.literal("seen"), name], { error: 'expected a member of etcd, or "observed"' })
-    .describe('etcdctl member remove; "observed": those that are down.')
+    .union([z.literal("seen"), name], { error: 'expected the name of an etcd member, or "observed"' })
+    .describe('Removes an etcd member (etcdctl member remove). "observed" removes the members that are down.')
     .optional(),
   addMember: name
-    .describe("etcdctl member add, for one that was removed: it starts with an empty disk.")
+    .describe(
+      "Adds back an etcd member that was removed (etcdctl member add). It starts with an empty data directory.",
+    )
     .optional(),
   forceNewCluster: name
     .describe(
-      "This member of etcd goes on alone (--force-new-cluster) when its majority is lost; the others are stopped and out until they are added. Writes that it has not heard of are lost.",
+      "After quorum is lost, restarts this etcd member as a single-member cluster (etcd --force-new-cluster). The other members are stopped until `addMember` adds them again. Writes that this member had not received are lost.",
     )
     .optional(),
-  backup: name.describe("etcdctl snapshot save, of this member of etcd.").optional(),
+  backup: name.describe("Takes a snapshot of this etcd member (etcdctl snapshot save).").optional(),
   restore: z
     .array(name)
     .min(1)
     .describe(
-      "These members of etcd become a new group, made of the last backup (etcdutl snapshot restore); the others are stopped and out until they are added. What was written since is lost: the API's objects are those of the backup, and its servers, controller managers and schedulers are started again.",
+      "Restores these etcd members from the latest backup as a new cluster (etcdutl snapshot restore). The other members are stopped until `addMember` adds them again. All writes since the backup are lost, and the API servers, controller managers and schedulers are restarted.",
     )
     .optional(),
   upgrade: z
     .strictObject({
-      nodes: nodeTarget.describe("Which."),
-      takes: optional(distribution, "Between switching a node off and on.", "5m"),
-      atOnce: optional(wholeNumber(1), "So many nodes at a time.", 1),
+      nodes: nodeTarget.describe("The nodes to upgrade."),
+      takes: optional(distribution, "How long each node stays powered off.", "5m"),
+      atOnce: optional(wholeNumber(1), "The number of nodes that are upgraded at the same time.", 1),
     })
     .describe(
-      "A rolling upgrade: each node is drained, shut down, switched on, and uncordoned when it is Ready; then comes the next.",
+      "Performs a rolling upgrade. Each node is drained, shut down and powered on again, and is uncordoned once it is Ready. Then the next node follows.",
     )
     .optional(),
   reconfigure: exactlyOne({
     nodeMonitorGracePeriod: positiveDuration
-      .describe("Of kube-controller-manager: a silent node counts as lost after this.")
+      .describe("A new value for kube-controller-manager --node-monitor-grace-period.")
       .optional(),
     policy: z
       .string()
       .min(1)
-      .describe("Of kube-scheduler: `default`, a policy of this scenario, or a word of the shelf.")
+      .describe(
+        "A new policy for kube-scheduler: `default`, a policy of this scenario, or a built-in policy.",
+      )
       .optional(),
   })
     .describe(
-      "Another setting for a component of the control plane, all processes of which restart with it at once. Until one of them leads again nobody does its work.",
+      "Changes a setting of a control plane component. All of its instances restart at once, so the component does no work until one of them becomes the leader.",
     )
     .optional(),
-  wait: positiveDuration.describe("Nothing, for so long.").optional(),
+  wait: positiveDuration.describe("Waits for this duration.").optional(),
 });
 
 const condition = exactlyOne({
-  nodeNotReadyFor: positiveDuration.describe("A node is NotReady for so long.").optional(),
-  podTerminatingFor: positiveDuration
-    .describe("A pod is being deleted for so long and still there.")
+  nodeNotReadyFor: positiveDuration
+    .describe("Triggers when a node has been NotReady for this duration.")
     .optional(),
-  podPendingFor: positiveDuration.describe("A pod has no node for so long.").optional(),
+  podTerminatingFor: positiveDuration
+    .describe("Triggers when a pod has been Terminating for this duration.")
+    .optional(),
+  podPendingFor: positiveDuration
+    .describe("Triggers when a pod has been waiting for a node for this duration.")
+    .optional(),
   rolloutFailed: workload
     .describe(
-      "A roll-out of this deployment/namespace/name made no progress for its progressDeadlineSeconds (600 where the manifest says nothing).",
+      "Triggers when a rollout of this Deployment has made no progress for its progressDeadlineSeconds, which defaults to 600. Give it as deployment/namespace/name.",
     )
     .optional(),
   noEtcdLeaderFor: positiveDuration
-    .describe("Nobody leads etcd for so long: nothing can be written.")
+    .describe("Triggers when etcd has had no leader, and so has accepted no writes, for this duration.")
     .optional(),
   etcdMemberDownFor: positiveDuration
-    .describe("A member of etcd with a vote does not run for so long.")
+    .describe("Triggers when a voting etcd member has been down for this duration.")
     .optional(),
 });
 
 export const actor = withExactlyOneOf(
   z.strictObject({
-    name: name.describe("Unique."),
+    name: name.describe("A unique name for the actor."),
     at: optional(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
-      "When they act.",
+      "The time or times at which the actor is triggered.",
     ),
     when: optional(
       condition,
-      "They act on what they see in the API, or of etcd's members; they look every 10 s.",
+      "The condition that triggers the actor. The actor polls the Kubernetes API or the etcd members every 10 s.",
     ),
-    after: optional(distribution, "From that moment to their first step.", "0s"),
-    do: z.array(step).min(1).describe("One step after another; each waits for the one before."),
+    after: optional(distribution, "The reaction time, from the trigger to the first step.", "0s"),
+    do: z.array(step).min(1).describe("The steps, in order. Each starts when the previous one has finished."),
   }),
   ["at", "when"],
 );

@@ -39,54 +39,78 @@ export const NODE_DEFAULTS = {
 const EXPANDER_NAMES = ["least-waste", "most-pods", "least-nodes", "priority", "random"] as const;
 
 const horizontal = z.strictObject({
-  enabled: optional(flag, "false: the manifests' HorizontalPodAutoscalers do nothing.", true),
+  enabled: optional(
+    flag,
+    "Whether the controller runs. If false, the HorizontalPodAutoscalers in the manifests have no effect.",
+    true,
+  ),
   syncPeriod: optional(
     positiveDuration,
-    "--horizontal-pod-autoscaler-sync-period.",
+    "How often each HorizontalPodAutoscaler is evaluated (kube-controller-manager --horizontal-pod-autoscaler-sync-period).",
     AUTOSCALING_DEFAULTS.syncPeriod,
   ),
   downscaleStabilization: optional(
     duration,
-    "--horizontal-pod-autoscaler-downscale-stabilization.",
+    "The controller does not scale down below its highest recommendation in this window (--horizontal-pod-autoscaler-downscale-stabilization).",
     AUTOSCALING_DEFAULTS.downscaleStabilization,
   ),
-  tolerance: optional(fraction, "--horizontal-pod-autoscaler-tolerance.", AUTOSCALING_DEFAULTS.tolerance),
+  tolerance: optional(
+    fraction,
+    "How far the ratio of a metric to its target may differ from 1 before the controller scales (--horizontal-pod-autoscaler-tolerance).",
+    AUTOSCALING_DEFAULTS.tolerance,
+  ),
   cpuInitializationPeriod: optional(
     duration,
-    "--horizontal-pod-autoscaler-cpu-initialization-period.",
+    "The period after a pod starts during which its CPU samples may be ignored (--horizontal-pod-autoscaler-cpu-initialization-period).",
     AUTOSCALING_DEFAULTS.cpuInitializationPeriod,
   ),
   initialReadinessDelay: optional(
     duration,
-    "--horizontal-pod-autoscaler-initial-readiness-delay.",
+    "The period after a pod starts during which readiness changes count as its initial readiness (--horizontal-pod-autoscaler-initial-readiness-delay).",
     AUTOSCALING_DEFAULTS.initialReadinessDelay,
   ),
 });
 
 const scaleDown = z.strictObject({
-  enabled: optional(flag, "false: nodes are never given back.", true),
+  enabled: optional(flag, "Whether the Cluster Autoscaler removes nodes (--scale-down-enabled).", true),
   utilizationThreshold: optional(
     fraction,
-    "--scale-down-utilization-threshold: a node of which more is requested stays.",
+    "A node is considered for removal only if its pods request less than this fraction of its resources (--scale-down-utilization-threshold).",
     NODE_DEFAULTS.utilizationThreshold,
   ),
-  unneededTime: optional(duration, "--scale-down-unneeded-time.", NODE_DEFAULTS.unneededTime),
-  unreadyTime: optional(duration, "--scale-down-unready-time.", NODE_DEFAULTS.unreadyTime),
-  delayAfterAdd: optional(duration, "--scale-down-delay-after-add.", NODE_DEFAULTS.delayAfterAdd),
+  unneededTime: optional(
+    duration,
+    "How long a node must be unneeded before it is removed (--scale-down-unneeded-time).",
+    NODE_DEFAULTS.unneededTime,
+  ),
+  unreadyTime: optional(
+    duration,
+    "How long a NotReady node must be unneeded before it is removed (--scale-down-unready-time).",
+    NODE_DEFAULTS.unreadyTime,
+  ),
+  delayAfterAdd: optional(
+    duration,
+    "How long scale-down is suspended after a scale-up (--scale-down-delay-after-add).",
+    NODE_DEFAULTS.delayAfterAdd,
+  ),
 });
 
 const disruption = z.strictObject({
   consolidationPolicy: optional(
     oneOf(["WhenEmptyOrUnderutilized", "WhenEmpty"]),
-    "WhenEmpty: nodes with pods stay.",
+    "Which nodes Karpenter may consolidate (NodePool spec.disruption.consolidationPolicy). With WhenEmpty, nodes that run workload pods are kept.",
     "WhenEmptyOrUnderutilized",
   ),
   consolidateAfter: optional(
     duration,
-    "A node stays for so long after the last pod came.",
+    "How long Karpenter waits after the last pod arrived on a node before it consolidates that node (NodePool spec.disruption.consolidateAfter).",
     NODE_DEFAULTS.consolidateAfter,
   ),
-  budget: optional(fraction, "Share of the nodes that may go at a time, rounded up.", NODE_DEFAULTS.budget),
+  budget: optional(
+    fraction,
+    "The fraction of the nodes that may be disrupted at the same time, rounded up (NodePool spec.disruption.budgets).",
+    NODE_DEFAULTS.budget,
+  ),
 });
 
 /** The fields of `nodes` that apply to only one of the two autoscalers. */
@@ -105,51 +129,69 @@ export const AUTOSCALER_SPECIFIC_FIELDS = {
 const nodes = z.strictObject({
   by: optional(
     oneOf(["cluster-autoscaler", "karpenter"]),
-    "Who orders and gives back nodes.",
+    "The autoscaler that adds and removes nodes.",
     "cluster-autoscaler",
   ),
-  provisioning: optional(distribution, "From an order to a kubelet that starts.", NODE_DEFAULTS.provisioning),
+  provisioning: optional(
+    distribution,
+    "The time from a request for a new node until its kubelet starts.",
+    NODE_DEFAULTS.provisioning,
+  ),
   expander: optional(
     z.array(oneOf(EXPANDER_NAMES)).min(1),
-    "--expander: which pool grows, where several would help; each one narrows the last one's choice.",
+    "The strategies that choose a pool when several could be scaled up (Cluster Autoscaler --expander). Each one breaks the ties of the previous one.",
     NODE_DEFAULTS.expander,
   ),
   priorities: optional(
     z.record(z.string().regex(/^[0-9]+$/, { error: "expected a whole number" }), z.array(z.string().min(1))),
-    "For the expander `priority`: number to patterns in names of pools, <centre>/<pool>; the highest number wins.",
+    "The configuration of the `priority` expander. It maps each priority to regular expressions that match pool names of the form <centre>/<pool>. The highest priority wins.",
     {},
   ),
-  balanceSimilar: optional(flag, "--balance-similar-node-groups.", false),
-  scanInterval: optional(positiveDuration, "--scan-interval.", NODE_DEFAULTS.scanInterval),
-  maxNodesTotal: optional(wholeNumber(1), "--max-nodes-total; default: no limit."),
-  scaleDown: optional(scaleDown, "When the Cluster Autoscaler gives nodes back."),
-  disruption: optional(disruption, "When Karpenter gives nodes back, or changes them for cheaper ones."),
+  balanceSimilar: optional(
+    flag,
+    "Whether a scale-up is balanced among similar pools (Cluster Autoscaler --balance-similar-node-groups).",
+    false,
+  ),
+  scanInterval: optional(
+    positiveDuration,
+    "How often the cluster is evaluated for scaling (Cluster Autoscaler --scan-interval).",
+    NODE_DEFAULTS.scanInterval,
+  ),
+  maxNodesTotal: optional(
+    wholeNumber(1),
+    "The cluster is not scaled up beyond this number of nodes (Cluster Autoscaler --max-nodes-total). Default: no limit.",
+  ),
+  scaleDown: optional(scaleDown, "The Cluster Autoscaler's settings for removing nodes."),
+  disruption: optional(
+    disruption,
+    "Karpenter's settings for removing nodes or replacing them with cheaper ones.",
+  ),
 });
 
 const metric = z.strictObject({
-  name: z.string().min(1).describe("Its name in the manifests."),
+  name: z.string().min(1).describe("The name of the metric in the HorizontalPodAutoscaler."),
   is: oneOf(["requests", "waiting"]).describe(
-    "requests: answered a second. waiting: not answered yet, whether a pod works on them or not.",
+    "What the metric measures. requests: the requests served per second. waiting: the unfinished requests, both queued and in progress.",
   ),
-  service: optional(namespacedName, "Of which service, for an External metric."),
+  service: optional(namespacedName, "For an External metric: the Service whose requests it measures."),
 });
 
 export const autoscaling = z.strictObject({
-  horizontal: optional(horizontal, "The HorizontalPodAutoscaler's controller."),
+  horizontal: optional(horizontal, "The settings of the HorizontalPodAutoscaler controller."),
   vertical: optional(
     flag,
-    "true: results say what the pods of each workload with a cost should request, as the VerticalPodAutoscaler would.",
+    "Whether the results include the resource requests that the VerticalPodAutoscaler would recommend for each workload in `workload.load`.",
     false,
   ),
-  nodes: optional(nodes, "An autoscaler of nodes; its groups are the pools with `min` or `max`."),
+  nodes: optional(nodes, "Enables a node autoscaler. Its node groups are the pools that set `min` or `max`."),
   metricsResolution: optional(
     positiveDuration,
-    "metrics-server's --metric-resolution: the use of CPU and memory is known so often.",
+    "How often CPU and memory usage are sampled (metrics-server --metric-resolution).",
     AUTOSCALING_DEFAULTS.resolution,
   ),
   metrics: optional(
     z.array(metric),
-    "What the manifests' Pods, Object and External metrics are; one that is not here is not available.",
+    "Defines the Pods, Object and External metrics that the HorizontalPodAutoscalers use. A metric that is not listed here is unavailable.",
     [],
   ),
 });

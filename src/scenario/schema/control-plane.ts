@@ -33,30 +33,38 @@ const countByCentre = z.record(name, wholeNumber(0, 99));
 const etcd = z.strictObject({
   members: optional(
     countByCentre,
-    `Members by centre, called etcd-<centre>-<ordinal from 0>; default: ${ETCD_DEFAULTS.membersCount}, one after the other over the centres.`,
+    `The number of voting members in each centre. Members are named etcd-<centre>-<ordinal from 0>. Default: ${ETCD_DEFAULTS.membersCount} members, assigned to the centres in turn.`,
   ),
   learners: optional(
     countByCentre,
-    "Members that follow without a vote, by centre, numbered after those with one. No API server uses them until an actor promotes them.",
+    "The number of learners (non-voting members) in each centre. They are numbered after the voting members. API servers do not use a learner until an actor promotes it.",
   ),
   heartbeatInterval: optional(
     positiveDuration,
-    "etcd --heartbeat-interval, one tick.",
+    "The interval between the leader's heartbeats, which is one Raft tick (etcd --heartbeat-interval).",
     ETCD_DEFAULTS.heartbeatInterval,
   ),
   electionTimeout: optional(
     positiveDuration,
-    "etcd --election-timeout, at least 5 heartbeat intervals and at most 50 s.",
+    "How long a follower waits for a heartbeat before it starts an election (etcd --election-timeout). It must be at least 5 heartbeat intervals and at most 50s.",
     ETCD_DEFAULTS.electionTimeout,
   ),
-  preVote: optional(flag, "etcd --pre-vote.", ETCD_DEFAULTS.preVote),
-  fsync: optional(distribution, "One sync of the write-ahead log.", ETCD_DEFAULTS.fsync),
+  preVote: optional(
+    flag,
+    "Whether a member checks that it could win before it starts an election (etcd --pre-vote).",
+    ETCD_DEFAULTS.preVote,
+  ),
+  fsync: optional(distribution, "The duration of one fsync of the write-ahead log.", ETCD_DEFAULTS.fsync),
   tickPhase: optional(
     oneOf(["together", "drawn"]),
-    "Members' tickers run in phase (started together), or each with a drawn phase.",
+    "Whether the members' Raft ticks are synchronized, as if all had started at the same time, or each have a random phase.",
     ETCD_DEFAULTS.tickPhase,
   ),
-  start: optional(distribution, "Process start to taking part again.", ETCD_DEFAULTS.start),
+  start: optional(
+    distribution,
+    "The time from the start of an etcd process until it rejoins the cluster.",
+    ETCD_DEFAULTS.start,
+  ),
 });
 
 /** The simulated admission plugins that kube-apiserver does not enable by default. */
@@ -66,57 +74,61 @@ export type AdmissionPlugin = (typeof ADMISSION_PLUGINS)[number];
 const apiServer = z.strictObject({
   request: optional(
     distribution,
-    "Handling of a request besides etcd and network.",
+    "The time that an API server takes to handle a request, excluding etcd and network latency.",
     API_SERVER_DEFAULTS.request,
   ),
   watch: optional(
     distribution,
-    "A committed change to a watcher, besides network.",
+    "The time that an API server takes to deliver a committed change to a watcher, excluding network latency.",
     API_SERVER_DEFAULTS.watch,
   ),
   clientTimeout: optional(
     positiveDuration,
-    "How long a client waits before it counts a request as failed.",
+    "How long a client waits for a response before it treats the request as failed.",
     API_SERVER_DEFAULTS.clientTimeout,
   ),
   maxRequestsInflight: optional(
     wholeNumber(1),
-    "--max-requests-inflight: so many reads at a time; what comes beyond is refused (429) and tried again after a second.",
+    "The largest number of concurrent read requests (kube-apiserver --max-requests-inflight). Further requests are rejected with status 429 and retried after a second.",
     API_SERVER_DEFAULTS.maxRequestsInflight,
   ),
   maxMutatingRequestsInflight: optional(
     wholeNumber(1),
-    "--max-mutating-requests-inflight: the same for clients that write.",
+    "The largest number of concurrent write requests (kube-apiserver --max-mutating-requests-inflight). Further requests are rejected with status 429 and retried.",
     API_SERVER_DEFAULTS.maxMutatingRequestsInflight,
   ),
   defaultNotReadyTolerationSeconds: optional(
     wholeNumber(0),
-    "--default-not-ready-toleration-seconds: for pods that say nothing of it.",
+    "How long a pod without its own toleration stays on a node with the not-ready taint (kube-apiserver --default-not-ready-toleration-seconds).",
     API_SERVER_DEFAULTS.defaultNotReadyTolerationSeconds,
   ),
   defaultUnreachableTolerationSeconds: optional(
     wholeNumber(0),
-    "--default-unreachable-toleration-seconds.",
+    "How long a pod without its own toleration stays on a node with the unreachable taint (kube-apiserver --default-unreachable-toleration-seconds).",
     API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds,
   ),
   enableAdmissionPlugins: optional(
     z.array(oneOf(ADMISSION_PLUGINS)),
-    "--enable-admission-plugins, besides those that are on by themselves. PodTolerationRestriction lets all but BestEffort pods go to nodes that are short of memory.",
+    "The admission plugins to enable in addition to the default ones (kube-apiserver --enable-admission-plugins). PodTolerationRestriction lets all pods except BestEffort pods tolerate the memory-pressure taint.",
   ),
-  start: optional(distribution, "Process start to serving.", API_SERVER_DEFAULTS.start),
+  start: optional(
+    distribution,
+    "The time from the start of an API server process until it serves requests.",
+    API_SERVER_DEFAULTS.start,
+  ),
   etcdMembers: optional(
     oneOf(["all", "ownCentre"]),
-    "--etcd-servers: every member, or those of its own centre alone (stacked); a server that has lost them is not used any more.",
+    "The etcd members that each API server uses (kube-apiserver --etcd-servers): all of them, or only those in its own centre, as with stacked etcd. Clients stop using an API server that has lost its members.",
     API_SERVER_DEFAULTS.etcdMembers,
   ),
   clients: optional(
     oneOf(["all", "ownCentre"]),
-    "The servers that a centre's kubelets, controllers, schedulers and people use: all, its own first, or its own alone.",
+    "The API servers that the kubelets, controllers, schedulers and actors in a centre use: all of them, starting with those in their own centre, or only those in their own centre.",
     API_SERVER_DEFAULTS.clients,
   ),
   failover: optional(
     distribution,
-    "A silent instance until clients use another one. A refused connection, as of a killed one, is seen at once, unless this is set: then a load balancer stands between that needs so long for either.",
+    "The time until clients switch from an unresponsive API server to another one. By default, they switch immediately if the connection is refused, as it is after a crash. Setting this field models a load balancer, which needs this time in both cases.",
     API_SERVER_DEFAULTS.failover,
   ),
 });
@@ -124,101 +136,116 @@ const apiServer = z.strictObject({
 const leaderElectionFields = {
   leaseDuration: optional(
     positiveDuration,
-    "--leader-elect-lease-duration.",
+    "How long the other instances wait after the last observed renewal before they try to acquire the lease (--leader-elect-lease-duration).",
     LEADER_ELECTION_DEFAULTS.leaseDuration,
   ),
   renewDeadline: optional(
     positiveDuration,
-    "--leader-elect-renew-deadline.",
+    "How long the leader tries to renew its lease before it stops leading (--leader-elect-renew-deadline).",
     LEADER_ELECTION_DEFAULTS.renewDeadline,
   ),
   retryPeriod: optional(
     positiveDuration,
-    "--leader-elect-retry-period.",
+    "The interval between attempts to acquire or renew the lease (--leader-elect-retry-period).",
     LEADER_ELECTION_DEFAULTS.retryPeriod,
   ),
 };
 
 const instances = z.array(name).min(1);
 const INSTANCES =
-  "Centres with an instance, in order; the first that wins the lease leads. Default: the centres with API servers.";
-const RESTART = "A process that ended is started again after this.";
+  "The centres that run an instance, in order. The first instance to acquire the lease becomes the leader. Default: the centres that have an API server.";
+const RESTART = "The time until an instance that has exited is restarted.";
 
 const controllerManager = z.strictObject({
   instances: optional(instances, INSTANCES),
-  leaderElection: optional(z.strictObject(leaderElectionFields), "Leader election."),
+  leaderElection: optional(
+    z.strictObject(leaderElectionFields),
+    "The leader election timers of kube-controller-manager.",
+  ),
   restart: optional(distribution, RESTART, LEADER_ELECTION_DEFAULTS.restart),
   nodeMonitorPeriod: optional(
     positiveDuration,
-    "--node-monitor-period.",
+    "How often the node lifecycle controller checks the health of the nodes (--node-monitor-period).",
     CONTROLLER_MANAGER_DEFAULTS.nodeMonitorPeriod,
   ),
   nodeMonitorGracePeriod: optional(
     positiveDuration,
-    "--node-monitor-grace-period.",
+    "How long a node may send no heartbeat before its Ready condition is set to Unknown (--node-monitor-grace-period).",
     CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod,
   ),
   nodeEvictionRate: optional(
     z.number().min(0),
-    "--node-eviction-rate, nodes a second in each zone.",
+    "The number of failed nodes per second, in each zone, that are tainted for eviction (--node-eviction-rate).",
     CONTROLLER_MANAGER_DEFAULTS.nodeEvictionRate,
   ),
   secondaryNodeEvictionRate: optional(
     z.number().min(0),
-    "--secondary-node-eviction-rate, nodes a second in a partly lost zone.",
+    "The eviction rate, in nodes per second, in a zone that is unhealthy (--secondary-node-eviction-rate).",
     CONTROLLER_MANAGER_DEFAULTS.secondaryNodeEvictionRate,
   ),
   unhealthyZoneThreshold: optional(
     fraction,
-    "--unhealthy-zone-threshold, share of a zone's nodes.",
+    "The fraction of a zone's nodes that must be NotReady for the zone to count as unhealthy (--unhealthy-zone-threshold).",
     CONTROLLER_MANAGER_DEFAULTS.unhealthyZoneThreshold,
   ),
   largeClusterSizeThreshold: optional(
     wholeNumber(0),
-    "--large-cluster-size-threshold, nodes; a partly lost zone of at most so many evicts nothing.",
+    "Evictions stop in an unhealthy zone that has at most this many nodes (--large-cluster-size-threshold).",
     CONTROLLER_MANAGER_DEFAULTS.largeClusterSizeThreshold,
   ),
   kubeAPIQPS: optional(
     positiveNumber(),
-    "--kube-api-qps, requests a second of each controller.",
+    "The sustained number of API requests per second for each controller (--kube-api-qps).",
     CONTROLLER_MANAGER_DEFAULTS.kubeAPIQPS,
   ),
   kubeAPIBurst: optional(
     wholeNumber(1),
-    "--kube-api-burst, requests.",
+    "The largest burst of API requests for each controller (--kube-api-burst).",
     CONTROLLER_MANAGER_DEFAULTS.kubeAPIBurst,
   ),
   monitorPassPerNode: optional(
     distribution,
-    "What a monitor pass takes for each node, besides its writes.",
+    "The time that each health check pass of the node lifecycle controller spends per node, excluding its API writes.",
     CONTROLLER_MANAGER_DEFAULTS.monitorPassPerNode,
   ),
-  sync: optional(distribution, "A controller's event to its sync.", CONTROLLER_MANAGER_DEFAULTS.sync),
+  sync: optional(
+    distribution,
+    "The delay between a controller receiving a watch event and syncing the object.",
+    CONTROLLER_MANAGER_DEFAULTS.sync,
+  ),
   podGcPeriod: optional(
     positiveDuration,
-    "Pod garbage collection's loop.",
+    "How often the pod garbage collector runs.",
     CONTROLLER_MANAGER_DEFAULTS.podGcPeriod,
   ),
   endpointRetryShare: optional(
     fraction,
-    "Share of EndpointSlice syncs that find their cache behind.",
+    "The fraction of EndpointSlice syncs that find a stale informer cache and must be retried.",
     CONTROLLER_MANAGER_DEFAULTS.endpointRetryShare,
   ),
-  endpointRetry: optional(duration, "... and retry after this.", CONTROLLER_MANAGER_DEFAULTS.endpointRetry),
+  endpointRetry: optional(
+    duration,
+    "The delay before an EndpointSlice sync that found a stale cache is retried.",
+    CONTROLLER_MANAGER_DEFAULTS.endpointRetry,
+  ),
   attach: optional(
     distribution,
-    "A block volume is attached to a node; a pod that needs it starts then.",
+    "The time to attach a block volume to a node. A pod that uses the volume starts after that.",
     CONTROLLER_MANAGER_DEFAULTS.attach,
   ),
-  detach: optional(distribution, "... and detached.", CONTROLLER_MANAGER_DEFAULTS.detach),
+  detach: optional(
+    distribution,
+    "The time to detach a block volume from a node.",
+    CONTROLLER_MANAGER_DEFAULTS.detach,
+  ),
   disableForceDetachOnTimeout: optional(
     flag,
-    "--disable-force-detach-on-timeout: a volume does not leave a silent node after 6 minutes, only one that is marked out of service.",
+    "If true, a volume is not detached by force from an unresponsive node after 6 minutes, but only once the node is tainted as out of service (--disable-force-detach-on-timeout).",
     CONTROLLER_MANAGER_DEFAULTS.disableForceDetachOnTimeout,
   ),
   jobSyncDelay: optional(
     duration,
-    "The job controller gathers pod events for this long.",
+    "How long the Job controller batches pod events before it syncs a Job.",
     CONTROLLER_MANAGER_DEFAULTS.jobSyncDelay,
   ),
 });
@@ -231,33 +258,33 @@ export const configuration = z.union([path, inlineConfiguration], {
 const scheduler = z.strictObject({
   configuration: optional(
     configuration,
-    "A KubeSchedulerConfiguration (file or inline): profiles, leaderElection, clientConnection, back-off. Default: kube-scheduler's.",
+    "A KubeSchedulerConfiguration, as a file path or inline. Its profiles, leaderElection, clientConnection and backoff settings are used. Default: kube-scheduler's defaults.",
   ),
   instances: optional(instances, INSTANCES),
   restart: optional(distribution, RESTART, LEADER_ELECTION_DEFAULTS.restart),
   cycle: optional(
     distribution,
-    "Cost of placing and binding one pod; an attempt that finds no node costs a fifth.",
+    "The time that the scheduler takes to place and bind one pod. An attempt that finds no node takes a fifth of this time.",
     SCHEDULER_DEFAULTS.cycle,
   ),
   cyclePerNode: optional(
     duration,
-    "Cost of each node that is filtered and scored for a pod.",
+    "The additional time for each node that is filtered and scored for a pod.",
     SCHEDULER_DEFAULTS.cyclePerNode,
   ),
   podMaxInUnschedulablePodsDuration: optional(
     positiveDuration,
-    "--pod-max-in-unschedulable-pods-duration: an unschedulable pod is tried again after this at the latest.",
+    "The longest time that a pod stays in the unschedulable queue before it is retried (--pod-max-in-unschedulable-pods-duration).",
     SCHEDULER_DEFAULTS.podMaxInUnschedulablePodsDuration,
   ),
   unschedulableFlush: optional(
     positiveDuration,
-    "How often that is looked after.",
+    "How often the scheduler checks for pods that have exceeded podMaxInUnschedulablePodsDuration.",
     SCHEDULER_DEFAULTS.unschedulableFlush,
   ),
   popFromBackoff: optional(
     flag,
-    "Feature gate SchedulerPopFromBackoffQ: a pod in back-off is tried when nothing else waits.",
+    "Whether the scheduler tries a pod from the backoff queue when the active queue is empty (feature gate SchedulerPopFromBackoffQ).",
     SCHEDULER_DEFAULTS.popFromBackoff,
   ),
 });
@@ -265,12 +292,12 @@ const scheduler = z.strictObject({
 const featureGates = z.strictObject({
   HPAScaleToZero: optional(
     flag,
-    "A HorizontalPodAutoscaler may have minReplicas 0; off in Kubernetes 1.36.",
+    "Allows a HorizontalPodAutoscaler to have minReplicas 0. This gate is disabled by default in Kubernetes 1.36.",
     CONTROLLER_MANAGER_DEFAULTS.scaleToZero,
   ),
   MaxUnavailableStatefulSet: optional(
     flag,
-    "A StatefulSet's rolling update takes as many pods at a time as its maxUnavailable says, not one; off in Kubernetes 1.36.",
+    "Lets a StatefulSet's rolling update replace up to maxUnavailable pods at a time instead of one. This gate is disabled by default in Kubernetes 1.36.",
     CONTROLLER_MANAGER_DEFAULTS.maxUnavailableStatefulSet,
   ),
 });
@@ -278,80 +305,107 @@ const featureGates = z.strictObject({
 export const controlPlane = z.strictObject({
   mode: optional(
     oneOf(["full", "ideal"]),
-    "full: etcd, API servers, controllers and kubelets with their latencies and failures. ideal: every write takes effect at once and nothing fails, for studies of placement alone.",
+    "How the control plane is simulated. full: etcd, API servers, controllers and kubelets have latencies and can fail. ideal: every write takes effect immediately and nothing fails, which suits studies of pod placement alone.",
     "full",
   ),
-  etcd: optional(etcd, "etcd."),
+  etcd: optional(etcd, "The cluster's etcd members and their settings."),
   apiServers: optional(
     countByCentre,
-    "API servers by centre, called kube-apiserver-<centre>-<ordinal from 0>; default: one in each centre with an etcd member.",
+    "The number of API servers in each centre. They are named kube-apiserver-<centre>-<ordinal from 0>. Default: one in each centre that has an etcd member.",
   ),
-  apiServer: optional(apiServer, "What all API servers have in common."),
-  controllerManager: optional(controllerManager, "kube-controller-manager."),
-  scheduler: optional(scheduler, "kube-scheduler."),
-  featureGates: optional(featureGates, "--feature-gates of API servers and controller managers."),
+  apiServer: optional(apiServer, "The settings of all kube-apiserver instances."),
+  controllerManager: optional(controllerManager, "The settings of kube-controller-manager."),
+  scheduler: optional(scheduler, "The settings of kube-scheduler."),
+  featureGates: optional(
+    featureGates,
+    "The feature gates of kube-apiserver and kube-controller-manager (--feature-gates).",
+  ),
 });
 
 export const kubelet = z.strictObject({
   nodeLeaseDurationSeconds: optional(
     wholeNumber(1),
-    "KubeletConfiguration nodeLeaseDurationSeconds; renewed after a quarter of it.",
+    "The duration of the node's Lease (KubeletConfiguration nodeLeaseDurationSeconds). The kubelet renews the Lease after a quarter of this time.",
     KUBELET_DEFAULTS.nodeLeaseDurationSeconds,
   ),
-  leaseJitter: optional(fraction, "A renewal comes up to this share later.", KUBELET_DEFAULTS.leaseJitter),
+  leaseJitter: optional(
+    fraction,
+    "The largest random delay of a Lease renewal, as a fraction of the renewal interval.",
+    KUBELET_DEFAULTS.leaseJitter,
+  ),
   nodeStatusUpdateFrequency: optional(
     positiveDuration,
-    "KubeletConfiguration nodeStatusUpdateFrequency.",
+    "How often the kubelet computes the node's status (KubeletConfiguration nodeStatusUpdateFrequency).",
     KUBELET_DEFAULTS.nodeStatusUpdateFrequency,
   ),
-  kubeAPIQPS: optional(positiveNumber(), "Requests a second of a kubelet.", KUBELET_DEFAULTS.kubeAPIQPS),
-  kubeAPIBurst: optional(wholeNumber(1), "Requests.", KUBELET_DEFAULTS.kubeAPIBurst),
-  sandbox: optional(distribution, "Pod start: sandbox and network.", KUBELET_DEFAULTS.sandbox),
-  imagePull: optional(distribution, "Pod start: images.", KUBELET_DEFAULTS.imagePull),
+  kubeAPIQPS: optional(
+    positiveNumber(),
+    "The sustained number of API requests per second for each kubelet (KubeletConfiguration kubeAPIQPS).",
+    KUBELET_DEFAULTS.kubeAPIQPS,
+  ),
+  kubeAPIBurst: optional(
+    wholeNumber(1),
+    "The largest burst of API requests for each kubelet (KubeletConfiguration kubeAPIBurst).",
+    KUBELET_DEFAULTS.kubeAPIBurst,
+  ),
+  sandbox: optional(
+    distribution,
+    "The time to create a pod's sandbox and set up its network.",
+    KUBELET_DEFAULTS.sandbox,
+  ),
+  imagePull: optional(distribution, "The time to pull a pod's images.", KUBELET_DEFAULTS.imagePull),
   registry: optional(
     name,
-    "The centre where the registry of all images stands. Nodes pull what they do not have, one image after the other, and keep it; while the registry is out of reach, other pods wait. Default: every pod's start takes imagePull, and nothing is ever missing.",
+    "The centre that hosts the image registry. If it is set, each node pulls the images that it lacks, one at a time, and caches them. A pod that needs a pull waits while the registry is unreachable. By default, every pod start takes `imagePull` and pulls never fail.",
   ),
-  container: optional(distribution, "Pod start: containers created and started.", KUBELET_DEFAULTS.container),
+  container: optional(
+    distribution,
+    "The time to create and start a pod's containers.",
+    KUBELET_DEFAULTS.container,
+  ),
   relist: optional(
     distribution,
-    "Containers run until the kubelet has seen it; a pod without a readiness probe is then Ready.",
+    "The time from the start of a pod's containers until the kubelet notices it (the PLEG relist). A pod without a readiness probe then becomes Ready.",
     KUBELET_DEFAULTS.relist,
   ),
   readiness: optional(
     distribution,
-    "Containers run until the application in them answers users and probes.",
+    "The time from the start of a pod's containers until the application responds to requests and probes.",
     KUBELET_DEFAULTS.readiness,
   ),
   initContainer: optional(
     distribution,
-    "Pod start: how long each init container works, besides its own start; workload.initContainers says it of one.",
+    "How long each init container runs, excluding the time to start it. `workload.initContainers` overrides this for individual containers.",
     KUBELET_DEFAULTS.initContainer,
   ),
   termination: optional(
     distribution,
-    "SIGTERM to the last container's end; at most terminationGracePeriodSeconds.",
+    "The time from SIGTERM until a pod's last container exits. It is limited by the pod's terminationGracePeriodSeconds.",
     KUBELET_DEFAULTS.termination,
   ),
   shutdownGracePeriod: optional(
     duration,
-    "KubeletConfiguration shutdownGracePeriod: what pods get in all when their node is shut down (failures of kind shutdown).",
+    "The total time that pods get to terminate during a graceful node shutdown (KubeletConfiguration shutdownGracePeriod). It applies to failures of kind shutdown.",
     KUBELET_DEFAULTS.shutdownGracePeriod,
   ),
   shutdownGracePeriodCriticalPods: optional(
     duration,
-    "... of which so much is kept for pods of the system's priority classes.",
+    "The part of shutdownGracePeriod that is reserved for pods with a system priority class (KubeletConfiguration shutdownGracePeriodCriticalPods).",
     KUBELET_DEFAULTS.shutdownGracePeriodCriticalPods,
   ),
-  boot: optional(distribution, "Power back until the kubelet runs.", KUBELET_DEFAULTS.boot),
+  boot: optional(
+    distribution,
+    "The time from powering on a node until its kubelet runs.",
+    KUBELET_DEFAULTS.boot,
+  ),
   cpuManagerPolicy: optional(
     oneOf(["none", "static"]),
-    "KubeletConfiguration cpuManagerPolicy; static: containers of Guaranteed pods that ask for whole cores get them alone.",
+    "The CPU manager policy (KubeletConfiguration cpuManagerPolicy). With static, containers of Guaranteed pods that request whole cores get exclusive cores.",
     "none",
   ),
   topologyManagerPolicy: optional(
     oneOf(["none", "best-effort", "restricted", "single-numa-node"]),
-    "KubeletConfiguration topologyManagerPolicy, container by container: whether such cores must lie on one of the pool's `numaNodes`.",
+    "Whether a container's exclusive cores must be aligned with the pool's `numaNodes` (KubeletConfiguration topologyManagerPolicy, with the container scope).",
     "none",
   ),
 });
@@ -359,48 +413,51 @@ export const kubelet = z.strictObject({
 export const network = z.strictObject({
   proxySync: optional(
     distribution,
-    "A sync of the proxies: changed endpoints until all proxies of a centre send there.",
+    "The duration of a kube-proxy sync, from a change of endpoints until all proxies in a centre apply it.",
     NETWORK_DEFAULTS.proxySync,
   ),
   proxyMinSyncPeriod: optional(
     duration,
-    "KubeProxyConfiguration minSyncPeriod: the pause after a sync, in which further changes gather.",
+    "The shortest interval between kube-proxy syncs, during which changes are batched (KubeProxyConfiguration minSyncPeriod). In ipvs mode, the default is 0s.",
     NETWORK_DEFAULTS.proxyMinSyncPeriod,
   ),
   proxy: optional(
     z.strictObject({
       mode: optional(
         oneOf(["iptables", "ipvs", "nftables"]),
-        "KubeProxyConfiguration mode: ipvs writes each change at once, the others pause after a sync.",
+        "The proxy mode (KubeProxyConfiguration mode). By default, ipvs applies each change immediately, and the other modes wait for `proxyMinSyncPeriod` after a sync.",
         "iptables",
       ),
     }),
-    "kube-proxy.",
+    "The settings of kube-proxy.",
   ),
   entryFailover: optional(
     distribution,
-    "Users of a dark centre reach the next one after this (health check and DNS), and go back this long after its return.",
+    "The time that health checks and DNS take to redirect the clients of a failed centre to the next one. It takes equally long to send them back after the centre recovers.",
     NETWORK_DEFAULTS.entryFailover,
   ),
   healRetransmission: optional(
     flag,
-    "A healed link carries again with TCP's next doubled retransmission, not at once.",
+    "If true, traffic over a repaired link resumes only at the next TCP retransmission, whose interval doubles during the outage. If false, it resumes immediately.",
     NETWORK_DEFAULTS.healRetransmission,
   ),
   doors: optional(
     z.array(entryPoint).min(1),
-    "Front doors through which users get in, outermost first, in place of entryFailover.",
+    "The DNS names, load balancers and proxies through which clients reach the cluster, outermost first. They replace `entryFailover`.",
   ),
   standby: optional(
     z.array(name).min(1),
-    "Centres in which a second cluster stands ready, with a control plane and a copy of every workload of its own: users who are sent there are answered while the centre has power. What goes on inside is not simulated.",
+    "The centres that host a standby cluster, which has its own control plane and a copy of every workload. Requests that are sent there succeed while the centre has power. The standby cluster itself is not simulated.",
   ),
   container: optional(
     container,
-    "The container network; default: pods are reached wherever the network carries.",
+    "The container network (CNI plugin). By default, pods are reachable whenever their nodes are.",
   ),
-  dns: optional(dns, "The cluster's own names, for workload.calls."),
-  addresses: optional(addresses, "Ranges of addresses: checked, and how much fits (seatrial addresses)."),
+  dns: optional(dns, "The cluster DNS, which `workload.calls` uses."),
+  addresses: optional(
+    addresses,
+    "The cluster's address ranges. They are checked for overlaps, and `seatrial addresses` reports their capacity.",
+  ),
 });
 
 export type ControlPlaneInput = z.infer<typeof controlPlane>;

@@ -4,31 +4,30 @@ import { oneOf, optional } from "../fields.js";
 import { duration, name, positiveDuration, positiveRate } from "../scalars.js";
 
 const copies = z.strictObject({
-  from: name.describe("The centre that takes the writes."),
-  to: name.describe("The centre with the copy."),
+  from: name.describe("The centre of the primary, which accepts the writes."),
+  to: name.describe("The centre of the replica."),
   mode: oneOf(["sync", "semiSync", "async"]).describe(
-    "sync: a write is acknowledged when the copy has it, and waits where the copy is not reached. semiSync: it waits for `timeout`, then the source goes on alone. async: it is acknowledged at once.",
+    "The replication mode. sync: a write is acknowledged once the replica has it, so writes block while the replica is unreachable. semiSync: writes block for at most `timeout`, and then the primary continues alone. async: writes are acknowledged immediately.",
   ),
-  lag: optional(duration, "async: the copy is so far behind.", "1s"),
-  timeout: optional(positiveDuration, "semiSync: MySQL's rpl_semi_sync_source_timeout.", "10s"),
+  lag: optional(duration, "For async: the replication lag.", "1s"),
+  timeout: optional(
+    positiveDuration,
+    "For semiSync: how long the primary waits for the replica (MySQL rpl_semi_sync_source_timeout).",
+    "10s",
+  ),
 });
 
 export const dataItem = z
   .strictObject({
-    of: z
-      .string()
-      .min(1)
-      .describe(
-        "`etcd`, whose members are its copies, or kind/namespace/name of the workload whose data it is.",
-      ),
+    of: z.string().min(1).describe("The owner of the data: `etcd`, or a workload as kind/namespace/name."),
     copies: optional(
       z.union([copies, z.array(copies).min(1)], { error: "expected {from, to, mode}, or a list of them" }),
-      "One copy or several, of the same source. Not for etcd.",
+      "One or more replicas, all with the same primary. Omit this field for etcd, whose members are its replicas.",
     ),
-    writes: positiveRate.describe("Acknowledged writes."),
+    writes: positiveRate.describe("The rate of acknowledged writes."),
   })
   .refine(({ of, copies: input }) => (of === "etcd") === (input === undefined), {
-    error: "expected copies for all data but etcd's",
+    error: "expected copies for a workload, and none for etcd",
   });
 
 export type DataInput = z.infer<typeof dataItem>;

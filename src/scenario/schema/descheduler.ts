@@ -12,15 +12,28 @@ import { durationUs, positiveDuration, wholeNumber } from "../scalars.js";
 const DEFAULT_INTERVAL = "5m";
 
 export const descheduler = z.strictObject({
-  every: optional(positiveDuration, "--descheduling-interval.", DEFAULT_INTERVAL),
+  every: optional(
+    positiveDuration,
+    "How often the descheduler runs (--descheduling-interval).",
+    DEFAULT_INTERVAL,
+  ),
   plugins: optional(
     z.array(oneOf(DESCHEDULER_PLUGINS)).min(1),
-    "What it mends; default: all of them.",
+    "The descheduler plugins to enable.",
     DESCHEDULER_PLUGINS,
   ),
-  maxNoOfPodsToEvictPerNode: optional(wholeNumber(1), "Most evictions of a round on one node; default: any."),
-  maxNoOfPodsToEvictPerNamespace: optional(wholeNumber(1), "... in one namespace; default: any."),
-  maxNoOfPodsToEvictTotal: optional(wholeNumber(1), "... in all; default: any."),
+  maxNoOfPodsToEvictPerNode: optional(
+    wholeNumber(1),
+    "The largest number of pods evicted from one node in one descheduling cycle. Default: no limit.",
+  ),
+  maxNoOfPodsToEvictPerNamespace: optional(
+    wholeNumber(1),
+    "The largest number of pods evicted from one namespace in one descheduling cycle. Default: no limit.",
+  ),
+  maxNoOfPodsToEvictTotal: optional(
+    wholeNumber(1),
+    "The largest total number of pods evicted in one descheduling cycle. Default: no limit.",
+  ),
 });
 
 export function compileDescheduler(input: z.infer<typeof descheduler>): DeschedulerModel {

@@ -17,80 +17,100 @@ import { documentedValue } from "../spellings.js";
 import { linkEnds } from "./topology.js";
 
 /** The scopes that select a single target. */
-const one = {
-  node: name.describe("A node.").optional(),
-  rack: name.describe("A rack, <centre>-r<ordinal from 1>.").optional(),
-  centre: name.describe("A centre.").optional(),
-  site: name.describe("A site.").optional(),
+const singleScopes = {
+  node: name.describe("A node, by name.").optional(),
+  rack: name.describe("A rack, named <centre>-r<ordinal from 1>.").optional(),
+  centre: name.describe("A centre, by name.").optional(),
+  site: name.describe("A site, by name.").optional(),
   nodeOf: workloadReference
     .describe(
-      "The node where this runs when it is struck: kind/namespace/name of a workload (of several pods the oldest counts), or pod/namespace/name.",
+      "The node that runs a workload (kind/namespace/name) or a pod (pod/namespace/name) when the failure occurs. If the workload has several pods, the oldest one is used.",
     )
     .optional(),
   link: z
     .strictObject({ from: linkEnds.from, to: linkEnds.to })
-    .describe("One direction between centres.")
+    .describe("One direction of the link between two centres.")
     .optional(),
   between: linkEnds.between.optional(),
-  etcdMember: name.describe("etcd-<centre>-<ordinal from 0>.").optional(),
-  apiServer: name.describe("kube-apiserver-<centre>-<ordinal from 0>.").optional(),
-  controllerManager: name.describe("The controller manager of a centre.").optional(),
-  scheduler: name.describe("The scheduler of a centre.").optional(),
+  etcdMember: name.describe("An etcd member, named etcd-<centre>-<ordinal from 0>.").optional(),
+  apiServer: name.describe("An API server, named kube-apiserver-<centre>-<ordinal from 0>.").optional(),
+  controllerManager: name.describe("The kube-controller-manager instance in this centre.").optional(),
+  scheduler: name.describe("The kube-scheduler instance in this centre.").optional(),
   containersOf: workloadReference
     .describe(
-      "Containers in all pods of a workload, or in pod/namespace/name; their kubelets start them again.",
+      "The containers in all pods of a workload (kind/namespace/name), or in one pod (pod/namespace/name). The kubelets restart them.",
     )
     .optional(),
   sandboxesOf: workloadReference
-    .describe("The same with the pods' sandboxes: they begin anew, with another address.")
+    .describe(
+      "The sandboxes of all pods of a workload (kind/namespace/name), or of one pod (pod/namespace/name). Each pod restarts with a new IP address.",
+    )
     .optional(),
   door: name
     .describe(
-      "A host of a front door: <door>-<centre>-<ordinal from 0> or <door>-<node>; of kind dns: the door.",
+      "A host of an entry point, named <entry point>-<centre>-<ordinal from 0> or <entry point>-<node>. For the kind dns, give the name of the entry point.",
     )
     .optional(),
 };
 
 const scope = exactlyOne({
-  ...one,
-  all: z.array(exactlyOne(one)).min(1).describe("Several things at the same moment.").optional(),
-  eachNode: trueOnly.describe("Each node by itself.").optional(),
-  eachRack: trueOnly.describe("Each rack by itself.").optional(),
-  eachCentre: trueOnly.describe("Each centre by itself.").optional(),
-  eachLink: trueOnly.describe("Each pair of centres by itself, both directions at once.").optional(),
-  eachEtcdMember: trueOnly.describe("Each etcd member by itself.").optional(),
-  eachApiServer: trueOnly.describe("Each API server by itself.").optional(),
+  ...singleScopes,
+  all: z
+    .array(exactlyOne(singleScopes))
+    .min(1)
+    .describe("Several targets that fail at the same time.")
+    .optional(),
+  eachNode: trueOnly.describe("Creates a separate failure for each node.").optional(),
+  eachRack: trueOnly.describe("Creates a separate failure for each rack.").optional(),
+  eachCentre: trueOnly.describe("Creates a separate failure for each centre.").optional(),
+  eachLink: trueOnly
+    .describe("Creates a separate failure for the link between each pair of centres, in both directions.")
+    .optional(),
+  eachEtcdMember: trueOnly.describe("Creates a separate failure for each etcd member.").optional(),
+  eachApiServer: trueOnly.describe("Creates a separate failure for each API server.").optional(),
 });
 
 export const failure = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "Unique; default: <kind>-<target>."),
+    name: optional(name, "A unique name, used in results. Default: <kind>-<target>."),
     kind: oneOf(FAILURE_KIND_NAMES).describe(
       FAILURE_KIND_NAMES.map((kind) => `${documentedValue(kind)}: ${FAILURE_KINDS[kind].description}`).join(
         " ",
       ),
     ),
-    scope: scope.describe("What is struck."),
+    scope: scope.describe("The target of the failure."),
     at: optional(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
-      "When it strikes.",
+      "The time or times at which the failure occurs.",
     ),
-    every: optional(positiveDuration, "It strikes again and again, this far apart, with `count`."),
-    count: optional(wholeNumber(1, 10_000), "How often, with `every`."),
-    start: optional(duration, "First strike, with `every`; default: after one interval."),
-    latency: optional(positiveNumber(), "With slow: so many times as long.", 1),
-    loss: optional(fraction, "With slow: so much of what is sent is lost besides.", 0),
-    back: optional(positiveDuration, "With clock: by so much."),
-    rate: optional(positiveNumber(), "With clock: they run so many times as fast as they should.", 1),
+    every: optional(positiveDuration, "The interval at which the failure repeats. Requires `count`."),
+    count: optional(wholeNumber(1, 10_000), "With `every`: the number of occurrences."),
+    start: optional(duration, "With `every`: the time of the first occurrence. Default: after one interval."),
+    latency: optional(
+      positiveNumber(),
+      "For the kind slow: the factor by which the link's latency or the disk's sync time is multiplied.",
+      1,
+    ),
+    loss: optional(fraction, "For the kind slow: the additional fraction of packets that the link loses.", 0),
+    back: optional(positiveDuration, "For the kind clock: how far the clocks are set back."),
+    rate: optional(
+      positiveNumber(),
+      "For the kind clock: the speed of the clocks, as a multiple of the correct speed.",
+      1,
+    ),
     timeToFailure: optional(
       z.union([distribution, z.literal("published")], {
         error: 'expected a distribution of durations, or "published"',
       }),
-      "Drawn time until it strikes, counted from `notBefore` and from each repair. published: as often, and for as long, as nodes, racks, centres and lines between them were seen to fail.",
+      "The distribution of the time until the failure occurs, measured from `notBefore` and then from each repair. `published` uses published failure rates and repair times for nodes, racks, centres and links.",
     ),
-    notBefore: optional(duration, "With timeToFailure: the first one is counted from this moment.", "0s"),
-    for: optional(distribution, "Repaired after this."),
-    timeToRepair: optional(distribution, "The same as `for`. Neither: never repaired."),
+    notBefore: optional(
+      duration,
+      "With `timeToFailure`: the time from which the first time to failure is measured.",
+      "0s",
+    ),
+    for: optional(distribution, "The time until the failure is repaired. By default, it is never repaired."),
+    timeToRepair: optional(distribution, "A synonym of `for`."),
   }),
   ["at", "every", "timeToFailure"],
 )

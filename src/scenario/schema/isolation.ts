@@ -5,16 +5,16 @@ import { oneOf, optional, stringMap, withExactlyOneOf } from "../fields.js";
 import { name, quantity, wholeNumber } from "../scalars.js";
 
 const SURVIVORS_EXPECTED =
-  'expected what must be left: a fraction such as "2/3", a percentage such as "60%", or a number of pods';
+  'expected the pods that must survive, as a fraction such as "2/3", a percentage such as "60%", or a number';
 /** A fraction, a percentage, or a number of pods. */
 export const SURVIVORS_PATTERN = /^(?:([1-9][0-9]{0,3})\/([1-9][0-9]{0,3})|([0-9]{1,2}(?:\.[0-9]+)?)%)$/;
 
 const survivorCount = z
   .union([z.int().min(1), z.string().regex(SURVIVORS_PATTERN)], { error: SURVIVORS_EXPECTED })
   .refine((input) => typeof input === "number" || isBelowOne(input), {
-    error: "expected less than all: what is lost is missing",
+    error: "expected a fraction below 1, because the pods in the failed domain cannot survive",
   })
-  .meta({ title: "share or number" });
+  .meta({ title: "fraction or number" });
 
 function isBelowOne(input: string): boolean {
   const [, numerator, denominator] = SURVIVORS_PATTERN.exec(input) ?? [];
@@ -29,12 +29,12 @@ const names = z
 /** Selects nodes by location and labels. A node must match all fields that are given. */
 const nodeSelection = z
   .strictObject({
-    site: names.describe("In one of these sites."),
-    centre: names.describe("In one of these centres."),
-    rack: names.describe("In one of these racks."),
-    pool: names.describe("Of one of these node pools."),
-    node: names.describe("One of these."),
-    labels: optional(stringMap, "With these labels."),
+    site: names.describe("Selects the nodes in these sites."),
+    centre: names.describe("Selects the nodes in these centres."),
+    rack: names.describe("Selects the nodes in these racks."),
+    pool: names.describe("Selects the nodes in these node pools."),
+    node: names.describe("Selects these nodes by name."),
+    labels: optional(stringMap, "Selects the nodes that have all of these labels."),
   })
   .refine((value) => Object.values(value).some((given) => given !== undefined), {
     error: "expected at least one of site, centre, rack, pool, node and labels",
@@ -47,8 +47,8 @@ const subjects = z.union(
     pattern,
     z.array(pattern).min(1),
     z.strictObject({
-      labels: stringMap.describe("Workloads whose pods have these labels."),
-      namespace: optional(name, "Only in this namespace."),
+      labels: stringMap.describe("Selects the workloads whose pods have all of these labels."),
+      namespace: optional(name, "Selects only workloads in this namespace."),
     }),
   ],
   { error: "expected kind/namespace/name, namespace/NAME, a list of these, or {labels: ...}" },
@@ -58,7 +58,7 @@ const percentage = z.string().regex(/^[0-9]{1,2}(?:\.[0-9]+)?%$/);
 const amounts = z.record(
   z.string().min(1),
   z.union([percentage, quantity], {
-    error: 'expected a quantity such as "20" or 64Gi, or a share such as "40%"',
+    error: 'expected a quantity such as "20" or 64Gi, or a percentage such as "40%"',
   }),
 );
 
@@ -69,52 +69,71 @@ export const RULE_KINDS = [
 
 export const isolationRule = withExactlyOneOf(
   z.strictObject({
-    name: name.describe("Unique; its name in results."),
+    name: name.describe("A unique name, used in results."),
     of: subjects.describe(
-      "Workloads, each by itself: kind/namespace/name (* stands for any characters), namespace/NAME for all of a namespace, a list, or {labels: ...}.",
+      "The workloads that the rule applies to, each separately. Give kind/namespace/name, where * matches any characters, or namespace/NAME for all workloads in a namespace, or a list of these, or {labels: ...}.",
     ),
-    over: optional(domain, "Spread evenly over these."),
-    skew: optional(wholeNumber(1, 1000), "With `over`: pods that one may have more than another.", "1"),
+    over: optional(
+      domain,
+      "Spreads the workload's pods evenly over failure domains of this kind (topologySpreadConstraints).",
+    ),
+    skew: optional(
+      wholeNumber(1, 1000),
+      "With `over`: the largest allowed difference in the number of pods between two domains (maxSkew).",
+      "1",
+    ),
     survivors: optional(
       survivorCount,
-      "With `over`: whichever one is lost, so much of the pods asked for is left: 2/3, 60%, or a number of pods.",
+      "With `over`: how many of the desired pods must survive the loss of any one domain, such as 2/3, 60% or a number of pods.",
     ),
-    apart: optional(domain, "No two pods of the workload in one."),
-    apartFrom: optional(subjects, "No pod where one of these workloads has one; see `in`."),
+    apart: optional(
+      domain,
+      "Allows at most one pod of the workload in each failure domain of this kind (pod anti-affinity).",
+    ),
+    apartFrom: optional(
+      subjects,
+      "Keeps the workload's pods away from the pods of these workloads. `in` says what they must not share.",
+    ),
     in: optional(
       oneOf(["site", "centre", "rack", "node", "runtime"]),
-      "With `apartFrom`: what they don't share. runtime: the kernel.",
+      "With `apartFrom`: what the pods must not share. `runtime` means the kernel.",
       "node",
     ),
-    only: optional(nodeSelection, "On these nodes only."),
-    exclusive: optional(nodeSelection, "On these nodes only, and nobody else there but DaemonSets."),
+    only: optional(nodeSelection, "Restricts the workload to these nodes."),
+    exclusive: optional(
+      nodeSelection,
+      "Restricts the workload to these nodes, and keeps all other pods except those of DaemonSets off them.",
+    ),
     atMost: optional(
       amounts,
-      "Of a namespace: requests of all its pods together, by resource, or a share of what the nodes have; pods counts pods.",
+      "Limits the total requests of a namespace, by resource (ResourceQuota). Each limit is a quantity or a percentage of the nodes' total. The resource `pods` limits the number of pods.",
     ),
     preempts: optional(
       z.literal("nobody", { error: "expected never" }),
-      "never: these pods preempt no other pod.",
+      "Prevents the workload's pods from preempting other pods (preemptionPolicy: Never).",
     ),
     compute: optional(
       oneOf(COMPUTE_GUARANTEES),
-      "guaranteed: QoS class Guaranteed. cores: besides, processors of their own. aligned: besides, on as few NUMA nodes as can be.",
+      "The CPU isolation of the pods. guaranteed: they have the QoS class Guaranteed. cores: they also have exclusive cores. aligned: those cores are also on as few NUMA nodes as possible.",
     ),
     writers: optional(
       z.literal(1, { error: "expected 1" }),
-      "1: one pod at a time has a volume mounted and runs.",
+      "Requires that only one running pod at a time has a volume mounted. The only valid value is 1.",
     ),
-    runtimeClass: optional(name, "Run by this RuntimeClass of the manifests."),
+    runtimeClass: optional(
+      name,
+      "The RuntimeClass that the pods must use. It must be defined in the manifests.",
+    ),
     podSecurity: optional(
       oneOf(["baseline", "restricted"]),
-      "At least this level of the Pod Security Standards.",
+      "The level of the Pod Security Standards that the pods must at least meet.",
     ),
     level: optional(
       oneOf(["required", "preferred"]),
-      "required: a pod waits rather than break it. preferred: kept where there is room, and never violated.",
+      "How strict the rule is. required: a pod stays Pending rather than break the rule. preferred: the scheduler follows the rule if capacity allows, and a deviation is not a violation.",
       "required",
     ),
-    weight: optional(wholeNumber(1, 100), "Of a preferred rule, in the scheduler's scores."),
+    weight: optional(wholeNumber(1, 100), "For a preferred rule: its weight in the scheduler's scoring."),
   }),
   RULE_KINDS,
 );

@@ -17,33 +17,42 @@ const times = positiveNumber();
 export const shape = z.strictObject({
   daily: optional(
     z.strictObject({
-      peak: times.describe("The rate at the peak, in multiples of the lowest."),
-      at: duration.describe("When in the run the peak is; again every 24 h."),
+      peak: times.describe(
+        "The rate at the daily peak, as a multiple of the rate in `from`, which applies 12 hours later.",
+      ),
+      at: duration.describe(
+        "The time of the first peak, from the start of the run. It repeats every 24 hours.",
+      ),
     }),
-    "Once a day up and down, smoothly.",
+    "A smooth daily cycle of the request rate.",
   ),
   steps: optional(
     z
       .array(
         z.strictObject({
-          at: duration.describe("From then on."),
-          times: z.number().min(0).describe("Multiple of the rate."),
+          at: duration.describe("The time from which the step applies."),
+          times: z
+            .number()
+            .min(0)
+            .describe("The request rate during the step, as a multiple of the rate in `from`."),
         }),
       )
       .min(1),
-    "Other rates from given moments on, in order.",
+    "Step changes of the request rate, in time order.",
   ),
   series: optional(
     path,
-    "CSV with the columns seconds and requests: requests a second from that second of the run on. They replace the rates of `from`, which then only say how the users divide over their places.",
+    "A CSV file with the columns `seconds` and `requests`. Each row gives the requests per second from that second of the run on. The series replaces the rates in `from`, which then only determine how the requests are divided among the centres.",
   ),
   bursts: optional(
     z.strictObject({
-      every: positiveDuration.describe("Mean time from the end of one to the next; drawn."),
-      for: positiveDuration.describe("How long one lasts."),
-      times: times.describe("Multiple of the rate meanwhile."),
+      every: positiveDuration.describe(
+        "The mean of the random time from the end of one burst to the start of the next.",
+      ),
+      for: positiveDuration.describe("The duration of each burst."),
+      times: times.describe("The factor by which the request rate is multiplied during a burst."),
     }),
-    "Bursts at random.",
+    "Bursts of requests at random times.",
   ),
 });
 
@@ -51,11 +60,11 @@ export const shape = z.strictObject({
 export const clientBehaviour = {
   timeout: optional(
     positiveDuration,
-    "A request that takes longer has failed; default: users wait for ever.",
+    "The time after which a client treats a request as failed. Default: no timeout.",
   ),
   retries: optional(
     wholeNumber(0, 20),
-    "A failed request is sent again so often at most, a second later.",
+    "The largest number of times that a client retries a failed request. It waits one second before each retry.",
     0,
   ),
 };
@@ -63,26 +72,40 @@ export const clientBehaviour = {
 const workloadPattern = z
   .string()
   .regex(/^[^/]+\/[^/]+\/[^/]+$/, { error: 'expected "kind/namespace/name", such as deployment/shop/web' })
-  .describe("Workload, as in results: deployment/<namespace>/<name>, any kind; * stands for any characters.");
+  .describe("The workload, as kind/namespace/name, such as deployment/shop/web. * matches any characters.");
 
 /** Manifests do not say how long an init container runs, so the scenario does. */
 export const initContainer = z.strictObject({
   of: workloadPattern,
-  container: optional(z.string().min(1), "Its name; default: each one of the workload's pods."),
-  duration: distribution.describe("How long it works."),
+  container: optional(
+    z.string().min(1),
+    "The name of the init container. Default: all init containers of the workload.",
+  ),
+  duration: distribution.describe("How long the init container runs."),
 });
 
 export const requestCost = z.strictObject({
   of: workloadPattern,
-  cpu: duration.describe("CPU time of one request."),
+  cpu: duration.describe("The CPU time that one request uses."),
   serviceTime: optional(
     positiveDuration,
-    "Its time from beginning to end with nobody else there; default: `cpu`.",
+    "The time to serve one request on an otherwise idle pod. Default: the value of `cpu`.",
   ),
-  concurrency: optional(wholeNumber(1, 100_000), "Requests that one pod works on side by side at most.", 64),
-  queue: optional(wholeNumber(0), "Requests that wait besides; more are refused. Default: no limit."),
-  memory: optional(quantity, "Memory of a pod at rest.", "0"),
-  memoryPerRequest: optional(quantity, "Memory of each request that a pod has.", "0"),
+  concurrency: optional(
+    wholeNumber(1, 100_000),
+    "The largest number of requests that one pod processes at the same time.",
+    64,
+  ),
+  queue: optional(
+    wholeNumber(0),
+    "The largest number of requests that wait in a pod's queue. Further requests are rejected. Default: no limit.",
+  ),
+  memory: optional(quantity, "The memory that an idle pod uses.", "0"),
+  memoryPerRequest: optional(
+    quantity,
+    "The additional memory that a pod uses for each unfinished request.",
+    "0",
+  ),
 });
 
 export type ShapeInput = z.infer<typeof shape>;

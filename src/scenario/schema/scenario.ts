@@ -32,32 +32,32 @@ const policy = z.union(
   [
     z.string().min(1),
     z.strictObject({
-      name: policyName.describe("Unique; its name in results."),
-      configuration: optional(configuration, "A KubeSchedulerConfiguration (file or inline)."),
+      name: policyName.describe("A unique name, used in results."),
+      configuration: optional(configuration, "A KubeSchedulerConfiguration, as a file path or inline."),
       plugin: optional(
         z.string().min(1),
-        "The one scoring plugin, from the shelf (seatrial policies) or from `file`.",
+        "The only scoring plugin of this policy: a built-in one (see `seatrial policies`) or the one in `file`.",
       ),
       file: optional(
         path,
-        "A .ts or .js file that exports a policy of your own; its name is `plugin`, else `name`.",
+        "A .ts or .js file that exports a custom plugin. The plugin's name must be the value of `plugin`, or of `name` if `plugin` is not set.",
       ),
       weights: optional(
         z.record(z.string(), wholeNumber(0, 100)),
-        "Score weights by plugin, in place of the profile's own; 0 switches a score off.",
+        "The score weight of each plugin, which overrides the one in the profile. A weight of 0 disables the plugin's scoring.",
       ),
       tieBreak: optional(
         oneOf(["random", "first", "name"]),
-        "Among equally good nodes: drawn, the first in node order, or the lowest name.",
+        "How the scheduler chooses among nodes with the same score: at random, the first in node order, or the first by name.",
         "random",
       ),
       percentageOfNodesToScore: optional(
         wholeNumber(0, 100),
-        "0: adaptive, as kube-scheduler; overrides the profile.",
+        "Overrides the profile's percentageOfNodesToScore. 0 selects kube-scheduler's adaptive percentage.",
       ),
       without: optional(
         z.array(z.string().min(1)),
-        "What is not there under this policy: the autoscaler `horizontal`, the `descheduler`, workloads, such as deployment/spare/placeholder, or rules: `isolation`, or isolation/NAME for one. Rules left out are audited all the same.",
+        "What to remove from the scenario under this policy: `horizontal` (the HorizontalPodAutoscalers), `descheduler`, a workload such as deployment/spare/placeholder, `isolation` (all isolation rules) or isolation/NAME (one rule). A removed rule is not enforced, but is still audited.",
         [],
       ),
     }),
@@ -74,29 +74,37 @@ export const objective = withExactlyOneOf(
     metric: z
       .string()
       .min(1)
-      .describe("A metric of summary.csv, such as availability, rto or podsPendingAtEnd."),
+      .describe("The name of a metric in summary.csv, such as availability, rto or podsPendingAtEnd."),
     of: optional(
       z.string().min(1),
-      "Of what: service/<namespace>/<name>, deployment/<namespace>/<name> (any kind of workload), resource/<name> or cluster; * stands for any characters.",
+      "The subject of the metric, such as cluster, service/<namespace>/<name>, deployment/<namespace>/<name> (or another workload kind) or resource/<name>. * matches any characters.",
       "cluster",
     ),
-    atLeast: optional(bound, "Missed below this."),
-    atMost: optional(bound, "Missed above this."),
+    atLeast: optional(bound, "The objective is missed if the metric's mean is below this value."),
+    atMost: optional(bound, "The objective is missed if the metric's mean is above this value."),
   }),
   ["atLeast", "atMost"],
 );
 
 const metrics = z.strictObject({
-  seriesInterval: optional(positiveDuration, "Grid of timeseries.csv.", METRICS_DEFAULTS.seriesInterval),
+  seriesInterval: optional(
+    positiveDuration,
+    "The interval between the rows of timeseries.csv.",
+    METRICS_DEFAULTS.seriesInterval,
+  ),
   recoveryShare: optional(
     fraction,
-    "A workload has recovered once its success share stayed at or above so much of the pre-fault level ...",
+    "The success rate that counts as recovered, as a fraction of the success rate before the failure. It must be held for `recoveryHold`.",
     METRICS_DEFAULTS.recoveryShare,
   ),
-  recoveryHold: optional(duration, "... for this long.", METRICS_DEFAULTS.recoveryHold),
+  recoveryHold: optional(
+    duration,
+    "How long the success rate must stay at or above `recoveryThreshold` for a workload to count as recovered.",
+    METRICS_DEFAULTS.recoveryHold,
+  ),
   latency: optional(
     flag,
-    "How long the network keeps the users of each service waiting; on where an objective asks for it.",
+    "Whether to measure the network latency of each Service's requests. It is measured anyway if an objective needs it.",
     false,
   ),
 });
@@ -104,43 +112,55 @@ const metrics = z.strictObject({
 const poolName = z.string().regex(/^[^/]+\/[^/]+$/, { error: 'expected "centre/pool"' });
 
 const planPool = z.strictObject({
-  min: optional(wholeNumber(0, 200_000), "Fewest nodes.", "0"),
-  max: wholeNumber(0, 200_000).describe("Most nodes."),
-  price: optional(positiveNumber(), "Of one node, in any unit; default: its machine's, else 1."),
+  min: optional(wholeNumber(0, 200_000), "The smallest number of nodes to try.", "0"),
+  max: wholeNumber(0, 200_000).describe("The largest number of nodes to try."),
+  price: optional(
+    positiveNumber(),
+    "The price of one node, in any unit. Default: the price of the pool's machine type, or 1.",
+  ),
   machine: optional(
     name,
-    "A machine type of `machines`; the pool is made where the centre has none of the name.",
+    "A machine type from `machines`. If the centre has no pool with this name, one is created with this machine type.",
   ),
 });
 
 const machine = z.strictObject({
-  allocatable: z.record(z.string(), quantity).describe("Resources for pods, as in a node pool."),
-  price: optional(positiveNumber(), "Of one node.", "1"),
+  allocatable: z
+    .record(z.string(), quantity)
+    .describe("The resources that are available to pods, as in a Node's status.allocatable."),
+  price: optional(positiveNumber(), "The price of one node, in any unit.", "1"),
 });
 
 const plan = z
   .strictObject({
-    pool: optional(poolName, "centre/pool whose node count is searched, with `min` and `max`."),
-    min: optional(wholeNumber(0), "Fewest nodes tried."),
-    max: optional(wholeNumber(1), "Most nodes tried."),
+    pool: optional(
+      poolName,
+      "The pool whose node count is searched, as centre/pool. Requires `min` and `max`.",
+    ),
+    min: optional(wholeNumber(0), "With `pool`: the smallest number of nodes to try."),
+    max: optional(wholeNumber(1), "With `pool`: the largest number of nodes to try."),
     pools: optional(
       z.record(poolName, planPool),
-      "Pools whose counts are searched together, by centre/pool; left out: all of the topology.",
+      "The pools whose node counts are searched together, keyed by centre/pool. Default: all pools in the topology.",
     ),
-    machines: optional(z.record(name, machine), "Machine types that pools may name.", {}),
+    machines: optional(
+      z.record(name, machine),
+      "The machine types that entries of `pools` can use, by name.",
+      {},
+    ),
     ratios: optional(
       z.array(z.record(poolName, wholeNumber(1, 1000))),
-      "Pools that grow together, each by so many nodes a step.",
+      "Groups of pools that grow in a fixed ratio. Each group maps its pools to the number of nodes that they gain per step.",
       [],
     ),
     survive: optional(
       z.array(oneOf(["anyNode", "anyRack", "anyCentre", "anySite"])),
-      "Losses of one such thing through which everything keeps running.",
+      "The failures that the planned cluster must survive with all pods running: the loss of any one node, rack, centre or site.",
       [],
     ),
     mayWait: optional(
       z.array(z.string().min(1)),
-      "Pods that may wait for room, as namespace/name with * for any characters; Jobs with a duration always may.",
+      "The pods that may stay Pending, as namespace/name, where * matches any characters. Pods of Jobs that have a duration may always wait.",
       [],
     ),
   })
@@ -155,60 +175,89 @@ const DATE = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2})?Z$/;
 const spec = z.strictObject({
   seed: optional(
     z.union([z.string(), z.int()], { error: "expected text or a whole number" }),
-    "Root of all draws: the same file and seed give the same bytes.",
+    "The seed of all random numbers. The same files and seed always give identical results.",
     SCENARIO_DEFAULTS.seed,
   ),
-  replications: optional(wholeNumber(1, 100_000), "Runs of each policy.", SCENARIO_DEFAULTS.replications),
-  warmUp: optional(duration, "Left out of results, at the start of the horizon.", SCENARIO_DEFAULTS.warmUp),
+  replications: optional(
+    wholeNumber(1, 100_000),
+    "The number of runs of each policy, each with different random numbers.",
+    SCENARIO_DEFAULTS.replications,
+  ),
+  warmUp: optional(
+    duration,
+    "The time at the start of each run that is excluded from the results.",
+    SCENARIO_DEFAULTS.warmUp,
+  ),
   startsAt: optional(
     z.string().refine((text) => DATE.test(text) && Number.isFinite(Date.parse(text)), {
       error: 'expected a date and time such as "2026-03-02T22:00:00Z"',
     }),
-    "Date and time of the beginning, for the schedules of CronJobs.",
+    "The date and time at which the run starts, in UTC. CronJob schedules are evaluated from it.",
     SCENARIO_DEFAULTS.startsAt,
   ),
-  horizon: positiveDuration.describe("End of a run, warm-up included."),
-  topology: optional(topology, "The still world."),
-  controlPlane: optional(controlPlane, "etcd, API servers, controllers, scheduler."),
-  kubelet: optional(kubelet, "What all kubelets have in common."),
-  network: optional(network, "Service network and user entry."),
-  workload: optional(workload, "What runs."),
-  autoscaling: optional(autoscaling, "What grows and shrinks with the load."),
+  horizon: positiveDuration.describe("The simulated duration of each run, including the warm-up."),
+  topology: optional(
+    topology,
+    "The sites, centres, racks and nodes, and the network links between the centres.",
+  ),
+  controlPlane: optional(
+    controlPlane,
+    "The settings of etcd, kube-apiserver, kube-controller-manager and kube-scheduler.",
+  ),
+  kubelet: optional(kubelet, "The settings of all kubelets."),
+  network: optional(
+    network,
+    "The settings of kube-proxy, the container network, DNS and the cluster's entry points.",
+  ),
+  workload: optional(
+    workload,
+    "The Kubernetes objects that run in the cluster, and the traffic that they receive.",
+  ),
+  autoscaling: optional(autoscaling, "The settings of pod and node autoscaling."),
   isolation: optional(
     z.array(isolationRule),
-    "What must be kept apart: put into force for the scheduler, and audited while the run goes on.",
+    "Rules that spread, separate or restrict workloads. They are translated into Kubernetes fields and audited during the run.",
   ),
   descheduler: optional(
     descheduler,
-    "Evicts pods that no longer stand as they should, so that they are placed anew; left out: nobody does.",
+    "Enables the descheduler, which evicts badly placed pods so that they are scheduled again.",
   ),
   policies: optional(
     z.array(policy).min(1),
-    "Compared on the same arrivals and failures. `default` is the cluster's own scheduler configuration; other words are plugins from the shelf.",
+    "The scheduling policies to compare. All get the same arrivals and failures. `default` is the cluster's scheduler configuration, and any other plain name is a built-in policy (see `seatrial policies`).",
     ["default"],
   ),
-  data: optional(z.array(dataItem), "Data and its copies: what acknowledged writes a failure costs."),
-  failures: optional(z.array(failure), "What goes wrong.", []),
+  data: optional(
+    z.array(dataItem),
+    "Replicated data, for which the results report how many acknowledged writes each failure loses.",
+  ),
+  failures: optional(z.array(failure), "The failures to inject.", []),
   actors: optional(
     z.array(actor),
-    "People and runbooks: what they do, at set times or by what they see.",
+    "Operators and runbooks that act on the cluster, at fixed times or when they observe a condition.",
     [],
   ),
-  objectives: optional(z.array(objective), "Promises; a missed one makes the exit code 1.", []),
-  metrics: optional(metrics, "How results are measured."),
-  plan: optional(plan, "What `seatrial plan` searches."),
+  objectives: optional(
+    z.array(objective),
+    "Bounds on metrics (SLOs). If one is missed, the exit code is 1.",
+    [],
+  ),
+  metrics: optional(metrics, "The settings for measuring results."),
+  plan: optional(plan, "The settings of the capacity search, `seatrial plan`."),
 });
 
 export const scenarioSchema = z
   .strictObject({
     apiVersion: z
       .literal(SCENARIO_API_VERSION, { error: `expected ${SCENARIO_API_VERSION}` })
-      .describe(`${SCENARIO_API_VERSION}.`),
-    kind: z.literal("Scenario", { error: "expected Scenario" }).describe("Scenario."),
+      .describe("The version of the file format."),
+    kind: z.literal("Scenario", { error: "expected Scenario" }).describe("The kind of file."),
     metadata: z
-      .strictObject({ name: name.describe("Names the folder of results.") })
-      .describe("Who the scenario is."),
-    spec: spec.describe("What is simulated."),
+      .strictObject({
+        name: name.describe("The name of the scenario, which is also the name of its results folder."),
+      })
+      .describe("The metadata of the scenario."),
+    spec: spec.describe("The cluster, workload and failures to simulate."),
   })
   .describe("A Seatrial scenario.");
 

@@ -149,7 +149,9 @@ const balancedAllocation = z.strictObject({
     .array(
       z.strictObject({
         name: text.min(1),
-        weight: z.literal([0, 1], { error: "expected 1: the rule knows no weights" }).optional(),
+        weight: z
+          .literal([0, 1], { error: "expected 1, because this plugin does not support weights" })
+          .optional(),
       }),
     )
     .optional(),

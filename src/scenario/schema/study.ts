@@ -16,10 +16,13 @@ export const STUDY_FILE_DEFAULTS = {
 } as const;
 
 const metric = z.strictObject({
-  metric: z.string().min(1).describe("A metric of summary.csv, such as rto, availability or podsPending."),
+  metric: z
+    .string()
+    .min(1)
+    .describe("The name of a metric in summary.csv, such as rto, availability or podsPending."),
   of: optional(
     z.string().min(1),
-    "The subject: `cluster`, service/NAMESPACE/NAME, deployment/NAMESPACE/NAME, …",
+    "The subject of the metric, such as cluster, service/<namespace>/<name> or deployment/<namespace>/<name>.",
     "cluster",
   ),
 });
@@ -32,7 +35,7 @@ const until = z.strictObject({
       error: HALF_WIDTH_EXPECTED,
     })
     .describe(
-      "The half-width of the primary metric's 95 % confidence interval under every policy: a percentage of the mean, or a value in the metric's unit.",
+      "The target half-width of the primary metric's 95 % confidence interval, which every policy must reach. Give a percentage of the mean, or a value in the metric's unit.",
     ),
   replications: optional(
     wholeNumber(2, 100_000),
@@ -42,19 +45,26 @@ const until = z.strictObject({
 });
 
 const warmUp = z.union(
-  [duration, z.strictObject({ mser5: z.string().min(1).describe("A column of timeseries.csv.") })],
+  [
+    duration,
+    z.strictObject({
+      mser5: z.string().min(1).describe("The column of timeseries.csv to which the MSER-5 rule is applied."),
+    }),
+  ],
   { error: "expected a duration, or { mser5: a column of timeseries.csv }" },
 );
 
 const spec = z
   .strictObject({
-    base: path.describe("The scenario that is varied."),
+    base: path.describe("The scenario file whose fields are varied."),
     ...varyFields,
     policies: optional(
       z.array(z.string().min(1)).min(1),
-      "Policies of the scenario, built-in policies, or .ts, .js and .yaml files. The default is the scenario's policies.",
+      "The policies to compare: policies of the scenario, built-in policies, or .ts, .js and .yaml files. Default: the scenario's policies.",
     ),
-    primary: metric.describe("The metric that decides the study, declared before the first run."),
+    primary: metric.describe(
+      "The metric by which the variants are compared. Choose it before the first run.",
+    ),
     also: optional(z.array(metric), "Further metrics to show, such as the cost of an improvement.", []),
     objectives: optional(
       z.array(objective),
@@ -67,7 +77,7 @@ const spec = z
     ),
     replications: optional(
       wholeNumber(1, 100_000),
-      "Runs of each variant and policy.",
+      "The number of runs of each variant and policy.",
       STUDY_FILE_DEFAULTS.replications,
     ),
     until: optional(
@@ -87,12 +97,14 @@ export const studySchema = z
   .strictObject({
     apiVersion: z
       .literal(SCENARIO_API_VERSION, { error: `expected ${SCENARIO_API_VERSION}` })
-      .describe(`${SCENARIO_API_VERSION}.`),
-    kind: z.literal("Study", { error: "expected Study" }).describe("Study."),
+      .describe("The version of the file format."),
+    kind: z.literal("Study", { error: "expected Study" }).describe("The kind of file."),
     metadata: z
-      .strictObject({ name: name.describe("Names the folder of results.") })
-      .describe("Identifies the study."),
-    spec: spec.describe("What is varied and what is measured."),
+      .strictObject({
+        name: name.describe("The name of the study, which is also the name of its results folder."),
+      })
+      .describe("The metadata of the study."),
+    spec: spec.describe("The fields to vary and the metrics to compare."),
   })
   .describe("A Seatrial study.");
 

@@ -5,48 +5,70 @@ import { oneOf, optional, stringMap } from "../fields.js";
 import { distribution, fraction, name, positiveDuration, quantity, wholeNumber } from "../scalars.js";
 
 const taint = z.strictObject({
-  key: z.string().min(1).describe("Taint key."),
-  value: optional(z.string(), "Taint value.", ""),
+  key: z.string().min(1).describe("The taint's key."),
+  value: optional(z.string(), "The taint's value.", ""),
   effect: oneOf(["NoSchedule", "PreferNoSchedule", "NoExecute"]).describe(
-    "NoSchedule, PreferNoSchedule or NoExecute.",
+    "The taint's effect on pods that do not tolerate it.",
   ),
 });
 
 const nodePool = z.strictObject({
-  name: name.describe("Unique in its centre; nodes are called <centre>-<pool>-<ordinal from 0>."),
-  count: wholeNumber(0, 200_000).describe("Nodes."),
+  name: name.describe(
+    "The name of the pool, which must be unique in its centre. Its nodes are named <centre>-<pool>-<ordinal from 0>.",
+  ),
+  count: wholeNumber(0, 200_000).describe("The number of nodes at the start of the run."),
   allocatable: z
     .record(z.string(), quantity)
     .describe(
-      `Resources for pods, as in a Node's status.allocatable; pods is ${TOPOLOGY_DEFAULTS.pods} if not given.`,
+      `The resources that each node offers to pods, as in a Node's status.allocatable. \`pods\` defaults to ${TOPOLOGY_DEFAULTS.pods}.`,
     ),
-  labels: optional(stringMap, "Labels besides hostname, zone, region, rack and pool.", {}),
-  taints: optional(z.array(taint), "Taints.", []),
-  min: optional(wholeNumber(0), "An autoscaler of nodes keeps so many; default: `count`."),
-  max: optional(wholeNumber(1, 200_000), "An autoscaler of nodes orders at most so many; default: `count`."),
+  labels: optional(
+    stringMap,
+    "Node labels, in addition to the automatic ones for the hostname, zone, region, rack and pool.",
+    {},
+  ),
+  taints: optional(z.array(taint), "The taints of each node.", []),
+  min: optional(
+    wholeNumber(0),
+    "The smallest number of nodes that the node autoscaler keeps. Default: `count`.",
+  ),
+  max: optional(
+    wholeNumber(1, 200_000),
+    "The largest number of nodes that the node autoscaler scales the pool to. Default: `count`.",
+  ),
   stock: optional(
     wholeNumber(0),
-    "The provider has no more than so many to give; further orders do not arrive.",
+    "The largest number of machines that the cloud provider can supply. Further nodes are requested but never arrive. Default: no limit.",
   ),
-  numaNodes: optional(wholeNumber(1, 64), "NUMA nodes of a machine, with equal shares of its cores.", 1),
-  price: optional(z.number().min(0), "Of one node for an hour, in any currency.", 0),
+  numaNodes: optional(
+    wholeNumber(1, 64),
+    "The number of NUMA nodes in each machine. The cores are divided equally among them.",
+    1,
+  ),
+  price: optional(z.number().min(0), "The hourly price of one node, in any currency.", 0),
 });
 
 const centre = z.strictObject({
-  name: name.describe("Unique; the nodes' topology.kubernetes.io/zone."),
-  racks: optional(wholeNumber(0, 100_000), "Racks; the nodes of all pools go round robin over them.", 0),
-  nodePools: optional(z.array(nodePool), "Alike nodes.", []),
+  name: name.describe("A unique name, which becomes the nodes' topology.kubernetes.io/zone label."),
+  racks: optional(
+    wholeNumber(0, 100_000),
+    "The number of racks. The nodes of all pools are assigned to them round-robin.",
+    0,
+  ),
+  nodePools: optional(z.array(nodePool), "The groups of identical nodes in this centre.", []),
 });
 
 const site = z.strictObject({
-  name: name.describe("Unique; the nodes' topology.kubernetes.io/region."),
-  centres: z.array(centre).min(1).describe("Data centres."),
+  name: name.describe("A unique name, which becomes the nodes' topology.kubernetes.io/region label."),
+  centres: z.array(centre).min(1).describe("The data centres (zones) of this site."),
 });
 
 export const linkEnds = {
-  between: z.tuple([name, name]).describe("Two centres; both directions are alike."),
-  from: name.describe("Centre; with `to`: this direction only."),
-  to: name.describe("Centre."),
+  between: z
+    .tuple([name, name])
+    .describe("Two centres. This selects both directions of the link between them."),
+  from: name.describe("The centre that sends. Together with `to`, it selects one direction of a link."),
+  to: name.describe("The centre that receives."),
 };
 
 const link = z
@@ -54,8 +76,11 @@ const link = z
     between: linkEnds.between.optional(),
     from: linkEnds.from.optional(),
     to: linkEnds.to.optional(),
-    oneWay: optional(distribution, "One-way latency; default: by whether the two centres share a site."),
-    loss: optional(fraction, "Share of messages lost.", TOPOLOGY_DEFAULTS.loss),
+    oneWay: optional(
+      distribution,
+      "The one-way latency. Default: `latency.sameSite` or `latency.otherSite`, depending on the two centres.",
+    ),
+    loss: optional(fraction, "The fraction of messages that are lost.", TOPOLOGY_DEFAULTS.loss),
   })
   .refine(hasEnds, { error: "expected either between: [a, b] or from and to" })
   .meta({ oneOf: [{ required: ["between"] }, { required: ["from", "to"] }] });
@@ -66,40 +91,44 @@ function hasEnds(value: { between?: unknown; from?: unknown; to?: unknown }): bo
 }
 
 const joining = z.strictObject({
-  name: name.describe("Unique; the nodes are called <centre>-<name>-<ordinal from 0>."),
-  at: positiveDuration.describe("When they register."),
-  count: optional(wholeNumber(1, 200_000), "Nodes.", 1),
-  like: name.describe("A node that is there: they have its resources, labels and taints."),
-  centre: optional(name, "Where they stand; default: where that node does."),
+  name: name.describe("A unique name for the group. Its nodes are named <centre>-<name>-<ordinal from 0>."),
+  at: positiveDuration.describe("The time at which the nodes register with the cluster."),
+  count: optional(wholeNumber(1, 200_000), "The number of nodes that join.", 1),
+  like: name.describe("An existing node, whose resources, labels and taints the new nodes copy."),
+  centre: optional(name, "The centre of the new nodes. Default: the centre of the node in `like`."),
 });
 
 export const topology = z.strictObject({
   sites: optional(
     z.array(site),
-    "Sites; left out: zones and regions of the Node objects in the manifests.",
+    "The sites (regions). By default, they are derived from the region and zone labels of the Node objects in the manifests.",
     [],
   ),
   links: optional(
     z.array(link),
-    "Links between centres; a pair without one has the default latency and no loss.",
+    "The network links between centres. A pair of centres that is not listed has the default latency and no loss.",
     [],
   ),
-  joining: optional(z.array(joining), "Nodes that join while the run goes on.", []),
+  joining: optional(z.array(joining), "Nodes that join the cluster during the run.", []),
   latency: optional(
     z.strictObject({
       withinCentre: optional(
         distribution,
-        "One way, between two machines of a centre.",
+        "The one-way latency between two machines in the same centre.",
         TOPOLOGY_DEFAULTS.withinCentre,
       ),
-      sameSite: optional(distribution, "One way, between centres of a site.", TOPOLOGY_DEFAULTS.sameSite),
+      sameSite: optional(
+        distribution,
+        "The one-way latency between two centres of the same site.",
+        TOPOLOGY_DEFAULTS.sameSite,
+      ),
       otherSite: optional(
         distribution,
-        "One way, between centres of different sites.",
+        "The one-way latency between centres of different sites.",
         TOPOLOGY_DEFAULTS.otherSite,
       ),
     }),
-    "Latencies where no link says otherwise.",
+    "The default latencies, which entries of `links` override.",
   ),
 });
 

@@ -19,55 +19,73 @@ import {
 import { clientBehaviour, initContainer, requestCost, shape } from "./load.js";
 
 const arrivalProcess = exactlyOne({
-  poisson: positiveRate.describe("Poisson arrivals at this rate.").optional(),
-  every: positiveDuration.describe("One arrival after each such interval.").optional(),
-  times: z.array(duration).min(1).describe("Arrivals at these moments.").optional(),
+  poisson: positiveRate.describe("Pods arrive as a Poisson process with this rate.").optional(),
+  every: positiveDuration.describe("One pod arrives after each interval of this length.").optional(),
+  times: z.array(duration).min(1).describe("One pod arrives at each of these times.").optional(),
 });
 
 const arrivalSource = {
-  job: path.describe("Manifest of a Job; its pod template arrives as a bare pod.").optional(),
-  pods: path.describe("Manifest with one or more Pods, equally likely.").optional(),
+  job: path
+    .describe("A manifest with one Job. Each arrival is a bare pod created from the Job's pod template.")
+    .optional(),
+  pods: path
+    .describe("A manifest with one or more Pods. Each arrival is a copy of one of them, chosen at random.")
+    .optional(),
 };
 
 const arrivalClass = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "Default: the object's name."),
+    name: optional(name, "The name of the class. Default: the name of the Job or Pod."),
     ...arrivalSource,
-    weight: optional(positiveNumber(), "Relative share of the arrivals.", 1),
-    duration: optional(distribution, "How long its containers run; default: that of the arrivals."),
+    weight: optional(positiveNumber(), "The relative frequency of this class among the arrivals.", 1),
+    duration: optional(
+      distribution,
+      "How long each pod of this class runs. Default: the `duration` of the arrival stream.",
+    ),
   }),
   ["job", "pods"],
 );
 
 const arrival = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "Unique; default: arrivals-<ordinal from 0>."),
+    name: optional(name, "A unique name for the arrival stream. Default: arrivals-<ordinal from 0>."),
     ...arrivalSource,
-    classes: optional(z.array(arrivalClass).min(1), "What arrives, chosen by weight."),
-    process: arrivalProcess.describe("When they arrive."),
-    duration: optional(distribution, "How long their containers run; default: for ever."),
-    start: optional(duration, "Nothing arrives before.", "0s"),
-    end: optional(positiveDuration, "Nothing arrives from then on; default: the horizon."),
-    count: optional(wholeNumber(1), "At most so many arrivals; default: no limit."),
+    classes: optional(
+      z.array(arrivalClass).min(1),
+      "Several classes of pods. Each arrival is chosen from them at random, by weight.",
+    ),
+    process: arrivalProcess.describe("The process that determines the arrival times."),
+    duration: optional(
+      distribution,
+      "How long each pod runs. By default, it runs until the end of the simulation.",
+    ),
+    start: optional(duration, "The time at which arrivals begin.", "0s"),
+    end: optional(positiveDuration, "The time at which arrivals end. Default: the horizon."),
+    count: optional(wholeNumber(1), "The largest number of arrivals. Default: no limit."),
   }),
   ["job", "pods", "classes"],
 );
 
 const openb = z
   .strictObject({
-    nodes: path.describe("Node list (sn, cpu_milli, memory_mib, gpu, model)."),
-    pods: path.describe("Pod list (name, cpu_milli, memory_mib, num_gpu, gpu_milli, gpu_spec, ...)."),
-    spacing: optional(positiveDuration, "One pod after each such interval, in file order; nothing ends."),
-    lifetimes: optional(flag, "true: pods come and go at the trace's own times.", false),
-    limit: optional(wholeNumber(1), "Only the first so many pods."),
+    nodes: path.describe("The CSV file of nodes, with the columns sn, cpu_milli, memory_mib, gpu and model."),
+    pods: path.describe(
+      "The CSV file of pods, with the columns name, cpu_milli, memory_mib, num_gpu, gpu_milli, gpu_spec and others.",
+    ),
+    spacing: optional(
+      positiveDuration,
+      "Pods arrive in file order, one after each interval of this length, and never finish.",
+    ),
+    lifetimes: optional(flag, "If true, pods arrive and finish at the times in the trace.", false),
+    limit: optional(wholeNumber(1), "Uses only this many pods from the start of the file."),
     shuffled: optional(
       flag,
-      "true: in another order in each replication; with lifetimes, the pods change places in time.",
+      "If true, the pods arrive in a different random order in each replication. With `lifetimes`, they swap their arrival times.",
       false,
     ),
     load: optional(
       positiveNumber(),
-      "With shuffled: pods come until so many times the nodes' GPUs have been asked for, drawn again from the list where it is too short. Default: each pod once.",
+      "With `shuffled` and `spacing`: pods arrive until their total GPU request reaches this multiple of the nodes' GPUs. If the list is too short, more pods are sampled from it. By default, each pod arrives once.",
     ),
   })
   .refine((value) => (value.spacing !== undefined) !== (value.lifetimes === true), {
@@ -78,100 +96,128 @@ const openb = z
   });
 
 const tasks = z.strictObject({
-  file: path.describe("Table of tasks, as `seatrial import` makes it of a published trace."),
+  file: path.describe("A table of tasks that `seatrial import` has created from a published trace."),
   order: optional(
     oneOf(["recorded", "shuffled", "resampled"]),
-    "Which task comes at which of the recorded moments: its own; another in each replication, each task once; or drawn from all of them, so that intervals say what other traces of this kind would do.",
+    "Which task arrives at each recorded time. recorded: the original task. shuffled: every task once, in a different order in each replication. resampled: tasks are sampled with replacement, so that confidence intervals also cover similar traces.",
     "recorded",
   ),
-  limit: optional(wholeNumber(1), "Only the first so many tasks."),
+  limit: optional(wholeNumber(1), "Uses only this many tasks from the start of the file."),
 });
 
 const rollout = withExactlyOneOf(
   z.strictObject({
-    at: duration.describe("When."),
-    deployment: namespacedName.describe("namespace/name of a Deployment.").optional(),
-    statefulSet: namespacedName.describe("namespace/name of a StatefulSet.").optional(),
-    daemonSet: namespacedName.describe("namespace/name of a DaemonSet.").optional(),
-    replicaSet: namespacedName.describe("namespace/name of a ReplicaSet.").optional(),
+    at: duration.describe("The time at which the change is applied."),
+    deployment: namespacedName.describe("The Deployment to change, as namespace/name.").optional(),
+    statefulSet: namespacedName.describe("The StatefulSet to change, as namespace/name.").optional(),
+    daemonSet: namespacedName.describe("The DaemonSet to change, as namespace/name.").optional(),
+    replicaSet: namespacedName.describe("The ReplicaSet to change, as namespace/name.").optional(),
     service: namespacedName
-      .describe("namespace/name of a Service that is not there before; with create.")
+      .describe(
+        "With `change: create`: a Service in the manifests that does not exist until this time, as namespace/name.",
+      )
       .optional(),
     networkPolicy: namespacedName
-      .describe("namespace/name of a NetworkPolicy that is not there before; with create.")
+      .describe(
+        "With `change: create`: a NetworkPolicy in the manifests that does not exist until this time, as namespace/name.",
+      )
       .optional(),
     change: z
       .union(
         [
           oneOf(["template", "create"]),
-          z.strictObject({ replicas: wholeNumber(0).describe("Pods wanted.") }),
+          z.strictObject({ replicas: wholeNumber(0).describe("The new number of replicas.") }),
         ],
         {
           error: "expected template, create, or {replicas: <number>}",
         },
       )
       .describe(
-        "template: a new revision (as a new image would make); or a new number of replicas; create: a Service is made.",
+        "The change to apply. template: rolls out a new revision of the pod template, as a new image would. {replicas: N}: scales the workload. create: creates the Service or NetworkPolicy.",
       ),
   }),
   ["deployment", "statefulSet", "daemonSet", "replicaSet", "service", "networkPolicy"],
 );
 
 const trafficFields = z.strictObject({
-  service: namespacedName.describe("namespace/name of a Service.").optional(),
+  service: namespacedName.describe("The Service that receives the requests, as namespace/name.").optional(),
   host: name
     .describe(
-      "In place of service: the host that users ask. The Ingress and HTTPRoute objects of the manifests say which Services get them.",
+      "The host name of the requests, as an alternative to `service`. The Ingress and HTTPRoute objects in the manifests route them to Services.",
     )
     .optional(),
-  path: optional(urlPath, "The path that they ask for on this host.", "/"),
+  path: optional(urlPath, "With `host`: the URL path of the requests.", "/"),
   method: optional(
     oneOf(["GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"]),
-    "The method of their requests.",
+    "With `host`: the HTTP method of the requests.",
     "GET",
   ),
-  headers: optional(z.record(z.string(), z.string()), "Headers that HTTPRoutes may ask for, by name.", {}),
-  query: optional(z.record(z.string(), z.string()), "Parameters behind the path, by name.", {}),
+  headers: optional(
+    z.record(z.string(), z.string()),
+    "With `host`: the request headers, which HTTPRoute rules can match.",
+    {},
+  ),
+  query: optional(
+    z.record(z.string(), z.string()),
+    "With `host`: the query parameters, which HTTPRoute rules can match.",
+    {},
+  ),
   from: z
     .record(name, rate)
-    .describe("Requests of users who enter at a centre, or at a site (split evenly over its centres)."),
+    .describe(
+      "The request rate of the clients at each centre or site. A site's rate is split evenly among its centres.",
+    ),
   kept: optional(
     fraction,
-    "Share of the requests on connections that stay open: they keep their pod, and miss only the one that dies.",
+    "The fraction of requests that use keep-alive connections. Such a connection stays with its pod, so only the request in flight fails when that pod dies.",
     0,
   ),
-  shape: optional(shape, "How the rates change over the run; default: not at all."),
+  shape: optional(shape, "How the request rates change during the run. By default, they are constant."),
   ...clientBehaviour,
 });
 const traffic = withExactlyOneOf(trafficFields, ["service", "host"]);
 
 export const workload = z.strictObject({
-  manifests: optional(z.array(path), "Files, folders or globs of Kubernetes manifests and snapshots.", []),
-  objects: optional(z.array(z.record(z.string(), z.unknown())), "Kubernetes objects written inline.", []),
-  arrivals: optional(z.array(arrival), "Pods that arrive while the run goes on.", []),
+  manifests: optional(
+    z.array(path),
+    "The files, folders or globs that contain Kubernetes manifests or cluster snapshots.",
+    [],
+  ),
+  objects: optional(
+    z.array(z.record(z.string(), z.unknown())),
+    "Kubernetes objects that are written inline in the scenario.",
+    [],
+  ),
+  arrivals: optional(z.array(arrival), "Streams of pods that arrive during the run.", []),
   traces: optional(
     z.array(
       exactlyOne({
-        openb: openb
-          .describe("A trace in the format of Alibaba's openb (cluster-trace-gpu-v2023).")
-          .optional(),
-        tasks: tasks.describe("Tasks of any other trace, imported.").optional(),
+        openb: openb.describe("A trace in Alibaba's openb format (cluster-trace-gpu-v2023).").optional(),
+        tasks: tasks.describe("A trace in another format, converted by `seatrial import`.").optional(),
       }),
     ),
-    "Published traces.",
+    "Workload traces to replay.",
     [],
   ),
-  rollouts: optional(z.array(rollout), "Changes of workloads while the run goes on.", []),
-  traffic: optional(z.array(traffic), "Requests to services.", []),
-  calls: optional(z.array(call), "What pods ask other services for before they can answer.", []),
+  rollouts: optional(
+    z.array(rollout),
+    "Changes that are applied during the run, such as rolling updates and scaling.",
+    [],
+  ),
+  traffic: optional(z.array(traffic), "The requests that external clients send to Services.", []),
+  calls: optional(
+    z.array(call),
+    "The calls that workloads make to other Services in order to serve a request.",
+    [],
+  ),
   load: optional(
     z.array(requestCost),
-    "What requests cost the pods that answer them; a pod without a cost answers any number at once.",
+    "The CPU time and memory that each request costs a workload. A workload that is not listed can serve any number of requests instantly.",
     [],
   ),
   initContainers: optional(
     z.array(initContainer),
-    "How long init containers work; default: kubelet.initContainer.",
+    "How long individual init containers run. The others run for `kubelet.initContainer`.",
     [],
   ),
 });

@@ -135,7 +135,7 @@ describe("seatrial etcd", () => {
     [["study.yaml", "--cell", "electionTimeout=2"], 'did you mean "electionTimeout=2s"?'],
     [["study.yaml", "--horizon", "5s"], "--horizon: expected more than the warm-up of 5s, got 5s"],
     [["study.yaml", "--replication", "1", "--replications", "2"], "cannot be used with"],
-    [["none.yaml"], "none.yaml: expected a study of etcd, but there is no file that can be read"],
+    [["none.yaml"], "none.yaml: expected an EtcdStudy file, but it does not exist or cannot be read"],
   ])("rejects %j", async (args, message) => {
     const { code, stdout, stderr } = await workspace.inProcess("etcd", ...args, "--workers", "0");
     expect({ code, stdout }).toEqual({ code: 2, stdout: "" });

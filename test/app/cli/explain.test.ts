@@ -161,8 +161,8 @@ describe("seatrial explain", () => {
     const expected = [
       /devices\.json:1:\d+: (warning: )?spec\.resourceClaims: resourceClaims of a pod \(dynamic resource allocation\) decides/,
       /class\.yaml:2:7: (warning: )?kind: DeviceClass \(dynamic resource allocation\) decides/,
-      /config\.yaml:3:1: (warning: )?extenders: extenders are called over the network/,
-      /config\.yaml:5:\d+: (warning: )?profiles\[0\].*CapacityScheduling is a plugin of neither Kubernetes nor the shelf/,
+      /config\.yaml:3:1: (warning: )?extenders: extenders are not simulated/,
+      /config\.yaml:5:\d+: (warning: )?profiles\[0\].*CapacityScheduling is neither a Kubernetes plugin nor a registered policy/,
     ];
     const args = [
       "explain",

@@ -29,7 +29,7 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
   },
   "two documents in one scenario file": {
     scenario: [/$/, "---\nkind: More\n"],
-    expected: [/^scenario\.yaml:\d+:1: expected one document/m],
+    expected: [/^scenario\.yaml:\d+:1: expected only one YAML document/m],
   },
   "another apiVersion": {
     scenario: ["v1alpha1", "v1"],
@@ -67,12 +67,12 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
   },
   "two centres of one name": {
     scenario: ["  workload:", "          - name: one\n  workload:"],
-    expected: [/^scenario\.yaml:17:19: .*name: expected each centre to have a name of its own, got "one"$/m],
+    expected: [/^scenario\.yaml:17:19: .*name: expected each centre to have a unique name, got "one"$/m],
   },
   "an unknown policy": {
     scenario: ["  workload:", "  policies: [default, BestFti]\n  workload:"],
     expected: [
-      /^scenario\.yaml:17:23: spec\.policies\[1\]: expected a policy.*, got "BestFti"; did you mean "BestFit"\?$/m,
+      /^scenario\.yaml:17:23: spec\.policies\[1\]: expected a built-in policy.*, got "BestFti"; did you mean "BestFit"\?$/m,
     ],
   },
   "a policy file that is not there": {

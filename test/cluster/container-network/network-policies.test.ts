@@ -98,12 +98,14 @@ describe("a NetworkPolicy", () => {
     expect(evaluate([spec], "flannel")).toEqual({
       denied: [],
       messages: [
-        expect.stringContaining("flannel has no NetworkPolicy: the NetworkPolicy of the manifests forbid"),
+        expect.stringContaining(
+          "flannel does not enforce NetworkPolicies, so nothing is blocked by the NetworkPolicy in the manifests",
+        ),
       ],
     });
     expect(evaluate([spec]).messages).toEqual([
       expect.stringContaining(
-        "default/p0 keeps deployment/default/web from deployment/default/back: these requests are lost",
+        "default/p0 blocks requests from deployment/default/web to deployment/default/back, so they fail",
       ),
     ]);
   });

@@ -47,7 +47,7 @@ describe("spec.isolation", () => {
         /^scenario.yaml:29:.*spec.isolation\[0\].over: expected site, centre, rack or node, got "cenre"; did you mean "centre"\?$/,
       ),
       expect.stringMatching(
-        /^scenario.yaml:31:.*spec.isolation\[2\].survivors: expected less than all.*got "3\/2"$/,
+        /^scenario.yaml:31:.*spec.isolation\[2\].survivors: expected a fraction below 1.*got "3\/2"$/,
       ),
       expect.stringMatching(/^scenario.yaml:32:.*spec.isolation\[3\]: expected exactly one of over, apart/),
     ]);
@@ -60,11 +60,11 @@ describe("spec.isolation", () => {
         ),
       ),
     ).toEqual([
+      expect.stringContaining('spec.isolation[1].name: expected each rule to have a unique name, got "b"'),
       expect.stringContaining(
-        'spec.isolation[1].name: expected each rule to have a name of its own, got "b"',
+        "spec.isolation[1].weight: expected level: preferred together with weight, got 3",
       ),
-      expect.stringContaining("spec.isolation[1].weight: expected level: preferred beside a weight, got 3"),
-      expect.stringContaining("spec.isolation[2].survivors: expected `over` beside survivors"),
+      expect.stringContaining("spec.isolation[2].survivors: expected `over` together with survivors"),
     ]);
     expect(
       messages(
@@ -79,19 +79,19 @@ describe("spec.isolation", () => {
         /isolation\[0\].of: expected a workload.*did you mean "deployment\/default\/web"\?/,
       ),
       expect.stringMatching(/isolation\[1\].only.centre: expected a centre.*did you mean "production"\?/),
-      expect.stringMatching(/isolation\[2\].of: deployment\/default\/web cannot stand apart from itself/),
+      expect.stringMatching(/isolation\[2\].of: deployment\/default\/web cannot be kept apart from itself/),
     ]);
   });
 
   it.each([
-    [`{ name: a, ${WEB}, apart: site }`, "2 pods of deployment/default/web cannot stand apart in 1 site"],
+    [`{ name: a, ${WEB}, apart: site }`, "2 pods of deployment/default/web cannot be kept apart in 1 site"],
     [
       `{ name: a, ${WEB}, over: site, survivors: 1/2 }`,
-      "2 pods of deployment/default/web over 1 site: the loss of one leaves 0, and 1 are asked for",
+      "2 pods of deployment/default/web over 1 site: the loss of one leaves 0, but at least 1 must survive",
     ],
     [
       `{ name: a, ${WEB}, over: centre, survivors: 2 }`,
-      "2 pods of deployment/default/web: 2 cannot be left when one centre with some is lost",
+      "2 pods of deployment/default/web: 2 cannot survive the loss of a centre that has any of them",
     ],
     [`{ name: a, ${WEB}, only: { centre: local-dr, rack: production-r1 } }`, "no node is left for"],
   ])("reports the contradiction in %s", (rule, message) => {
@@ -325,10 +325,10 @@ describe("exclusive cores", () => {
     const texts = (compiled: ReturnType<typeof load>) =>
       compiled.problems.list().map(({ message }) => message);
     expect(texts(load({ rules }, deployment("web", 1, cpu(1))))).toEqual([
-      "no kubelet gives pods cores of their own: expected spec.kubelet.cpuManagerPolicy: static",
+      "expected spec.kubelet.cpuManagerPolicy: static, without which kubelets assign no exclusive cores",
     ]);
     expect(texts(load({ rules, more: KUBELET("none") }, deployment("web", 1, cpu(0.5))))).toEqual([
-      "deployment/shop/web has a container without whole cores: a part of one is shared",
+      "deployment/shop/web has a container that requests a fraction of a core, so it cannot get exclusive cores",
     ]);
   });
 });
@@ -361,7 +361,7 @@ overhead: { podFixed: { cpu: "1" } }
     expect(messages("baseline", cpu(1))).toEqual([]);
     expect(messages("restricted", safe)).toEqual([]);
     expect(messages("restricted", cpu(1))).toEqual([
-      "the pods of deployment/shop/web are not restricted: runAsNonRoot is not true",
+      "the pods of deployment/shop/web do not meet the restricted Pod Security Standard: runAsNonRoot is not true",
     ]);
     expect(messages("baseline", "securityContext: { privileged: true }")).toEqual([
       "the pods of deployment/shop/web are not baseline: a privileged container",

@@ -51,7 +51,7 @@ async function init(files: readonly string[], options: Options, terminal: Termin
   const { paths, nodes, zones, objects, services } = await initScenario(files, {
     ...poolOf(options),
     out: options.out,
-    tell: warningsTo(terminal),
+    warn: warningsTo(terminal),
     onStart: (scenarioName) => {
       name = scenarioName;
       terminal.status(`${name}: sizing the nodes …`);

@@ -61,7 +61,7 @@ async function validate(files: readonly string[], options: Options, terminal: Te
   return errors > 0 ? EXIT.badInput : EXIT.fine;
 }
 
-/** JSON cannot represent a bigint, so such a value is converted to a string. */
-function serialisable(problem: ReturnType<Problems["list"]>[number]): object {
+/** Drops the internal `isMissing` flag, and converts a bigint value, which JSON cannot represent, to a string. */
+function serialisable({ isMissing: _, ...problem }: ReturnType<Problems["list"]>[number]): object {
   return typeof problem.value === "bigint" ? { ...problem, value: String(problem.value) } : problem;
 }

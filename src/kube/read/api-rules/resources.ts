@@ -41,19 +41,19 @@ export const RESOURCE_RULES: Rules = {
     const storage = spec.in("resources", "requests", "storage");
     const amount = amountOf(storage);
     if (amount === undefined) {
-      if (!storage.present) storage.problem("expected a storage size, but it is missing");
+      if (!storage.present) storage.reportMissing("a storage size");
     } else if (amount === 0n) storage.problem("expected more than 0");
     expectFormat(spec.at("storageClassName"), DNS_SUBDOMAIN);
     checkAccessModes(spec.at("accessModes"));
   },
   PersistentVolumeSpec: (spec) => {
     if (!spec.in("capacity", "storage").present)
-      spec.in("capacity", "storage").problem("expected a storage size, but it is missing");
+      spec.in("capacity", "storage").reportMissing("a storage size");
     const kinds = presentKeys(spec).filter((key) => !NON_SOURCE_FIELDS.has(key));
     if (kinds.length === 0) spec.problem("expected a volume source such as csi or nfs", { hideValue: true });
     else expectOneOf(spec, kinds, "a volume source");
     if (spec.at("local").present && !spec.at("nodeAffinity").present)
-      spec.at("nodeAffinity").problem("expected a nodeAffinity for a local volume, but it is missing");
+      spec.at("nodeAffinity").reportMissing("a nodeAffinity for a local volume");
     spec.at("persistentVolumeReclaimPolicy").oneOf(["Retain", "Delete", "Recycle"], "Retain");
     checkAccessModes(spec.at("accessModes"));
     expectFormat(spec.at("storageClassName"), DNS_SUBDOMAIN);

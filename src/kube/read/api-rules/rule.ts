@@ -29,8 +29,8 @@ export function presentKeys(field: Field): string[] {
 /** Reports a field that is missing or empty. */
 export function expectPresent(field: Field, what: string): void {
   const isEmpty = field.value === "" || (Array.isArray(field.value) && field.value.length === 0);
-  if (field.present && !isEmpty) return;
-  field.problem(`expected ${what}${field.present ? "" : ", but it is missing"}`, { hideValue: true });
+  if (!field.present) field.reportMissing(what);
+  else if (isEmpty) field.problem(`expected ${what}`, { hideValue: true });
 }
 
 export function expectAtLeast(field: Field, min: number): void {

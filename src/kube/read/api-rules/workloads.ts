@@ -42,7 +42,7 @@ export const WORKLOAD_RULES: Rules = {
   ReplicationControllerSpec: (spec) => {
     const labels = spec.in("template", "metadata", "labels");
     if (!spec.at("selector").present && !labels.present)
-      spec.at("selector").problem("expected a selector, or labels of the template, but it is missing");
+      spec.at("selector").reportMissing("a selector, or labels of the template");
   },
   RollingUpdateDeployment: (rolling) => expectAtMost100Percent(rolling.at("maxUnavailable")),
   StatefulSet: (object) => expectFormat(object.in("metadata", "name"), DNS_LABEL),

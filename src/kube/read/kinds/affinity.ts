@@ -46,7 +46,7 @@ function readNodeAffinity(field: Field): NodeAffinity {
 /** Reads the terms of a node selector, as used in the required node affinity of a pod or a volume. */
 export function readNodeSelectorTerms(required: Field): NodeSelectorTerm[] {
   const terms = required.at("nodeSelectorTerms");
-  if (!terms.present) terms.problem("expected a list of terms, but it is missing");
+  if (!terms.present) terms.reportMissing("a list of terms");
   return terms.list().map(readTerm);
 }
 
