@@ -1,6 +1,7 @@
 /**
- * The flagship on two worker threads against two processes with half of the policies each, from the command line and by the wall
- * clock; and how long workers wait between their cells. With the word `study` it is run as a Study, and the processes are its two shards.
+ * Compares the wall-clock time of the flagship scenario on two worker threads with that of two processes,
+ * each of which runs half of the policies. It also measures how long workers are idle between runs. With the
+ * argument `study`, the scenario runs as a Study, and the two processes are its shards.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -25,13 +26,13 @@ const ROUNDS = Number(
   parseArgs({ options: { rounds: { type: "string" } }, strict: false }).values.rounds ?? 9,
 );
 
-/** The same cells twice, as words of the command line. */
-interface Contest {
+/** The command-line arguments for the same runs, as one command and as two halves. */
+interface Comparison {
   readonly split: string;
   readonly whole: readonly string[];
   readonly halves: readonly (readonly string[])[];
-  /** Each cell of a results folder with its digest. */
-  cellsIn(folder: string): string[];
+  /** Lists each run of a results folder with its digest. */
+  runsIn(folder: string): string[];
 }
 
 interface Span {
@@ -44,31 +45,28 @@ const { study: flagship } = loadScenario(SCENARIO, fileSource());
 if (flagship === undefined) throw new Error("the main scenario does not compile");
 const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
 try {
-  const contest = process.argv.includes("study") ? byShards() : byPolicies(flagship);
-  await againstProcesses(contest, flagship.policies.length * REPLICATIONS);
+  const comparison = process.argv.includes("study") ? byShards() : byPolicies(flagship);
+  await compareWithProcesses(comparison, flagship.policies.length * REPLICATIONS);
 } finally {
   rmSync(scratch, { recursive: true });
 }
-await betweenCells(flagship);
+await measureIdleTime(flagship);
 
-function byPolicies({ policies }: ScenarioModel): Contest {
+function byPolicies({ policies }: ScenarioModel): Comparison {
   const whole = ["compare", SCENARIO];
-  const words = policies.map(({ name }) => `--policy=${name}`);
+  const args = policies.map(({ name }) => `--policy=${name}`);
   return {
     split: "policies",
     whole,
-    halves: [words.slice(0, words.length / 2), words.slice(words.length / 2)].map((own) => [
-      ...whole,
-      ...own,
-    ]),
-    cellsIn: (folder) => {
+    halves: [args.slice(0, args.length / 2), args.slice(args.length / 2)].map((own) => [...whole, ...own]),
+    runsIn: (folder) => {
       const manifest = JSON.parse(readFileSync(join(folder, "manifest.json"), "utf8")) as { cells: object[] };
-      return manifest.cells.map((cell) => JSON.stringify(cell));
+      return manifest.cells.map((entry) => JSON.stringify(entry));
     },
   };
 }
 
-function byShards(): Contest {
+function byShards(): Comparison {
   const file = join(scratch, "study.json");
   const spec = { base: SCENARIO, primary: { metric: "availability", of: "service/shop/frontend" } };
   const study = { apiVersion: "seatrial.dev/v1alpha1", kind: "Study", metadata: { name: "flagship" }, spec };
@@ -77,33 +75,33 @@ function byShards(): Contest {
     split: "shards",
     whole: ["run", file],
     halves: ["1/2", "2/2"].map((shard) => ["run", file, `--shard=${shard}`]),
-    cellsIn: (folder) => readFileSync(join(folder, "cells.csv"), "utf8").trimEnd().split("\n").slice(1),
+    runsIn: (folder) => readFileSync(join(folder, "cells.csv"), "utf8").trimEnd().split("\n").slice(1),
   };
 }
 
-async function againstProcesses(contest: Contest, cellCount: number): Promise<void> {
+async function compareWithProcesses(comparison: Comparison, runCount: number): Promise<void> {
   const threads: number[] = [];
   const processes: number[] = [];
   const cells = new Set<string>();
-  const inProcesses = () => wallUs(contest, contest.halves, 0, cells);
+  const inProcesses = () => wallUs(comparison, comparison.halves, 0, cells);
   for (let round = 0; round < ROUNDS; round++) {
     if (round % 2 === 1) processes.push(await inProcesses());
-    threads.push(await wallUs(contest, [contest.whole], 2, cells));
+    threads.push(await wallUs(comparison, [comparison.whole], 2, cells));
     if (round % 2 === 0) processes.push(await inProcesses());
   }
-  const agrees = cells.size === cellCount;
+  const agrees = cells.size === runCount;
   const ratios = threads.map((us, round) => us / (processes[round] as number));
   const medianUs = { "two workers": median(threads), "two processes": median(processes) };
   measurements.push({
     bench: "workers",
-    of: { split: contest.split, replications: REPLICATIONS, clock: "wall" },
+    of: { split: comparison.split, replications: REPLICATIONS, clock: "wall" },
     medianUs,
     rounds: ROUNDS,
     counters: { cells: cells.size },
     agrees,
   });
   if (!agrees) process.exitCode = 1;
-  // Of logarithms: half as long and twice as long are to cancel.
+  // The interval is computed on logarithms, so that ratios of 0.5 and 2 cancel out.
   const { low = Number.NaN, high = Number.NaN } = meanInterval(ratios.map(Math.log)) ?? {};
   const [from, mean, to] = [low, (low + high) / 2, high].map((log) => Math.exp(log).toFixed(3));
   console.log(
@@ -113,27 +111,30 @@ async function againstProcesses(contest: Contest, cellCount: number): Promise<vo
   );
 }
 
-/** Until a process for each of the commands has written its results. `cells` gets each cell with its digest. */
+/**
+ * Runs the commands in parallel and returns the time until the last one exits. Adds each run with its digest
+ * to `runs`.
+ */
 async function wallUs(
-  contest: Contest,
+  comparison: Comparison,
   commands: readonly (readonly string[])[],
   workers: number,
   cells: Set<string>,
 ): Promise<number> {
   const folder = mkdtempSync(join(scratch, "results-"));
   const options = ["--quiet", `--workers=${workers}`, `--replications=${REPLICATIONS}`];
-  const outs = commands.map((_, nth) => join(folder, `${nth}`));
-  const run = (words: readonly string[], nth: number) =>
-    promisify(execFile)(process.execPath, [COMMAND, ...words, ...options, `--out=${outs[nth]}`]);
+  const outs = commands.map((_, index) => join(folder, `${index}`));
+  const run = (args: readonly string[], index: number) =>
+    promisify(execFile)(process.execPath, [COMMAND, ...args, ...options, `--out=${outs[index]}`]);
   const beganMs = performance.now();
   await Promise.all(commands.map(run));
   const tookUs = 1_000 * (performance.now() - beganMs);
-  for (const out of outs) for (const cell of contest.cellsIn(out)) cells.add(cell);
+  for (const out of outs) for (const entry of comparison.runsIn(out)) cells.add(entry);
   rmSync(folder, { recursive: true });
   return tookUs;
 }
 
-async function betweenCells(study: ScenarioModel): Promise<void> {
+async function measureIdleTime(study: ScenarioModel): Promise<void> {
   const task = packageFile("bench/timed-cell.mjs").href;
   const outcomes = await runScenario(study, planRuns(study.policies.length, REPLICATIONS), {
     workers: 2,

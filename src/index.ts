@@ -1,6 +1,7 @@
 /**
- * Seatrial as a library (docs/reference/library.md): the line from a scenario file to tables, one function an arrow
- * (parseScenario, compile, simulate, summarise, writeResult), and what policy files import.
+ * The public API of Seatrial (docs/reference/library.md). It has one function for each step from a scenario
+ * file to result tables (parseScenario, compile, simulate, summarise, writeResult), the analyses behind the
+ * commands, and everything that policy files import.
  */
 
 export type {

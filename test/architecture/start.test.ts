@@ -1,4 +1,4 @@
-/** What a command has to load before its work begins (docs/internals/performance.md, "Compiling"). */
+/** Checks which modules a command loads at start-up (docs/internals/performance.md). */
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";
@@ -14,7 +14,7 @@ const { metafile } = await build({
   packages: "external",
 });
 
-/** Files and packages that come with a file of the command line, without those that it asks for later. */
+/** Returns the files and packages that a module loads statically, directly or indirectly. */
 function loadedWith(name: string): string[] {
   const loaded = new Set([`src/${name}.ts`]);
   for (const file of loaded) {
@@ -25,12 +25,12 @@ function loadedWith(name: string): string[] {
   return [...loaded];
 }
 
-describe("a command's start", () => {
+describe("the start-up of a command", () => {
   it.each([
     "app/cli/main",
     "app/cli/commands/run",
     "app/cli/commands/compare",
-  ])("%s comes without what reads a scenario: a worker starts first", (name) => {
+  ])("%s does not load the scenario reader, so that a worker can start first", (name) => {
     const loaded = loadedWith(name);
     expect(loaded).toContain("commander");
     expect(loaded.filter((path) => /^(zod|yaml|src\/(policies|cluster)\/)/.test(path))).toEqual([]);
@@ -39,12 +39,12 @@ describe("a command's start", () => {
   it.each([
     "analysis/experiments/open",
     "app/cli/commands/validate",
-  ])("%s leaves the simulation to whoever runs it", (name) => {
+  ])("%s does not load the simulator", (name) => {
     expect(loadedWith(name)).toContain("src/scenario/compile/compile.ts");
     expect(loadedWith(name)).not.toContain("src/cluster/cluster.ts");
   });
 
-  it("would notice: who simulates in this thread loads it", () => {
+  it("detects that a module which simulates in the main thread loads the simulator", () => {
     expect(loadedWith("app/cli/first-difference")).toContain("src/cluster/cluster.ts");
   });
 });

@@ -1,4 +1,4 @@
-/** The library as its documentation shows it. */
+/** Tests the library against its documentation. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -42,16 +42,16 @@ describe("the library", () => {
 });
 
 describe("docs/how-to/write-a-policy.md", () => {
-  it("shows the example policy as it is", () => {
+  it("contains the current text of the example policy", () => {
     expect(read("docs/how-to/write-a-policy.md")).toContain(read("docs/examples/least-memory.ts").trimEnd());
   });
 
-  it("and docs/reference/library.md show examples that fit the package's types, with all that they import", () => {
+  it("and docs/reference/library.md have examples that type-check against the package", () => {
     const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
     const pages = ["docs/how-to/write-a-policy.md", "docs/reference/library.md"].map(read).join("\n");
     const examples = [...pages.matchAll(/```ts\n(.*?)```/gs)].map(([, text]) => text ?? "");
     expect(examples.length).toBeGreaterThanOrEqual(3);
-    // Inside the package, where "seatrial" is the package itself.
+    // The examples must be inside the package, so that "seatrial" resolves to the package itself.
     const folder = mkdtempSync(join(ROOT, "dist/examples-"));
     try {
       const files = examples.map((text, index) => {

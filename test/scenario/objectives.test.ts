@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObjectives, isUntried } from "../../src/analysis/runner/objectives.js";
+import { evaluateObjectives, isUntested } from "../../src/analysis/runner/objectives.js";
 import { summarise } from "../../src/analysis/statistics/summary.js";
 import type { MetricUnit } from "../../src/base/metrics/metric-definition.js";
 import { METRICS } from "../../src/base/metrics/metric-table.js";
@@ -74,7 +74,7 @@ describe("an objective", () => {
       { met: false, detail: "rpo of etcd/objects: no run produced this metric" },
     ]);
     // A different failure could produce the second metric, so the worst-case search continues.
-    expect(objectives.map((objective) => isUntried(objective, rows))).toEqual([false, true]);
+    expect(objectives.map((objective) => isUntested(objective, rows))).toEqual([false, true]);
   });
 
   it("turns on the measurement that its metric needs", () => {

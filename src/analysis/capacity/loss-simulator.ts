@@ -12,7 +12,7 @@ import { withDocumentedNames } from "../../scenario/aliases.js";
 import { mapPaths } from "../../scenario/paths.js";
 import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
 import { writeFiles } from "../input/files.js";
-import { compileStudy, type OpenedScenario } from "../input/open-scenario.js";
+import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
 import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
 import { bindingOfRuns } from "./pending.js";
 import type { Counts, PendingPod } from "./plan-cluster.js";
@@ -113,7 +113,10 @@ export class LossSimulator {
   async #run(variant: Scenario, label: string): Promise<EvaluatedRuns> {
     // The variant sets its own horizon, long enough for the loss to take effect.
     const { horizon, ...options } = this.#opened.options;
-    const { study, objectives } = await compileStudy({ ...withScenario(this.#opened, variant), options });
+    const { study, objectives } = await compileAndValidate({
+      ...withScenario(this.#opened, variant),
+      options,
+    });
     const runs = await runUntilDecided(
       study,
       objectives,

@@ -6,7 +6,7 @@ import type { TopologyTerms } from "../../base/topology-terms.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
 import { BadInput } from "../input/bad-input.js";
-import { compileStudy, type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
+import { compileAndValidate, type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
 import { makeFolder } from "../results/results-folder.js";
 import { LossSimulator, type Proof } from "./loss-simulator.js";
 import { FitCache, oneLessOf, planStatic, type StaticPlan } from "./plan.js";
@@ -56,7 +56,7 @@ export async function planMultiPool(
   const survive = options.survive ?? planSpec?.survive ?? [];
   // Each pool needs at least one compiled node to serve as the template for the others.
   const templates = Object.fromEntries(pools.map((pool) => [pool.name, Math.max(1, now[pool.name] ?? 0)]));
-  const base = await compileStudy(withScenario(opened, withCounts(scenario, templates)));
+  const base = await compileAndValidate(withScenario(opened, withCounts(scenario, templates)));
   const [policy] = base.study.policies;
   if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);
   const customPlugins = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
@@ -157,7 +157,7 @@ export async function estimateAllPools(
   const now = currentCounts(scenario);
   const pools = searchPools(opened, {}, now);
   if (pools.some(({ name }) => (now[name] ?? 0) === 0)) return undefined;
-  const { model, policies } = (await compileStudy(opened)).study;
+  const { model, policies } = (await compileAndValidate(opened)).study;
   const [policy] = policies;
   if (policy === undefined || policy.file !== undefined) return undefined;
   const survive = SURVIVAL_OF_SCOPE[widest];

@@ -7,12 +7,12 @@ import type { PlanRange } from "../../scenario/compile/compile.js";
 import { BadInput, stopOnErrors } from "../input/bad-input.js";
 import {
   checkPool,
-  compileStudy,
+  compileAndValidate,
   type OpenedScenario,
   repeatCommand,
   resultsFolder,
 } from "../input/open-scenario.js";
-import { studyInputs } from "../input/provenance.js";
+import { inputsOfScenario } from "../input/provenance.js";
 import { writeResult } from "../results/csv.js";
 import { makeFolder, writeCollectingErrors } from "../results/results-folder.js";
 import type { BindingConstraint } from "../snapshot/binding.js";
@@ -61,7 +61,7 @@ export async function planSinglePool(
   opened: OpenedScenario<PlanOptions>,
   execution: PlanExecution,
 ): Promise<SinglePoolPlan> {
-  const base = await compileStudy(opened);
+  const base = await compileAndValidate(opened);
   const range = rangeOf(opened, base.plan);
   const { pool, min, max } = range;
   if (base.objectives.length === 0) {
@@ -70,7 +70,7 @@ export async function planSinglePool(
     ]);
   }
   // The smallest pool has the fewest node names, so a reference to a missing node fails here, before any run.
-  await compileStudy(opened, [{ pool, count: min }]);
+  await compileAndValidate(opened, [{ pool, count: min }]);
   const { name } = base.study.model;
   const folder = resultsFolder(opened.options, name, "-plan");
   makeFolder(folder);
@@ -115,7 +115,7 @@ async function evaluateCount(
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
-  const { study, objectives } = await compileStudy(opened, nodes);
+  const { study, objectives } = await compileAndValidate(opened, nodes);
   const { result, verdicts, undecided } = await runUntilDecided(study, objectives, opened.options.until, {
     ...batchOptions(execution, `${count} nodes`),
     repeatCommand: (run) => repeatCommand(opened, run, nodes),
@@ -125,7 +125,7 @@ async function evaluateCount(
   const { replications } = result.study;
   const isExtended = replications > study.replications;
   const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
-  const inputs = studyInputs(asRun, study, { nodes });
+  const inputs = inputsOfScenario(asRun, study, { nodes });
   const countFolder = join(folder, `nodes-${count}`);
   const { writeErrors } = writeCollectingErrors(countFolder, () =>
     writeResult(countFolder, result, { version: VERSION, inputs }),

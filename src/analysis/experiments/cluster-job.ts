@@ -64,12 +64,12 @@ function slurmScript(
 
 /** The size limit of a ConfigMap. */
 const CONFIG_MAP_BYTES_MAX = 1 << 20;
-const [STUDY_FOLDER, RESULTS_FOLDER] = ["/study", "/results"];
+const [INPUT_FOLDER, RESULTS_FOLDER] = ["/study", "/results"];
 
 function kubernetesJob({ head: { name }, source }: Experiment, options: ClusterJobOptions): string {
   const { parts, cpus, memory, image, claim = `${name}-results`, filesClaim } = options;
   const { entryFiles, files } = packFiles(source, filesClaim !== undefined);
-  const mounted = entryFiles.map((file) => quoted(posix.join(STUDY_FOLDER, file))).join(" ");
+  const mounted = entryFiles.map((file) => quoted(posix.join(INPUT_FOLDER, file))).join(" ");
   const command = [
     `part=$((JOB_COMPLETION_INDEX + 1))`,
     `exec npx --yes ${PACKAGE} ${source.command} ${mounted} --shard "$part/${parts}" --resume --workers ${cpus} --out "${RESULTS_FOLDER}/${name}/shard-$part-of-${parts}"`,
@@ -88,7 +88,7 @@ function kubernetesJob({ head: { name }, source }: Experiment, options: ClusterJ
     metadata: { name: claim },
     spec: { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "10Gi" } } },
   };
-  const studyVolume =
+  const inputVolume =
     filesClaim === undefined
       ? { configMap: { name, items: files.map(({ key, path }) => ({ key, path })) } }
       : { persistentVolumeClaim: { claimName: filesClaim } };
@@ -125,13 +125,13 @@ function kubernetesJob({ head: { name }, source }: Experiment, options: ClusterJ
               env: [{ name: "HOME", value: "/tmp" }],
               resources: { requests: resources, limits: resources },
               volumeMounts: [
-                { name: "study", mountPath: STUDY_FOLDER, readOnly: true },
+                { name: "study", mountPath: INPUT_FOLDER, readOnly: true },
                 { name: "results", mountPath: RESULTS_FOLDER },
               ],
             },
           ],
           volumes: [
-            { name: "study", ...studyVolume },
+            { name: "study", ...inputVolume },
             { name: "results", persistentVolumeClaim: { claimName: claim } },
           ],
         },

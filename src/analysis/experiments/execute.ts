@@ -26,7 +26,7 @@ export interface ExecuteOptions extends RunnerOptions {
   readonly onProgress?: (progress: RunProgress) => void;
 }
 
-/** What became of an experiment. */
+/** The outcome of an experiment: its results, its failed runs and the files that were written. */
 export interface Execution<Details> {
   readonly head: ExperimentHead;
   /** Absent if no tables were made: for a study that was stopped, and for a shard that only stores its runs. */
@@ -67,7 +67,7 @@ export async function executeExperiment<Details, Setup, Result>(
   let isJournalled: boolean;
   try {
     const run = () => runPlan(plan, { ...options, ...(journal !== undefined && { journal }) });
-    // A plan that looks at results runs in several rounds, which should share their workers.
+    // A plan that depends on earlier results runs in several rounds, which should reuse the same workers.
     outcomes = await (plan.shardByVariant === true ? keepingWorkers(run) : run());
   } finally {
     isJournalled = file?.isWritable === true;

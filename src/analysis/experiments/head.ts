@@ -1,4 +1,4 @@
-/** Compares the heads of experiments, so that the runs of different inputs are never mixed. */
+/** Compares the heads that identify experiments, so that runs from different inputs are never mixed. */
 import type { Shard } from "../runner/runs.js";
 import type { ExperimentHead } from "./kind.js";
 

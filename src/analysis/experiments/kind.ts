@@ -2,7 +2,7 @@
  * What a kind of experiment must provide. A kind lists its variants for the runner and turns the runs into tables.
  * Workers, progress, cancellation, resuming, shards and merging are in execute.ts and merge.ts, and are the same for all kinds.
  */
-import type { StudyInputs } from "../results/csv.js";
+import type { ExperimentInputs } from "../results/csv.js";
 import type { Verdict } from "../runner/objectives.js";
 import type { RunPlan } from "../runner/runner.js";
 import type { EndedRun, FailedRun, RunOutcome } from "../runner/runs.js";
@@ -16,7 +16,7 @@ export interface ExperimentHead {
   readonly name: string;
   /** For example "2/8". Absent for the whole experiment. */
   readonly shard?: string;
-  readonly inputs: Omit<StudyInputs, "policies">;
+  readonly inputs: Omit<ExperimentInputs, "policies">;
 }
 
 /** An experiment that has been read and validated, and is ready to run. */
@@ -29,7 +29,10 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
   readonly source: ExperimentSource;
   /** Warnings about the input files, formatted for the user. */
   readonly warnings: readonly string[];
-  /** Set if one replication was selected for a closer look. Such an experiment leaves the journal of a larger one alone. */
+  /**
+   * Set if `--replication` selected a single replication. Such an experiment does not touch an existing
+   * journal.
+   */
   readonly isSingleReplication?: boolean;
   /** The sub-folder to use if the default results folder holds complete results of several replications. */
   readonly sideFolder?: string;

@@ -10,12 +10,12 @@ import type { ScenarioModel } from "../../cluster/model.js";
 import type { LayoutsView, LayoutView } from "../../report/layouts-view.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { BadInput } from "../input/bad-input.js";
-import { compileStudy, type OpenedScenario, openScenario } from "../input/open-scenario.js";
+import { compileAndValidate, type OpenedScenario, openScenario } from "../input/open-scenario.js";
 import type { ExperimentInputOptions } from "../input/options.js";
-import { policyFiles, studyInputs } from "../input/provenance.js";
+import { inputsOfScenario, policyFiles } from "../input/provenance.js";
 import { writeLayoutResults } from "../results/layout-tables.js";
 import type { StudyHeader } from "../runner/experiment.js";
-import { evaluateObjectives, isUntried } from "../runner/objectives.js";
+import { evaluateObjectives, isUntested } from "../runner/objectives.js";
 import type { RunPlan } from "../runner/runner.js";
 import { planRuns, type RunOutcome, resultsOf } from "../runner/runs.js";
 import type { SimulationOutputs } from "../runner/task.js";
@@ -79,12 +79,12 @@ export async function openLayoutsExperiment(
   const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
   for (const layout of opened) {
-    const { study, objectives } = await compileStudy(layout, options.nodes);
-    const { name, seed, warmUpUs, horizonUs } = study.model;
-    const policies = study.policies.slice(0, 1).map((policy) => policy.name);
-    scenarios.push(study);
+    const { study: scenario, objectives } = await compileAndValidate(layout, options.nodes);
+    const { name, seed, warmUpUs, horizonUs } = scenario.model;
+    const policies = scenario.policies.slice(0, 1).map((policy) => policy.name);
+    scenarios.push(scenario);
     layouts.push({
-      header: { name, seed, warmUpUs, horizonUs, replications: study.replications, policies },
+      header: { name, seed, warmUpUs, horizonUs, replications: scenario.replications, policies },
       question: layout.question,
       objectives: options.objectives === true ? objectives : [],
     });
@@ -95,7 +95,7 @@ export async function openLayoutsExperiment(
     ...model.failures.map(({ name }, index) => ({ layout, failure: { name, index } })),
   ]);
   const inputs = opened.map((layout, index) =>
-    studyInputs(layout, present(scenarios[index], "every layout is compiled"), options),
+    inputsOfScenario(layout, present(scenarios[index], "every layout is compiled"), options),
   );
   const identity = { name: "layouts", layouts: layouts.map(({ header }) => header) };
   return {
@@ -128,13 +128,15 @@ export async function openLayoutsExperiment(
 
 function checkLayouts(files: readonly string[], scenarios: readonly ScenarioModel[]): void {
   const names = scenarios.map(({ model }) => model.name);
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) {
-    throw new BadInput([`expected each scenario's metadata.name once, ${twice} is there twice`]);
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  if (duplicate !== undefined) {
+    throw new BadInput([`expected each scenario's metadata.name once, ${duplicate} is there twice`]);
   }
-  const without = scenarios.findIndex(({ model }) => model.failures.length === 0);
-  if (without >= 0) {
-    throw new BadInput([`${files[without]}: expected failures: each of them is a column of the table`]);
+  const indexWithoutFailures = scenarios.findIndex(({ model }) => model.failures.length === 0);
+  if (indexWithoutFailures >= 0) {
+    throw new BadInput([
+      `${files[indexWithoutFailures]}: expected failures: each of them is a column of the table`,
+    ]);
   }
 }
 
@@ -182,8 +184,8 @@ function evaluateLayout(
     if (failure === undefined) return [];
     const runs = outputs.filter((output) => "metrics" in output);
     const summary = summarise(header.policies, runs).rows;
-    // A recovery objective does not apply to a failure that left the workload alone.
-    const applicable = objectives.filter((objective) => !isUntried(objective, summary));
+    // A recovery objective does not apply to a failure that did not affect the workload.
+    const applicable = objectives.filter((objective) => !isUntested(objective, summary));
     const evaluated = evaluateObjectives(applicable, header.policies, summary);
     verdicts.push(...evaluated.map((verdict) => ({ variant: variantName(setup, variant), ...verdict })));
     const result = { ...header, question: "", runs, summary, comparison: [], objectives: evaluated };

@@ -7,7 +7,7 @@ import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { BadInput } from "../input/bad-input.js";
 import {
-  compileStudy,
+  compileAndValidate,
   openScenario,
   type RepeatOptions,
   repeatCommand,
@@ -15,15 +15,15 @@ import {
 } from "../input/open-scenario.js";
 import { openVariant } from "../input/open-study.js";
 import type { ExperimentInputOptions } from "../input/options.js";
-import { policyFiles, studyInputs } from "../input/provenance.js";
-import { type StudyInputs, writeResult } from "../results/csv.js";
+import { inputsOfScenario, policyFiles } from "../input/provenance.js";
+import { type ExperimentInputs, writeResult } from "../results/csv.js";
 import { runRenderer } from "../results/rendered-runs.js";
-import { studyResultOf } from "../results/report-input.js";
+import { reportInputOf } from "../results/report-input.js";
 import { reportPage } from "../results/report-page.js";
 import type { RenderedRun } from "../results/scenario-tables.js";
 import {
+  type CompactResult,
   failedScenarioRun,
-  type ResultFigures,
   resultOf,
   scenarioOutcome,
   scenarioPlan,
@@ -36,7 +36,7 @@ import type { Experiment, ExperimentKind } from "./kind.js";
 
 export interface ScenarioDetails {
   readonly kind: "Scenario";
-  readonly result: ResultFigures;
+  readonly result: CompactResult;
   readonly model: Model;
   /** The same result in the form that the reports take. */
   readonly report: ReportInput;
@@ -46,7 +46,7 @@ interface Setup {
   readonly scenario: ScenarioModel;
   readonly question: string;
   readonly objectives: readonly Objective[];
-  readonly inputs: StudyInputs;
+  readonly inputs: ExperimentInputs;
   /** Warnings about the input files, which the report page lists. */
   readonly warnings: readonly string[];
   readonly repeat: RepeatOptions;
@@ -59,13 +59,13 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       repeatCommand(repeat, run, nodes),
     );
     const verdicts = evaluateObjectives(objectives, result.study.policies, result.summary);
-    const report = studyResultOf(result, verdicts, question, scenario.model.terms);
+    const report = reportInputOf(result, verdicts, question, scenario.model.terms);
     const { model, eventsOf } = scenario;
-    const ofRuns = result.replications.flatMap((run) => run.warnings);
+    const runWarnings = result.replications.flatMap((run) => run.warnings);
     return {
       details: { kind: "Scenario", result, model, report },
       verdicts,
-      warnings: [...new Set([...ofRuns, ...constantWarnings(result.comparison)])],
+      warnings: [...new Set([...runWarnings, ...constantWarnings(result.comparison)])],
       write: (folder) =>
         writeResult(folder, result, { version: VERSION, events: eventsOf !== undefined, inputs }, [
           reportPage(report, result.replications, model, warnings),
@@ -90,9 +90,9 @@ export async function openScenarioExperiment(
   const replications =
     options.replications ?? opened.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
   expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
-  const { study, objectives, warnings } = await compileStudy(opened, nodes);
-  const scenario = withSelection(study, options);
-  const inputs = studyInputs(opened, scenario, options);
+  const { study: compiled, objectives, warnings } = await compileAndValidate(opened, nodes);
+  const scenario = withSelection(compiled, options);
+  const inputs = inputsOfScenario(opened, scenario, options);
   const runs =
     replication === undefined
       ? planRuns(scenario.policies.length, scenario.replications)

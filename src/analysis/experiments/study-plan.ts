@@ -54,8 +54,8 @@ export function labelsOf(plan: StudyPlan): string[][] {
 export type PrimaryValue = (policyIndex: number, replication: number) => Observation | null | undefined;
 
 /**
- * Returns how many replications a variant needs, as far as its results show. The rule only looks at whole replications in
- * order, so the number does not depend on which run ended first.
+ * Returns how many replications a variant needs, given its results so far. The rule only considers complete
+ * replications in order, so the number does not depend on which run ended first.
  */
 export function replicationsWanted(
   { replications, until, policies }: StudyPlan,

@@ -17,13 +17,13 @@ export async function findWarmUps(
   variants: readonly number[],
   options: RunnerOptions,
 ): Promise<Map<number, number>> {
-  const { plan, studyOf } = opened;
+  const { plan, compiledVariant } = opened;
   const outcomes = await runPlan<"clusterSummary", readonly number[]>(
     {
       variantCount: variants.length,
       simulation: (index) => ({
         kind: "clusterSummary",
-        ...studyOf(present(variants[index], "a pilot run has a variant")),
+        ...compiledVariant(present(variants[index], "a pilot run has a variant")),
         seriesColumn: column,
       }),
       runs: () => planRuns(plan.policies.length, PILOT_RUNS),
@@ -38,7 +38,7 @@ export async function findWarmUps(
   if (options.signal?.aborted === true) return new Map();
   const warnings = new Set<string>();
   const warmUpsUs = variants.map((variant, index): [number, number] => {
-    const { horizonUs, metrics } = studyOf(variant).model;
+    const { horizonUs, metrics } = compiledVariant(variant).model;
     const lengths = plan.policies.map((policy, policyIndex) => {
       const first = (index * plan.policies.length + policyIndex) * PILOT_RUNS;
       const series = sumSeries(resultsOf(outcomes.slice(first, first + PILOT_RUNS)));

@@ -6,7 +6,7 @@ import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../input/open-study.js";
 import type { ScenarioOptions } from "../input/options.js";
-import { policyFiles, variantInputs } from "../input/provenance.js";
+import { inputsOfStudy, policyFiles } from "../input/provenance.js";
 import { type RunRow, readStudyRuns, runRowOf, type StudyRun } from "../results/study-runs.js";
 import { namesOf, type StudyHead, writeStudyResults } from "../results/study-tables.js";
 import { evaluateObjectives } from "../runner/objectives.js";
@@ -73,7 +73,7 @@ export async function openStudyExperiment(
   expectRuns?: ExpectRuns,
 ): Promise<Experiment<StudyDetails, Setup, StudyRun>> {
   const opened = await openStudyFile(file, options);
-  const { study, plan, files, studyOf, warnings } = opened;
+  const { study, plan, files, compiledVariant, warnings } = opened;
   // Every shard that has any runs has at least one for each policy.
   expectRuns?.(plan.policies.length);
   const { seed, replications, horizon, warmUp, traces } = options;
@@ -84,25 +84,29 @@ export async function openStudyExperiment(
     "warm-up": warmUp === undefined ? undefined : formatDuration(warmUp),
     traces,
   };
-  const inputs = variantInputs(study.file, given, files, studyOf(0));
+  const inputs = inputsOfStudy(study.file, given, files, compiledVariant(0));
   const head: StudyHead = { seatrial: VERSION, kind: "Study", ...plan, inputs };
   return {
     kind: STUDY,
     head,
     setup: { file },
     plan: studyRunPlan(opened),
-    source: { command: "run", entryFiles: [study.file], files: [...files.read, ...policyFiles(studyOf(0))] },
+    source: {
+      command: "run",
+      entryFiles: [study.file],
+      files: [...files.read, ...policyFiles(compiledVariant(0))],
+    },
     warnings,
   };
 }
 
 function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> {
-  const { plan, study, studyOf } = opened;
+  const { plan, study, compiledVariant } = opened;
   /** The warm-up of each variant, known from MSER-5 or from the moment the variant is compiled. */
   const warmUpsUs = new Map<number, number>();
   const warmUpUs = (variant: number): number => warmUpsUs.get(variant) ?? 0;
   const scenarioOf = (variant: number): ScenarioModel => {
-    const scenario = studyOf(variant);
+    const scenario = compiledVariant(variant);
     if (!warmUpsUs.has(variant)) warmUpsUs.set(variant, scenario.model.warmUpUs);
     return { ...scenario, model: { ...scenario.model, warmUpUs: warmUpUs(variant) } };
   };

@@ -14,6 +14,6 @@ const GENERIC = /^(?:\.|-|k8s|kubernetes|manifests?|deploy(?:ment)?s?|release|ya
 /** The name of the first input file or folder, or of its nearest parent if that name is generic. */
 export function projectName([first = "."]: readonly string[], out: string): string {
   const path = first === "-" ? resolve(out) : resolve(first.replace(/\.(?:ya?ml|json)$/, ""));
-  const steps = path.split(/[/\\]/).filter((step) => step !== "");
-  return nameOfPath(steps.findLast((step) => !GENERIC.test(step) && !/[*?]/.test(step)) ?? out);
+  const segments = path.split(/[/\\]/).filter((segment) => segment !== "");
+  return nameOfPath(segments.findLast((segment) => !GENERIC.test(segment) && !/[*?]/.test(segment)) ?? out);
 }

@@ -16,7 +16,9 @@ export interface OpenbImportOptions extends ImportTarget {
   readonly nodes: string;
   /** The file with the pod list. */
   readonly pods: string;
-  /** true: pods start and end at the trace's own times. Otherwise they arrive one by one and stay. */
+  /**
+   * If true, pods start and end at the times in the trace. Otherwise they arrive one by one and never end.
+   */
   readonly lifetimes?: boolean;
   /** The time between two arrivals. */
   readonly spacing?: Micros;
@@ -24,7 +26,10 @@ export interface OpenbImportOptions extends ImportTarget {
   readonly limit?: number;
 }
 
-/** The same as in the shipped scenario: short, but longer than a scheduling cycle. */
+/**
+ * The default time between arrivals, as in the shipped scenario. It is short, but longer than a scheduling
+ * cycle.
+ */
 const SPACING = 100 * MILLISECOND;
 
 export function importOpenb(options: OpenbImportOptions, warn: Warn): ImportedScenario {

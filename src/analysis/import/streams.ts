@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import { createGunzip, gunzipSync } from "node:zlib";
 import { decodeText } from "../../base/units/text.js";
 
-/** Chunks of this size die young, so the garbage collector frees them cheaply. */
+/** Chunks of this size are short-lived, so the garbage collector frees them cheaply. */
 export const CHUNK_LENGTH = 1 << 16;
 
 /** The first bytes of a gzip file. */

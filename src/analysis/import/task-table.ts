@@ -102,18 +102,21 @@ export class TaskTable {
 
 /** Sums the demand of tasks in machine-seconds. A task without an end counts from its arrival on. */
 class TraceDemand {
-  #ending = 0;
-  #staying = 0;
-  #stayingFrom = 0;
+  #finiteMachineSeconds = 0;
+  #endlessMachines = 0;
+  #endlessStartMachineSeconds = 0;
 
   add(machines: number, atSeconds: number, seconds: number | undefined): void {
     if (seconds === undefined) {
-      this.#staying += machines;
-      this.#stayingFrom += machines * atSeconds;
-    } else this.#ending += machines * seconds;
+      this.#endlessMachines += machines;
+      this.#endlessStartMachineSeconds += machines * atSeconds;
+    } else this.#finiteMachineSeconds += machines * seconds;
   }
 
   mean(spanSeconds: number): number {
-    return (this.#ending + this.#staying * spanSeconds - this.#stayingFrom) / Math.max(1, spanSeconds);
+    return (
+      (this.#finiteMachineSeconds + this.#endlessMachines * spanSeconds - this.#endlessStartMachineSeconds) /
+      Math.max(1, spanSeconds)
+    );
   }
 }

@@ -40,15 +40,15 @@ export interface ImportedTrace {
   readonly pods: number;
 }
 
-/** `written` lists the files of the trace in order, or patterns. Throws {@link BadInput}. */
+/** `patterns` lists the paths or glob patterns of the trace's files, in order. Throws {@link BadInput}. */
 export async function importTrace(
   format: TraceFormat,
-  written: readonly string[],
+  patterns: readonly string[],
   options: TraceImportOptions,
   observer: TraceImportObserver,
 ): Promise<ImportedTrace> {
   const problems = new Problems();
-  const files = written.flatMap((path) =>
+  const files = patterns.flatMap((path) =>
     existsSync(path) ? [path] : expandPaths([path], userFiles(), problems),
   );
   for (const path of [...files, ...(options.types === undefined ? [] : [options.types])]) {
@@ -73,13 +73,15 @@ export async function importTrace(
     const tasks = await readerOf(format, context, options, observer);
     for (const file of files) await readTable(file, tasks, rows, observer);
     tasks.end();
-    const isWrong = rows.count > 0 && options.skipBadRows !== true;
+    const isRejected = rows.count > 0 && options.skipBadRows !== true;
     const more = rows.count - rows.kept.length;
     const lines = [
-      ...rows.kept.map((problem) => formatProblem(isWrong ? problem : { ...problem, severity: "warning" })),
+      ...rows.kept.map((problem) =>
+        formatProblem(isRejected ? problem : { ...problem, severity: "warning" }),
+      ),
       ...(more > 0 ? [`${more} more rows are not as published`] : []),
     ];
-    if (isWrong) throw new BadInput([...lines, "--skip-bad-rows leaves them out"]);
+    if (isRejected) throw new BadInput([...lines, "--skip-bad-rows leaves them out"]);
     for (const line of lines) observer.warn(line);
     if (table.count === 0) throw new BadInput([`${files.join(" ")}: expected tasks, but none is left`]);
     table.keep();

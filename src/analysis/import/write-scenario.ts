@@ -25,12 +25,12 @@ export function writeScenario(
   { out, force }: ImportTarget,
   warn: Warn,
 ): ImportedScenario {
-  const { study, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
+  const { study: compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
   stopOrWarn(problems, warn);
   refuseToOverwrite(out, files, force === true);
   return {
     paths: writeFiles(out, files),
-    nodes: study?.model.topology.nodes.length ?? 0,
-    objects: study?.model.objects.length ?? 0,
+    nodes: compiled?.model.topology.nodes.length ?? 0,
+    objects: compiled?.model.objects.length ?? 0,
   };
 }

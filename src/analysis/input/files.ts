@@ -14,22 +14,22 @@ const STDIN = "-";
 export function userFiles(): FileSource {
   const from = fileSource();
   let text: string | undefined;
-  let isTaken = false;
+  let isConsumed = false;
   function* chunksOfStdin(): Generator<Uint8Array, void, undefined> {
-    isTaken = true;
+    isConsumed = true;
     yield* asUtf8(chunksOf(0));
   }
   return {
     list: (folder) => (folder === STDIN ? undefined : from.list(folder)),
     readFile: (path) => {
       if (path !== STDIN) return from.readFile(path);
-      if (!isTaken) text ??= readStdin();
+      if (!isConsumed) text ??= readStdin();
       return text;
     },
-    readChunks: (path, stretch) => {
-      if (path !== STDIN) return from.readChunks?.(path, stretch);
+    readChunks: (path, range) => {
+      if (path !== STDIN) return from.readChunks?.(path, range);
       if (text !== undefined) return [new TextEncoder().encode(text)];
-      return isTaken || stretch !== undefined ? undefined : chunksOfStdin();
+      return isConsumed || range !== undefined ? undefined : chunksOfStdin();
     },
   };
 }
@@ -64,9 +64,9 @@ export function writeFiles(folder: string, files: readonly TextFile[]): string[]
 /** Throws {@link BadInput} if one of the files exists and `force` is false. */
 export function refuseToOverwrite(folder: string, files: readonly TextFile[], force: boolean): void {
   if (force) return;
-  const there = files.map(({ path }) => join(folder, path)).filter((path) => existsSync(path));
-  if (there.length === 0) return;
-  throw new BadInput(there.map((path) => `${path}: is there already; --force overwrites it`));
+  const existing = files.map(({ path }) => join(folder, path)).filter((path) => existsSync(path));
+  if (existing.length === 0) return;
+  throw new BadInput(existing.map((path) => `${path}: is there already; --force overwrites it`));
 }
 
 function writeAtomically(target: string, text: string): void {

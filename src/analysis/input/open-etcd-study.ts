@@ -8,7 +8,7 @@ import { BadInput, stopOnErrors } from "./bad-input.js";
 import { refuseOtherKind } from "./file-kind.js";
 import { recorded, userFiles } from "./files.js";
 import type { ExperimentInputOptions } from "./options.js";
-import { etcdInputs } from "./provenance.js";
+import { inputsOfEtcdStudy } from "./provenance.js";
 import { scenarioFile } from "./shipped.js";
 
 export interface EtcdStudyOptions
@@ -23,7 +23,7 @@ export interface OpenedEtcdStudy {
   readonly study: EtcdStudyModel;
   readonly objectives: readonly Objective[];
   readonly path: string;
-  readonly inputs: ReturnType<typeof etcdInputs>;
+  readonly inputs: ReturnType<typeof inputsOfEtcdStudy>;
   readonly warnings: readonly string[];
 }
 
@@ -66,7 +66,7 @@ export function openEtcdStudy(name: string, options: EtcdStudyOptions): OpenedEt
         : withOneVariant(study, selected, variant === undefined ? "--cell" : "--variant"),
     objectives,
     path,
-    inputs: etcdInputs(path, given, files),
+    inputs: inputsOfEtcdStudy(path, given, files),
     warnings: problems.list().map(formatProblem),
   };
 }

@@ -37,7 +37,8 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly variantOf?: { readonly file: string; readonly variant: number };
 }
 
-export interface CompiledStudy {
+/** A scenario that has passed validation. `study` is its model, named as in {@link CompiledScenario}. */
+export interface ValidatedScenario {
   readonly study: ScenarioModel;
   readonly objectives: CompiledScenario["objectives"];
   readonly plan: CompiledScenario["plan"];
@@ -64,12 +65,12 @@ export async function openScenario<Options extends ScenarioOptions>(
     throw new BadInput([`${file}: expected a scenario`]);
   }
   const problems = new Problems();
-  const asked =
+  const requested =
     options.policy ?? (which === "all" ? policyNames(scenario) : policyNames(scenario).slice(0, 1));
-  const policies = await choosePolicies(asked, scenario, from, problems);
+  const policies = await choosePolicies(requested, scenario, from, problems);
   if (problems.hasErrors) {
-    const { problems: further } = compile(scenario, from, overridesOf(options));
-    throw new BadInput([...problems.list(), ...further.list()].map(formatProblem));
+    const { problems: compileProblems } = compile(scenario, from, overridesOf(options));
+    throw new BadInput([...problems.list(), ...compileProblems.list()].map(formatProblem));
   }
   const question = questionOf(from.readFile(path) ?? "");
   return { file, parsed: scenario, question, policies, options, from, read, hashes: new Map() };
@@ -78,10 +79,10 @@ export async function openScenario<Options extends ScenarioOptions>(
 /**
  * Compiles an opened scenario and checks its policy files. `nodePoolCounts` replaces the sizes of node pools.
  */
-export async function compileStudy(
+export async function compileAndValidate(
   opened: OpenedScenario,
   nodePoolCounts: readonly NodePoolCount[] = [],
-): Promise<CompiledStudy> {
+): Promise<ValidatedScenario> {
   const problems = new Problems();
   const compiled = compileOpened(opened, nodePoolCounts, problems);
   if (compiled !== undefined) await checkPolicyFiles(compiled.study, problems);
@@ -92,22 +93,22 @@ export async function compileStudy(
 }
 
 /**
- * Like {@link compileStudy}, but it does not load the policy files, and it adds errors and warnings to
+ * Like {@link compileAndValidate}, but it does not load the policy files, and it adds errors and warnings to
  * `problems`.
  */
 export function compileOpened(
   { parsed, policies, options, from }: Pick<OpenedScenario, "parsed" | "policies" | "options" | "from">,
   nodePoolCounts: readonly NodePoolCount[],
   problems: Problems,
-): Omit<CompiledStudy, "warnings"> | undefined {
+): Omit<ValidatedScenario, "warnings"> | undefined {
   const { scenario } = parsed;
   const own = scenario.spec.policies ?? ["default"];
   const added = policies.flatMap(({ written }) => (written === undefined ? [] : [written]));
   // Added policies go last, so that the indices in messages about the scenario's own policies stay correct.
-  const widened = { ...parsed, scenario: withPolicies(scenario, [...own, ...added]) };
+  const withAdded = { ...parsed, scenario: withPolicies(scenario, [...own, ...added]) };
   const overrides = overridesOf(options);
   const compiled = compile(
-    widened,
+    withAdded,
     from,
     nodePoolCounts.length === 0 ? overrides : { ...overrides, nodePoolCounts },
   );

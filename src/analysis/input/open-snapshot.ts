@@ -36,8 +36,8 @@ export function openSnapshot(
   const from = userFiles();
   const [first = "", ...more] = snapshot;
   if (more.length === 0 && isScenario(first, from)) {
-    const moment = { isSettled: settled || add.length > 0, atUs: at };
-    const input = scenarioSnapshot(first, from, moment, warn);
+    const state = { isSettled: settled || add.length > 0, atUs: at };
+    const input = scenarioSnapshot(first, from, state, warn);
     const added = readObjects(add, from, problems);
     const profiles = config === undefined ? input.profiles : readProfiles(config, from, problems, "warning");
     stopOnErrors(problems);
@@ -93,10 +93,10 @@ function readProfiles(
       problems.addFileError(file, "expected a KubeSchedulerConfiguration, found nothing");
     return [];
   }
-  const shelf = new Set(POLICY_REGISTRY.map(({ name }) => name));
+  const builtInNames = new Set(POLICY_REGISTRY.map(({ name }) => name));
   const place = { document, at: [] };
   const options = { unmodelled };
-  return readSchedulerConfiguration(document.data, place, shelf, problems, options)?.profiles ?? [];
+  return readSchedulerConfiguration(document.data, place, builtInNames, problems, options)?.profiles ?? [];
 }
 
 /** Pods from a cluster carry their priority; a hand-written pod may name only its PriorityClass. */

@@ -26,7 +26,7 @@ export interface OpenedStudy {
   readonly study: StudyFile;
   readonly plan: StudyPlan;
   /** Compiles a variant. Only the most recent one is cached. */
-  readonly studyOf: (variant: number) => ScenarioModel;
+  readonly compiledVariant: (variant: number) => ScenarioModel;
   readonly policies: readonly ChosenPolicy[];
   readonly files: ReturnType<typeof recorded>;
   readonly warnings: readonly string[];
@@ -46,7 +46,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   return {
     study,
     plan: planOf(study, first, options, questionOf(from.readFile(study.file) ?? "")),
-    studyOf: (variant) => {
+    compiledVariant: (variant) => {
       if (last.variant === variant) return last.model;
       const found = new Problems();
       const model = compileVariant(study, variant, policies, own, from, found);
@@ -200,7 +200,7 @@ function planOf(
     until,
     warmUp,
   } = written.spec;
-  const most = until === undefined ? replications : until.replications;
+  const configured = until === undefined ? replications : until.replications;
   const fallback =
     until === undefined ? STUDY_FILE_DEFAULTS.replications : STUDY_FILE_DEFAULTS.replicationsMax;
   const nameOf = ({ metric, of = "cluster" }: (typeof also)[number]) => ({ metric, of });
@@ -213,7 +213,7 @@ function planOf(
     policies: policies.map(({ name }) => name),
     primary: nameOf(primary),
     also: also.map(nameOf),
-    replications: options.replications ?? most ?? fallback,
+    replications: options.replications ?? configured ?? fallback,
     ...(until === undefined ? {} : { until: parseStoppingRule(until.halfWidth) }),
     ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
     ...(objectives.length === 0 ? {} : { objectives: compileObjectives(objectives) }),
@@ -233,7 +233,7 @@ const NAMES_SHOWN = 12;
 /**
  * Lists the known names. If there are too many, it lists those of the same metric, or else only the metrics.
  */
-function namesLike(name: string, known: readonly string[]): string {
+function listSimilarNames(name: string, known: readonly string[]): string {
   const metricOf = (one: string): string => one.split(" of ")[0] ?? one;
   const alike = known.filter((one) => metricOf(one) === metricOf(name));
   const many = alike.length > 0 ? alike : [...new Set(known.map(metricOf))];
@@ -255,7 +255,7 @@ export function unknownName(
   const problems = new Problems();
   const place = { document: study.document, at: ["spec", ...at] };
   const suggestion = closestOf(name, known);
-  const message = `expected one that the results have: ${namesLike(name, [...new Set(known)])}`;
+  const message = `expected one that the results have: ${listSimilarNames(name, [...new Set(known)])}`;
   addProblem(place, [], { message, value: name, suggestion }, problems);
   return new BadInput(problems.list().map(formatProblem));
 }

@@ -53,7 +53,7 @@ async function choosePolicy(
   if (CODE.includes(extension)) {
     const name = await nameInFile(argument, problems);
     if (name === undefined) return undefined;
-    return { name, argument, written: { name, file: besideScenario(parsed, argument) } };
+    return { name, argument, written: { name, file: relativeToScenario(parsed, argument) } };
   }
   if (CONFIGURATION.includes(extension)) {
     if (from.readFile(argument) === undefined) {
@@ -61,7 +61,7 @@ async function choosePolicy(
       return undefined;
     }
     const name = basename(argument, extension);
-    return { name, argument, written: { name, configuration: besideScenario(parsed, argument) } };
+    return { name, argument, written: { name, configuration: relativeToScenario(parsed, argument) } };
   }
   const builtIn = [DEFAULT_POLICY, ...POLICY_REGISTRY.map(({ name }) => name)];
   if (builtIn.includes(argument)) return { name: argument, argument, written: argument };
@@ -81,7 +81,7 @@ export function policyNames({ scenario }: ScenarioFile): string[] {
 }
 
 /** Converts a path that is relative to the working folder into one that is relative to the scenario. */
-function besideScenario({ file }: ScenarioFile, path: string): string {
+function relativeToScenario({ file }: ScenarioFile, path: string): string {
   return isAbsolute(path) ? path : relative(dirname(file), path);
 }
 
@@ -99,8 +99,8 @@ async function nameInFile(file: string, problems: Problems): Promise<string | un
 /**
  * Loads the scenario's policy files as the workers will, so that their errors are found before anything runs.
  */
-export async function checkPolicyFiles(study: ScenarioModel, problems: Problems): Promise<void> {
-  for (const policy of study.policies) {
+export async function checkPolicyFiles(scenario: ScenarioModel, problems: Problems): Promise<void> {
+  for (const policy of scenario.policies) {
     if (policy.file === undefined) continue;
     try {
       const { name } = await loadPolicy(policy.file).then((own) => {

@@ -10,7 +10,7 @@ import type { PolicyModel, ScenarioModel } from "../../cluster/model.js";
 import { candidatePaths, chunksOf, type FileSource } from "../../kube/read/files.js";
 import type { ProfileSpec } from "../../policies/framework/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
-import type { StudyInputs } from "../results/csv.js";
+import type { ExperimentInputs } from "../results/csv.js";
 import type { recorded } from "./files.js";
 import type { OpenedScenario } from "./open-scenario.js";
 import type { ExperimentInputOptions } from "./options.js";
@@ -18,15 +18,15 @@ import type { ExperimentInputOptions } from "./options.js";
 export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes">;
 
 /** The inputs of a compiled scenario. Its files are read again to hash them. */
-export function studyInputs(
+export function inputsOfScenario(
   opened: OpenedScenario,
-  study: ScenarioModel,
+  scenario: ScenarioModel,
   selection: RunSelection,
-): StudyInputs {
+): ExperimentInputs {
   const { parsed, read, from, hashes } = opened;
   const relativePath = (path: string): string =>
     pathFrom(dirname(opened.variantOf?.file ?? parsed.file), path);
-  const code = policyFiles(study);
+  const code = policyFiles(scenario);
   const overrides = overridesOf(opened, selection, relativePath);
   return {
     command: commandOf(opened, overrides, relativePath),
@@ -37,16 +37,16 @@ export function studyInputs(
       return hash;
     }),
     overrides,
-    policies: study.policies.map((policy) => definitionOf(policy, relativePath)),
+    policies: scenario.policies.map((policy) => definitionOf(policy, relativePath)),
   };
 }
 
 /** The inputs of an EtcdStudy. `options` maps the name of each flag to its value as text. */
-export function etcdInputs(
+export function inputsOfEtcdStudy(
   file: string,
   options: Readonly<Record<string, string | undefined>>,
   { from, read }: ReturnType<typeof recorded>,
-): Omit<StudyInputs, "policies"> {
+): Omit<ExperimentInputs, "policies"> {
   const relativePath = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
   const words = ["npx", "seatrial", "etcd", relativePath(file), ...optionWords(overrides)];
@@ -58,12 +58,12 @@ export function etcdInputs(
  * The inputs of a Study. `options` maps the name of each flag to its value as text, and `model` is the first
  * variant.
  */
-export function variantInputs(
+export function inputsOfStudy(
   file: string,
   options: Readonly<Record<string, string | undefined>>,
   { from, read }: ReturnType<typeof recorded>,
   model: ScenarioModel,
-): StudyInputs {
+): ExperimentInputs {
   const relativePath = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
   const words = ["npx", "seatrial", "run", relativePath(file), ...optionWords(overrides)];
@@ -85,7 +85,7 @@ function hashedFiles(
   paths: readonly string[],
   relativePath: (path: string) => string,
   hash: (path: string) => string | null,
-): StudyInputs["files"] {
+): ExperimentInputs["files"] {
   return [...new Map(paths.map((path) => [relativePath(path), path]))]
     .map(([file, path]) => ({ file, sha256: hash(path) }))
     .sort((a, b) => (a.file < b.file ? -1 : 1));
@@ -181,8 +181,8 @@ function definitionOf(
   };
 }
 
-function profileEntry({ schedulerName, plugins, args, ...how }: ProfileSpec): object {
-  const names = (those: ProfileSpec["plugins"]): string => those.map(({ name }) => name).join(", ");
+function profileEntry({ schedulerName, plugins, args, ...settings }: ProfileSpec): object {
+  const names = (list: ProfileSpec["plugins"]): string => list.map(({ name }) => name).join(", ");
   const noFilter = names(plugins.filter(({ filter }) => !filter));
   const noPostFilter = names(plugins.filter(({ postFilter }) => !postFilter));
   return {
@@ -196,6 +196,6 @@ function profileEntry({ schedulerName, plugins, args, ...how }: ProfileSpec): ob
     // `typicalPods` is left out, because it is derived from the listed files and can have thousands of
     // entries.
     args: JSON.parse(JSON.stringify(args, (key, value) => (key === "typicalPods" ? undefined : value))),
-    ...how,
+    ...settings,
   };
 }

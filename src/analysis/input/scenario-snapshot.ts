@@ -14,7 +14,7 @@ import { BadInput, stopOrWarn, type Warn } from "./bad-input.js";
 import { declaredKind } from "./file-kind.js";
 import { writtenManifests } from "./written-manifests.js";
 
-/** Looks only at the start of the file, because a snapshot may be too large to read twice. */
+/** Reads only the start of the file, because a snapshot may be too large to read twice. */
 export function isScenario(path: string, from: FileSource): boolean {
   if (path === "-" || from.list(path) !== undefined) return false;
   for (const chunk of from.readChunks?.(path, { offset: 0, length: HEAD_BYTES }) ?? []) {
@@ -29,52 +29,52 @@ export interface OpenedSnapshot {
   /** Manifests to apply to the snapshot. */
   readonly added: ReadObjects;
   readonly profiles: readonly ProfileSpec[];
-  /** true: the snapshot is known to contain every claim and volume. */
+  /** Whether the snapshot is known to contain every claim and volume. */
   readonly volumes?: boolean;
 }
 
-export interface ScenarioMoment {
-  /** true: the scenario's first policy has placed the pods. false: they are Pending. */
+export interface ScenarioState {
+  /** If true, the scenario's first policy has placed the pods. Otherwise they are Pending. */
   readonly isSettled: boolean;
-  /** The time in the first run at which to take the snapshot; undefined: before the run. */
+  /** The time in the first run at which to take the snapshot. If it is undefined, nothing is simulated. */
   readonly atUs: Micros | undefined;
 }
 
 export function scenarioSnapshot(
   file: string,
   from: FileSource,
-  { isSettled, atUs }: ScenarioMoment,
+  { isSettled, atUs }: ScenarioState,
   warn: Warn,
 ): OpenedSnapshot {
-  const { study, scenario, problems } = loadScenario(file, from);
+  const { study: compiled, scenario, problems } = loadScenario(file, from);
   stopOrWarn(problems, warn);
-  const profiles = study?.policies[0]?.profiles ?? [];
-  const nothing = {
+  const profiles = compiled?.policies[0]?.profiles ?? [];
+  const empty = {
     objects: [],
     raw: new Map<KubernetesObject, RawObject>(),
     leftOut: new Map<string, number>(),
   };
-  if (study === undefined || scenario === undefined) return { snapshot: nothing, added: nothing, profiles };
-  const [policy] = study.policies;
+  if (compiled === undefined || scenario === undefined) return { snapshot: empty, added: empty, profiles };
+  const [policy] = compiled.policies;
   if (atUs !== undefined && policy !== undefined) {
-    const { horizonUs } = study.model;
+    const { horizonUs } = compiled.model;
     if (atUs > horizonUs)
       throw new BadInput([
         `--at: expected a moment of the run, which ends at ${formatDuration(horizonUs)}, got ${formatDuration(atUs)}`,
       ]);
-    const objects = objectsAt(study.model, policy, 0, atUs);
-    return { snapshot: { ...nothing, objects }, added: nothing, profiles, volumes: true };
+    const objects = objectsAt(compiled.model, policy, 0, atUs);
+    return { snapshot: { ...empty, objects }, added: empty, profiles, volumes: true };
   }
-  const estate = new PlanCluster(study.model, { profiles, seed: study.model.seed, survive: [] });
-  const { objects } = estate.expand({});
-  const raw = manifestsOf(study.model.objects, scenario, from);
-  if (!isSettled) return { snapshot: { ...nothing, objects, raw }, added: nothing, profiles };
-  const placed = estate.place({});
+  const cluster = new PlanCluster(compiled.model, { profiles, seed: compiled.model.seed, survive: [] });
+  const { objects } = cluster.expand({});
+  const raw = manifestsOf(compiled.model.objects, scenario, from);
+  if (!isSettled) return { snapshot: { ...empty, objects, raw }, added: empty, profiles };
+  const placed = cluster.place({});
   const pods = Array.from(placed.pods, ({ object, node }) =>
     node === undefined ? object : movedPod(object, node),
   );
   const others = objects.filter(({ kind }) => kind !== "Pod");
-  return { snapshot: { ...nothing, objects: [...others, ...pods], raw }, added: nothing, profiles };
+  return { snapshot: { ...empty, objects: [...others, ...pods], raw }, added: empty, profiles };
 }
 
 /** Pairs each compiled object with the manifest that it came from. */

@@ -8,7 +8,7 @@ import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { pathBeside } from "../../scenario/paths.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 
-/** The manifests of a valid scenario as their author wrote them, in order, by the object read from each. */
+/** Maps each object of a valid scenario to its manifest as the author wrote it, in the order of the files. */
 export function writtenManifests(
   parsed: ScenarioFile,
   from: FileSource,

@@ -10,7 +10,7 @@ import { capacityOf } from "../../cluster/container-network/rules/addresses/plan
 import { Problems } from "../../kube/read/problems.js";
 import { compileAddresses } from "../../scenario/addresses.js";
 import { BadInput } from "../input/bad-input.js";
-import { compileStudy, openScenario } from "../input/open-scenario.js";
+import { compileAndValidate, openScenario } from "../input/open-scenario.js";
 
 export interface AddressUsage {
   readonly ranges: readonly { readonly for: string; readonly range: string }[];
@@ -22,7 +22,7 @@ export async function addressUsage(
   file: string,
 ): Promise<AddressUsage & { readonly warnings: readonly string[] }> {
   const opened = await openScenario(file, {}, "first");
-  const { study, warnings } = await compileStudy(opened);
+  const { study: scenario, warnings } = await compileAndValidate(opened);
   const written = opened.parsed.scenario.spec.network?.addresses;
   if (written === undefined) {
     throw new BadInput([
@@ -30,11 +30,11 @@ export async function addressUsage(
     ]);
   }
   const plan = compileAddresses(written, { document: opened.parsed.document, at: [] }, new Problems());
-  const { nodes } = study.model.topology;
+  const { nodes } = scenario.model.topology;
   const use = addressUse(capacityOf(plan), {
     nodes: nodes.length,
     podsPerNode: Math.max(0, ...nodes.map(({ allocatable }) => wholeValue(allocatable.pods ?? 0n))),
-    services: servicesWithAddress(study.model.objects),
+    services: servicesWithAddress(scenario.model.objects),
   });
   return { ranges: plan.ranges.map(({ name, range }) => ({ for: name, range: range.text })), use, warnings };
 }

@@ -1,4 +1,4 @@
-/** Looks inside one run by simulating it again. The command line and the web page share these functions. */
+/** Inspects one run by simulating it again. The command line and the web page share these functions. */
 
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model.js";
@@ -28,7 +28,7 @@ export async function nodeViews(
   return [...simulateNodeViews(model, policy, names.indexOf(name), replication, registryWith(own))];
 }
 
-/** Why each pod that is Pending at a time of the run has no node. */
+/** Explains why each pod that is Pending at the given time has not been scheduled. */
 export function explainPendingAt({ model, policy, replication }: InspectedRun, atUs: Micros): Explanation[] {
   const objects = objectsAt(model, policy, replication, atUs);
   return new Explainer(

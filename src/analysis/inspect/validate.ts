@@ -115,12 +115,12 @@ function checkEtcdStudy(file: string, from: FileSource): ValidatedFile {
 function checkConfiguration(file: string, from: FileSource): ValidatedFile {
   const problems = new Problems();
   const [document] = readYaml(from.readFile(file) ?? "", file, problems);
-  const shelf = new Set(POLICY_REGISTRY.map(({ name }) => name));
+  const builtInNames = new Set(POLICY_REGISTRY.map(({ name }) => name));
   const place = document === undefined ? undefined : { document, at: [] };
   const configuration =
     document === undefined || place === undefined
       ? undefined
-      : readSchedulerConfiguration(document.data, place, shelf, problems);
+      : readSchedulerConfiguration(document.data, place, builtInNames, problems);
   const profiles = configuration?.profiles.map(({ schedulerName }) => schedulerName) ?? [];
   return { file, what: `scheduler configuration: ${profiles.join(", ")}`, problems };
 }

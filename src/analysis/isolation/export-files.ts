@@ -1,4 +1,7 @@
-/** Rules of a scenario as Kubernetes files: a kustomize component of patches, or the manifests with the fields in them. */
+/**
+ * Renders a scenario's isolation rules as Kubernetes files: either a kustomize component with patches, or the
+ * original manifests with the fields added.
+ */
 
 import { formatQuantity } from "../../base/units/quantity.js";
 import { taintOf } from "../../cluster/isolation/rules/fields.js";
@@ -10,28 +13,28 @@ import { writeYaml } from "../../kube/read/yaml.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { LABEL_RACK } from "../../topology/topology.js";
 
-type Plain = Readonly<Record<string, unknown>>;
+type JsonObject = Readonly<Record<string, unknown>>;
 
-/** A manifest as its author wrote it, and what the rules change in its pods. */
-interface Touched {
+/** A manifest as its author wrote it, and the changes that the rules make to its pod or claim spec. */
+interface PatchedManifest {
   readonly object: KubernetesObject;
-  readonly raw: Plain;
+  readonly raw: JsonObject;
   readonly changes: readonly SpecChange[];
 }
 
 export interface ExportInput {
   readonly isolation: IsolationModel;
-  /** With the rules in force. */
+  /** The objects after the rules have been applied. */
   readonly objects: readonly KubernetesObject[];
-  /** What the author wrote, in order. */
-  readonly raw: ReadonlyMap<KubernetesObject, Plain>;
-  /** The node label that names racks, where it is another than Seatrial's. */
+  /** The original manifest of each object, in the order of the files. */
+  readonly raw: ReadonlyMap<KubernetesObject, JsonObject>;
+  /** The node label that names racks, if it is not Seatrial's. */
   readonly rackLabel?: string;
 }
 
 export class IsolationExport {
   readonly #input: ExportInput;
-  readonly #all: readonly Touched[];
+  readonly #manifests: readonly PatchedManifest[];
 
   constructor(input: ExportInput) {
     this.#input = input;
@@ -39,15 +42,18 @@ export class IsolationExport {
       (input.isolation.plain?.objects ?? []).map((object) => [subjectOf(object), object]),
     );
     const enforced = new Map(input.objects.map((object) => [subjectOf(object), object]));
-    this.#all = [...input.raw].map(([object, raw]) => {
+    this.#manifests = [...input.raw].map(([object, raw]) => {
       const key = subjectOf(object);
       return { object, raw, changes: changesTo(plain.get(key), enforced.get(key)) };
     });
   }
 
-  /** A component for the `components` of a kustomization; `resources`: a file with those, beside it. */
+  /**
+   * Returns a kustomize component. `resources` names a file next to it that holds the output of {@link
+   * resources}.
+   */
   component(resources?: string): string {
-    const patches = this.#all
+    const patches = this.#manifests
       .filter(({ changes }) => changes.length > 0)
       .map(({ object, raw, changes }) => {
         const apiVersion = String(raw.apiVersion ?? apiVersionOf(object.kind));
@@ -60,7 +66,10 @@ export class IsolationExport {
           name,
           namespace,
         };
-        return { target, patch: writeYaml(this.#named(operations(object, raw, changes))).trimEnd() };
+        return {
+          target,
+          patch: writeYaml(this.#withRackLabel(patchOperations(object, raw, changes))).trimEnd(),
+        };
       });
     const head = {
       apiVersion: "kustomize.config.k8s.io/v1alpha1",
@@ -70,7 +79,10 @@ export class IsolationExport {
     return writeYaml(patches.length === 0 ? head : { ...head, patches });
   }
 
-  /** Objects that the rules need besides, as one YAML text; "" where there are none. */
+  /**
+   * Returns the PriorityClasses and ResourceQuotas that the rules add, as one YAML stream, or "" if there are
+   * none.
+   */
   resources(): string {
     const added = this.#input.objects.slice(this.#input.isolation.plain?.objects.length ?? 0);
     return added
@@ -90,21 +102,21 @@ export class IsolationExport {
       .join("---\n");
   }
 
-  /** Every manifest, with the fields in those that rules concern, and what the rules need besides. */
+  /** Returns every manifest with the rules applied, followed by the objects that the rules add. */
   manifests(): string {
     const resources = this.resources();
-    const manifests = this.#all
+    const manifests = this.#manifests
       .map(({ object, raw, changes }) => {
         const identity = { apiVersion: raw.apiVersion ?? apiVersionOf(object.kind), kind: object.kind };
         const whole =
           changes.length === 0 ? raw : withSpec(object, raw, (spec) => applyChanges(spec, changes));
-        return writeYaml(this.#named({ ...identity, ...whole }));
+        return writeYaml(this.#withRackLabel({ ...identity, ...whole }));
       })
       .join("---\n");
     return resources === "" ? manifests : `${manifests}---\n${resources}`;
   }
 
-  /** What stands in no manifest: taints of exclusive nodes, and the level that admission holds a namespace to. */
+  /** Returns kubectl commands that taint exclusive nodes and set the Pod Security level of namespaces. */
   commands(): string[] {
     return this.#input.isolation.rules.flatMap((rule) => {
       if (rule.demand.kind === "security" && rule.level === "required") {
@@ -126,14 +138,14 @@ export class IsolationExport {
     });
   }
 
-  /** With the user's own label for racks. */
-  #named(data: unknown): unknown {
+  /** Replaces Seatrial's rack label with the user's throughout the data. */
+  #withRackLabel(data: unknown): unknown {
     const { rackLabel } = this.#input;
     if (rackLabel === undefined) return data;
     if (data === LABEL_RACK) return rackLabel;
-    if (Array.isArray(data)) return data.map((item) => this.#named(item));
+    if (Array.isArray(data)) return data.map((item) => this.#withRackLabel(item));
     if (typeof data !== "object" || data === null) return data;
-    return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, this.#named(value)]));
+    return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, this.#withRackLabel(value)]));
   }
 }
 
@@ -149,33 +161,42 @@ function changesTo(
   return before === undefined || after === undefined ? [] : changesOf(before, after);
 }
 
-/** Where the pod's spec stands in a manifest. */
-function pathOf({ kind }: KubernetesObject): readonly string[] {
+/** The path of the pod or claim spec within a manifest. */
+function specPath({ kind }: KubernetesObject): readonly string[] {
   if (kind === "Pod" || kind === "PersistentVolumeClaim") return ["spec"];
   if (kind === "CronJob") return ["spec", "jobTemplate", "spec", "template", "spec"];
   return ["spec", "template", "spec"];
 }
 
-/** JSON patch (RFC 6902): `add` puts a member in the place of one that is there. */
-function operations(object: KubernetesObject, raw: Plain, changes: readonly SpecChange[]): object[] {
-  const path = pathOf(object);
-  const spec = path.reduce<unknown>((value, step) => asPlain(value)[step], raw);
-  return changes.flatMap(({ path: below, change }) => {
-    const at = `/${[...path, ...below].join("/")}`;
+/** Returns JSON Patch operations (RFC 6902). `add` also replaces a member that already exists. */
+function patchOperations(
+  object: KubernetesObject,
+  raw: JsonObject,
+  changes: readonly SpecChange[],
+): object[] {
+  const path = specPath(object);
+  const spec = path.reduce<unknown>((value, step) => asJsonObject(value)[step], raw);
+  return changes.flatMap(({ path: subPath, change }) => {
+    const at = `/${[...path, ...subPath].join("/")}`;
     if ("value" in change) return [{ op: "add", path: at, value: change.value }];
-    if (!Array.isArray(asPlain(spec)[below[0] ?? ""])) return [{ op: "add", path: at, value: change.append }];
+    if (!Array.isArray(asJsonObject(spec)[subPath[0] ?? ""]))
+      return [{ op: "add", path: at, value: change.append }];
     return change.append.map((value) => ({ op: "add", path: `${at}/-`, value }));
   });
 }
 
-function withSpec(object: KubernetesObject, raw: Plain, change: (spec: Plain) => Plain): Plain {
-  const within = (value: unknown, [step, ...rest]: readonly string[]): Plain => {
-    const plain = asPlain(value);
+function withSpec(
+  object: KubernetesObject,
+  raw: JsonObject,
+  change: (spec: JsonObject) => JsonObject,
+): JsonObject {
+  const within = (value: unknown, [step, ...rest]: readonly string[]): JsonObject => {
+    const plain = asJsonObject(value);
     return step === undefined ? change(plain) : { ...plain, [step]: within(plain[step], rest) };
   };
-  return within(raw, pathOf(object));
+  return within(raw, specPath(object));
 }
 
-function asPlain(value: unknown): Plain {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Plain) : {};
+function asJsonObject(value: unknown): JsonObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as JsonObject) : {};
 }

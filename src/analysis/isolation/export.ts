@@ -2,12 +2,15 @@
 
 import type { TextFile } from "../../kube/read/texts.js";
 import { BadInput } from "../input/bad-input.js";
-import { compileStudy, openScenario } from "../input/open-scenario.js";
+import { compileAndValidate, openScenario } from "../input/open-scenario.js";
 import { writtenManifests } from "../input/written-manifests.js";
 import { IsolationExport } from "./export-files.js";
 
 export interface IsolationExportOptions {
-  /** true: whole manifests with the fields in them. Default: a kustomize component with patches. */
+  /**
+   * If true, exports whole manifests with the fields added. The default is a kustomize component with
+   * patches.
+   */
   readonly manifests?: boolean;
   /** The node label that names racks, if it is not Seatrial's. */
   readonly rackLabel?: string;
@@ -16,9 +19,9 @@ export interface IsolationExportOptions {
 export interface ExportedIsolation {
   /** The export as files of a folder. */
   readonly files: readonly TextFile[];
-  /** The same as one YAML stream. */
+  /** The content of the files as one YAML stream. */
   readonly text: string;
-  /** kubectl commands for what no manifest can hold: node taints and namespace labels. */
+  /** The kubectl commands for settings outside the manifests: node taints and namespace labels. */
   readonly commands: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -31,8 +34,8 @@ export async function exportIsolation(
   options: IsolationExportOptions = {},
 ): Promise<ExportedIsolation> {
   const opened = await openScenario(file, {}, "first");
-  const { study, warnings } = await compileStudy(opened);
-  const { isolation, objects } = study.model;
+  const { study: scenario, warnings } = await compileAndValidate(opened);
+  const { isolation, objects } = scenario.model;
   if (isolation === undefined || isolation.rules.length === 0) {
     throw new BadInput([
       `${file}: expected spec.isolation, such as [{ name: spread, of: deployment/shop/web, over: centre }]`,

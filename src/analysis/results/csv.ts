@@ -5,7 +5,7 @@ import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
-import type { ExperimentResult, ResultFigures, ScenarioOutcome } from "../runner/experiment.js";
+import type { CompactResult, ExperimentResult, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { ISOLATION_FILES, tablesOf, type WritableRun } from "./scenario-tables.js";
@@ -21,14 +21,14 @@ export interface WriteOptions {
   /** Write events.csv (the replications must hold events). */
   readonly events?: boolean;
   /** How to repeat the experiment. It becomes `inputs` in the manifest. */
-  readonly inputs?: StudyInputs;
+  readonly inputs?: ExperimentInputs;
 }
 
 /**
  * What is needed to repeat an experiment and to verify its inputs. Paths are relative to the scenario's
  * folder.
  */
-export interface StudyInputs {
+export interface ExperimentInputs {
   /** The command to run in the scenario's folder. */
   readonly command: string;
   /** Every file that was read. `sha256` is null if the file cannot be read a second time, like a pipe. */
@@ -173,7 +173,7 @@ function rowText(row: readonly TableCell[], place: (column: number) => string): 
  * Describes the experiment and the outcome of each run. It holds no time or host name, so it is reproducible.
  */
 function manifestOf(
-  result: ResultFigures,
+  result: CompactResult,
   { version, inputs }: WriteOptions,
   files: readonly string[],
 ): object {

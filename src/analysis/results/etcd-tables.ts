@@ -14,7 +14,7 @@ import {
   type Table,
   type TableCell,
 } from "./columns.js";
-import { type StudyInputs, writeTables } from "./csv.js";
+import { type ExperimentInputs, writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 
 /** Writes all files of a result into `directory` and returns their names, the manifest first. Equal results give equal bytes. */
@@ -22,7 +22,7 @@ export function writeEtcdResult(
   directory: string,
   result: EtcdExperimentResult,
   version: string,
-  inputs?: Omit<StudyInputs, "policies">,
+  inputs?: Omit<ExperimentInputs, "policies">,
   verdicts: readonly VariantVerdict[] = [],
 ): string[] {
   const manifest = (files: readonly string[]): object => ({

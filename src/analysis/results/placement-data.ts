@@ -8,7 +8,7 @@ export function placementCsv({ rows }: PlacementReport): string {
 }
 
 export function placementJson(report: PlacementReport): string {
-  return JSON.stringify(plain(report), undefined, 2);
+  return JSON.stringify(jsonOf(report), undefined, 2);
 }
 
 function csvTable(rows: readonly PlacementRow[]) {
@@ -41,7 +41,7 @@ function csvTable(rows: readonly PlacementRow[]) {
   };
 }
 
-function plain({ rows, evicted, lost, held, stranded, causes, before, after }: PlacementReport): object {
+function jsonOf({ rows, evicted, lost, held, stranded, causes, before, after }: PlacementReport): object {
   const zones = (list: PlacementReport["before"]) =>
     list.map(({ resources, ...zone }) => ({ ...zone, resources: Object.fromEntries(resources) }));
   return {

@@ -13,13 +13,13 @@ import { type RenderedRun, runTablesOf } from "./scenario-tables.js";
  * objects only for the earliest replication so far of the first policy, because the report draws that run. It
  * throws if a value is not finite.
  */
-export function runRenderer(): (run: Replication, cell: RunIndex) => RenderedRun {
+export function runRenderer(): (run: Replication, index: RunIndex) => RenderedRun {
   let first = Number.POSITIVE_INFINITY;
   return (run, { policyIndex, replication }) => {
-    const { pods, events: _, ...figures } = run;
+    const { pods, events: _, ...compact } = run;
     const csv = new Map(runTablesOf([run], true).map((table) => [table.file, [...rowChunks(table)]]));
-    if (policyIndex !== 0 || replication > first) return { ...figures, csv };
+    if (policyIndex !== 0 || replication > first) return { ...compact, csv };
     first = replication;
-    return { ...figures, csv, pods };
+    return { ...compact, csv, pods };
   };
 }

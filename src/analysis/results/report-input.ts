@@ -3,15 +3,15 @@ import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { NodePlace } from "../../report/node-place.js";
 import type { ReportInput } from "../../report/report-input.js";
 import type { Topology } from "../../topology/topology.js";
-import type { ResultFigures } from "../runner/experiment.js";
+import type { CompactResult } from "../runner/experiment.js";
 import type { Verdict } from "../runner/objectives.js";
 
 /**
  * The summary treats a difference that is the same in every replication as significant, because it held in
  * these runs. A separate warning says that it may not hold for other inputs.
  */
-export function studyResultOf(
-  result: ResultFigures,
+export function reportInputOf(
+  result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
   terms?: TopologyTerms,

@@ -23,11 +23,13 @@ export function makeFolder(folder: string, warn?: (line: string) => void): void 
 }
 
 /**
- * Returns the sub-folder `beside` if `folder` holds complete results, which partial ones must not replace.
+ * Returns the path of `subFolder` if `folder` holds complete results, which partial ones must not replace.
  * Otherwise returns `folder`.
  */
-export function folderFor(folder: string, beside: string | undefined): string {
-  return beside !== undefined && completeReplications(folder) !== undefined ? join(folder, beside) : folder;
+export function folderFor(folder: string, subFolder: string | undefined): string {
+  return subFolder !== undefined && completeReplications(folder) !== undefined
+    ? join(folder, subFolder)
+    : folder;
 }
 
 /** The number of replications of the complete results in a folder, or undefined if it holds none. */

@@ -2,7 +2,7 @@
 import type { StageSpan } from "../../base/metrics/recovery-breakdown.js";
 import type { CompactRun, PodRow, Replication } from "../../base/metrics/replication.js";
 import { STAGES } from "../../base/metrics/replication.js";
-import type { ExperimentResult, ResultFigures } from "../runner/experiment.js";
+import type { CompactResult, ExperimentResult } from "../runner/experiment.js";
 import {
   comparisonCells,
   comparisonColumns,
@@ -40,7 +40,7 @@ export function runTablesOf(replications: readonly WritableRun[], events: boolea
   return [
     replicationsTable(replications),
     failuresTable(replications),
-    ledgersTable(replications),
+    breakdownsTable(replications),
     conditionsTable(replications),
     podsTable(replications),
     timeseriesTable(replications),
@@ -57,7 +57,7 @@ function replicationsTable(replications: readonly WritableRun[]): Table {
   });
 }
 
-function summaryTable({ summary }: ResultFigures): Table {
+function summaryTable({ summary }: CompactResult): Table {
   return {
     file: "summary.csv",
     header: ["policy", ...SUMMARY_COLUMNS],
@@ -65,7 +65,7 @@ function summaryTable({ summary }: ResultFigures): Table {
   };
 }
 
-function comparisonTable({ comparison }: ResultFigures): Table {
+function comparisonTable({ comparison }: CompactResult): Table {
   return {
     file: "comparison.csv",
     header: comparisonColumns("policy"),
@@ -120,7 +120,7 @@ function failuresTable(replications: readonly WritableRun[]): Table {
 }
 
 /** One row for each stage of a recovery breakdown. A new stage adds rows, not columns. */
-function ledgersTable(replications: readonly WritableRun[]): Table {
+function breakdownsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "ledgers.csv",
     header: [
@@ -136,11 +136,11 @@ function ledgersTable(replications: readonly WritableRun[]): Table {
     ],
     rowsOf: (run) =>
       run.failures.flatMap(({ failure, workload, users = [], capacity }) => {
-        const rows = (ledger: string, spans: readonly StageSpan[]): TableCell[][] =>
+        const rows = (breakdown: string, spans: readonly StageSpan[]): TableCell[][] =>
           spans.map(({ stage, fromUs, toUs }) => [
             failure,
             workload,
-            ledger,
+            breakdown,
             stage,
             ...[fromUs, toUs, toUs - fromUs].map(seconds),
           ]);
@@ -285,15 +285,16 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
   function* rows(): Table["rows"] {
     for (const run of replications) {
       const { series } = run;
-      const places = columns.map((column) => series.columns.indexOf(column));
+      const indices = columns.map((column) => series.columns.indexOf(column));
       // The formatted rows can be used only if the run has the same columns as the table.
-      if ("csv" in run && places.every((place, at) => place === at)) yield* run.csv.get(file) ?? [];
+      if ("csv" in run && indices.every((index, position) => index === position))
+        yield* run.csv.get(file) ?? [];
       else {
         yield* series.rows.map((row, index) => [
           run.policy,
           run.replication,
           seconds(index * series.intervalUs),
-          ...places.map((place) => derived(row[place] ?? null)),
+          ...indices.map((place) => derived(row[place] ?? null)),
         ]);
       }
     }

@@ -33,17 +33,17 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
   // Clients do not send requests to learners.
   const voters = members.filter(({ isLearner }) => isLearner !== true);
   const centres = [...new Set(voters.map(({ centre }) => centre))];
-  const places = [...members.map(({ centre }) => centre), ...centres];
+  const hostCentres = [...members.map(({ centre }) => centre), ...centres];
   const nameOf = (centre: number): string => topology.centres[centre]?.name ?? "";
   const path = (from: number, to: number): PathModel =>
     from === to ? { oneWayUs: topology.withinCentreUs, loss: 0 } : linkBetween(topology, from, to);
   const model: EtcdModel = {
     ...ETCD_MODEL_DEFAULTS,
-    hosts: places.map((centre, host) => ({
+    hosts: hostCentres.map((centre, host) => ({
       name: members[host]?.name ?? `clients-${nameOf(centre)}`,
       centre: nameOf(centre),
     })),
-    paths: places.map((from) => places.map((to) => path(from, to))),
+    paths: hostCentres.map((from) => hostCentres.map((to) => path(from, to))),
     members: members.map(({ name, isLearner }, host) => ({ name, host, ...(isLearner && { isLearner }) })),
     heartbeatUs: heartbeatIntervalUs,
     electionUs: electionTimeoutUs,
@@ -51,22 +51,22 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
     tickPhase: "together",
     costs: MEASURED_COSTS,
   };
-  const world = new EtcdSimulation(model, `${seed}/commit-latency`);
-  world.group.start();
-  const run = (us: Micros): void => void world.run(world.simulation.now + us);
-  const lead = (): void => {
+  const etcd = new EtcdSimulation(model, `${seed}/commit-latency`);
+  etcd.group.start();
+  const run = (us: Micros): void => void etcd.run(etcd.simulation.now + us);
+  const makeFirstMemberLeader = (): void => {
     run(SETTLED_US);
-    const leader = world.group.leader();
+    const leader = etcd.group.leader();
     if (leader === undefined || leader === 0) return;
-    const client = world.clientHost(members.length);
+    const client = etcd.clientHost(members.length);
     client.call(targetOf(model, leader).host, { type: "moveLeader", target: 0 }, TIMEOUT_US, () => undefined);
     run(SETTLED_US);
   };
-  lead();
-  return centres.map((centre, nth) => {
+  makeFirstMemberLeader();
+  return centres.map((centre, index) => {
     const member = members.findIndex((one) => one.centre === centre);
-    const probe = new LatencyProbe(world.clientHost(members.length + nth), {
-      client: `probe-${nth}`,
+    const probe = new LatencyProbe(etcd.clientHost(members.length + index), {
+      client: `probe-${index}`,
       target: targetOf(model, member),
       op: "put",
       count: WRITES,
@@ -74,7 +74,7 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
       timeoutUs: TIMEOUT_US,
     });
     while (!probe.isFinished) run(SECOND);
-    const answered = probe.latenciesUs.filter((us) => us >= 0).sort((a, b) => a - b);
-    return { centre: nameOf(centre), medianUs: quantileSorted(answered, 0.5) ?? TIMEOUT_US };
+    const latenciesUs = probe.latenciesUs.filter((us) => us >= 0).sort((a, b) => a - b);
+    return { centre: nameOf(centre), medianUs: quantileSorted(latenciesUs, 0.5) ?? TIMEOUT_US };
   });
 }

@@ -66,7 +66,7 @@ export interface ExperimentResult<Run = Replication> {
 }
 
 /** The part of a result that reports need. */
-export type ResultFigures = ExperimentResult<CompactRun>;
+export type CompactResult = ExperimentResult<CompactRun>;
 
 /** Runs every replication of every policy. Failed runs are listed in the result and do not reject the promise. */
 export async function runExperiment(

@@ -19,7 +19,10 @@ const LEAD_ROUNDS = 2;
 
 const ONE_KIND: JobKinds = { count: 1, of: () => 0 };
 
-/** The waiting jobs. Each lane prefers its own range of kinds, but takes any job rather than stay idle. */
+/**
+ * The waiting jobs. A lane is one worker's slot in the pool. Each lane prefers its own range of kinds, but
+ * takes any job rather than stay idle.
+ */
 export class JobQueue {
   /** The indices of the jobs. An entry is undefined once its job has been taken. */
   readonly #order: (number | undefined)[];
@@ -45,24 +48,24 @@ export class JobQueue {
   /** Returns the index of the lane's next job, or undefined if none is waiting. */
   take(lane: number): number | undefined {
     if (this.isEmpty) return undefined;
-    const place = this.#ownPlace(lane) ?? this.#first;
-    const index = this.#order[place];
-    this.#order[place] = undefined;
+    const position = this.#preferredPosition(lane) ?? this.#first;
+    const index = this.#order[position];
+    this.#order[position] = undefined;
     while (!this.isEmpty && this.#order[this.#first] === undefined) this.#first++;
     return index;
   }
 
-  #ownPlace(lane: number): number | undefined {
+  #preferredPosition(lane: number): number | undefined {
     const { count } = this.#kinds;
     // The range is rounded outwards, so a kind on the boundary belongs to both lanes.
     const from = Math.floor((lane * count) / this.#lanes);
     const to = Math.ceil(((lane + 1) * count) / this.#lanes);
     const end = Math.min(this.#order.length, this.#first + LEAD_ROUNDS * Math.max(count, this.#lanes));
-    for (let place = this.#first; place < end; place++) {
-      const index = this.#order[place];
+    for (let position = this.#first; position < end; position++) {
+      const index = this.#order[position];
       if (index === undefined) continue;
       const kind = this.#kinds.of(index);
-      if (kind >= from && kind < to) return place;
+      if (kind >= from && kind < to) return position;
     }
     return undefined;
   }

@@ -44,7 +44,7 @@ export function evaluateObjectives(
 }
 
 /** Whether the objective is about the effect of a failure, and no failure had that effect in these runs. */
-export function isUntried(
+export function isUntested(
   { metric, of }: Objective,
   summary: readonly SummaryRow[],
   metrics: MetricTable = METRICS.Scenario,

@@ -41,7 +41,10 @@ export interface RunPlan<Kind extends SimulationKind = SimulationKind, Result = 
   prepare?(variants: readonly number[], findRun: FindRun<Result>, options: RunnerOptions): Promise<void>;
   /** The warm-up to record for a failed run of the variant. */
   warmUpUs?(variant: number): number;
-  /** A shard gets whole variants instead of whole replications. Required if `runs` or `prepare` looks at results. */
+  /**
+   * A shard gets whole variants instead of whole replications. Required if `runs` or `prepare` depends on
+   * results.
+   */
   readonly shardByVariant?: boolean;
   /** Starts replication 0 of every variant before replication 1 of any. Suits variants that are cheap to send. */
   readonly interleave?: boolean;
@@ -102,7 +105,10 @@ export async function runPlan<Kind extends SimulationKind, Result>(
   }
 }
 
-/** Deals out the replications in turn. All policies of a replication stay in one shard, so they can be compared there. */
+/**
+ * Assigns replications to shards round-robin. All policies of a replication stay in one shard, so they can be
+ * compared there.
+ */
 function runsOfShard<Kind extends SimulationKind, Result>(
   plan: RunPlan<Kind, Result>,
   findRun: FindRun<Result>,

@@ -42,12 +42,12 @@ export interface Divergence {
 
 /** Simulates one replication under the first two policies. Returns undefined if they never differ. */
 export async function firstDivergence(
-  study: ScenarioModel,
+  scenario: ScenarioModel,
   replication: number,
 ): Promise<Divergence | undefined> {
-  const policies = study.policies.slice(0, 2);
+  const policies = scenario.policies.slice(0, 2);
   const runs = await Promise.all(
-    policies.map(async (policy) => new PolicyRun(study, policy, replication, await registryFor(policy))),
+    policies.map(async (policy) => new PolicyRun(scenario, policy, replication, await registryFor(policy))),
   );
   const [first, second] = [present(runs[0], "two policies"), present(runs[1], "two policies")];
   const [before, after] = [first.placements(), second.placements()];
@@ -94,7 +94,7 @@ class PolicyRun {
     this.#registry = registry;
   }
 
-  /** In the order in which the scheduler decided. */
+  /** Returns the placements in the order in which the scheduler made them. */
   placements(): Placement[] {
     const placements: Placement[] = [];
     const cluster = this.#cluster();
@@ -107,7 +107,8 @@ class PolicyRun {
   }
 
   /**
-   * The scheduler's view of the nodes at the pod's last attempt until the given time, or until the horizon.
+   * The scheduler's view of the nodes at the pod's last scheduling attempt up to `untilUs`, or up to the
+   * horizon.
    */
   diagnose(wanted: string, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
     const cluster = this.#cluster();

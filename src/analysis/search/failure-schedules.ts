@@ -31,7 +31,7 @@ export interface WorstOptions {
   /** The period in which failures may start. */
   readonly fromUs: Micros;
   readonly toUs: Micros;
-  /** The number of schedules of each length. `most` is the greatest length. */
+  /** The number of schedules of each length. `maxFailures` is the greatest length. */
   readonly tries: number;
   readonly most: number;
   /** The number of schedules that are evaluated together. */
@@ -44,7 +44,7 @@ export interface Worst {
   readonly tried: number;
 }
 
-const LENGTHS: readonly (Micros | undefined)[] = [MINUTE, 5 * MINUTE, undefined];
+const DURATIONS_US: readonly (Micros | undefined)[] = [MINUTE, 5 * MINUTE, undefined];
 
 /** `breaks` returns for each schedule whether it breaks an objective. `worst` is undefined if none did. */
 export async function findWorst(
@@ -59,8 +59,8 @@ export async function findWorst(
   };
   const random = new RandomStreams(options.seed).stream("worst");
   for (let size = 1; size <= options.most; size++) {
-    for (let begun = 0; begun < options.tries; begun += options.batch) {
-      const count = Math.min(options.batch, options.tries - begun);
+    for (let started = 0; started < options.tries; started += options.batch) {
+      const count = Math.min(options.batch, options.tries - started);
       const schedules = Array.from({ length: count }, () =>
         Array.from({ length: size }, () => randomFailure(targets, options, random)),
       );
@@ -82,9 +82,13 @@ async function shrink(
   let best = found;
   for (;;) {
     const smaller = [
-      ...best.map((_, gone) => best.filter((__, index) => index !== gone)).filter(({ length }) => length > 0),
+      ...best
+        .map((_, removed) => best.filter((__, index) => index !== removed))
+        .filter(({ length }) => length > 0),
       ...best.flatMap((failure, index) =>
-        milder(failure, targets).map((other) => best.map((one, nth) => (nth === index ? other : one))),
+        milderFailures(failure, targets).map((other) =>
+          best.map((one, position) => (position === index ? other : one)),
+        ),
       ),
     ];
     const next = smaller.length === 0 ? undefined : smaller[await firstBreaking(smaller)];
@@ -94,23 +98,23 @@ async function shrink(
 }
 
 /** Returns variations of the failure with a smaller scope or a shorter duration. */
-function milder(failure: ScheduledFailure, { nodes, racks }: FailureTargets): ScheduledFailure[] {
+function milderFailures(failure: ScheduledFailure, { nodes, racks }: FailureTargets): ScheduledFailure[] {
   const { scope, kind, at } = failure;
   const ofRack = typeof scope.rack === "string" ? nodes.find(({ rack }) => rack === scope.rack) : undefined;
   const ofCentre =
     typeof scope.centre === "string" ? racks.find(({ centre }) => centre === scope.centre) : undefined;
   const inside = ofRack !== undefined ? { node: ofRack.name } : ofCentre && { rack: ofCentre.name };
-  const shorter = LENGTHS.slice(0, -1)
+  const shorter = DURATIONS_US.slice(0, -1)
     .map((us) => formatDuration(us ?? 0))
-    .filter((length) => failure.for === undefined || lengthOf(length) < lengthOf(failure.for));
+    .filter((length) => failure.for === undefined || durationRank(length) < durationRank(failure.for));
   return [
     ...(inside === undefined ? [] : [{ ...failure, scope: inside }]),
     ...shorter.map((length) => ({ kind, scope, at, for: length })),
   ];
 }
 
-function lengthOf(written: string): number {
-  return LENGTHS.findIndex((us) => us !== undefined && formatDuration(us) === written);
+function durationRank(written: string): number {
+  return DURATIONS_US.findIndex((us) => us !== undefined && formatDuration(us) === written);
 }
 
 function randomFailure(
@@ -118,22 +122,22 @@ function randomFailure(
   { fromUs, toUs }: WorstOptions,
   random: RandomStream,
 ): ScheduledFailure {
-  const pick = <T>(things: readonly T[]): T => things[random.below(things.length)] as T;
+  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
   const { nodes, racks, centres, etcdMembers, apiServers } = targets;
-  const two = centres.length > 1;
+  const hasSeveralCentres = centres.length > 1;
   const first = pick(centres);
   const kinds: readonly Pick<ScheduledFailure, "kind" | "scope">[] = [
     ...(nodes.length > 0 ? [{ kind: "power" as const, scope: { node: pick(nodes).name } }] : []),
     ...(racks.length > 0 ? [{ kind: "power" as const, scope: { rack: pick(racks).name } }] : []),
     { kind: "power", scope: { centre: first } },
-    ...(two ? [{ kind: "isolate" as const, scope: { centre: first } }] : []),
-    ...(two
+    ...(hasSeveralCentres ? [{ kind: "isolate" as const, scope: { centre: first } }] : []),
+    ...(hasSeveralCentres
       ? [{ kind: "cut" as const, scope: { between: [first, pick(centres.filter((one) => one !== first))] } }]
       : []),
     { kind: "crash", scope: { etcdMember: pick(etcdMembers) } },
     { kind: "crash", scope: { apiServer: pick(apiServers) } },
   ];
-  const length = pick(LENGTHS);
+  const length = pick(DURATIONS_US);
   const seconds =
     Math.floor(fromUs / SECOND) + random.below(Math.max(1, Math.floor((toUs - fromUs) / SECOND)));
   const at = formatDuration(seconds * SECOND);

@@ -9,10 +9,15 @@ import { Problems } from "../../kube/read/problems.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { parseFailures } from "../../scenario/schema/failures.js";
 import { BadInput } from "../input/bad-input.js";
-import { compileOpened, compileStudy, type OpenedScenario, openScenario } from "../input/open-scenario.js";
+import {
+  compileAndValidate,
+  compileOpened,
+  type OpenedScenario,
+  openScenario,
+} from "../input/open-scenario.js";
 import type { ScenarioOptions } from "../input/options.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
-import { evaluateObjectives, isUntried } from "../runner/objectives.js";
+import { evaluateObjectives, isUntested } from "../runner/objectives.js";
 import type { PoolOptions } from "../runner/pool.js";
 import { runPlan } from "../runner/runner.js";
 import { planRuns } from "../runner/runs.js";
@@ -46,7 +51,10 @@ type Schedule = readonly ScheduledFailure[];
 
 /** Schedules that run in parallel. The number is fixed, so that the result does not depend on the number of workers. */
 const BATCH_SIZE = 8;
-/** The written study needs a metric of the whole cluster, so another one stands in for a metric of a single subject. */
+/**
+ * The Study that is written needs a cluster-wide primary metric, so a metric of a single subject is replaced
+ * by another.
+ */
 function primaryMetricFor(metric: string): string {
   if (metric === "rto") return "availability";
   return METRICS.Scenario.find(metric)?.subjects.includes("cluster") === true ? metric : "podsPendingMax";
@@ -59,7 +67,7 @@ export function searchWorstCase(file: string, options: WorstCaseOptions): Promis
 
 async function search(file: string, options: WorstCaseOptions): Promise<WorstCase> {
   const opened = await openScenario(file, options, "first");
-  const { study, objectives } = await compileStudy(opened);
+  const { study, objectives } = await compileAndValidate(opened);
   const [firstObjective] = objectives;
   if (firstObjective === undefined) {
     throw new BadInput([
@@ -70,7 +78,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   /** Returns the first missed objective of each schedule, or undefined if the schedule meets all of them. */
   const missedBy = async (schedules: readonly Schedule[]): Promise<(string | undefined)[]> =>
     (await runSchedules(opened, schedules, options)).map((rows) => {
-      const applicable = objectives.filter((objective) => !isUntried(objective, rows));
+      const applicable = objectives.filter((objective) => !isUntested(objective, rows));
       for (const objective of applicable) untested.delete(objective);
       const verdicts = evaluateObjectives(applicable, [study.policies[0]?.name ?? ""], rows);
       return verdicts.find(({ met, judged }) => !met && judged !== false)?.detail;

@@ -22,15 +22,15 @@ export function mser5(series: readonly number[]): number | undefined {
   let best = { left: 0, error: Number.POSITIVE_INFINITY };
   // Works backwards and updates the sum of squared deviations with Welford's method.
   let [count, mean, squares] = [0, 0, 0];
-  for (let left = batches - 1; left >= 0; left--) {
-    const value = means[left] ?? 0;
+  for (let dropped = batches - 1; dropped >= 0; dropped--) {
+    const value = means[dropped] ?? 0;
     count += 1;
-    const off = value - mean;
-    mean += off / count;
-    squares += off * (value - mean);
+    const delta = value - mean;
+    mean += delta / count;
+    squares += delta * (value - mean);
     const error = squares / (count * count);
     // The last few batches are too often equal by chance, so the second half is not a candidate (White 1997).
-    if (left <= batches / 2 && error <= best.error) best = { left, error };
+    if (dropped <= batches / 2 && error <= best.error) best = { left: dropped, error };
   }
   return best.left >= Math.floor(batches / 2) ? undefined : best.left * BATCH;
 }

@@ -20,29 +20,29 @@ const PAIRS_MIN = 6;
 const ROUNDING = 1e-9;
 
 /**
- * Returns the two-sided p-value of the mean difference. `byStudent` is the p-value from Student's t. It is
+ * Returns the two-sided p-value of the mean difference. `tTestPValue` is the p-value from Student's t. It is
  * used if there are too few pairs, or if it is smaller and the permutation test has reached its resolution.
  */
-export function differenceProbability(differences: readonly number[], byStudent: number): number {
-  if (differences.length < PAIRS_MIN) return byStudent;
+export function differenceProbability(differences: readonly number[], tTestPValue: number): number {
+  if (differences.length < PAIRS_MIN) return tTestPValue;
   const sum = Math.abs(differences.reduce((total, one) => total + one, 0));
   const all = differences.reduce((total, one) => total + Math.abs(one), 0);
-  const least = sum - ROUNDING * all;
+  const threshold = sum - ROUNDING * all;
   const isSampled = differences.length > ALL_PAIRS_MAX;
-  const probability = isSampled ? ofSample(differences, least) : ofAll(differences, least);
+  const probability = isSampled ? sampledPValue(differences, threshold) : exactPValue(differences, threshold);
   const resolution = isSampled ? 1 / (SAMPLE + 1) : 2 / 2 ** differences.length;
-  return probability <= resolution ? Math.min(probability, byStudent) : probability;
+  return probability <= resolution ? Math.min(probability, tTestPValue) : probability;
 }
 
 /** The first sign is fixed, because every pattern has a mirror image with the same absolute sum. */
-function ofAll([first = 0, ...others]: readonly number[], least: number): number {
+function exactPValue([first = 0, ...others]: readonly number[], threshold: number): number {
   const flips = 2 ** others.length;
   let total = others.reduce((sum, one) => sum + one, first);
   const signs = others.map(() => 1);
-  let far = 0;
+  let extremeCount = 0;
   for (let flip = 1; ; flip++) {
-    if (Math.abs(total) >= least) far += 1;
-    if (flip === flips) return far / flips;
+    if (Math.abs(total) >= threshold) extremeCount += 1;
+    if (flip === flips) return extremeCount / flips;
     // A Gray code changes one sign from each pattern to the next.
     const index = 31 - Math.clz32(flip & -flip);
     const sign = -(signs[index] ?? 1);
@@ -53,7 +53,7 @@ function ofAll([first = 0, ...others]: readonly number[], least: number): number
 
 const BITS = 32;
 
-function ofSample(differences: readonly number[], least: number): number {
+function sampledPValue(differences: readonly number[], threshold: number): number {
   const totals = new Float64Array(SAMPLE);
   for (const [index, one] of differences.entries()) {
     const signs = signsOf(Math.floor(index / BITS));
@@ -63,9 +63,9 @@ function ofSample(differences: readonly number[], least: number): number {
       totals[sample] = (totals[sample] ?? 0) + (isFlipped ? -one : one);
     }
   }
-  let far = 1;
-  for (const total of totals) if (Math.abs(total) >= least) far += 1;
-  return far / (SAMPLE + 1);
+  let extremeCount = 1;
+  for (const total of totals) if (Math.abs(total) >= threshold) extremeCount += 1;
+  return extremeCount / (SAMPLE + 1);
 }
 
 /**
@@ -74,8 +74,8 @@ function ofSample(differences: readonly number[], least: number): number {
 function signsOf(word: number): Uint32Array {
   let signs = SIGNS[word];
   if (signs === undefined) {
-    const draws = new RandomStreams("sign flips").counted("flips");
-    signs = Uint32Array.from({ length: SAMPLE }, (_, sample) => draws.uniform(sample, word) * 2 ** BITS);
+    const random = new RandomStreams("sign flips").counted("flips");
+    signs = Uint32Array.from({ length: SAMPLE }, (_, sample) => random.uniform(sample, word) * 2 ** BITS);
     SIGNS[word] = signs;
   }
   return signs;

@@ -43,7 +43,7 @@ export interface QuantileInterval {
 }
 
 /** If some values are censored, only the quantiles that fall among the observed values are defined. */
-export function figuresOf(observations: readonly Observation[]): Figures {
+export function statisticsOf(observations: readonly Observation[]): Figures {
   const observed = observations.filter((one) => !one.censored).map((one) => one.value);
   const censored = observations.length - observed.length;
   const sorted = Float64Array.from(observations, (one) =>
@@ -73,12 +73,12 @@ export function figuresOf(observations: readonly Observation[]): Figures {
  */
 function quantileInterval(sorted: Float64Array, p: number): QuantileInterval {
   const n = sorted.length;
-  const sure = (1 + CONFIDENCE) / 2;
+  const oneSidedConfidence = (1 + CONFIDENCE) / 2;
   /** The probability that at least `count` values lie below the quantile. */
   const below = (count: number): number => (count === 0 ? 1 : incompleteBeta(count, n - count + 1, p));
   // The last rank that is below the quantile with enough confidence, and the first that is above it.
-  const low = lastWhere(n, (rank) => below(rank) >= sure);
-  const high = lastWhere(n, (rank) => 1 - below(rank) < sure) + 1;
+  const low = lastWhere(n, (rank) => below(rank) >= oneSidedConfidence);
+  const high = lastWhere(n, (rank) => 1 - below(rank) < oneSidedConfidence) + 1;
   const finite = (value: number | undefined): number | null =>
     value !== undefined && Number.isFinite(value) ? value : null;
   return { low: low === 0 ? null : finite(sorted[low - 1]), high: finite(sorted[high - 1]) };
@@ -152,7 +152,10 @@ export interface Difference {
 /** A difference below this fraction of the compared values is rounding error. */
 const ROUNDING = 1e-12;
 
-/** The paired-t comparison (Law, ch. 10.2.1) of two policies' values by replication; unpaired values are left out. */
+/**
+ * Compares two policies with a paired t-test by replication (Law, section 10.2.1). Unpaired values are left
+ * out.
+ */
 export function pairedDifference(
   baseline: ReadonlyMap<number, Observation>,
   other: ReadonlyMap<number, Observation>,
@@ -188,7 +191,9 @@ export function pairedDifference(
     effectSize: interval === undefined ? null : effectSize(before, after),
     pValue: interval === undefined || !hasSpread ? null : pairedProbability(whole),
     detectable:
-      interval === undefined || !hasSpread ? null : powerOf(whole.length, (interval.high - interval.low) / 2),
+      interval === undefined || !hasSpread
+        ? null
+        : detectableDifference(whole.length, (interval.high - interval.low) / 2),
   };
 }
 
@@ -198,14 +203,17 @@ export function pairedDifference(
  * approximates the noncentral one, which keeps the power within 0.05 of 0.8 from four values on
  * (test/tools/validation/statistics.test.ts).
  */
-export function powerOf(n: number, halfWidth: number): number | null {
+export function detectableDifference(n: number, halfWidth: number): number | null {
   if (n < 2 || halfWidth === 0) return null;
-  const found = studentQuantile(n - 1, (1 + CONFIDENCE) / 2);
-  return (halfWidth * (found + studentQuantile(n - 1, POWER))) / found;
+  const criticalValue = studentQuantile(n - 1, (1 + CONFIDENCE) / 2);
+  return (halfWidth * (criticalValue + studentQuantile(n - 1, POWER))) / criticalValue;
 }
 const POWER = 0.8;
 
-/** Cohen's d of two samples of equal size, with the root of their mean variance (Cohen, 1988, 2.3); null without spread. */
+/**
+ * Cohen's d for two samples of equal size, using the square root of their mean variance (Cohen, 1988, section
+ * 2.3). It is null without variance.
+ */
 function effectSize(before: readonly number[], after: readonly number[]): number | null {
   const [a, b] = [deviation(before) ?? 0, deviation(after) ?? 0];
   const spread = Math.sqrt((a * a + b * b) / 2);
@@ -247,15 +255,19 @@ export function zeroFailureUpper95(n: number): number {
   return -Math.expm1(Math.log(1 - CONFIDENCE) / n);
 }
 
-/** Student's t: the probability of a value below `t`, by the incomplete beta function (Abramowitz, Stegun 26.7.1). */
+/**
+ * The cumulative distribution function of Student's t, from the incomplete beta function (Abramowitz and
+ * Stegun, 26.7.1).
+ */
 export function studentProbability(degrees: number, t: number): number {
   const tail = incompleteBeta(degrees / 2, 0.5, degrees / (degrees + t * t)) / 2;
   return t < 0 ? tail : 1 - tail;
 }
 
 /**
- * Inverse of {@link studentProbability} for 0 < p < 1: Cornish and Fisher's expansion about the normal quantile
- * (Abramowitz, Stegun 26.7.5) as a first guess, then bisection on the probability, to the last bits.
+ * The inverse of {@link studentProbability} for 0 < p < 1. The Cornish-Fisher expansion about the normal
+ * quantile (Abramowitz and Stegun, 26.7.5) gives a first estimate, and bisection refines it to machine
+ * precision.
  */
 export function studentQuantile(degrees: number, p: number): number {
   assert(degrees >= 1 && p > 0 && p < 1, "Student's t needs at least one degree of freedom and 0 < p < 1");

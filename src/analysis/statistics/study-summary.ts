@@ -104,11 +104,11 @@ export class StudySummariser {
   }
 
   #compareWithFirst(column: Column, first: Column | undefined, policy: string, variant: number): void {
-    const [here, there] = [column.byPolicy.get(policy), first?.byPolicy.get(policy)];
-    if (here === undefined || there === undefined) return;
+    const [values, firstValues] = [column.byPolicy.get(policy), first?.byPolicy.get(policy)];
+    if (values === undefined || firstValues === undefined) return;
     const byPolicy = new Map([
-      ["", there],
-      [policy, here],
+      ["", firstValues],
+      [policy, values],
     ]);
     this.#compare({ ...column, byPolicy }, "", policy, variant, 0);
   }
@@ -149,12 +149,12 @@ function tornadoOf(
   primary: readonly VariantComparison[],
   all: readonly VariantComparison[],
 ): TornadoRow[] {
-  const places = valueIndicesOf(plan);
+  const valueIndices = valueIndicesOf(plan);
   const rows = [...primary, ...plan.also.flatMap((name) => all.filter((row) => isOf(name, row)))].flatMap(
     (comparison): TornadoRow[] => {
       const { variant, baselineVariant, policy } = comparison;
       if (variant === baselineVariant) return [];
-      const changed = (places[variant] ?? []).flatMap((value, axis) =>
+      const changed = (valueIndices[variant] ?? []).flatMap((value, axis) =>
         value === 0 ? [] : [{ axis, value }],
       );
       const [only, more] = changed;

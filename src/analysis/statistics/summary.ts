@@ -5,10 +5,10 @@ import {
   CONFIDENCE,
   type Difference,
   type Figures,
-  figuresOf,
   holmCorrected,
   type Observation,
   pairedDifference,
+  statisticsOf,
   zeroFailureUpper95,
 } from "./statistics.js";
 
@@ -142,17 +142,17 @@ export function summaryRow(
   { metric, of, unit }: Column,
   values: readonly Observation[],
 ): SummaryRow {
-  const nothing = (value: Observation): boolean =>
+  const isUneventful = (value: Observation): boolean =>
     !value.censored && (value.value === 0 || (unit === "share" && value.value === 1));
-  const same =
-    values.length > 0 && values.every((value) => nothing(value) && value.value === values[0]?.value);
+  const isAllUneventful =
+    values.length > 0 && values.every((value) => isUneventful(value) && value.value === values[0]?.value);
   return {
     policy,
     metric,
     of,
     unit,
-    ...figuresOf(values),
-    zeroFailureUpper95: same ? zeroFailureUpper95(values.length) : null,
+    ...statisticsOf(values),
+    zeroFailureUpper95: isAllUneventful ? zeroFailureUpper95(values.length) : null,
   };
 }
 

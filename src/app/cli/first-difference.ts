@@ -2,7 +2,7 @@
 
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { userFiles } from "../../analysis/input/files.js";
-import { compileStudy, openScenario } from "../../analysis/input/open-scenario.js";
+import { compileAndValidate, openScenario } from "../../analysis/input/open-scenario.js";
 import { layoutFiles } from "../../analysis/input/shipped.js";
 import { firstDivergence } from "../../analysis/search/divergence.js";
 import { divergenceLines } from "../../report/terminal/divergence.js";
@@ -19,7 +19,7 @@ export async function showDivergence(
 ): Promise<number> {
   const [file = "", second] = layoutFiles(names, userFiles());
   if (second !== undefined) throw new BadInput(["--first-difference: expected one scenario, got several"]);
-  const { study } = await compileStudy(await openScenario(file, options, "all"), options.nodes);
+  const { study } = await compileAndValidate(await openScenario(file, options, "all"), options.nodes);
   const policies = study.policies.map(({ name }) => name).slice(0, 2);
   if (policies.length < 2) throw new BadInput(["--first-difference: expected two policies, got one"]);
   const found = await firstDivergence(study, replication);

@@ -1,6 +1,6 @@
 /** Runs a scenario as the command line does, and converts the result to the data that the page shows. */
 
-import { nodePlaces, studyResultOf } from "../../analysis/results/report-input.js";
+import { nodePlaces, reportInputOf } from "../../analysis/results/report-input.js";
 import { runExperiment } from "../../analysis/runner/experiment.js";
 import { evaluateObjectives } from "../../analysis/runner/objectives.js";
 import { formatDuration, parseDuration, SECOND } from "../../base/units/time.js";
@@ -55,7 +55,7 @@ export async function runFolder(
   const { policies } = result.study;
   const verdicts = evaluateObjectives(loaded.objectives, policies, result.summary);
   const question = questionOf(text);
-  const reportInput = studyResultOf(result, verdicts, question, model.terms);
+  const reportInput = reportInputOf(result, verdicts, question, model.terms);
   const places = nodePlaces(model.topology);
   const firsts = result.replications.filter(({ replication }) => replication === 0);
   const [replayed] = firsts;

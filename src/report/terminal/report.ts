@@ -1,6 +1,6 @@
 /** Everything that `run` and `compare` print about a result. */
 
-import type { ResultFigures } from "../../analysis/runner/experiment.js";
+import type { CompactResult } from "../../analysis/runner/experiment.js";
 import type { Verdict } from "../../analysis/runner/objectives.js";
 import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
@@ -15,7 +15,7 @@ import { summaryBlocks } from "./summary.js";
 import { timelineLines } from "./timeline.js";
 
 export interface ReportParts {
-  readonly result: ResultFigures;
+  readonly result: CompactResult;
   readonly model: Model;
   readonly verdicts: readonly Verdict[];
   /** The same result in the form that the summary functions take. */
@@ -48,7 +48,7 @@ export function reportLines(parts: ReportParts): string[] {
     .flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
 }
 
-function headLines({ study, replications, complete, outcomes }: ResultFigures): string[] {
+function headLines({ study, replications, complete, outcomes }: CompactResult): string[] {
   const { name, seed, policies, warmUpUs, horizonUs } = study;
   const policyText = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
   const measured = durationText(horizonUs - warmUpUs);

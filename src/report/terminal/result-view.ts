@@ -1,17 +1,17 @@
 /** Indexes a result by policy, metric and subject, for the terminal tables. */
 
-import type { ResultFigures } from "../../analysis/runner/experiment.js";
+import type { CompactResult } from "../../analysis/runner/experiment.js";
 import type { ComparisonRow, SummaryRow } from "../../analysis/statistics/summary.js";
 import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
 
 export class ResultView {
-  readonly result: ResultFigures;
+  readonly result: CompactResult;
   readonly #rows = new Map<string, SummaryRow>();
   readonly #differences = new Map<string, ComparisonRow>();
   /** Smallest lower bound among censored values. */
   readonly #bounds = new Map<string, number>();
 
-  constructor(result: ResultFigures) {
+  constructor(result: CompactResult) {
     this.result = result;
     for (const row of result.summary) this.#rows.set(keyOf(row.policy, row.metric, row.of), row);
     for (const row of result.comparison) this.#differences.set(keyOf(row.policy, row.metric, row.of), row);

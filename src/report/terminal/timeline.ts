@@ -3,7 +3,7 @@
  * below.
  */
 
-import type { ResultFigures } from "../../analysis/runner/experiment.js";
+import type { CompactResult } from "../../analysis/runner/experiment.js";
 import { scenarioMetric } from "../../base/metrics/metric-table.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
@@ -33,7 +33,7 @@ interface Chart {
  * Draws the success rate of each Service. Without Services, draws the most requested resource and the Pending
  * pods.
  */
-export function timelineLines(result: ResultFigures, model: Model, width: number): string[] {
+export function timelineLines(result: CompactResult, model: Model, width: number): string[] {
   const columns = [...new Set(result.replications.flatMap(({ series }) => series.columns))];
   const charts = chartsOf(columns, result);
   if (charts.length === 0) return [];
@@ -43,7 +43,7 @@ export function timelineLines(result: ResultFigures, model: Model, width: number
   return [...lines, ...axisLines(model, result.replications, label, bins)];
 }
 
-function chartsOf(columns: readonly string[], result: ResultFigures): Chart[] {
+function chartsOf(columns: readonly string[], result: CompactResult): Chart[] {
   const services = columns.filter((column) => column.startsWith("availability/"));
   if (services.length > 0) {
     return services.slice(0, SHOWN_MAX).map((column) => ({
@@ -74,11 +74,11 @@ function chartsOf(columns: readonly string[], result: ResultFigures): Chart[] {
   return charts;
 }
 
-function valuesOf(column: string, result: ResultFigures): number[] {
+function valuesOf(column: string, result: CompactResult): number[] {
   return result.study.policies.flatMap((policy) => meanSeries(column, policy, result));
 }
 
-function chartLines(chart: Chart, result: ResultFigures, label: number, bins: number): string[] {
+function chartLines(chart: Chart, result: CompactResult, label: number, bins: number): string[] {
   const binnedSeries = result.study.policies.map((policy) =>
     binned(meanSeries(chart.column, policy, result), bins, chart.pick),
   );
@@ -93,7 +93,7 @@ function chartLines(chart: Chart, result: ResultFigures, label: number, bins: nu
 }
 
 /** The mean of the column over the policy's replications, for each interval after the warm-up. */
-function meanSeries(column: string, policy: string, { replications, study }: ResultFigures): number[] {
+function meanSeries(column: string, policy: string, { replications, study }: CompactResult): number[] {
   const runs = replications.filter((run) => run.policy === policy && run.series.columns.includes(column));
   const [first] = runs;
   if (first === undefined) return [];

@@ -8,7 +8,7 @@ import {
 import { runJobs } from "../../../src/analysis/runner/pool.js";
 import { runPlan } from "../../../src/analysis/runner/runner.js";
 import { planRuns, type RunIndex, startOrder } from "../../../src/analysis/runner/runs.js";
-import { studyOf, TASK } from "./study.js";
+import { scenarioOf, TASK } from "./fake-scenario.js";
 
 const task = TASK;
 
@@ -17,7 +17,7 @@ const run = (
   replications: number,
   workers: number,
 ): Promise<ScenarioOutcome[]> =>
-  runScenario(studyOf(policies, replications), planRuns(policies.length, replications), { workers, task });
+  runScenario(scenarioOf(policies, replications), planRuns(policies.length, replications), { workers, task });
 
 const statuses = (outcomes: readonly ScenarioOutcome[]): string =>
   outcomes.map(({ status, cell }) => `${cell.policyIndex}/${cell.replication} ${status}`).join(", ");
@@ -26,13 +26,13 @@ const errorOf = (outcome: ScenarioOutcome | undefined): string =>
   outcome?.status === "failed" ? outcome.error : "none";
 
 describe("the plan", () => {
-  it("lists cells by policy, then replication, and hands them out by replication, then policy", () => {
-    const cells = planRuns(2, 3);
+  it("lists runs by policy and then replication, and starts them by replication and then policy", () => {
+    const runs = planRuns(2, 3);
     const name = (cell: RunIndex | undefined): string => `${cell?.policyIndex}/${cell?.replication}`;
-    expect(cells.map(name).join(" ")).toBe("0/0 0/1 0/2 1/0 1/1 1/2");
+    expect(runs.map(name).join(" ")).toBe("0/0 0/1 0/2 1/0 1/1 1/2");
     expect(
-      startOrder(cells.map((run) => ({ variant: 0, ...run })))
-        .map((index) => name(cells[index]))
+      startOrder(runs.map((run) => ({ variant: 0, ...run })))
+        .map((index) => name(runs[index]))
         .join(" "),
     ).toBe("0/0 1/0 0/1 1/1 0/2 1/2");
     expect(() => planRuns(0, 1)).toThrow("policy");
@@ -41,15 +41,15 @@ describe("the plan", () => {
 });
 
 describe("the pool", () => {
-  it("delivers in plan order, whoever finishes first", async () => {
+  it("returns outcomes in plan order, whichever run finishes first", async () => {
     const finished: string[] = [];
-    const cells = planRuns(2, 3);
-    const outcomes = await runScenario(studyOf(["late-a", "late-b"], 3), cells, {
+    const runs = planRuns(2, 3);
+    const outcomes = await runScenario(scenarioOf(["late-a", "late-b"], 3), runs, {
       workers: 6,
       task,
       onOutcome: ({ cell }) => finished.push(`${cell.policyIndex}/${cell.replication}`),
     });
-    expect(outcomes.map((outcome) => outcome.cell)).toEqual(cells);
+    expect(outcomes.map((outcome) => outcome.cell)).toEqual(runs);
     expect(outcomes.every((outcome) => outcome.status === "done")).toBe(true);
     expect(finished).toHaveLength(6);
     expect(new Set(finished).size).toBe(6);
@@ -57,12 +57,12 @@ describe("the pool", () => {
 
   it.each([
     0, 2,
-  ])("keeps what is made of a run; where that fails, one cell does (%i workers)", async (workers) => {
+  ])("keeps the converted result of each run, and fails only the run whose conversion throws (%i workers)", async (workers) => {
     const keep = ({ policy }: { policy: string }, { replication }: RunIndex): string => {
       if (replication === 1) throw new Error("no figure");
       return `${policy} ${replication}`;
     };
-    const plan = scenarioPlan(studyOf(["ok"], 3), planRuns(1, 3), keep);
+    const plan = scenarioPlan(scenarioOf(["ok"], 3), planRuns(1, 3), keep);
     const outcomes = (await runPlan(plan, { workers, task })).map(scenarioOutcome);
     expect(outcomes).toMatchObject([
       { status: "done", replication: "ok 0" },
@@ -71,18 +71,18 @@ describe("the pool", () => {
     ]);
   });
 
-  it("hands a worker its next cell before it deals with the last one's result", async () => {
+  it("sends a worker its next job before handling the previous result", async () => {
     const steps: string[] = [];
     const jobs = (replication: number): RunIndex => {
       steps.push(`out ${replication}`);
       return { policyIndex: 0, replication };
     };
     const onOutcome = (index: number) => steps.push(`done ${index}`);
-    await runJobs({ common: studyOf(["ok"], 2), jobs, order: [0, 1], task, onOutcome }, { workers: 1 });
+    await runJobs({ common: scenarioOf(["ok"], 2), jobs, order: [0, 1], task, onOutcome }, { workers: 1 });
     expect(steps).toEqual(["out 0", "out 1", "done 0", "done 1"]);
   });
 
-  it.each([0, 1])("copies what jobs have in common only where it changes (%i workers)", async (workers) => {
+  it.each([0, 1])("copies the shared data only when it changes (%i workers)", async (workers) => {
     const [a, b] = [{ name: "a" }, { name: "b" }];
     const commons = [a, a, a, b, b];
     const answers: string[] = [];
@@ -109,7 +109,7 @@ describe("the pool", () => {
     expect(await run(["a", "b"], 4, 3)).toEqual(inline);
   });
 
-  it.each([0, 1, 2])("reports an exception with its cell and goes on (%i workers)", async (workers) => {
+  it.each([0, 1, 2])("reports an exception as a failed run and continues (%i workers)", async (workers) => {
     const outcomes = await run(["throws", "ok"], 3, workers);
     expect(statuses(outcomes)).toBe("0/0 done, 0/1 failed, 0/2 done, 1/0 done, 1/1 done, 1/2 done");
     expect(errorOf(outcomes[1])).toContain("RangeError: the second replication is cursed");
@@ -120,22 +120,22 @@ describe("the pool", () => {
     ["exits", "exited with code 7"],
     ["stray", "TypeError: thrown by a timer"],
     ["uncloneable", "could not be cloned"],
-  ])("survives a worker that %s: one cell lost, a new worker goes on", async (behaviour, error) => {
+  ])("fails one run and continues with a new worker after a worker fault (%s)", async (behaviour, error) => {
     const outcomes = await run([behaviour, "ok"], 3, 1);
     expect(statuses(outcomes)).toBe("0/0 done, 0/1 failed, 0/2 done, 1/0 done, 1/1 done, 1/2 done");
     expect(errorOf(outcomes[1])).toContain(error);
   });
 
   it("survives a worker that runs out of memory", async () => {
-    const study = studyOf(["hungry"], 3);
-    const outcomes = await runScenario(study, planRuns(1, 3), { workers: 1, task, workerHeapMiB: 32 });
+    const scenario = scenarioOf(["hungry"], 3);
+    const outcomes = await runScenario(scenario, planRuns(1, 3), { workers: 1, task, workerHeapMiB: 32 });
     expect(statuses(outcomes)).toBe("0/0 done, 0/1 failed, 0/2 done");
     expect(errorOf(outcomes[1])).toMatch(/memory/i);
   });
 
-  it("ends when no worker can even load its task, every cell failed for that reason", async () => {
-    const study = studyOf(["a"], 2);
-    const outcomes = await runScenario(study, planRuns(1, 2), {
+  it("fails every run with the load error if the task cannot be loaded", async () => {
+    const scenario = scenarioOf(["a"], 2);
+    const outcomes = await runScenario(scenario, planRuns(1, 2), {
       workers: 2,
       task: new URL("missing.mjs", task).href,
     });
@@ -145,9 +145,9 @@ describe("the pool", () => {
 
   it.each([
     1, 2,
-  ])("stops when told, keeps what is finished and gives up what is not (%i workers)", async (workers) => {
+  ])("keeps finished runs and skips the others when it is aborted (%i workers)", async (workers) => {
     const stop = new AbortController();
-    const outcomes = await runScenario(studyOf(["ok", "endless"], 2), planRuns(2, 2), {
+    const outcomes = await runScenario(scenarioOf(["ok", "endless"], 2), planRuns(2, 2), {
       workers,
       task,
       signal: stop.signal,
@@ -159,9 +159,9 @@ describe("the pool", () => {
     ).toEqual(["skipped", "skipped"]);
   });
 
-  it("stops inline after the cell under way", async () => {
+  it("finishes the current run and then stops when it is aborted without workers", async () => {
     const stop = new AbortController();
-    const outcomes = await runScenario(studyOf(["slow"], 4), planRuns(1, 4), {
+    const outcomes = await runScenario(scenarioOf(["slow"], 4), planRuns(1, 4), {
       workers: 0,
       task,
       signal: stop.signal,
@@ -172,15 +172,15 @@ describe("the pool", () => {
     expect(statuses(outcomes)).toBe("0/0 done, 0/1 done, 0/2 skipped, 0/3 skipped");
   });
 
-  it("begins nothing when stopped beforehand", async () => {
+  it("starts no run if it is already aborted", async () => {
     for (const workers of [0, 2]) {
       const signal = AbortSignal.abort();
-      const outcomes = await runScenario(studyOf(["ok"], 2), planRuns(1, 2), { workers, task, signal });
+      const outcomes = await runScenario(scenarioOf(["ok"], 2), planRuns(1, 2), { workers, task, signal });
       expect(statuses(outcomes)).toBe("0/0 skipped, 0/1 skipped");
     }
   });
 
-  it("takes no more workers than there are cells, and refuses nonsense", async () => {
+  it("accepts more workers than runs, and rejects a negative number", async () => {
     expect(statuses(await run(["ok"], 1, 64))).toBe("0/0 done");
     await expect(run(["ok"], 1, -1)).rejects.toThrow("workers");
   });

@@ -19,13 +19,16 @@ import {
   type Replication,
   STAGES,
 } from "../../../src/base/metrics/replication.js";
-import { replicationOf, studyOf, TASK } from "./study.js";
+import { replicationOf, scenarioOf, TASK } from "./fake-scenario.js";
 
 const noStages = Object.fromEntries(STAGES.map((stage) => [stage, null])) as FailureRow["stages"];
 
 const FRONTEND = "service/shop/frontend";
 
-/** Two policies, two replications, round figures; the spreading policy's second RTO is censored. */
+/**
+ * Two policies with two replications each and round values. The second RTO of the policy `spread` is
+ * censored.
+ */
 function runs(): Replication[] {
   const metrics = (availability: number, rto: number, censored = false): MetricValue[] => [
     { metric: "availability", of: FRONTEND, value: availability, unit: "share" },
@@ -123,12 +126,12 @@ function runs(): Replication[] {
 }
 
 function resultWith(replications: readonly Replication[]): ExperimentResult {
-  const cells = planRuns(2, 2);
-  const outcomes = cells.map((cell, index): ScenarioOutcome => {
+  const planned = planRuns(2, 2);
+  const outcomes = planned.map((cell, index): ScenarioOutcome => {
     const replication = replications[index];
     return replication === undefined ? { status: "skipped", cell } : { status: "done", cell, replication };
   });
-  return resultOf(studyOf(["default", "spread"], 2), outcomes);
+  return resultOf(scenarioOf(["default", "spread"], 2), outcomes);
 }
 
 describe("the summary", () => {
@@ -136,7 +139,7 @@ describe("the summary", () => {
   const row = (policy: string, metric: string) =>
     rows.find((one) => one.policy === policy && one.metric === metric);
 
-  it("has one row for each policy and metric, in the study's order", () => {
+  it("has one row for each policy and metric, in the order of the policies", () => {
     expect(rows.map((one) => `${one.policy} ${one.metric}`)).toEqual([
       "default availability",
       "default rto",
@@ -154,7 +157,7 @@ describe("the summary", () => {
     expect(difference).toMatchObject({ n: 1, censored: 1, mean: null, significant: null });
   });
 
-  it("bounds what never happened by the rule of three, and nothing else", () => {
+  it("gives the zero-failure bound only for events that never happened", () => {
     expect(row("default", "lost")?.zeroFailureUpper95).toBeCloseTo(1 - Math.sqrt(0.05), 14);
     expect(row("spread", "availability")?.zeroFailureUpper95).toBeNull();
     const perfect = [0, 1].map((replication) =>
@@ -178,20 +181,20 @@ describe("the summary", () => {
       "rto: spread - default",
       "lost: spread - default",
     ]);
-    // 0.25 in both replications: without a spread there is nothing to judge by.
+    // The difference is 0.25 in both replications. Without variance, no test is possible.
     const spread = Math.sqrt((0.125 * 0.125 * 2) / 1);
     expect(comparison[0]?.difference).toMatchObject({ n: 2, mean: 0.25, significant: null, constant: true });
     expect(comparison[0]?.difference.effectSize).toBeCloseTo(0.25 / spread, 12);
     expect(comparison[0]).toMatchObject({ pCorrected: null, significantCorrected: null });
   });
 
-  it("corrects the probabilities of a comparison for all its rows", () => {
+  it("corrects the p-values for the number of rows in the comparison", () => {
     const measured = [0, 1, 2, 3].flatMap((replication) =>
       ["a", "b"].map((policy) => ({
         policy,
         replication,
         metrics: [
-          // Differences of b: 1 2 1 2 (t = 5.196, p = 0.0138), and 1 -1 2 -1.
+          // Policy b differs by 1, 2, 1, 2 in `clear` (t = 5.196, p = 0.0138) and by 1, -1, 2, -1 in `noise`.
           { metric: "clear", of: "x", value: policy === "a" ? 0 : 1 + (replication % 2), unit: "s" },
           {
             metric: "noise",
@@ -205,27 +208,28 @@ describe("the summary", () => {
     );
     const [clear, noise, equal] = summarise(["a", "b"], measured).comparison;
     expect(clear?.difference.pValue).toBeCloseTo(0.01385, 4);
-    // Two were tested: what is equal throughout cannot be called different.
+    // Only two rows are tested, because a metric that is equal in every replication has no p-value.
     expect(clear?.pCorrected).toBeCloseTo(2 * (clear?.difference.pValue ?? 0), 14);
     expect(clear?.significantCorrected).toBe(true);
     expect(noise).toMatchObject({ significantCorrected: false });
     expect(equal).toMatchObject({ pCorrected: null, significantCorrected: false });
   });
 
-  it("warns where policies differ by the same amount in every replication, and only there", () => {
-    const played = (policy: string, placed: readonly number[]) =>
+  it("warns only if policies differ by the same amount in every replication", () => {
+    const runsOf = (policy: string, placed: readonly number[]) =>
       placed.map((value, replication) => ({
         policy,
         replication,
         metrics: [
           { metric: "placed", of: "cluster", value, unit: "pods" },
-          // Drawn, as starts are where the arrivals are a trace's.
+          // This metric varies between replications, as start-up times do even when arrivals come from a
+          // trace.
           { metric: "startup", of: "cluster", value: value + replication * replication, unit: "s" },
         ],
       }));
     const warningsOf = (...placed: number[]) =>
       constantWarnings(
-        summarise(["a", "b"], [...played("a", [366, 366, 366]), ...played("b", placed)]).comparison,
+        summarise(["a", "b"], [...runsOf("a", [366, 366, 366]), ...runsOf("b", placed)]).comparison,
       );
     expect(warningsOf(383, 383, 383)).toEqual([
       expect.stringMatching(
@@ -237,7 +241,7 @@ describe("the summary", () => {
     expect(warningsOf(383)).toEqual([]);
   });
 
-  it("refuses a metric given twice, or in two units", () => {
+  it("rejects a metric that occurs twice or in two units", () => {
     const twice = { metric: "m", of: "x", value: 1, unit: "s" };
     expect(() =>
       summarise(["p"], [replicationOf({ policy: "p", replication: 0, metrics: [twice, twice] })]),
@@ -251,7 +255,7 @@ describe("the summary", () => {
   });
 });
 
-describe("the files", () => {
+describe("the result files", () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), "seatrial-"));
@@ -263,7 +267,7 @@ describe("the files", () => {
     return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
   };
 
-  it("are exactly these", () => {
+  it("have exactly the expected content", () => {
     const files = write(resultWith(runs()), true);
     expect(Object.keys(files)).toEqual([
       "manifest.json",
@@ -291,7 +295,8 @@ spread,1,availability,service/shop/frontend,1,share,false
 spread,1,rto,deployment/shop/web,3540,s,true
 spread,1,lost,cluster,0,count,false
 `);
-    // Two values 0.25 apart: mean ± 12.7062 × 0.125; 61 ± 12.7062 × 1; quantiles linear between the two.
+    // For two values 0.25 apart, the interval is the mean ± 12.7062 × 0.125. For the RTO it is 61 ± 12.7062 ×
+    // 1. Quantiles are interpolated linearly.
     expect(
       files["summary.csv"],
     ).toBe(`policy,metric,of,unit,n,censored,mean,sd,ci95Low,ci95High,min,p50,p95,max,zeroFailureUpper95,p50Low,p50High,p95Low,p95High
@@ -342,7 +347,7 @@ default,0,0.000042,bind,shop/web-1,web-7
 `);
   });
 
-  it("begin with a manifest that says what ran and what came of it", () => {
+  it("begin with a manifest that lists the runs and their outcomes", () => {
     const { "manifest.json": text = "" } = write(resultWith(runs().slice(0, 3)));
     expect(text.endsWith("}\n")).toBe(true);
     const manifest = JSON.parse(text);
@@ -367,7 +372,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(manifest.files).not.toContain("events.csv");
   });
 
-  it("leave nothing half-written, and no timeline of an earlier run", () => {
+  it("include no partial file and no events.csv from an earlier experiment", () => {
     write(resultWith(runs()), true);
     expect(readdirSync(folder)).toContain("events.csv");
     write(resultWith(runs()));
@@ -384,7 +389,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     ]);
   });
 
-  it("keep the earlier file whole where a new one cannot be written", () => {
+  it("keep the earlier file intact if a new one cannot be written", () => {
     const before = write(resultWith(runs()));
     const broken = runs().map((run) => ({ ...run, metrics: [] }));
     const [first] = broken;
@@ -396,13 +401,13 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(readdirSync(folder).filter((name) => name.endsWith(".partial"))).toEqual([]);
   });
 
-  it("have whole headers and no rows where nothing was finished", () => {
+  it("have headers and no rows if no run finished", () => {
     const files = write(resultWith([]));
     expect(files["pods.csv"]?.trimEnd().split("\n")).toHaveLength(1);
     expect(files["timeseries.csv"]).toBe("policy,replication,timeSeconds\n");
   });
 
-  it("are the same where runs became text as they ended, whichever did and in any order", () => {
+  it("are the same if runs are formatted as they end, for any subset and order of runs", () => {
     const [first, ...others] = runs() as [Replication, ...Replication[]];
     const spread = { workload: "deployment/shop/web", over: "centre", meanShare: 1 / 3, worstShare: 0.5 };
     const worst = { worstPods: 1, worstPlace: "production", worstUs: 7, leftPods: 1 };
@@ -411,16 +416,16 @@ default,0,0.000042,bind,shop/web-1,web-7
       { ...first, isolation, pods: Array.from({ length: 600 }, () => first.pods).flat() },
       ...others,
     ];
-    const cells = planRuns(2, 2);
+    const planned = planRuns(2, 2);
     fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3], { minLength: 1 }), fc.boolean(), (ended, events) => {
         const filesOf = <Run extends WritableRun>(keep: (run: Replication, cell: RunIndex) => Run) => {
-          const outcomes = cells.map((cell): ScenarioOutcome<Run> => ({ status: "skipped", cell }));
+          const outcomes = planned.map((cell): ScenarioOutcome<Run> => ({ status: "skipped", cell }));
           for (const index of ended) {
-            const cell = cells[index] as RunIndex;
+            const cell = planned[index] as RunIndex;
             outcomes[index] = { status: "done", cell, replication: keep(all[index] as Replication, cell) };
           }
-          return write(resultOf(studyOf(["default", "spread"], 2), outcomes), events);
+          return write(resultOf(scenarioOf(["default", "spread"], 2), outcomes), events);
         };
         expect(filesOf(runRenderer())).toEqual(filesOf((run) => run));
       }),
@@ -428,7 +433,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     );
   });
 
-  it("leave pods as objects only in a run that the page may draw", () => {
+  it("keep pods as objects only for a run that the report may draw", () => {
     const [run] = runs() as [Replication];
     const render = runRenderer();
     const keepsPods = (policyIndex: number, replication: number): boolean =>
@@ -442,7 +447,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     ]);
   });
 
-  it("are written in pieces that join without a seam", () => {
+  it("are written in chunks that join into one valid table", () => {
     const rows = Array.from({ length: 4_500 }, (_, i) => [i, `a,${i}`]);
     const chunks = [...csvChunks({ file: "x.csv", header: ["n", "text"], rows })];
     expect(chunks.length).toBe(10);
@@ -452,7 +457,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(lines.at(-1)).toBe("");
   });
 
-  it("quote what the library quotes", () => {
+  it("quote the same fields as csv-stringify", () => {
     const text = fc.string({ unit: fc.constantFrom(..."ab,;\"\n\r\t' =-#é"), maxLength: 4 });
     const cell = fc.oneof(text, fc.integer(), fc.constantFrom(null, true));
     const table = fc
@@ -482,11 +487,11 @@ default,0,0.000042,bind,shop/web-1,web-7
 });
 
 describe("an experiment", () => {
-  it("comes to the same files inline, with one worker and with two", async () => {
+  it("writes the same files inline, with one worker and with two", async () => {
     const write = async (workers: number): Promise<string[]> => {
       const folder = mkdtempSync(join(tmpdir(), "seatrial-"));
       try {
-        const result = await runExperiment(studyOf(["late", "b"], 3), { workers, task: TASK });
+        const result = await runExperiment(scenarioOf(["late", "b"], 3), { workers, task: TASK });
         return writeResult(folder, result, { version: "1" }).map((name) =>
           readFileSync(join(folder, name), "utf8"),
         );
@@ -500,15 +505,15 @@ describe("an experiment", () => {
     expect(await write(2)).toEqual(inline);
   });
 
-  it("reports progress, and a failed cell with the command that repeats it", async () => {
-    const told: string[] = [];
-    const result = await runExperiment(studyOf(["throws", "ok"], 2, "s-1"), {
+  it("reports progress, and a failed run with the command that repeats it", async () => {
+    const progress: string[] = [];
+    const result = await runExperiment(scenarioOf(["throws", "ok"], 2, "s-1"), {
       workers: 0,
       task: TASK,
-      onProgress: ({ finished, total, outcome }) => told.push(`${finished}/${total} ${outcome.status}`),
+      onProgress: ({ finished, total, outcome }) => progress.push(`${finished}/${total} ${outcome.status}`),
       repeatCommand: ({ policy, replication, seed }) => `again ${policy} ${replication} ${seed}`,
     });
-    expect(told).toEqual(["1/4 done", "2/4 done", "3/4 failed", "4/4 done"]);
+    expect(progress).toEqual(["1/4 done", "2/4 done", "3/4 failed", "4/4 done"]);
     expect(result.complete).toBe(false);
     expect(result.failed).toMatchObject([{ policy: "throws", replication: 1, repeat: "again throws 1 s-1" }]);
     expect(result.summary.map((row) => [row.policy, row.n])).toEqual([
@@ -519,8 +524,8 @@ describe("an experiment", () => {
     expect(result.comparison[0]?.difference).toMatchObject({ n: 1, mean: 1, significant: null });
   });
 
-  it("names the cell where no command was given", async () => {
-    const { failed } = await runExperiment(studyOf(["throws"], 2), { workers: 0, task: TASK });
+  it("describes the failed run if no repeat command was given", async () => {
+    const { failed } = await runExperiment(scenarioOf(["throws"], 2), { workers: 0, task: TASK });
     expect(failed[0]?.repeat).toBe('policy "throws", replication 1, seed "test"');
     expect(failed[0]?.error).toContain("cursed");
   });
@@ -528,10 +533,10 @@ describe("an experiment", () => {
 
 describe("objectives", () => {
   const { rows } = summarise(["default", "spread"], runs());
-  const judge = (objective: Parameters<typeof evaluateObjectives>[0][number]) =>
+  const evaluate = (objective: Parameters<typeof evaluateObjectives>[0][number]) =>
     evaluateObjectives([objective], ["default", "spread"], rows);
 
-  it("do not judge a policy of which no run was finished", () => {
+  it("are not evaluated for a policy without a finished run", () => {
     const [first, second] = evaluateObjectives(
       [{ metric: "availability", of: FRONTEND, atLeast: 0.5 }],
       ["default", "never-ran"],
@@ -542,8 +547,8 @@ describe("objectives", () => {
     expect(second?.detail).toBe(`availability of ${FRONTEND}: not evaluated, no run finished`);
   });
 
-  it("hold the mean to the bound, for every policy and everything that the pattern fits", () => {
-    const verdicts = judge({ metric: "availability", of: "service/*", atLeast: 0.7 });
+  it("compare the mean with the bound for every policy and every matching subject", () => {
+    const verdicts = evaluate({ metric: "availability", of: "service/*", atLeast: 0.7 });
     expect(verdicts.map(({ policy, of, met, value }) => [policy, of, met, value])).toEqual([
       ["default", FRONTEND, false, 0.625],
       ["spread", FRONTEND, true, 0.875],
@@ -551,11 +556,11 @@ describe("objectives", () => {
     expect(verdicts[0]?.detail).toBe(
       "availability of service/shop/frontend: mean 62.5 % (95 % interval -96.32756 % to 221.3276 %), expected at least 70 %",
     );
-    expect(judge({ metric: "availability", of: FRONTEND, atLeast: 0.625 })[0]?.met).toBe(true);
+    expect(evaluate({ metric: "availability", of: FRONTEND, atLeast: 0.625 })[0]?.met).toBe(true);
   });
 
-  it("are missed where a run ended before the thing came about", () => {
-    const verdicts = judge({ metric: "rto", of: "deployment/shop/*", atMost: 90 });
+  it("are missed if a value is censored", () => {
+    const verdicts = evaluate({ metric: "rto", of: "deployment/shop/*", atMost: 90 });
     expect(verdicts.map((verdict) => verdict.met)).toEqual([true, false]);
     expect(verdicts[1]).toMatchObject({
       value: null,
@@ -564,14 +569,14 @@ describe("objectives", () => {
     });
   });
 
-  it("are missed where there is nothing to hold them against", () => {
-    const verdicts = judge({ metric: "rto", of: "statefulset/*", atMost: 90 });
+  it("are missed if no run produced the metric", () => {
+    const verdicts = evaluate({ metric: "rto", of: "statefulset/*", atMost: 90 });
     expect(verdicts.map((verdict) => verdict.met)).toEqual([false, false]);
     expect(verdicts[0]?.detail).toBe("rto of statefulset/*: no run produced this metric");
   });
 
   it("need exactly one bound", () => {
-    expect(() => judge({ metric: "lost", of: "cluster" })).toThrow("exactly one bound");
+    expect(() => evaluate({ metric: "lost", of: "cluster" })).toThrow("exactly one bound");
   });
 });
 

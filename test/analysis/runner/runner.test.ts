@@ -7,10 +7,10 @@ import { scenarioPlan } from "../../../src/analysis/runner/experiment.js";
 import { FileJournal, journalFolder } from "../../../src/analysis/runner/journal.js";
 import { runPlan } from "../../../src/analysis/runner/runner.js";
 import { planRuns, resultsOf } from "../../../src/analysis/runner/runs.js";
-import { studyOf, TASK } from "./study.js";
+import { scenarioOf, TASK } from "./fake-scenario.js";
 
 const planOf = (keep: (replication: number) => number) =>
-  scenarioPlan(studyOf(["ok"], 4), planRuns(1, 4), (_, { replication }) => keep(replication));
+  scenarioPlan(scenarioOf(["ok"], 4), planRuns(1, 4), (_, { replication }) => keep(replication));
 
 describe("the runner", () => {
   let folder: string;

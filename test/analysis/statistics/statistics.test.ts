@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  figuresOf,
   holmCorrected,
   meanInterval,
   type Observation,
   pairedDifference,
+  statisticsOf,
   studentProbability,
   studentQuantile,
   zeroFailureUpper95,
@@ -20,7 +20,9 @@ const byReplication = (values: readonly Observation[]): Map<number, Observation>
 describe("the interval of a quantile", () => {
   it("lies between the ranks of the printed tables, and is open where few values cannot say its end", () => {
     const ranks = (count: number) => {
-      const { p50Interval, p95Interval } = figuresOf(seen(...Array.from({ length: count }, (_, i) => i + 1)));
+      const { p50Interval, p95Interval } = statisticsOf(
+        seen(...Array.from({ length: count }, (_, i) => i + 1)),
+      );
       return [p50Interval.low, p50Interval.high, p95Interval.low, p95Interval.high];
     };
     // Ranks for the median: Conover, Practical Nonparametric Statistics, table A3.
@@ -37,7 +39,7 @@ describe("the interval of a quantile", () => {
     const [median, tail] = [0.5, 0.95].map((p, which) => {
       let held = 0;
       for (let study = 0; study < studies; study++) {
-        const figures = figuresOf(seen(...Array.from({ length: 80 }, (_, i) => draws.uniform(study, i))));
+        const figures = statisticsOf(seen(...Array.from({ length: 80 }, (_, i) => draws.uniform(study, i))));
         const { low, high } = which === 0 ? figures.p50Interval : figures.p95Interval;
         if ((low ?? 1) <= p && p <= (high ?? 0)) held += 1;
       }
@@ -96,7 +98,7 @@ describe("Student's t", () => {
 
 describe("figures over replications", () => {
   it("are those worked out by hand", () => {
-    const figures = figuresOf(seen(12, 10, 14, 8));
+    const figures = statisticsOf(seen(12, 10, 14, 8));
     // mean 11; squares 1 + 1 + 9 + 9 = 20; sd √(20/3); t(3) = 3.182446
     const half = 3.182446305284263 * Math.sqrt(20 / 3 / 4);
     expect(figures).toMatchObject({ n: 4, censored: 0, mean: 11, min: 8, max: 14, p50: 11 });
@@ -107,7 +109,7 @@ describe("figures over replications", () => {
   });
 
   it("give no spread and no interval for one value, and nothing for none", () => {
-    expect(figuresOf(seen(3))).toEqual({
+    expect(statisticsOf(seen(3))).toEqual({
       n: 1,
       censored: 0,
       mean: 3,
@@ -121,24 +123,24 @@ describe("figures over replications", () => {
       p50Interval: OPEN,
       p95Interval: OPEN,
     });
-    expect(Object.values(figuresOf([]))).toEqual([0, 0, ...Array(8).fill(null), OPEN, OPEN]);
+    expect(Object.values(statisticsOf([]))).toEqual([0, 0, ...Array(8).fill(null), OPEN, OPEN]);
     expect(meanInterval([3])).toBeUndefined();
   });
 
   it("never average a censored value, and give the quantiles that it cannot move", () => {
-    const figures = figuresOf([...seen(10, 20, 30, 40), cut(5)]);
+    const figures = statisticsOf([...seen(10, 20, 30, 40), cut(5)]);
     expect(figures).toMatchObject({ n: 4, censored: 1, mean: null, sd: null, ci95Low: null, ci95High: null });
     // ascending: 10 20 30 40 ∞
     expect(figures).toMatchObject({ min: 10, p50: 30, p95: null, max: null });
-    expect(figuresOf([cut(9), cut(9)])).toMatchObject({
+    expect(statisticsOf([cut(9), cut(9)])).toMatchObject({
       n: 0,
       censored: 2,
       mean: null,
       min: null,
       p50: null,
     });
-    expect(figuresOf([...seen(1, 2), cut(9)]).p50).toBe(2); // exactly on the last observed
-    expect(figuresOf([...seen(1, 2), cut(9), cut(9)]).p50).toBeNull(); // between 2 and ∞
+    expect(statisticsOf([...seen(1, 2), cut(9)]).p50).toBe(2); // exactly on the last observed
+    expect(statisticsOf([...seen(1, 2), cut(9), cut(9)]).p50).toBeNull(); // between 2 and ∞
   });
 
   it("hold the true mean in 95 of 100 samples", () => {

@@ -3,7 +3,7 @@
  * validate:statistics` runs a thousand simulated studies.
  */
 import { describe, expect, it } from "vitest";
-import { meanInterval, powerOf } from "../../../src/analysis/statistics/statistics.js";
+import { detectableDifference, meanInterval } from "../../../src/analysis/statistics/statistics.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { normalQuantile } from "../../../src/engine/special-functions.js";
 import { evaluateTrials } from "../../../tools/validation/statistics/evaluate.js";
@@ -32,7 +32,8 @@ describe("the statistics of a study", () => {
       const interval = meanInterval(values(study));
       return interval === undefined ? 0 : (interval.high - interval.low) / 2;
     });
-    const detectable = powerOf(n, Math.sqrt(halves.reduce((sum, half) => sum + half * half, 0) / 500)) ?? 0;
+    const detectable =
+      detectableDifference(n, Math.sqrt(halves.reduce((sum, half) => sum + half * half, 0) / 500)) ?? 0;
     const found = fractionOf(2_000, (study) =>
       isDifferent(values(study).map((value) => [0, value + detectable])),
     );

@@ -3,7 +3,7 @@
  * the users see it.
  */
 import type { Command } from "commander";
-import { compileStudy, openScenario } from "../../../analysis/input/open-scenario.js";
+import { compileAndValidate, openScenario } from "../../../analysis/input/open-scenario.js";
 import { nodeViews } from "../../../analysis/inspect/run-state.js";
 import { present } from "../../../base/assert.js";
 import { nodeViewLines } from "../../../report/terminal/node-views.js";
@@ -55,7 +55,7 @@ async function showViews(file: string, name: string, options: Options, terminal:
     },
     "first",
   );
-  const { study, warnings } = await compileStudy(opened);
+  const { study, warnings } = await compileAndValidate(opened);
   if (quiet !== true) for (const line of warnings) terminal.err(line);
   const policy = present(study.policies[0], "a scenario has a policy");
   const rows = await nodeViews({ model: study.model, policy, replication }, name);

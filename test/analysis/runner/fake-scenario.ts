@@ -1,8 +1,8 @@
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { Model, ScenarioModel } from "../../../src/cluster/model.js";
 
-/** A study whose model has a head and nothing else: for tests that run a task of their own. */
-export function studyOf(policies: readonly string[], replications: number, seed = "test"): ScenarioModel {
+/** A scenario whose model has only a name, a seed and times, for tests that run a fake task. */
+export function scenarioOf(policies: readonly string[], replications: number, seed = "test"): ScenarioModel {
   const head: Partial<Model> = { name: "a study", seed, warmUpUs: 60_000_000, horizonUs: 3_600_000_000 };
   return {
     model: head as Model,
@@ -12,7 +12,7 @@ export function studyOf(policies: readonly string[], replications: number, seed 
   };
 }
 
-/** A replication with the given parts, the rest empty. */
+/** A replication with the given fields. The others are empty. */
 export function replicationOf(
   parts: Partial<Replication> & Pick<Replication, "policy" | "replication">,
 ): Replication {
@@ -30,5 +30,5 @@ export function replicationOf(
   };
 }
 
-/** The stand-in for the simulation, see there. */
+/** The URL of the fake simulation. */
 export const TASK = new URL("./fixtures/task.mjs", import.meta.url).href;
