@@ -18,7 +18,7 @@ import { subjectText } from "./words.js";
 export interface PageParts {
   readonly result: ReportInput;
   readonly data: PageData;
-  /** Warnings and what is not modelled of these files, and other warnings. */
+  /** Warnings, including the parts of the input that are not modelled. */
   readonly warnings: readonly string[];
   /** The version of Seatrial. */
   readonly version: string;
@@ -66,7 +66,7 @@ ${paragraphs(main)}${paragraphs(compared)}${list(conditions)}${objectiveList(obj
     );
   if (data.breakdowns.length > 0) {
     yield chartSection(
-      "ledgers",
+      "breakdowns",
       "Recovery time by stage",
       "Each stage starts when the previous one ends. Times are means over the replications in which the workload was affected and then recovered.",
       stageList(data),
@@ -126,7 +126,7 @@ function objectiveList(texts: readonly string[], missed: boolean): string {
  * A section with a placeholder for a chart. `text` gives the same data to readers who cannot see the chart.
  */
 function chartSection(id: string, title: string, note: string, text = ""): string {
-  return `<section><h2>${title}</h2>\n<p class="note">${note}</p>\n<div class="picture" id="${id}"></div>\n${text}</section>\n`;
+  return `<section><h2>${title}</h2>\n<p class="note">${note}</p>\n<div class="chart" id="${id}"></div>\n${text}</section>\n`;
 }
 
 function stageList({ breakdowns, policies }: PageData): string {
@@ -136,11 +136,11 @@ function stageList({ breakdowns, policies }: PageData): string {
   };
   const rows = breakdowns
     .filter(({ policy }) => policy === policies[0])
-    .flatMap(({ ledger, workload, stages }) =>
+    .flatMap(({ kind, workload, stages }) =>
       stages.map(({ stage, seconds }) => [
-        ledger === "users" ? "success rate" : "full capacity",
+        kind === "users" ? "success rate" : "full capacity",
         workload,
-        `until ${stageTexts[ledger]?.[stage] ?? stage}`,
+        `until ${stageTexts[kind]?.[stage] ?? stage}`,
         { value: durationText(seconds * SECOND) },
       ]),
     );
@@ -148,9 +148,9 @@ function stageList({ breakdowns, policies }: PageData): string {
 }
 
 function comparisonTable({ comparison, policies }: PageData): string {
-  const rows = comparison.map(({ title, unit, figures }) => [
+  const rows = comparison.map(({ title, unit, estimates }) => [
     title,
-    ...figures.map((estimate) => ({ value: estimate === null ? "–" : valueText(estimate.mean, unit) })),
+    ...estimates.map((estimate) => ({ value: estimate === null ? "–" : valueText(estimate.mean, unit) })),
   ]);
   return details("Show as a table", table(["", ...policies], rows));
 }
@@ -194,7 +194,7 @@ function table(head: readonly string[], rows: readonly (readonly Cell[])[]): str
       .map((cell) =>
         typeof cell === "string"
           ? `<${tag}>${escaped(cell)}</${tag}>`
-          : `<${tag} class="figure">${escaped(cell.value)}</${tag}>`,
+          : `<${tag} class="value">${escaped(cell.value)}</${tag}>`,
       )
       .join("");
   return `<div class="table" tabindex="0"><table><thead><tr>${cells(head, "th")}</tr></thead>\n<tbody>\n${rows

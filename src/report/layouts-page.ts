@@ -75,7 +75,7 @@ export function* layoutsPage(view: LayoutsView, version: string): Iterable<strin
     for (const { failure, result } of cells) {
       const { main, conditions } = summaryOf(result);
       yield `<h3 id="${anchor(name, failure)}">${escaped(failure)}</h3>\n${[...main, ...conditions].map((text) => `<p>${escaped(text)}</p>\n`).join("")}`;
-      for (const { title, ledger } of waterfallsOf(result)) yield waterfall(title, ledger);
+      for (const { title, breakdown } of waterfallsOf(result)) yield waterfall(title, breakdown);
     }
     yield "</section>\n";
   }
@@ -93,11 +93,11 @@ function anchor(layout: string, failure: string): string {
 function waterfall(title: string, { totalUs, stages }: MeanBreakdown): string {
   const parts = stages.map(({ stage, us }, index) => ({
     text: `${durationText(us)} until ${STAGE_TEXTS[stage] ?? stage}`,
-    share: (100 * us) / totalUs,
+    percent: (100 * us) / totalUs,
     colour: STAGE_COLOURS[index % STAGE_COLOURS.length],
   }));
   const bars = parts.map(
-    ({ text, share: percent, colour }) =>
+    ({ text, percent, colour }) =>
       `<span style="width:${percent.toFixed(2)}%;background:${colour}" title="${escaped(text)}"></span>`,
   );
   const list = parts.map(

@@ -83,7 +83,7 @@ export interface Waterfall {
   readonly title: string;
   /** The released value of the `until` column in waterfalls.csv. */
   readonly csvName: string;
-  readonly ledger: MeanBreakdown;
+  readonly breakdown: MeanBreakdown;
 }
 
 /**
@@ -100,10 +100,10 @@ export function waterfallsOf(result: ReportInput): Waterfall[] {
   return [
     ...(users === undefined
       ? []
-      : [{ title: "Time to recover", csvName: "users served as before", ledger: users }]),
+      : [{ title: "Time to recover", csvName: "users served as before", breakdown: users }]),
     ...(capacity === undefined
       ? []
-      : [{ title: "Time to full capacity", csvName: "all lost replicas back", ledger: capacity }]),
+      : [{ title: "Time to full capacity", csvName: "all lost replicas back", breakdown: capacity }]),
   ];
 }
 

@@ -31,14 +31,14 @@ interface Recovery {
 export function meanBreakdowns(
   { runs }: Pick<ReportInput, "runs">,
   policy: string,
-  ledger: BreakdownKind,
+  kind: BreakdownKind,
 ): MeanBreakdown[] {
   const byWorkload = new Map<string, Recovery[]>();
   for (const run of runs) {
     if (run.policy !== policy) continue;
     const worst = new Map<string, Recovery>();
     for (const row of run.failures) {
-      const recovery = recoveryOf(row, ledger);
+      const recovery = recoveryOf(row, kind);
       if (recovery === undefined) continue;
       const before = worst.get(row.workload);
       if (before === undefined || lengthOf(recovery) > lengthOf(before)) worst.set(row.workload, recovery);
@@ -58,8 +58,8 @@ function lengthOf({ us }: Recovery): number {
   return us ?? Number.POSITIVE_INFINITY;
 }
 
-function recoveryOf(row: FailureRow, ledger: BreakdownKind): Recovery | undefined {
-  if (ledger === "capacity") {
+function recoveryOf(row: FailureRow, kind: BreakdownKind): Recovery | undefined {
+  if (kind === "capacity") {
     const { capacity } = row;
     return capacity === undefined || capacity.lostPods === 0
       ? undefined

@@ -29,8 +29,8 @@ export interface PageData {
   readonly series: readonly SeriesChart[];
   /** The number of Services without a chart. None of them has a lower success rate than those shown. */
   readonly furtherServices: number;
-  readonly breakdowns: readonly LedgerPicture[];
-  readonly comparison: readonly ComparisonPicture[];
+  readonly breakdowns: readonly BreakdownChart[];
+  readonly comparison: readonly ComparisonChart[];
   readonly placement: PlacementChart | null;
 }
 
@@ -42,8 +42,8 @@ export interface SeriesChart {
   readonly values: readonly (readonly number[])[];
 }
 
-export interface LedgerPicture {
-  readonly ledger: BreakdownKind;
+export interface BreakdownChart {
+  readonly kind: BreakdownKind;
   readonly policy: string;
   readonly workload: string;
   readonly totalSeconds: number;
@@ -51,11 +51,11 @@ export interface LedgerPicture {
   readonly stages: readonly { readonly stage: StageSpan["stage"]; readonly seconds: number }[];
 }
 
-export interface ComparisonPicture {
+export interface ComparisonChart {
   readonly title: string;
   readonly unit: string;
   /** In the order of the policies. An entry is null if that policy has no value for the metric. */
-  readonly figures: readonly ({
+  readonly estimates: readonly ({
     readonly mean: number;
     readonly low: number;
     readonly high: number;
@@ -98,7 +98,7 @@ export function pageDataOf(
     series: seriesOf(result, runs, services.slice(0, SERVICES_MAX)),
     furtherServices: Math.max(0, services.length - SERVICES_MAX),
     breakdowns: policies.flatMap((policy) =>
-      (["users", "capacity"] as const).flatMap((ledger) => breakdownCharts(result, policy, ledger)),
+      (["users", "capacity"] as const).flatMap((kind) => breakdownCharts(result, policy, kind)),
     ),
     comparison: comparisonOf(result),
     placement: pods === undefined ? null : placementOf(pods, nodes, incidents, horizonUs),
@@ -193,12 +193,12 @@ function meanSeries(
   return values;
 }
 
-function breakdownCharts(result: ReportInput, policy: string, ledger: BreakdownKind): LedgerPicture[] {
-  return meanBreakdowns(result, policy, ledger)
+function breakdownCharts(result: ReportInput, policy: string, kind: BreakdownKind): BreakdownChart[] {
+  return meanBreakdowns(result, policy, kind)
     .filter(({ runs }) => runs > 0)
     .slice(0, WORKLOADS_MAX)
     .map(({ workload, totalUs, censored, stages }) => ({
-      ledger,
+      kind,
       policy,
       workload: subjectText(workload),
       totalSeconds: inSeconds(totalUs),
@@ -215,20 +215,20 @@ function inSeconds(us: Micros): number {
  * Returns a chart for each metric that the metric table selects for the report. It shows the whole cluster if
  * that is measured, and otherwise the first three subjects.
  */
-function comparisonOf({ policies, summary }: ReportInput): ComparisonPicture[] {
+function comparisonOf({ policies, summary }: ReportInput): ComparisonChart[] {
   if (policies.length < 2) return [];
   return shownMetrics("report", summary).flatMap((metric) => {
     const { name, unit, measured } = metric;
     const rows = summary.filter((row) => row.metric === name);
     const shown = measured.includes("cluster") ? ["cluster"] : measured.slice(0, 3);
     return shown.flatMap((of) => {
-      const figures = policies.map((policy) => {
+      const estimates = policies.map((policy) => {
         const row = rows.find((one) => one.policy === policy && one.of === of);
         if (row?.mean == null) return null;
         return { mean: row.mean, low: row.ci95Low ?? row.mean, high: row.ci95High ?? row.mean };
       });
-      if (figures.every((estimate) => estimate === null || estimate.mean === 0)) return [];
-      return [{ title: metricLine(metric, of).label, unit, figures }];
+      if (estimates.every((estimate) => estimate === null || estimate.mean === 0)) return [];
+      return [{ title: metricLine(metric, of).label, unit, estimates }];
     });
   });
 }

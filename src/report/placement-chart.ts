@@ -26,7 +26,7 @@ export interface ChartPlace {
   readonly centre: string;
   readonly rack: string;
   /** The frame ranges [first, end) in which a failure affects the place. */
-  readonly struck: readonly (readonly [number, number])[];
+  readonly affectedFrames: readonly (readonly [number, number])[];
 }
 
 const FRAMES = 120;
@@ -74,7 +74,7 @@ export function placementOf(
         name,
         centre: node.centre,
         rack: level === levels.length - 1 ? "" : node.rack,
-        struck: incidents
+        affectedFrames: incidents
           .filter((incident) => coversPlace(incident.scope, node, level))
           .map(({ atUs, endedUs }): [number, number] => [
             Math.ceil(atUs / frameUs),

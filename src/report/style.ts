@@ -22,16 +22,16 @@ footer { margin-top: 2.5rem; border-top: 1px solid var(--line); padding-top: .75
 .met { color: var(--good); font-weight: 600; }
 ul { margin: 0 0 .6rem; padding-left: 1.2rem; }
 li { margin-bottom: .35rem; overflow-wrap: anywhere; }
-.picture { margin: .5rem 0; }
-.picture svg { max-width: 100%; height: auto; display: block; overflow: visible; }
-.picture h3 { font-size: 1rem; margin: 1rem 0 .1rem; }
+.chart { margin: .5rem 0; }
+.chart svg { max-width: 100%; height: auto; display: block; overflow: visible; }
+.chart h3 { font-size: 1rem; margin: 1rem 0 .1rem; }
 .legend { display: flex; flex-wrap: wrap; gap: .2rem 1rem; margin: .25rem 0 .5rem; padding: 0; list-style: none; font-size: .9rem; }
 .legend li { margin: 0; display: flex; align-items: center; gap: .4rem; }
 .key { width: .8rem; height: .8rem; border-radius: .15rem; flex: none; }
 .table { overflow-x: auto; }
 table { border-collapse: collapse; font-size: .92rem; min-width: 50%; }
 th, td { text-align: left; vertical-align: top; padding: .3rem .9rem .3rem 0; border-bottom: 1px solid var(--line); }
-.figure { text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums; }
+.value { text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums; }
 summary { cursor: pointer; color: var(--soft); font-size: .92rem; padding: .25rem 0; }
 select, button, input { font: inherit; color: inherit; }
 select, button { background: var(--panel); border: 1px solid var(--line); border-radius: .35rem; padding: .25rem .6rem; min-height: 2.2rem; }

@@ -93,7 +93,7 @@ describe("report.html", () => {
         expect(await page.evaluate("window.ran")).toBeUndefined();
         expect(await page.textContent("h1")).toBe(HOSTILE);
         const drawn = await page.evaluate(
-          "['series', 'ledgers', 'comparison'].map((id) => document.querySelectorAll('#' + id + ' svg').length)",
+          "['series', 'breakdowns', 'comparison'].map((id) => document.querySelectorAll('#' + id + ' svg').length)",
         );
         // There are time series for the Service and the nodes, breakdowns for the success rate and the
         // replicas, and six non-zero metrics including cost.

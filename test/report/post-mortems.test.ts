@@ -7,7 +7,7 @@ import { studyOf } from "../cluster/scenarios.js";
 
 interface Case {
   /** The incident that the case is modelled on. */
-  readonly after: string;
+  readonly incident: string;
   readonly spec: string;
   readonly manifests: string;
   readonly expected: readonly RegExp[];
@@ -38,7 +38,7 @@ const SERVERS = ["a", "b", "c"].map((centre) => `{ apiServer: kube-apiserver-${c
 
 const CASES: readonly Case[] = [
   {
-    after: "Grafana Labs, 2019: pods of a new priority push the old ones out",
+    incident: "Grafana Labs, 2019: pods with a new PriorityClass preempt existing ones",
     spec: "actors: [{ name: release, at: 5m, do: [{ scale: { of: deployment/default/new, replicas: 2 } }] }]",
     manifests: `---
 apiVersion: scheduling.k8s.io/v1
@@ -51,7 +51,7 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     ],
   },
   {
-    after: "Cloudflare, 2020: one of etcd's members loses one of its two peers",
+    incident: "Cloudflare, 2020: one of etcd's members loses one of its two peers",
     spec: "failures: [{ at: 5m, kind: cut, scope: { between: [a, c] }, for: 6m }]",
     manifests: SHOP,
     expected: [/^The link between a and c was down at 5m, for 6m\.$/],
@@ -59,13 +59,13 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     unexpected: /NotReady/,
   },
   {
-    after: "Civis Analytics: etcd's disks run out of burst credits",
+    incident: "Civis Analytics: etcd's disks run out of burst credits",
     spec: `failures: [{ at: 5m, kind: slow, latency: 4000, for: 10m, scope: { all: [${MEMBERS}] } }]`,
     manifests: SHOP,
     expected: [/etcd lost its leader repeatedly between 5m.*: the disks of its members were too slow/],
   },
   {
-    after: "many a kubeadm cluster: the certificates of its first day expire on one day",
+    incident: "a typical kubeadm cluster: all initial certificates expire on the same day",
     spec: `failures: [{ at: 5m, kind: certificate, scope: { all: [${SERVERS}, { controllerManager: a }] } }, { at: 8m, kind: power, scope: { node: a-w-0 }, for: 10s }]`,
     manifests: SHOP,
     expected: [
@@ -74,7 +74,7 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     ],
   },
   {
-    after: "Jetstack, 2019: a policy webhook keeps its own pod out",
+    incident: "Jetstack, 2019: a policy webhook blocks the creation of its own pod",
     spec: "failures: [{ at: 5m, kind: power, scope: { nodeOf: deployment/default/policy } }]",
     manifests: `${workload("Deployment", "policy", 1)}---
 apiVersion: admissionregistration.k8s.io/v1
@@ -93,7 +93,7 @@ webhooks:
     ],
   },
   {
-    after: "GitHub, 2018: 43 s without a line, then the copy takes over",
+    incident: "GitHub, 2018: a 43 s network partition, followed by a failover to the replica",
     spec: `data: [{ of: statefulset/default/db, copies: { from: a, to: b, mode: async, lag: 1s }, writes: 100/s }]
   failures: [{ at: 5m, kind: cut, scope: { between: [a, b] }, for: 43s }, { at: 5m40s, kind: power, scope: { centre: a } }]`,
     manifests: workload("StatefulSet", "db", 1),
@@ -102,20 +102,20 @@ webhooks:
     ],
   },
   {
-    after: "quay.io, 2020: the registry is gone when pods have to move",
+    incident: "quay.io, 2020: the registry is down while pods are rescheduled",
     spec: "kubelet: { registry: c }\n  failures: [{ at: 5m, kind: power, scope: { all: [{ centre: c }, { node: a-w-0 }, { node: a-w-1 }] } }]",
     manifests: workload("Deployment", "shop", 2, "nodeSelector: { topology.kubernetes.io/zone: a },"),
     expected: [/waited from .* onwards for (its|their) images: the registry in c was unreachable/],
   },
   {
-    after: "the documentation on StatefulSets: a pod deleted by force while its node lives",
+    incident: "the StatefulSet documentation: a pod is force-deleted while its node still runs",
     spec: `failures: [{ at: 5m, kind: isolate, scope: { nodeOf: statefulset/default/db }, for: 20m }]
   actors: [{ name: on-call, when: { podTerminatingFor: 2m }, do: [{ deletePods: { force: true } }] }]`,
     manifests: workload("StatefulSet", "db", 1),
     expected: [/Pod db-0 of StatefulSet db ran on two nodes at once/],
   },
   {
-    after: "many a cluster with one control plane: etcd is restored from last night's backup",
+    incident: "a typical cluster with one control plane: etcd is restored from last night's backup",
     spec: `failures: [{ at: 15m, kind: crash, scope: { all: [${MEMBERS}] }, for: 1s }]
   actors:
     - { name: nightly, at: 5m, do: [{ backup: etcd-a-0 }] }
@@ -127,14 +127,14 @@ webhooks:
     ],
   },
   {
-    after: "a wrong time server: nodes' clocks go back by ten minutes",
+    incident: "a faulty time server: node clocks jump back by ten minutes",
     spec: "failures: [{ at: 5m, kind: clock, back: 10m, scope: { centre: a } }]",
     manifests: SHOP,
     expected: [/nodes were repeatedly marked NotReady .*: their clocks had been set back/],
   },
 ];
 
-it.each(CASES.map((one) => [one.after, one] as const))("%s", (_, {
+it.each(CASES.map((one) => [one.incident, one] as const))("%s", (_, {
   spec,
   manifests,
   expected,
@@ -158,7 +158,7 @@ spec:
     { "all.yaml": manifests },
   );
   const [policy] = policies;
-  if (policy === undefined) throw new Error("a study has a policy");
+  if (policy === undefined) throw new Error("the scenario has no policy");
   const result = { runs: [simulate(model, policy, 0)] };
   const incident = incidentSentence(incidentsOf(result));
   const lines = [

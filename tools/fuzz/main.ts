@@ -70,7 +70,7 @@ async function main(args: readonly string[]): Promise<number> {
   try {
     options = program.parse(args, { from: "user" }).opts<Arguments>();
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.badInput;
+    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.success : EXIT.badInput;
     throw error;
   }
   const terminal = processTerminal();
@@ -84,7 +84,7 @@ async function main(args: readonly string[]): Promise<number> {
     return EXIT.internal;
   }
   const passed = reportProblems(result, options, terminal);
-  return interrupted ?? (passed ? EXIT.fine : EXIT.missed);
+  return interrupted ?? (passed ? EXIT.success : EXIT.missed);
 }
 
 interface Campaign {
@@ -169,7 +169,7 @@ function replay(file: string, terminal: Terminal): number {
   terminal.out(`${operations} operations, ${events} events in ${(lastedUs / SECOND).toFixed(3)} s`);
   if (finding === undefined) {
     terminal.out("No violation found.");
-    return EXIT.fine;
+    return EXIT.success;
   }
   terminal.out(`${finding.rule}, at ${(finding.atUs / SECOND).toFixed(6)} s\n${indented(finding.text)}`);
   return EXIT.missed;

@@ -107,7 +107,7 @@ export function conformance(
     if (tally.size > 0) for (const line of report(table, tally)) out(line);
   if (unreadable > 0) return EXIT.badInput;
   const families = [...tallies.values()].flatMap((tally) => [...tally.values()]);
-  return families.some(({ triples }) => triples > 0) ? EXIT.missed : EXIT.fine;
+  return families.some(({ triples }) => triples > 0) ? EXIT.missed : EXIT.success;
 }
 
 /** Returns a folder's recordings sorted by name, or the path itself if it is a file. */
@@ -180,7 +180,7 @@ function main(args: readonly string[]): number {
   const reportError = (line: string) => process.stderr.write(`${line}\n`);
   if (args.includes("--help")) {
     print(USAGE);
-    return EXIT.fine;
+    return EXIT.success;
   }
   const paths = args.filter((argument) => !REFERENCE_SCAN_FLAGS.includes(argument));
   if (paths.length === 0) {

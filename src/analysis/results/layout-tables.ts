@@ -53,12 +53,12 @@ function tablesOf({ layouts }: LayoutsView): Table[] {
       file: "waterfalls.csv",
       header: ["layout", "failure", "until", "workload", "stage", "meanSeconds"],
       rows: variants.flatMap(({ layout, failure, result }) =>
-        waterfallsOf(result).flatMap(({ csvName, ledger }) =>
-          ledger.stages.map(({ stage, us }) => [
+        waterfallsOf(result).flatMap(({ csvName, breakdown }) =>
+          breakdown.stages.map(({ stage, us }) => [
             layout,
             failure,
             csvName,
-            ledger.workload,
+            breakdown.workload,
             stage,
             us / SECOND,
           ]),

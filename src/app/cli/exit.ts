@@ -1,7 +1,7 @@
 /** The exit codes. */
 
 export const EXIT = {
-  fine: 0,
+  success: 0,
   /** An objective was missed, or a check failed. */
   missed: 1,
   badInput: 2,

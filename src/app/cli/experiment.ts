@@ -55,7 +55,7 @@ export function show(
   reportFailures(failed, terminal);
   if (failed.length > 0) return EXIT.internal;
   if (writeErrors.length > 0) return EXIT.badInput;
-  return verdicts.every(({ met }) => met) ? EXIT.fine : EXIT.missed;
+  return verdicts.every(({ met }) => met) ? EXIT.success : EXIT.missed;
 }
 
 function stoppedLine({ runs, files, folder, mainFolder }: Execution<ExperimentDetails>): string {

@@ -25,5 +25,5 @@ export async function showDivergence(
   const found = await firstDivergence(study, replication);
   if (options.json === true) terminal.out(JSON.stringify(found ?? null, undefined, 2));
   else terminal.out(divergenceLines(found, policies).join("\n"));
-  return EXIT.fine;
+  return EXIT.success;
 }

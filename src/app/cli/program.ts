@@ -54,7 +54,7 @@ Exit codes:
 
 /** Runs one command line and returns its exit code; never rejects. */
 export async function main(args: readonly string[], terminal: Terminal): Promise<number> {
-  let code: number = EXIT.fine;
+  let code: number = EXIT.success;
   const program = new Command("seatrial");
   const run: Run = async (work) => {
     code = await work(terminal);
@@ -86,7 +86,7 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
 }
 
 function exitCodeOf(error: unknown, args: readonly string[], terminal: Terminal): number {
-  if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.badInput;
+  if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.success : EXIT.badInput;
   if (error instanceof BadInput) {
     for (const line of error.lines) terminal.err(line);
     return EXIT.badInput;

@@ -26,12 +26,14 @@ function yamlChanges(change: Change, nextName: () => string): YamlChange | YamlC
     case "compare":
       return change.policies.map((policy) => ({ path: ["spec", "policies"], append: policy }));
     case "fail": {
-      const { failure, scope, atSeconds, forSeconds, isLast } = change;
+      const { failure, scope, atSeconds, forSeconds, skipsLaterFailures } = change;
       const span = forSeconds === null ? {} : { for: `${forSeconds}s` };
       const value = { name: nextName(), kind: failure, scope, at: `${atSeconds}s`, ...span };
       const path = ["spec", "failures"];
       const added = { path, append: value };
-      return isLast ? [{ path, without: (other) => startsAfter(other, atSeconds) }, added] : added;
+      return skipsLaterFailures
+        ? [{ path, without: (other) => startsAfter(other, atSeconds) }, added]
+        : added;
     }
     case "scale": {
       const { workload, name, replicas, atSeconds } = change;

@@ -16,7 +16,7 @@ export type Change =
       /** null means that the failure is permanent. */
       readonly forSeconds: number | null;
       /** If true, the scenario's failures that start later are removed. */
-      readonly isLast: boolean;
+      readonly skipsLaterFailures: boolean;
     }
   | {
       readonly kind: "scale";
@@ -46,14 +46,14 @@ export const TIMERS = {
     text: "node-monitor-grace-period",
     path: ["spec", "controlPlane", "controllerManager", "nodeMonitorGracePeriod"],
     isDuration: true,
-    changesLater: true,
+    canChangeDuringRun: true,
   },
   defaultUnreachableTolerationSeconds: {
     text: "default-unreachable-toleration-seconds",
     path: ["spec", "controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
     isDuration: false,
     /** A pod keeps the toleration that it was created with. */
-    changesLater: false,
+    canChangeDuringRun: false,
   },
 } as const;
 
@@ -74,7 +74,7 @@ export function changeText(change: Change): string {
         isPlural: false,
         kinds: [scopeKey === "between" ? "link" : "node"],
       });
-      return `${summary} at ${timeText(change.atSeconds)}, ${span}${change.isLast ? "; later failures are skipped" : ""}`;
+      return `${summary} at ${timeText(change.atSeconds)}, ${span}${change.skipsLaterFailures ? "; later failures are skipped" : ""}`;
     }
     case "scale":
       return `${change.name} is scaled to ${counted(change.replicas, "replica")} at ${timeText(change.atSeconds)}`;

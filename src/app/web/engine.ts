@@ -61,7 +61,7 @@ async function handle(request: EngineRequest): Promise<EngineReply> {
 }
 
 function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
-  const options = { workers: Math.min(WORKERS_MAX, navigator.hardwareConcurrency || 1), tell: reply };
+  const options = { workers: Math.min(WORKERS_MAX, navigator.hardwareConcurrency || 1), report: reply };
   switch (request.kind) {
     case "open":
       return openFiles(request.files, options);

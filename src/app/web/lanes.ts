@@ -16,7 +16,7 @@ export interface Span {
 }
 
 export interface Lane {
-  readonly who: string;
+  readonly observer: string;
   /** In order of time and never empty. Each span lasts until the next one starts. */
   readonly spans: readonly Span[];
 }
@@ -24,8 +24,8 @@ export interface Lane {
 /** Returns a lane for each component's view of a node. */
 export function lanesOfViews(views: readonly NodeView[]): Lane[] {
   const rows = nodeViewCells(views);
-  return NODE_VIEW_COLUMNS.map((who, column) => ({
-    who,
+  return NODE_VIEW_COLUMNS.map((observer, column) => ({
+    observer,
     spans: merged(
       views.map(({ fromUs }, row) => ({ from: fromUs / SECOND, text: rows[row]?.[column] ?? "" })),
     ),
@@ -37,16 +37,16 @@ export function lanesOfViews(views: readonly NodeView[]): Lane[] {
  * `nodeIds` are the nodes inside the element.
  */
 export function lanesOf(playback: Playback, target: MapElement, nodeIds: readonly number[]): Lane[] {
-  const actual = { who: "actual state", spans: actualSpans(playback, target, nodeIds) };
+  const actual = { observer: "actual state", spans: actualSpans(playback, target, nodeIds) };
   return target.kind === "link"
     ? [actual]
-    : [actual, { who: "node controller", spans: observedSpans(playback, nodeIds) }];
+    : [actual, { observer: "node controller", spans: observedSpans(playback, nodeIds) }];
 }
 
 function actualSpans({ failures }: Playback, { kind, name }: MapElement, nodeIds: readonly number[]): Span[] {
   const nodes = new Set(nodeIds);
   const affecting = failures.filter((failure) =>
-    kind === "link" ? failure.lines.includes(name) : failure.nodes.some((node) => nodes.has(node)),
+    kind === "link" ? failure.links.includes(name) : failure.nodes.some((node) => nodes.has(node)),
   );
   const moments = [0, ...affecting.flatMap(({ from, to }) => [from, to])].filter(Number.isFinite);
   const healthyText = kind === "link" ? "up" : "healthy";

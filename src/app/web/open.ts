@@ -13,7 +13,7 @@ import type { EngineReply, InputFile, Opened } from "./messages.js";
 
 export interface OpenOptions {
   readonly workers: number;
-  readonly tell: (progress: EngineReply & { readonly kind: "progress" }) => void;
+  readonly report: (progress: EngineReply & { readonly kind: "progress" }) => void;
 }
 
 /** The last generated scenario, with the result of its trial run. */
@@ -67,7 +67,7 @@ function rank(path: string): number {
 /** Generates a scenario as `seatrial init` does. */
 async function firstScenario(
   files: readonly TextFile[],
-  { workers, tell }: OpenOptions,
+  { workers, report }: OpenOptions,
 ): Promise<Opened | InvalidInput> {
   const notes: string[] = [];
   const note = (line: string): void => {
@@ -80,15 +80,15 @@ async function firstScenario(
   const generated = await generateScenario({ paths, name, out: "" }, input, {
     workers,
     warn: note,
-    onSource: () => tell({ kind: "progress", text: "Sizing the nodes", fraction: 0 }),
+    onSource: () => report({ kind: "progress", text: "Sizing the nodes", fraction: 0 }),
     // The page replays the first run, so its events are recorded.
     run: async (study, runOptions) => {
       result = await runExperiment({ ...study, eventsOf: 0 }, runOptions);
       return result;
     },
-    onNodes: () => tell({ kind: "progress", text: "Running a trial", fraction: 0 }),
+    onNodes: () => report({ kind: "progress", text: "Running a trial", fraction: 0 }),
     onProgress: ({ finished, total }) =>
-      tell({ kind: "progress", text: "Running a trial", fraction: finished / total }),
+      report({ kind: "progress", text: "Running a trial", fraction: finished / total }),
   });
   if ("errors" in generated) return { kind: "invalid", lines: generated.errors };
   const { files: generatedFiles, source } = generated;

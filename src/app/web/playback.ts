@@ -45,7 +45,7 @@ export interface Playback {
     readonly node: Uint32Array;
     readonly state: Uint8Array;
   };
-  readonly failures: readonly PlayedFailure[];
+  readonly failures: readonly PlaybackFailure[];
   /** All events except those of pods. */
   readonly events: readonly PlaybackEvent[];
 }
@@ -57,7 +57,7 @@ export interface PlaybackEvent {
   readonly detail: string;
 }
 
-export interface PlayedFailure {
+export interface PlaybackFailure {
   readonly name: string;
   readonly kind: FailureKindName;
   readonly from: number;
@@ -65,7 +65,7 @@ export interface PlayedFailure {
   readonly to: number;
   readonly nodes: readonly number[];
   /** The affected links, as named by {@link linkName}. */
-  readonly lines: readonly string[];
+  readonly links: readonly string[];
 }
 
 /** The run must have been recorded with events. */
@@ -215,7 +215,7 @@ function failuresOf(
   { topology, failures }: Model,
   events: readonly PlaybackEvent[],
   nodeIds: ReadonlyMap<string, number>,
-): PlayedFailure[] {
+): PlaybackFailure[] {
   const { centres, nodes } = topology;
   const nodesOf = (target: FailureTarget, name: string, at: number): number[] => {
     switch (target.kind) {
@@ -246,7 +246,7 @@ function failuresOf(
     const end = events.find(
       (one) => one.kind === "Failure/end" && one.subject === subject && one.detail === detail,
     );
-    const lines = failure.targets.flatMap((target) =>
+    const links = failure.targets.flatMap((target) =>
       target.kind === "link"
         ? [linkName(centres[target.from]?.name ?? "", centres[target.to]?.name ?? "")]
         : [],
@@ -258,7 +258,7 @@ function failuresOf(
         from: at,
         to: end?.at ?? Number.POSITIVE_INFINITY,
         nodes: [...new Set(failure.targets.flatMap((target) => nodesOf(target, subject, at)))],
-        lines: [...new Set(lines)],
+        links: [...new Set(links)],
       },
     ];
   });

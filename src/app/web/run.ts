@@ -26,7 +26,7 @@ export type InvalidInput = EngineReply & { readonly kind: "invalid" };
 
 export async function runFolder(
   { folder, changes, choice }: EngineRequest & { readonly kind: "run" },
-  { workers, tell }: OpenOptions,
+  { workers, report }: OpenOptions,
 ): Promise<RunResult | InvalidInput> {
   const { path } = folder;
   const written = folder.files.find((file) => file.path === path)?.text ?? "";
@@ -35,16 +35,16 @@ export async function runFolder(
   const { from, read } = recorded(withTexts(NO_FILES, "", files));
   const compiled = compiledStudy(path, from, choice);
   if ("kind" in compiled) return compiled;
-  const { study, loaded, lines } = compiled;
+  const { study, loaded, warnings } = compiled;
   const { model } = study;
-  tell({ kind: "progress", text: "Simulating", fraction: 0 });
+  report({ kind: "progress", text: "Simulating", fraction: 0 });
   const isAsWritten = choice.horizon === "" && choice.runs === "" && choice.policy === "";
   const result =
     (isAsWritten ? trialResult(text) : undefined) ??
     (await runExperiment(study, {
       workers,
       onProgress: ({ finished, total }) =>
-        tell({
+        report({
           kind: "progress",
           text: `Simulating: ${finished} of ${total} runs`,
           fraction: finished / total,
@@ -72,7 +72,7 @@ export async function runFolder(
     policies: compiled.policies,
     digests: firsts.map(({ policy, digest }) => ({ policy, digest })),
     replications: study.replications,
-    warnings: [...new Set([...lines, ...result.replications.flatMap((run) => run.warnings)])],
+    warnings: [...new Set([...warnings, ...result.replications.flatMap((run) => run.warnings)])],
     changeable: changeableOf(compiled, study),
   };
 }
@@ -85,7 +85,7 @@ export interface CompiledRun {
   /** The names of all policies of the scenario. */
   readonly policies: readonly string[];
   /** The warnings about the files. */
-  readonly lines: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /** Compiles the scenario at `path` with the policy, horizon and replications of `choice`. */
@@ -105,7 +105,13 @@ export function compiledStudy(path: string, from: FileSource, choice: RunChoice)
   const study = withChosenPolicies(loaded.study, choice);
   const error = errorIn(study);
   if (error !== undefined) return invalidInput(error);
-  return { study, loaded, scenario, lines, policies: loaded.study.policies.map(({ name }) => name) };
+  return {
+    study,
+    loaded,
+    scenario,
+    warnings: lines,
+    policies: loaded.study.policies.map(({ name }) => name),
+  };
 }
 
 function invalidInput(line: string): InvalidInput {

@@ -7,7 +7,7 @@ import * as Plot from "@observablehq/plot";
 import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import type { LedgerPicture, PageData } from "../page-data.js";
+import type { BreakdownChart, PageData } from "../page-data.js";
 import { colourOf, element, TRANSPARENT } from "./colours.js";
 import { timeText, timeTicks } from "./time.js";
 
@@ -24,9 +24,9 @@ export function drawBreakdowns(root: HTMLElement, data: PageData, width: number)
   const workload = selectOf("Workload", workloads());
   const draw = (): void => {
     drawing.replaceChildren();
-    for (const ledger of ["users", "capacity"] as const) {
+    for (const kind of ["users", "capacity"] as const) {
       const found = data.breakdowns.find(
-        (one) => one.ledger === ledger && one.policy === policy.value && one.workload === workload.value,
+        (one) => one.kind === kind && one.policy === policy.value && one.workload === workload.value,
       );
       if (found !== undefined && found.stages.length > 0) drawing.append(...waterfall(found, width));
     }
@@ -46,10 +46,10 @@ export function drawBreakdowns(root: HTMLElement, data: PageData, width: number)
   draw();
 }
 
-function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, width: number): Node[] {
+function waterfall({ kind, totalSeconds, censored, stages }: BreakdownChart, width: number): Node[] {
   let from = 0;
   const bars = stages.map(({ stage, seconds }, index) => {
-    const bar = { stage, from, to: from + seconds, seconds, index, meaning: stageText(ledger, stage) };
+    const bar = { stage, from, to: from + seconds, seconds, index, meaning: stageText(kind, stage) };
     from += seconds;
     return bar;
   });
@@ -58,7 +58,7 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
   const textHeight = isNarrow ? 34 : 20;
   const censoredNote =
     censored === 0 ? "" : `; no recovery in ${censored} other ${censored === 1 ? "run" : "runs"}`;
-  const title = element("h3", "", `${TITLES[ledger]}: ${durationText(totalSeconds * SECOND)}${censoredNote}`);
+  const title = element("h3", "", `${TITLES[kind]}: ${durationText(totalSeconds * SECOND)}${censoredNote}`);
   // Each label is placed above its bar, so that long descriptions fit on a phone.
   const plot = Plot.plot({
     width,
@@ -68,7 +68,7 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
     marginTop: 4,
     marginBottom: 24,
     style: TRANSPARENT,
-    ariaLabel: `${TITLES[ledger]}, stage by stage`,
+    ariaLabel: `${TITLES[kind]}, stage by stage`,
     x: {
       domain: [0, totalSeconds],
       label: null,
@@ -106,8 +106,8 @@ function waterfall({ ledger, totalSeconds, censored, stages }: LedgerPicture, wi
   return [title, plot];
 }
 
-function stageText(ledger: LedgerPicture["ledger"], stage: string): string {
-  const texts: Readonly<Record<string, string>> = STAGE_TEXTS[ledger];
+function stageText(kind: BreakdownChart["kind"], stage: string): string {
+  const texts: Readonly<Record<string, string>> = STAGE_TEXTS[kind];
   return texts[stage] ?? stage;
 }
 

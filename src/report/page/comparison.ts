@@ -11,9 +11,9 @@ import { colourOf, element, TRANSPARENT } from "./colours.js";
 export function drawComparison(root: HTMLElement, { policies, comparison }: PageData, width: number): void {
   const columns = width > 700 ? 2 : 1;
   const grid = element("div", columns === 2 ? "pair" : "");
-  for (const { title, unit, figures } of comparison) {
+  for (const { title, unit, estimates } of comparison) {
     const scale = unit === "share" ? 100 : 1;
-    const points = figures.flatMap((estimate, index) =>
+    const points = estimates.flatMap((estimate, index) =>
       estimate === null
         ? []
         : [

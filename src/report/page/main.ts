@@ -9,7 +9,7 @@ const data = JSON.parse(document.getElementById("data")?.textContent ?? "{}") as
 
 const CHARTS = {
   series: drawSeries,
-  ledgers: drawBreakdowns,
+  breakdowns: drawBreakdowns,
   comparison: drawComparison,
 } as const;
 

@@ -82,7 +82,7 @@ function drawFrame(
     pending === 0 ? "No Pending pods." : pending === 1 ? "1 Pending pod." : `${pending} Pending pods.`;
   const centres = new Map<string, Map<string, HTMLElement>>();
   const boxes: HTMLElement[] = [];
-  places.forEach(({ name, centre, rack, struck: failureFrame }, index) => {
+  places.forEach(({ name, centre, rack, affectedFrames }, index) => {
     let racks = centres.get(centre);
     if (racks === undefined) {
       racks = new Map();
@@ -98,7 +98,7 @@ function drawFrame(
       racks.set(rack, row);
       boxes[centres.size - 1]?.append(row);
     }
-    const isAffected = failureFrame.some(([from, to]) => frame >= from && frame < to);
+    const isAffected = affectedFrames.some(([from, to]) => frame >= from && frame < to);
     row.append(boxOf(name, isAffected, counts[index] ?? new Map(), workloads));
   });
   view.replaceChildren(...boxes);

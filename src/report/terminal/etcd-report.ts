@@ -95,7 +95,7 @@ function variantLines(view: View, width: number): string[] {
     columns = columns.filter((column) => column.metric !== metric);
     table = variantTable(view, columns);
   }
-  const outages = view.cells.map((variant) => view.row(variant, "writeOutage", "clients")?.mean ?? 0);
+  const outages = view.variants.map((variant) => view.row(variant, "writeOutage", "clients")?.mean ?? 0);
   const longest = Math.max(...outages);
   const lines = tableLines(table);
   const widest = Math.max(...lines.map((line) => line.length));
@@ -110,7 +110,7 @@ function variantLines(view: View, width: number): string[] {
 }
 
 function variantTable(view: View, columns: readonly Column[]): TextTable {
-  const rows = view.cells.map((variant, index) => [
+  const rows = view.variants.map((variant, index) => [
     view.label(index),
     ...columns.map(({ metric, of }) => view.text(variant, metric, of)),
   ]);
@@ -144,7 +144,7 @@ function soleEvent(view: View): Column[] {
 function eventLines(view: View, width: number): string[] {
   const events = disruptiveEvents(view);
   if (events.length < 2) return [];
-  const texts = matrix(view, view.cells, events, (variant, of) => view.text(variant, "timeToWrite", of));
+  const texts = matrix(view, view.variants, events, (variant, of) => view.text(variant, "timeToWrite", of));
   return blocks("Time to the first write after", events, texts, width);
 }
 
@@ -163,7 +163,7 @@ const CLIENT_COLUMNS: readonly (readonly [title: string, metric: EtcdMetricName]
  */
 function clientLines(view: View, width: number): string[] {
   const clients = view.subjects("operations");
-  const [only, second] = view.cells;
+  const [only, second] = view.variants;
   if (clients.length === 0) return [];
   if (second === undefined) {
     const columns = CLIENT_COLUMNS.filter(([, metric]) => clients.some((of) => view.isNonZero(metric, of)));
@@ -180,7 +180,7 @@ function clientLines(view: View, width: number): string[] {
     const means = ["latencyP50", "latencyP99"].map((metric) => view.row(variant, metric, of)?.mean);
     return means.map((ms) => (ms == null ? NONE : valueText(ms, "ms"))).join(" / ");
   };
-  const latencies = matrix(view, view.cells, clients, latency);
+  const latencies = matrix(view, view.variants, clients, latency);
   const outages = clients.length === 1 ? [] : clients.filter((of) => view.isNonZero("outage", of));
   const ages = clients.filter((of) => view.isNonZero("staleAgeMax", of));
   return [
@@ -188,13 +188,13 @@ function clientLines(view: View, width: number): string[] {
     blocks(
       "Outage",
       outages,
-      matrix(view, view.cells, outages, (variant, of) => view.text(variant, "outage", of)),
+      matrix(view, view.variants, outages, (variant, of) => view.text(variant, "outage", of)),
       width,
     ),
     blocks(
       "Oldest data read",
       ages,
-      matrix(view, view.cells, ages, (variant, of) => view.text(variant, "staleAgeMax", of)),
+      matrix(view, view.variants, ages, (variant, of) => view.text(variant, "staleAgeMax", of)),
       width,
     ),
   ]
@@ -206,11 +206,14 @@ type Matrix = readonly (readonly string[])[];
 
 function matrix(
   view: View,
-  cells: readonly string[],
+  variants: readonly string[],
   columns: readonly string[],
   text: (variant: string, of: string) => string,
 ): Matrix {
-  return cells.map((variant, index) => [`  ${view.label(index)}`, ...columns.map((of) => text(variant, of))]);
+  return variants.map((variant, index) => [
+    `  ${view.label(index)}`,
+    ...columns.map((of) => text(variant, of)),
+  ]);
 }
 
 /** A titled table, split into blocks that fit the width. It is empty if there are no subjects. */
@@ -244,14 +247,14 @@ function tradeOffLines(view: View, width: number): string[] {
  * writes were only slow.
  */
 function slowLines(view: View): string[] {
-  const { cells, result } = view;
+  const { variants, result } = view;
   const isSlow = (variant: string, index: number): boolean => {
     const gapUs = result.study.cells[index]?.outageGapUs ?? 0;
     const longest = view.row(variant, "writeOutageLongest", "clients")?.mean ?? 0;
     const sum = view.row(variant, "writeOutage", "clients")?.mean ?? 0;
     return longest > 0 && longest * SECOND < 2 * gapUs && sum > 3 * longest;
   };
-  if (!cells.some(isSlow)) return [];
+  if (!variants.some(isSlow)) return [];
   const gaps = [...new Set(result.study.cells.map(({ outageGapUs }) => durationText(outageGapUs)))];
   return [
     `“write outage” is the sum of all gaps between responses longer than ${gaps.join(" or ")}. If the longest gap is barely above that, writes were slow but available.`,
@@ -271,7 +274,7 @@ const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 /** Indexes the result for the functions above. */
 class View {
   readonly result: EtcdExperimentResult;
-  readonly cells: readonly string[];
+  readonly variants: readonly string[];
   /** Whether the mark for "never happened" was printed, and so needs its footnote. */
   usedNever = false;
   readonly #rows = new Map<string, SummaryRow>();
@@ -281,7 +284,7 @@ class View {
 
   constructor(result: EtcdExperimentResult) {
     this.result = result;
-    this.cells = result.study.cells.map(({ name }) => name);
+    this.variants = result.study.cells.map(({ name }) => name);
     for (const row of result.summary) this.#rows.set(keyOf(row.policy, row.metric, row.of), row);
     for (const { cell: variant, metrics } of result.runs) {
       for (const { metric, of, value, censored } of metrics) {
@@ -295,7 +298,7 @@ class View {
 
   /** The variant's name, after its letter if there is a plot. */
   label(index: number): string {
-    const name = this.cells[index] ?? "";
+    const name = this.variants[index] ?? "";
     return this.#hasPlot ? `${LETTERS[index]} ${name}` : name;
   }
 
@@ -313,7 +316,7 @@ class View {
 
   /** Whether the metric differs from 0 in any variant. */
   isNonZero(metric: string, of: string): boolean {
-    return this.cells.some((variant) => {
+    return this.variants.some((variant) => {
       const row = this.row(variant, metric, of);
       return row !== undefined && (row.mean !== 0 || row.censored > 0);
     });

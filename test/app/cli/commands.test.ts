@@ -153,7 +153,7 @@ profiles:
       `import { definePolicy } from "seatrial";
        export default definePolicy({
          name: "Breaking", dependsOn: "node",
-         score: () => { throw new Error("the planted error"); },
+         score: () => { throw new Error("the injected error"); },
        });`,
     );
     const { code, stderr } = await workspace.seatrial(
@@ -172,7 +172,7 @@ profiles:
     );
     expect(code).toBe(3);
     expect(stderr).toMatch(
-      /^error in the policy file .*it's broken\.ts, policy Breaking, replication 0: .*the planted error$/m,
+      /^error in the policy file .*it's broken\.ts, policy Breaking, replication 0: .*the injected error$/m,
     );
     expect(workspace.list("failed")).toEqual(TABLES);
     expect(JSON.parse(workspace.read("failed/manifest.json")).cells).toMatchObject([
@@ -183,7 +183,7 @@ profiles:
     expect(command).toContain("--replication 0 --horizon 50s");
     const again = await workspace.runPrinted(`${command} --out repeated`);
     expect(again.code).toBe(3);
-    expect(again.stderr).toMatch(/the planted error/);
+    expect(again.stderr).toMatch(/the injected error/);
   });
 
   it("stops on Ctrl-C and writes valid files for the finished runs", async () => {
@@ -309,7 +309,7 @@ describe("the top-level command", () => {
   });
 
   it("prints the same help for a command loaded alone, and suggests a correction for a misspelt one", async () => {
-    const listed = (await workspace.inProcess("--help")).stdout.split("Commands:")[1] ?? "";
+    const listed = (await workspace.inProcess("--help")).stdout.split("Commands:")[1]?.split("\n\n")[0] ?? "";
     const names = [...listed.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name ?? "");
     expect(names.length).toBeGreaterThan(15);
     for (const name of names.filter((one) => one !== "help")) {

@@ -28,7 +28,7 @@ beforeAll(() => {
 afterAll(() => workspace.remove());
 
 describe("seatrial etcd", () => {
-  it("asks the question, answers it for each variant, and writes its files", async () => {
+  it("prints the question and a row for each variant, and writes its files", async () => {
     const { code, stdout, stderr } = await workspace.inProcess(
       "etcd",
       "study.yaml",

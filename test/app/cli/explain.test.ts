@@ -96,7 +96,7 @@ describe("seatrial explain", () => {
     const [small] = await json("--pod", "shop/small", "--node", "prod-1");
     expect(small?.nodes).toHaveLength(1);
     const [node] = small?.nodes ?? [];
-    if (node?.kind !== "feasible") throw new Error("prod-1 takes the pod");
+    if (node?.kind !== "feasible") throw new Error("expected prod-1 to be feasible");
     expect(node.scores.map(({ plugin, weight }) => `${plugin} ${weight}`)).toContain("TaintToleration 3");
     expect(node.total).toBe(
       node.scores.reduce((sum, { weight, normalized }) => sum + weight * normalized, 0),
@@ -144,14 +144,14 @@ describe("seatrial explain", () => {
   });
 
   it("groups pods with identical requirements", async () => {
-    const identical = [1, 2, 3].map((number) => ({ ...GATED, metadata: { name: `twin-${number}` } }));
+    const identical = [1, 2, 3].map((number) => ({ ...GATED, metadata: { name: `same-${number}` } }));
     workspace.write(
-      "twins/pods.json",
+      "identical/pods.json",
       JSON.stringify({ apiVersion: "v1", kind: "PodList", items: identical }),
     );
-    workspace.write("twins/nodes.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\n");
-    const { stdout } = await workspace.inProcess("explain", "--snapshot", "twins");
-    expect(stdout).toContain("default/twin-1, default/twin-2, default/twin-3: waits");
+    workspace.write("identical/nodes.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\n");
+    const { stdout } = await workspace.inProcess("explain", "--snapshot", "identical");
+    expect(stdout).toContain("default/same-1, default/same-2, default/same-3: waits");
   });
 
   describe("reports scheduling features that are not modelled", () => {
@@ -201,7 +201,7 @@ describe("seatrial explain", () => {
   it.each([
     ["no snapshot", [], /required option '--snapshot <path\.\.\.>' not specified/],
     [
-      "a file that is not there",
+      "a file that does not exist",
       ["--snapshot", "no.yaml"],
       /no\.yaml: expected a file or folder, but it does not exist/,
     ],
@@ -228,12 +228,12 @@ describe("seatrial explain", () => {
       /--node: expected a node of the snapshot, got "prod1"; did you mean "prod-1"\?/,
     ],
     [
-      "a mistake in the configuration",
-      ["--snapshot", "cluster.yaml", "--config", "slip.yaml"],
-      /slip\.yaml:3:1: profile: unknown field; did you mean "profiles"\?/,
+      "an error in the configuration",
+      ["--snapshot", "cluster.yaml", "--config", "typo.yaml"],
+      /typo\.yaml:3:1: profile: unknown field; did you mean "profiles"\?/,
     ],
     [
-      "a priority class that is not there",
+      "a priority class that does not exist",
       ["--snapshot", "cluster.yaml", "class-less.yaml"],
       /default\/urgent: spec\.priorityClassName: expected the name of a PriorityClass, got "importand"; did you mean "important"\?/,
     ],
@@ -246,7 +246,7 @@ describe("seatrial explain", () => {
     );
     workspace.write("copy.yaml", CLUSTER.replaceAll("cpu:", "example.com/cpu:"));
     workspace.write(
-      "slip.yaml",
+      "typo.yaml",
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofile: []\n",
     );
     workspace.write(

@@ -142,7 +142,7 @@ describe("import snapshot", () => {
   });
 
   it.each<[string, string, RegExp]>([
-    ["that is not there", "", /nothing\.yaml: expected a file or folder, but it does not exist$/m],
+    ["that does not exist", "", /nothing\.yaml: expected a file or folder, but it does not exist$/m],
     [
       "without nodes",
       SNAPSHOT.replace(/- apiVersion: v1\n {2}kind: Node[\s\S]*?(?=- apiVersion: apps)/, ""),

@@ -19,7 +19,7 @@ interface InvalidCase {
 
 /** The invalid inputs by test title, with the expected messages. Line numbers refer to the modified file. */
 const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
-  "a scenario that is no YAML": {
+  "a scenario that is not valid YAML": {
     scenario: ["kind: Scenario", "kind: [Scenario"],
     expected: [/^scenario\.yaml:3:1: expected well-formed YAML: /m],
   },
@@ -45,7 +45,7 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
     scenario: ["  horizon: 1m\n", ""],
     expected: [/^scenario\.yaml:\d+:\d+: spec\.horizon: expected .*missing/m],
   },
-  "a span that is none": {
+  "an invalid duration": {
     scenario: ["horizon: 1m", "horizon: soon"],
     expected: [/^scenario\.yaml:8:12: spec\.horizon: expected a duration .*, got "soon"$/m],
   },
@@ -59,13 +59,13 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
       /^scenario\.yaml:9:11: spec\.warmUp: expected warmUp to be below the horizon of 1m, got "2m"$/m,
     ],
   },
-  "a quantity that is none": {
+  "an invalid quantity": {
     scenario: ["memory: 8Gi", "memory: 8Gib"],
     expected: [
       /^scenario\.yaml:16:\d+: spec\.topology\.sites\[0\].*memory: expected a Kubernetes quantity.*got "8Gib"$/m,
     ],
   },
-  "two centres of one name": {
+  "two centres with the same name": {
     scenario: ["  workload:", "          - name: one\n  workload:"],
     expected: [/^scenario\.yaml:17:19: .*name: expected each centre to have a unique name, got "one"$/m],
   },
@@ -75,13 +75,13 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
       /^scenario\.yaml:17:23: spec\.policies\[1\]: expected a built-in policy.*, got "BestFti"; did you mean "BestFit"\?$/m,
     ],
   },
-  "a policy file that is not there": {
+  "a policy file that does not exist": {
     scenario: ["  workload:", "  policies: [{ name: mine, file: mine.ts }]\n  workload:"],
     expected: [
       /^scenario\.yaml:17:\d+: spec\.policies\[0\]\.file: expected a file that can be read, got "mine\.ts"$/m,
     ],
   },
-  "an objective about nothing": {
+  "an objective on an unknown metric": {
     scenario: ["podsPendingAtEnd", "podsPendingAtTheEnd"],
     expected: [
       /^scenario\.yaml:20:17: spec\.objectives\[0\]\.metric: expected a metric.*did you mean "podsPendingAtEnd"/m,
@@ -91,7 +91,7 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
     scenario: ["atMost: 0", "atMost: 0, atLeast: 0"],
     expected: [/^scenario\.yaml:20:\d+: spec\.objectives\[0\]: expected exactly one of atLeast.*atMost/m],
   },
-  "traffic to a Service that is not there": {
+  "traffic to a Service that does not exist": {
     scenario: [
       /controlPlane: \{ mode: ideal \}([\s\S]*) {2}objectives:/,
       "controlPlane: {}$1    traffic: [{ service: default/web, from: { one: 1/s } }]\n  objectives:",
@@ -100,7 +100,7 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
       /^scenario\.yaml:19:26: spec\.workload\.traffic\[0\]\.service: expected a Service .*got "default\/web"$/m,
     ],
   },
-  "failures of an ideal control plane, which has none": {
+  "failures with an ideal control plane": {
     scenario: [
       "  objectives:",
       "  failures: [{ kind: power, scope: { centre: one }, at: 10s }]\n  objectives:",
@@ -109,18 +109,18 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
       /^scenario\.yaml:19:\d+: spec\.failures: expected no failures with controlPlane\.mode: ideal/m,
     ],
   },
-  "a failure of a node that is not there": {
+  "a failure of a node that does not exist": {
     scenario: [
       /controlPlane: \{ mode: ideal \}([\s\S]*) {2}objectives:/,
       "controlPlane: {}$1  failures: [{ kind: power, scope: { node: one-web-3 }, at: 10s }]\n  objectives:",
     ],
     expected: [/^scenario\.yaml:19:\d+: spec\.failures\[0\]\.scope\.node: expected a node.*"one-web-3"/m],
   },
-  "a plan for a pool that is not there": {
+  "a plan for a pool that does not exist": {
     scenario: ["pool: one/web", "pool: one/wbe"],
     expected: [/^scenario\.yaml:21:17: spec\.plan\.pool: expected .*"one\/wbe"; did you mean "one\/web"\?$/m],
   },
-  "a manifest that is not there": {
+  "a manifest that does not exist": {
     scenario: ["pods.yaml", "pod.yaml"],
     expected: [
       /^scenario\.yaml:18:17: spec\.workload\.manifests\[0\]: expected a file or folder.*got "pod\.yaml"$/m,
@@ -146,13 +146,13 @@ const INVALID_CASES: Readonly<Record<string, InvalidCase>> = {
     manifest: [/containers:[\s\S]*/, "containers: []\n"],
     expected: [/^pods\.yaml:11:\d+: spec\.template\.spec\.containers: expected /m],
   },
-  "an object that is described twice, and differently": {
+  "conflicting definitions of one object": {
     manifest: [/$/, `---\n${deployment(3)}`],
     expected: [
       /^pods\.yaml:19:9: metadata\.name: expected each object once, Deployment default\/web has a different definition at pods\.yaml:4$/m,
     ],
   },
-  "several mistakes in scenario and manifest, shown together": {
+  "errors in both the scenario and the manifest": {
     scenario: ["replications: 2", "replications: two"],
     manifest: ["replicas: 2", "replicas: many"],
     expected: [

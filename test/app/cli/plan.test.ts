@@ -28,21 +28,25 @@ const CASES: Readonly<Record<string, Case>> = {
   "one pod": { replicas: 1, cpu: "1", objective: PENDING },
   "pods that fill nodes exactly": { replicas: 12, cpu: "1", objective: PENDING },
   "one pod too many for three nodes": { replicas: 13, cpu: "1", objective: PENDING },
-  "pods of which two share a node": { replicas: 7, cpu: "1500m", objective: PENDING },
-  "pods of which one fills a node": { replicas: 5, cpu: "3", objective: PENDING },
-  "pods that wait allowed": { replicas: 14, cpu: "1", objective: "{ metric: podsPendingAtEnd, atMost: 3 }" },
+  "pods that fit two to a node": { replicas: 7, cpu: "1500m", objective: PENDING },
+  "pods that fit one to a node": { replicas: 5, cpu: "3", objective: PENDING },
+  "some Pending pods allowed": {
+    replicas: 14,
+    cpu: "1",
+    objective: "{ metric: podsPendingAtEnd, atMost: 3 }",
+  },
   "a ceiling on utilisation": {
     replicas: 6,
     cpu: "1",
     objective: "{ metric: utilisationMax, of: resource/cpu, atMost: 50% }",
   },
-  "a floor on what is placed": {
+  "a minimum of scheduled pods": {
     replicas: 20,
     cpu: "1",
     objective: "{ metric: podsPlaced, atLeast: 17 }",
     policy: "BestFit",
   },
-  "more than the largest count can hold": { replicas: 25, cpu: "1", objective: PENDING },
+  "more pods than the maximum count can hold": { replicas: 25, cpu: "1", objective: PENDING },
   "a node lost under load": {
     replicas: 9,
     cpu: "1",

@@ -382,33 +382,41 @@ describe("seatrial schedule", () => {
       /--without-centre: expected a zone of the nodes \(production, dr, remote\), got "pro"/,
     ],
     [
-      "a node to drain",
+      "an unknown node to drain",
       ["--drain", "prod1"],
       /--drain: expected a node of the snapshot, got "prod1"; did you mean "prod-1"\?/,
     ],
     [
-      "a node to be like",
+      "an unknown node to copy",
       ["--add-nodes", "1", "--like", "gpu"],
       /--like: expected a node of the snapshot, got "gpu"/,
     ],
-    ["nodes like none", ["--add-nodes", "1"], /--add-nodes: expected both --add-nodes N and --like NODE/],
-    ["no number", ["--add-nodes", "many", "--like", "gpu-1"], /Expected a whole number of at least 1/],
-    ["an output format", ["-o", "xml"], /Expected table, yaml, csv, json/],
-    ["a tie rule", ["--tie-break", "last"], /Allowed choices are random, first, name/],
-    ["manifests that are not there", ["--add", "none.yaml"], /none\.yaml: expected a file or folder/],
     [
-      "a pod that is there already",
+      "--add-nodes without --like",
+      ["--add-nodes", "1"],
+      /--add-nodes: expected both --add-nodes N and --like NODE/,
+    ],
+    [
+      "a count that is not a number",
+      ["--add-nodes", "many", "--like", "gpu-1"],
+      /Expected a whole number of at least 1/,
+    ],
+    ["an unknown output format", ["-o", "xml"], /Expected table, yaml, csv, json/],
+    ["an unknown tie-break rule", ["--tie-break", "last"], /Allowed choices are random, first, name/],
+    ["manifests that do not exist", ["--add", "none.yaml"], /none\.yaml: expected a file or folder/],
+    [
+      "a pod that already exists",
       ["--add", "small.json"],
       /--add: expected a new pod, but shop\/small is in the snapshot already/,
     ],
     [
-      "a class of the manifests",
+      "an unknown PriorityClass in the manifests",
       ["--add", "classless.json"],
-      /Pod default\/p: spec\.priorityClassName: expected the name of a PriorityClass, got "nobody"/,
+      /Pod default\/p: spec\.priorityClassName: expected the name of a PriorityClass, got "missing"/,
     ],
   ])("exits with 2 and reports the error: %s", async (_what, args, expected) => {
     snapshot("small.json", podJson("small", { namespace: "shop" }));
-    snapshot("classless.json", podJson("p", { spec: { priorityClassName: "nobody" } }));
+    snapshot("classless.json", podJson("p", { spec: { priorityClassName: "missing" } }));
     const { code, stdout, stderr } = await workspace.inProcess(
       "schedule",
       "--snapshot",

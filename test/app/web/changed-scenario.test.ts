@@ -16,7 +16,7 @@ const CHANGES: readonly Change[] = [
     scope: { between: ["a", "b"] },
     atSeconds: 90,
     forSeconds: 60,
-    isLast: false,
+    skipsLaterFailures: false,
   },
   {
     kind: "fail",
@@ -24,7 +24,7 @@ const CHANGES: readonly Change[] = [
     scope: { node: "a-web-0" },
     atSeconds: 95,
     forSeconds: null,
-    isLast: false,
+    skipsLaterFailures: false,
   },
   { kind: "scale", workload: "deployment", name: "shop/web", replicas: 3, atSeconds: 100 },
   { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 20, atSeconds: null },
@@ -121,7 +121,7 @@ describe("a scenario with manual changes", () => {
 `;
     const [cut] = CHANGES;
     if (cut?.kind !== "fail") throw new Error("the first is a failure");
-    const after = changedScenario(text, [{ ...cut, isLast: true }]);
+    const after = changedScenario(text, [{ ...cut, skipsLaterFailures: true }]);
     const names = read(after).spec.failures?.map((failure) => (failure as { name: string }).name);
     expect(names).toEqual(["early", "both", "drawn", "manual-1"]);
     expect(after).toContain("# stays");

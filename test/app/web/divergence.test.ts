@@ -48,7 +48,7 @@ function simulated(changes: readonly Change[]) {
   return { model, policy, playback: playbackOf(run, model, nodePlaces(model.topology)) };
 }
 
-const POWER = { kind: "fail", failure: "power", forSeconds: 120, isLast: false } as const;
+const POWER = { kind: "fail", failure: "power", forSeconds: 120, skipsLaterFailures: false } as const;
 
 describe("a run with a manual change", () => {
   const before = simulated([]);
@@ -87,14 +87,14 @@ describe("the state lanes", () => {
     expect(at(321)).toEqual(["healthy", "Unknown"]);
     expect(at(719)).toEqual(["healthy", "Ready"]);
     expect(lanesOf(playback, { kind: "link", name: "a – b" }, [])).toEqual([
-      { who: "actual state", spans: [{ from: 0, text: "up" }] },
+      { observer: "actual state", spans: [{ from: 0, text: "up" }] },
     ]);
   });
 
   it("show each component's view of a node", () => {
     const lanes = lanesOfViews(simulateNodeViews(model, policy, nodeIds[0] ?? -1, 0));
     const at = (seconds: number) =>
-      Object.fromEntries(lanes.map((lane) => [lane.who, textAt(lane, seconds)]));
+      Object.fromEntries(lanes.map((lane) => [lane.observer, textAt(lane, seconds)]));
     expect(at(210)).toMatchObject({ kubelet: "off", "node controller": "Ready", scheduler: "schedulable" });
     expect(at(300)).toMatchObject({ kubelet: "off", "node controller": "Unknown, NoExecute" });
   });

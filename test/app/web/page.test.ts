@@ -124,7 +124,7 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     expect({ code, stdout }).toEqual({ code: 0, stdout: `${shownText}\n` });
     expect(shownText).toMatch(/^default\/web-\S+: pending/);
     const observers = await page.locator(".views .observer").allTextContents();
-    const seen = await workspace.inProcess("believe", "full.yaml", "b-web-0");
+    const seen = await workspace.inProcess("views", "full.yaml", "b-web-0");
     for (const one of observers.slice(1)) expect(seen.stdout.split("\n")[0]).toContain(one);
     expect(observers.length).toBe(6);
   });

@@ -8,7 +8,7 @@ const SERVICE =
   "kind: Service\napiVersion: v1\nmetadata: { name: web }\nspec: { selector: { app: web }, ports: [{ port: 80 }] }\n";
 
 it("gives the same result from the cached trial as from running the generated scenario", async () => {
-  const options = { workers: 0, tell: () => {} };
+  const options = { workers: 0, report: () => {} };
   const bytes = new TextEncoder().encode(`${deployment(3)}---\n${SERVICE}`);
   const opened = await openFiles([{ path: "web.yaml", bytes }], options);
   if (opened.kind !== "opened") throw new Error(opened.lines.join("\n"));

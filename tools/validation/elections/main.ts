@@ -53,7 +53,7 @@ export function validateRaftPaper(trials: number): {
 function main(args: readonly string[]): number {
   if (args.includes("--help")) {
     print(USAGE);
-    return EXIT.fine;
+    return EXIT.success;
   }
   const trials = args.length === 0 ? TRIALS : Number(args[1]);
   if (args.length > 0 && (args.length !== 2 || args[0] !== "--trials" || !(trials >= 1000))) {
@@ -75,7 +75,7 @@ function main(args: readonly string[]): number {
   for (const split of splits) verdicts.push(split.pass);
   const missed = verdicts.filter((pass) => !pass).length;
   print(missed === 0 ? `\nAll ${verdicts.length} passed` : `\n${missed} of ${verdicts.length} MISSED`);
-  return missed === 0 ? EXIT.fine : EXIT.missed;
+  return missed === 0 ? EXIT.success : EXIT.missed;
 }
 
 function rowTable(rows: readonly RowResult[]): string {

@@ -46,7 +46,7 @@ function main(args: readonly string[]): number {
   if (options === undefined) return EXIT.badInput;
   if (options.help) {
     print(USAGE);
-    return EXIT.fine;
+    return EXIT.success;
   }
   const cases = readCases(options);
   if (cases === undefined) return EXIT.badInput;
@@ -74,7 +74,7 @@ function main(args: readonly string[]): number {
       `${withinSamplingError} of the others fail only on medians, by an amount that the small number of recorded trials can explain`,
     );
   }
-  return missed === 0 ? EXIT.fine : EXIT.missed;
+  return missed === 0 ? EXIT.success : EXIT.missed;
 }
 
 function rowOf({ what, recorded, simulated, pass, pValue }: EntryPointCheck): string[] {

@@ -156,7 +156,7 @@ async function main(args: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   if (args.includes("--help")) {
     terminal.out(USAGE);
-    return EXIT.fine;
+    return EXIT.success;
   }
   const options = optionsOf(args);
   if (typeof options === "string") {
@@ -188,7 +188,7 @@ async function main(args: readonly string[]): Promise<number> {
     terminal.out(
       `${verdict}, ${reports.length} files${reading.unknown.length > 0 ? `, ${reading.unknown.length} not supported` : ""}`,
     );
-  return all === 0 && reading.unknown.length === 0 ? EXIT.fine : EXIT.missed;
+  return all === 0 && reading.unknown.length === 0 ? EXIT.success : EXIT.missed;
 }
 
 function optionsOf(args: readonly string[]): Options | string {

@@ -33,7 +33,7 @@ function main(args: readonly string[]): number {
   if (options === undefined) return EXIT.badInput;
   if (options.help) {
     print(USAGE);
-    return EXIT.fine;
+    return EXIT.success;
   }
   const problems = new Problems();
   let missed = 0;
@@ -54,7 +54,7 @@ function main(args: readonly string[]): number {
     return EXIT.badInput;
   }
   print(missed === 0 ? "All passed" : `${missed} MISSED`);
-  return missed === 0 ? EXIT.fine : EXIT.missed;
+  return missed === 0 ? EXIT.success : EXIT.missed;
 }
 
 interface Options {

@@ -31,7 +31,7 @@ async function main(args: readonly string[], terminal: Terminal): Promise<number
   try {
     options = program.parse(args, { from: "user" }).opts();
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.badInput;
+    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.success : EXIT.badInput;
     throw error;
   }
   const { studies, first, workers } = options;
@@ -61,7 +61,7 @@ async function main(args: readonly string[], terminal: Terminal): Promise<number
   }
   const checks = evaluateTrials([...jobs.keys()].flatMap((index) => batches.get(index) ?? []));
   for (const { passed, text } of checks) terminal.out(`${passed ? "ok    " : "MISSED"}  ${text}`);
-  return checks.every(({ passed }) => passed) ? EXIT.fine : EXIT.missed;
+  return checks.every(({ passed }) => passed) ? EXIT.success : EXIT.missed;
 }
 
 process.exitCode = await main(process.argv.slice(2), processTerminal());

@@ -39,5 +39,5 @@ async function showAddresses(file: string, options: Options, terminal: Terminal)
     for (const warning of warnings) terminal.err(warning);
     terminal.out(addressLines(usage).join("\n"));
   }
-  return EXIT.fine;
+  return EXIT.success;
 }

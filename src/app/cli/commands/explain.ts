@@ -70,5 +70,5 @@ function explain(options: Options, terminal: Terminal): number {
   terminal.out(
     options.json === true ? explanationsJson(result) : explainedSnapshotText(result, terminal.width),
   );
-  return EXIT.fine;
+  return EXIT.success;
 }

@@ -68,5 +68,5 @@ async function init(files: readonly string[], options: Options, terminal: Termin
     `${counted(services, "Service")} with traffic`,
   ];
   terminal.out(`${counts.join(", ")}; next: seatrial run ${paths[0]}`);
-  return EXIT.fine;
+  return EXIT.success;
 }

@@ -84,7 +84,7 @@ interface CheckOptions extends AuditQuery {
 function check(options: CheckOptions, terminal: Terminal): number {
   const audit = auditIsolation(options, warningsTo(terminal, options));
   terminal.out(options.json === true ? JSON.stringify(audit, undefined, 2) : auditLines(audit).join("\n"));
-  return violatesRequiredRule(audit) ? EXIT.missed : EXIT.fine;
+  return violatesRequiredRule(audit) ? EXIT.missed : EXIT.success;
 }
 
 interface ExportOptions extends IsolationExportOptions {
@@ -103,5 +103,5 @@ async function exportRules(file: string, options: ExportOptions, terminal: Termi
     refuseToOverwrite(out, files, force);
     for (const path of writeFiles(out, files)) terminal.out(path);
   }
-  return EXIT.fine;
+  return EXIT.success;
 }

@@ -43,7 +43,7 @@ export function addJobCommand(program: Command, run: Run): void {
     .action((files: string[], options: ClusterJobOptions) =>
       run(async (terminal) => {
         terminal.out(await clusterJob(files, options));
-        return EXIT.fine;
+        return EXIT.success;
       }),
     );
 }

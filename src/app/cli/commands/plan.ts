@@ -139,7 +139,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
       });
       if (flags.json === true) terminal.out(planJson(found));
       else if (!isSilent) terminal.out(`${await planText(found)}\nWritten to ${found.folder}`);
-      return found.isFeasible ? EXIT.fine : EXIT.missed;
+      return found.isFeasible ? EXIT.success : EXIT.missed;
     } catch (error) {
       if (!(error instanceof PlanStopped)) throw error;
       terminal.err(error.message);

@@ -43,7 +43,7 @@ export function addPoliciesCommand(program: Command, run: Run): void {
                 ...policies.map(({ name, origin, rule }) => [name, origin, rule]),
               ]).join("\n"),
         );
-        return EXIT.fine;
+        return EXIT.success;
       }),
     );
 }

@@ -91,11 +91,11 @@ function schedule(options: Options, terminal: Terminal): number {
   if (options.fit !== undefined) {
     const headrooms = fitIntoSnapshot(options, options.fit, warn);
     terminal.out(options.output === "json" ? headroomJson(headrooms) : headroomText(headrooms));
-    return EXIT.fine;
+    return EXIT.success;
   }
   const scheduled = scheduleSnapshot(options, warn);
   terminal.out(rendered(options.output, scheduled));
-  return options.requireAll === true && !scheduled.isComplete ? EXIT.missed : EXIT.fine;
+  return options.requireAll === true && !scheduled.isComplete ? EXIT.missed : EXIT.success;
 }
 
 function rendered(format: Options["output"], { report, manifests }: ScheduledSnapshot): string {

@@ -24,7 +24,7 @@ export function addSchemaCommand(program: Command, run: Run): void {
     .action((kind: keyof typeof SCHEMAS) =>
       run(async (terminal) => {
         terminal.out(JSON.stringify(SCHEMAS[kind](), undefined, 2));
-        return EXIT.fine;
+        return EXIT.success;
       }),
     );
 }

@@ -42,11 +42,11 @@ async function ui({ out, force }: Options, terminal: Terminal): Promise<number> 
     const files = [{ path: basename(out), text: readFileSync(page, "utf8") }];
     refuseToOverwrite(dirname(out), files, force === true);
     for (const path of writeFiles(dirname(out), files)) terminal.out(path);
-    return EXIT.fine;
+    return EXIT.success;
   }
   terminal.out(page);
   if (!(await openInBrowser(page))) terminal.err("Could not start a browser. Open the file above manually.");
-  return EXIT.fine;
+  return EXIT.success;
 }
 
 /** The command with which each platform opens a file in its default application. */

@@ -58,7 +58,7 @@ async function validate(files: readonly string[], options: Options, terminal: Te
     }
     if (errors > 0) terminal.err(counted(errors, "error"));
   }
-  return errors > 0 ? EXIT.badInput : EXIT.fine;
+  return errors > 0 ? EXIT.badInput : EXIT.success;
 }
 
 /** Drops the internal `isMissing` flag, and converts a bigint value, which JSON cannot represent, to a string. */

@@ -62,5 +62,5 @@ async function showViews(file: string, name: string, options: Options, terminal:
   terminal.out(
     json === true ? JSON.stringify({ node: name, rows }, undefined, 2) : nodeViewLines(rows).join("\n"),
   );
-  return EXIT.fine;
+  return EXIT.success;
 }

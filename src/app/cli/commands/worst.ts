@@ -59,7 +59,7 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
       terminal.out(
         `None of ${result.tried} schedules of up to ${options.maxFailures} failures breaks an objective.`,
       );
-      return EXIT.fine;
+      return EXIT.success;
     case "found": {
       const { failures, tried, detail } = result;
       const subject =

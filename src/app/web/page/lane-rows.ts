@@ -10,7 +10,7 @@ interface Row {
   readonly lane: Lane;
   /** The lane's distinct texts. The index selects the colour, and the first is grey. */
   readonly texts: readonly string[];
-  readonly words: HTMLElement;
+  readonly label: HTMLElement;
   readonly key: HTMLElement;
 }
 
@@ -27,24 +27,24 @@ export class LaneRows {
     this.#rows = lanes.map((lane) => ({
       lane,
       texts: [...new Set(lane.spans.map(({ text }) => text))],
-      words: element("span"),
+      label: element("span"),
       key: element("span", "key"),
     }));
     this.root.replaceChildren(
       ...this.#rows.flatMap((row) => {
         const now = element("span", "now");
-        now.append(row.key, row.words);
-        return [element("span", "observer", row.lane.who), now, this.#strip(row)];
+        now.append(row.key, row.label);
+        return [element("span", "observer", row.lane.observer), now, this.#strip(row)];
       }),
     );
   }
 
   show(seconds: number): void {
     this.root.style.setProperty("--at", String(seconds / this.#endSeconds));
-    for (const { lane, texts, words, key } of this.#rows) {
+    for (const { lane, texts, label, key } of this.#rows) {
       const text = textAt(lane, seconds);
-      if (words.textContent === text) continue;
-      words.textContent = text;
+      if (label.textContent === text) continue;
+      label.textContent = text;
       key.style.background = colour(texts.indexOf(text));
     }
   }

@@ -162,12 +162,12 @@ interface RunContext {
 function show(now: ShownRun, { folder, choice, before, notes }: RunContext): void {
   const { result, changes } = now;
   const centres = [...new Set(result.playback.nodes.map(({ centre }) => centre))];
-  const lines = centres.flatMap((from, index) => centres.slice(index + 1).map((to) => linkName(from, to)));
+  const links = centres.flatMap((from, index) => centres.slice(index + 1).map((to) => linkName(from, to)));
   const timeSeries = timeSeriesSection(now, before);
   const { startSeconds, endSeconds } = result.data;
   const current = new Player({
     playback: result.playback,
-    lines,
+    links,
     startSeconds: startOf(now),
     inspector: new Inspector(inspectorEngines, result.folder, choice),
     onSelect: (target) => {
@@ -182,7 +182,7 @@ function show(now: ShownRun, { folder, choice, before, notes }: RunContext): voi
   });
   const whatIf = new WhatIfControls({
     playback: result.playback,
-    lines,
+    links,
     changeable: result.changeable,
     now: () => current.seconds,
     onSelect: (target) => current.select(target),

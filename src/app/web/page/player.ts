@@ -19,7 +19,7 @@ const LINKS_SHOWN = 15;
 
 export interface PlayerOptions {
   readonly playback: Playback;
-  readonly lines: readonly string[];
+  readonly links: readonly string[];
   /** The player opens shortly before this time. */
   readonly startSeconds: number;
   readonly inspector: Inspector;
@@ -50,16 +50,16 @@ export class Player {
   #frame: number | undefined;
   #lastMs: number | undefined;
 
-  constructor({ playback, lines, startSeconds, inspector, onSelect, onMove }: PlayerOptions) {
+  constructor({ playback, links, startSeconds, inspector, onSelect, onMove }: PlayerOptions) {
     this.#playback = playback;
-    this.#linkNames = lines;
+    this.#linkNames = links;
     this.#inspector = inspector;
     this.#onSelect = onSelect;
     this.#onMove = onMove;
     this.#clusterState = new ClusterState(playback);
     this.#map = new ClusterMap(playback, this.#clusterState, (target) => this.select(target));
     this.#statePanel = new StatePanel(playback, this.#clusterState, (node) => inspector.nodeViews(node));
-    this.#build(lines.length > LINKS_SHOWN ? [] : lines);
+    this.#build(links.length > LINKS_SHOWN ? [] : links);
     this.goTo(startSeconds - 5);
   }
 
@@ -106,7 +106,7 @@ export class Player {
     this.#onMove(this.#seconds, false);
   }
 
-  #build(lines: readonly string[]): void {
+  #build(links: readonly string[]): void {
     const { endSeconds, workloads } = this.#playback;
     this.#slider.type = "range";
     this.#slider.max = String(endSeconds);
@@ -131,7 +131,7 @@ export class Player {
     const controls = element("div", "controls");
     controls.append(this.#play, this.#speed, next, this.#slider, this.#time);
     this.#linkButtons.append(
-      ...lines.map((name) => {
+      ...links.map((name) => {
         const button = element("button", "", name);
         button.type = "button";
         button.value = name;
@@ -215,7 +215,7 @@ export class Player {
 
   #isDown(link: string): boolean {
     return this.#playback.failures.some(
-      ({ from, to, lines }) => from <= this.#seconds && this.#seconds < to && lines.includes(link),
+      ({ from, to, links }) => from <= this.#seconds && this.#seconds < to && links.includes(link),
     );
   }
 }

@@ -74,7 +74,7 @@ export interface Charts {
 type DrawChart = (root: HTMLElement, data: PageData, width: number) => void;
 
 function chartSection(drawing: DrawChart, data: PageData): Charts {
-  const root = element("div", "picture");
+  const root = element("div", "chart");
   const draw = (): void => {
     // A hidden page or a collapsed section has no width.
     if (root.clientWidth === 0) return;
@@ -160,8 +160,7 @@ function sideBySide(before: PageData, now: PageData): PageData {
     const fits = old?.title === one.title && old.stepSeconds === one.stepSeconds;
     return { ...one, values: [fits ? (old.values[0] ?? []) : [], one.values[0] ?? []] };
   });
-  const named = ({ breakdowns }: PageData, policy = "") =>
-    breakdowns.map((ledger) => ({ ...ledger, policy }));
+  const named = ({ breakdowns }: PageData, policy = "") => breakdowns.map((one) => ({ ...one, policy }));
   return {
     ...now,
     policies: names,

@@ -119,11 +119,11 @@ export class StatePanel {
         counts.set(workload, (counts.get(workload) ?? 0) + 1);
       }
     }
-    const lost = this.#nodeIds.filter((id) => this.#clusterState.nodeState[id] !== NODE.ready).length;
+    const notReady = this.#nodeIds.filter((id) => this.#clusterState.nodeState[id] !== NODE.ready).length;
     const largest = [...counts].sort((a, b) => b[1] - a[1]);
     return [
       ...(kind === "node" || kind === "link" ? [] : [`${this.#nodeIds.length} nodes`]),
-      ...(lost === 0 ? [] : [kind === "node" ? "not Ready" : `${lost} not Ready`]),
+      ...(notReady === 0 ? [] : [kind === "node" ? "not Ready" : `${notReady} not Ready`]),
       ...largest
         .slice(0, WORKLOADS_SHOWN)
         .map(([workload, count]) => `${count} × ${subjectText(workloads[workload] ?? "")}`),

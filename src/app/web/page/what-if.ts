@@ -20,7 +20,7 @@ const NODES_LISTED = 500;
 
 export interface WhatIfOptions {
   readonly playback: Playback;
-  readonly lines: readonly string[];
+  readonly links: readonly string[];
   readonly changeable: Changeable;
   /** Returns the time at which the next change takes effect, in seconds. */
   readonly now: () => number;
@@ -61,7 +61,7 @@ export class WhatIfControls {
   }
 
   #failures(): HTMLElement {
-    const { playback, lines, onSelect } = this.#options;
+    const { playback, links, onSelect } = this.#options;
     const { nodes } = playback;
     const names = (kind: "centre" | "rack" | "name"): string[] =>
       [...new Set(nodes.map((node) => node[kind]))].filter((name) => name !== "");
@@ -76,7 +76,7 @@ export class WhatIfControls {
     this.#targets.setAttribute("aria-label", "Failure target");
     const all = [
       group(capitalised(`${termFor("centre", playback.terms)}s`), "centre", names("centre")),
-      group("Links", "link", lines),
+      group("Links", "link", links),
       group("Racks", "rack", names("rack")),
       group("Nodes", "node", nodes.length > NODES_LISTED ? [] : names("name")),
     ];
@@ -112,7 +112,7 @@ export class WhatIfControls {
               : { [termFor(target.kind, this.#options.playback.terms)]: target.name },
           atSeconds: this.#now(),
           forSeconds: this.#duration.value === "" ? null : Number(this.#duration.value),
-          isLast: this.#skipLater.checked,
+          skipsLaterFailures: this.#skipLater.checked,
         });
       });
     const scope = target.kind === "link" ? "between" : target.kind;
@@ -192,7 +192,7 @@ export class WhatIfControls {
   }
 
   #timer(timer: TimerName): HTMLElement {
-    const { text, changesLater } = TIMERS[timer];
+    const { text, canChangeDuringRun } = TIMERS[timer];
     const input = numberInput(text, this.#options.changeable.timers[timer] ?? 0, 1);
     const row = element("div", "controls");
     const apply = (label: string, time: () => number | null): HTMLElement =>
@@ -202,7 +202,7 @@ export class WhatIfControls {
       });
     row.append(
       labelled(`${text} (s)`, input),
-      ...(changesLater ? [apply("Apply at this time", () => this.#now())] : []),
+      ...(canChangeDuringRun ? [apply("Apply at this time", () => this.#now())] : []),
     );
     row.append(apply("Apply from the start", () => null));
     return row;

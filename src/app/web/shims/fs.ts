@@ -1,4 +1,4 @@
-/** In place of node:fs: the web page has no file system by their path. What it was given comes through a FileSource (kube/read/texts.ts). */
+/** Replaces node:fs in the web page, which has no file system and reads its files through a FileSource. */
 
 function unavailable(): never {
   throw new Error("the web page has no file system");
