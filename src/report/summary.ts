@@ -316,7 +316,12 @@ function objectiveLines({ objectives, policies }: ReportInput): string[] {
   ];
   if (missed.length === 0) {
     if (met.length === 0) return notes;
-    return [met.length === 1 ? "The objective is met." : `All ${met.length} objectives are met.`, ...notes];
+    return [
+      met.length === 1
+        ? "The objective is met."
+        : `${met.length === 2 ? "Both" : `All ${met.length}`} objectives are met.`,
+      ...notes,
+    ];
   }
   return [
     ...missed

@@ -57,7 +57,7 @@ export function differenceText(
  * never observed.
  */
 export function neverText(replications: number, upper: number): string {
-  return `${NEVER} identical in all ${replications} replications: with 95 % confidence, fewer than ${shortest(100 * upper)} % of runs would differ`;
+  return `${NEVER} identical in ${replications === 1 ? "the only replication" : `all ${replications} replications`}: with 95 % confidence, fewer than ${shortest(100 * upper)} % of runs would differ`;
 }
 
 interface MeanText {

@@ -137,7 +137,7 @@ function soleEvent(view: View): Column[] {
   const events = disruptiveEvents(view);
   return events.length !== 1
     ? []
-    : events.map((of) => ({ title: `write after ${nameOf(of)}`, metric: "timeToWrite", of }));
+    : events.map((of) => ({ title: `first write after ${nameOf(of)}`, metric: "timeToWrite", of }));
 }
 
 /** How long after each event a client could write again. */

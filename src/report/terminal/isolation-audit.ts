@@ -1,12 +1,16 @@
 /** The text of `isolation check`. */
 
 import { counted, listLines, tableLines } from "../../base/text-table.js";
+import { termFor } from "../../base/topology-terms.js";
 import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
 import type { Finding, SnapshotAudit } from "../../cluster/isolation/rules/snapshot.js";
 
 /** This many pods and workloads are listed; the rest are only counted. */
 const PODS_SHOWN = 3;
 const WORKLOADS_SHOWN = 20;
+
+/** The places of a snapshot come from the zone and region labels of its nodes. */
+const DOMAIN_HEADERS = DOMAINS.map((domain) => termFor(domain, { centre: "zone", site: "region" }));
 
 export function auditLines({ findings, carried }: SnapshotAudit): string[] {
   const violated = findings.filter(({ extent }) => extent > 0);
@@ -35,7 +39,7 @@ export function auditLines({ findings, carried }: SnapshotAudit): string[] {
     ...section("Not met", preferred),
     ...(rows.length === 0
       ? []
-      : ["", ...tableLines({ header: ["Most pods in one domain", "pods", ...DOMAINS], rows })]),
+      : ["", ...tableLines({ header: ["Most pods in one domain", "pods", ...DOMAIN_HEADERS], rows })]),
     ...(more > 0 ? [`and ${counted(more, "more workload")}; --json lists them all`] : []),
   ];
 }

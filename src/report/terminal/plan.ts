@@ -164,8 +164,8 @@ function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>, terms: Terms): 
   const [first, second] = [...found].sort((a, b) => b.nodes - a.nodes);
   const lines = sizes.map(({ size, nodes }) =>
     nodes === null
-      ? `With only ${size} pools: no number of nodes is enough.`
-      : `With only ${size} pools, of equal size in every ${termFor("centre", terms)}: ${nodes} nodes.`,
+      ? `Using only the pools named "${size}": no number of nodes is enough.`
+      : `Using only the pools named "${size}", of equal size in every ${termFor("centre", terms)}: ${nodes} nodes.`,
   );
   if (first !== undefined && second !== undefined && second.nodes > 0) {
     const times = rounded(first.nodes / second.nodes);

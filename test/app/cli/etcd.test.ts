@@ -41,7 +41,7 @@ describe("seatrial etcd", () => {
     const lines = stdout.split("\n");
     expect(lines[0]).toBe("What does a crash of the leader cost, by timers?");
     expect(lines[1]).toBe('crash: 2 variants, 2 replications, 20s after 5s of warm-up, seed "cli"');
-    expect(lines[3]).toMatch(/^ +write after crash +elections +no leader +longest gap +write outage$/);
+    expect(lines[3]).toMatch(/^ +first write after crash +elections +no leader +longest gap +write outage$/);
     expect(lines[4]).toMatch(/^electionTimeout=500ms .*█*$/);
     // The longer timeout causes the longer outage, so its bar has the full width.
     expect(lines[5]).toMatch(/^electionTimeout=2s .* {2}█{24}$/);

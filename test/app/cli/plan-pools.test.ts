@@ -87,7 +87,7 @@ describe("a plan for several pools", () => {
       "--sizes",
     ];
     const { stdout } = await workspace.inProcess(...args, "--out", "questions");
-    expect(stdout).toContain("With only web pools, of equal size in every centre: 6 nodes.");
+    expect(stdout).toContain('Using only the pools named "web", of equal size in every centre: 6 nodes.');
     expect(stdout).toContain("based on placement only");
     expect(stdout).toMatch(/default\/web +0 /);
   });

@@ -104,7 +104,7 @@ function addTraceCommands(command: Command, run: Run): void {
       .addOption(
         wholeNumber(
           "--nodes <n>",
-          "number of nodes (default: as many as have 70 % of their CPU or memory requested)",
+          "number of nodes (default: sized so that 70 % of the CPU or memory is requested)",
           1,
         ),
       )
