@@ -15,8 +15,13 @@ function runs(
   spec: string,
   more = "",
   minutes = 31,
-  { schedule, startsAt } = DEFAULT_TIMING,
+  timing = DEFAULT_TIMING,
 ): number[] {
+  const round = minutes < 10 ? 60 : 1;
+  return simulatePods(duration, spec, more, minutes, timing).map(({ createdUs }) => Math.round((createdUs / MINUTE) * round) / round);
+}
+
+function simulatePods(duration: string, spec: string, more: string, minutes: number, { schedule, startsAt }: typeof DEFAULT_TIMING) {
   const text = `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -43,8 +48,7 @@ spec:
 `;
   const { cluster } = clusterOf(studyOf(text, { "cron.yaml": manifest }));
   cluster.sim.run(minutes * MINUTE);
-  const round = minutes < 10 ? 60 : 1;
-  return cluster.store.pods.map(({ createdUs }) => Math.round((createdUs / MINUTE) * round) / round);
+  return cluster.store.pods;
 }
 
 describe("a CronJob", () => {
@@ -69,6 +73,9 @@ describe("a CronJob", () => {
 
   it("with Replace ends the previous run", () => {
     expect(runs("12m", "concurrencyPolicy: Replace")).toEqual([2, 7, 12, 17, 22, 27]);
+    const deleted = (policy: string) => simulatePods("12m", `concurrencyPolicy: ${policy}`, "", 13, DEFAULT_TIMING).map((pod) => pod.deletingUs >= 0);
+    expect(deleted("Replace")).toEqual([true, true, false]);
+    expect(deleted("Allow")).toEqual([false, false, false]);
   });
 
   it("misses runs while no controller manager leads, and then starts the most recent one", () => {

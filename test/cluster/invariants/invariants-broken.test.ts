@@ -197,7 +197,7 @@ const VIOLATIONS: readonly (readonly [rule: string, violate: (fixture: Fixture) 
     [
       "a pod is bound twice",
       ({ pod, emit }) => emit({ type: "podBound", pod: { ...pod("web"), id: pod("web").id } }),
-      /nodeName must be set at most once|bound/,
+      /nodeName must be set at most once/,
     ],
     [
       "a pod is bound despite a taint",
