@@ -1,5 +1,6 @@
 /**
- * The kinds of event of a cluster. Each comment gives the event's subject and its detail.
+ * The kinds of event of a cluster. An event carries two numbers, its subject and its detail. Each comment
+ * says what they mean; a number that is not mentioned is 0.
  *
  * Events cannot be cancelled. Instead they carry a generation, and a handler ignores an event whose generation is older
  * than that of its subject (or of its component, if the subject is 0). A slot is an index into a table of pending work.
@@ -7,138 +8,131 @@
 
 export const EVENT_NAMES = [
   // API servers and watches
-  /** 0; slot of a request */
+  /** The detail is the slot of a request. */
   "api-send",
-  /** 0; slot of a request */
+  /** The detail is the slot of a request. */
   "api-propose",
-  /** 0; slot of a request */
+  /** The detail is the slot of a request. */
   "api-result",
-  /** 0; 0 */
   "api-sweep",
-  /** API server; generation */
+  /** The subject is the API server, and the detail is the timer's generation. */
   "api-started",
-  /** API server; sequence number of its pause */
-  "api-given-up",
-  /** API server; 0 */
-  "api-room",
-  /** API server; kind of object (etcd-clients.ts) */
+  /** The subject is the API server, and the detail is the sequence number of its pause. */
+  "api-ping-timeout",
+  /** The subject is the API server. */
+  "api-overload-check",
+  /** The subject is the API server, and the detail is the kind of object (etcd-clients.ts). */
   "api-dial",
-  /** centre; 0 */
+  /** The subject is the centre. */
   "api-attach",
-  /** component; sequence number of its broken watch */
+  /** The subject is the component, and the detail is the sequence number of its broken watch. */
   "watch-resumed",
-  /** centre; the last revision to deliver to its watchers */
+  /** The subject is the centre, and the detail is the last revision to deliver to its watchers. */
   "watch-deliver",
-  /** etcd member; 0 */
-  "etcd-unled",
+  /** The subject is the etcd member. */
+  "etcd-no-leader",
   // Leader election
-  /** candidate; generation */
+  /** The subject is the candidate, and the detail is the timer's generation. */
   "controller-elector-tick",
-  /** candidate; generation */
+  /** The subject is the candidate, and the detail is the timer's generation. */
   "controller-elector-restart",
-  /** candidate; generation */
+  /** The subject is the candidate, and the detail is the timer's generation. */
   "scheduler-elector-tick",
-  /** candidate; generation */
+  /** The subject is the candidate, and the detail is the timer's generation. */
   "scheduler-elector-restart",
   // Scheduler
-  /** 0; generation */
+  /** The detail is the timer's generation. */
   "scheduler-cycle",
-  /** 0; generation */
+  /** The detail is the timer's generation. */
   "scheduler-decided",
-  /** the queue to flush (0 or 1); generation */
+  /** The subject is the queue to flush (0 or 1), and the detail is the timer's generation. */
   "scheduler-flush",
   // Kubelets
-  /** pod; generation of its worker */
+  /** The subject is the pod, and the detail is the generation of its worker. */
   "kubelet-stage",
-  /** pod; generation of its worker */
+  /** The subject is the pod, and the detail is the generation of its worker. */
   "kubelet-terminated",
-  /** node; generation */
+  /** The subject is the node, and the detail is the timer's generation. */
   "kubelet-status",
-  /** node; generation */
+  /** The subject is the node, and the detail is the timer's generation. */
   "kubelet-boot",
-  /** node; generation */
+  /** The subject is the node, and the detail is the timer's generation. */
   "kubelet-shutdown",
-  /** pod; node */
+  /** The subject is the pod, and the detail is the node. */
   "kubelet-compare",
-  /** pod; generation of its worker */
+  /** The subject is the pod, and the detail is the generation of its worker. */
   "pod-listening",
-  /** pod; generation of its worker */
+  /** The subject is the pod, and the detail is the generation of its worker. */
   "pod-completed",
   // Controller manager
-  /** 0; generation */
+  /** The detail is the timer's generation. */
   "monitor-pass",
-  /** node; generation of the controller */
+  /** The subject is the node, and the detail is the generation of the controller. */
   "monitor-mark",
-  /** 0; generation */
+  /** The detail is the timer's generation. */
   "monitor-pass-end",
-  /** 0; generation */
+  /** The detail is the timer's generation. */
   "eviction-worker",
-  /** node; generation */
+  /** The subject is the node, and the detail is the timer's generation. */
   "node-reported",
-  /** slot of a patch; generation of the patcher */
+  /** The subject is the slot of a patch, and the detail is the generation of the patcher. */
   "taint-retry",
-  /** pod; sequence number of the eviction */
+  /** The subject is the pod, and the detail is the sequence number of the eviction. */
   "toleration-end",
-  /** 0; generation */
+  /** The detail is the timer's generation. */
   "pod-gc",
-  /** work queue; epoch × 2³² + key */
+  /** The subject is the work queue, and the detail is epoch × 2³² + key. */
   "controller-sync",
-  /** work queue; epoch × 2³² + key */
+  /** The subject is the work queue, and the detail is epoch × 2³² + key. */
   "controller-timer",
-  /** volume; 0 */
+  /** The subject is the volume. */
   "volume-moved",
-  /** volume; 0 */
+  /** The subject is the volume. */
   "volume-check",
-  /** volume; pod */
+  /** The subject is the volume, and the detail is the pod. */
   "volume-unmounted",
   // Services and users
-  /** centre; 0 */
+  /** The subject is the centre. */
   "proxy-sync",
-  /** home centre; generation */
+  /** The subject is the home centre, and the detail is the timer's generation. */
   "entry-failover",
-  /** 0; 0 */
-  "door-belief",
-  /** index of the entry point; 0 */
-  "door-names",
-  /** 0; 0 */
-  "route-belief",
-  /** service; 0 */
-  "service-made",
-  /** service × 1000 + centre; 0 */
+  "entry-point-view",
+  /** The subject is the index of the entry point. */
+  "entry-point-dns",
+  "route-view",
+  /** The subject is the service. */
+  "service-created",
+  /** The subject is service × 1000 + centre. */
   "headless-step",
-  /** centre; the time since which it has reached no DNS server */
+  /** The subject is the centre, and the detail is the time since which it has reached no DNS server. */
   "names-expire",
   // Scripted by the scenario
-  /** source; 2 × index in its list, + 1 for a retry */
+  /** The subject is the source, and the detail is 2 × index in its list, + 1 for a retry. */
   "arrival",
-  /** index in the model; 0 */
+  /** The subject is the index in the model. */
   "rollout",
-  /** index in the model; 0 */
+  /** The subject is the index in the model. */
   "actor",
-  /** 0; slot of the callback to run after the wait */
-  "people-wait",
-  /** index in the model; occurrence */
+  /** The detail is the slot of the callback to run after the wait. */
+  "operator-wait",
+  /** The subject is the index in the model, and the detail is the occurrence. */
   "failure-begin",
-  /** index in the model; occurrence */
+  /** The subject is the index in the model, and the detail is the occurrence. */
   "failure-end",
-  /** from × number of centres + to; 0 */
-  "link-carries",
+  /** The subject is from × number of centres + to. */
+  "link-restored",
   // Load and autoscalers
-  /** 0; 0 */
   "load-step",
-  /** 0; 0 */
   "metrics-scrape",
-  /** index of the autoscaler; generation of the controller */
+  /** The subject is the index of the autoscaler, and the detail is the generation of the controller. */
   "horizontal-pass",
-  /** index of the CronJob; generation of the controller */
+  /** The subject is the index of the CronJob, and the detail is the generation of the controller. */
   "cron-job",
-  /** 0; 0 */
   "node-autoscaler",
-  /** node; the time at which it was requested */
+  /** The subject is the node, and the detail is the time at which it was requested. */
   "node-delivered",
-  /** node; 0 */
+  /** The subject is the node. */
   "node-removal",
-  /** 0; 0 */
   "descheduler",
 ] as const;
 

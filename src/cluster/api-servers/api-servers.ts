@@ -66,8 +66,8 @@ export class ApiServers implements Api {
 
   readonly #processHandlers = {
     "api-started": (instance: number, generation: number) => this.#started(instance, generation),
-    "api-given-up": (instance: number, pause: number) => this.#onPingTimeout(instance, pause),
-    "api-room": (instance: number) => this.#server(instance).rejections.checkOverload(),
+    "api-ping-timeout": (instance: number, pause: number) => this.#onPingTimeout(instance, pause),
+    "api-overload-check": (instance: number) => this.#server(instance).rejections.checkOverload(),
     "api-dial": (instance: number) => {
       const server = this.#server(instance);
       if (!server.up) return;
@@ -175,7 +175,7 @@ export class ApiServers implements Api {
     if (!server.up || server.paused) return;
     const { sim } = this.#core;
     server.paused = true;
-    sim.after(HTTP2_TIMEOUT_US, sim.kinds["api-given-up"], instance, ++server.pauses);
+    sim.after(HTTP2_TIMEOUT_US, sim.kinds["api-ping-timeout"], instance, ++server.pauses);
     this.availabilityMayHaveChanged();
   }
 

@@ -31,7 +31,7 @@ export class Rejections {
   add(requests: number): void {
     const { sim, observer } = this.#core;
     const { id, name } = this.#server;
-    if (this.#requests === 0) sim.after(CHECK_PERIOD_US, sim.kinds["api-room"], id);
+    if (this.#requests === 0) sim.after(CHECK_PERIOD_US, sim.kinds["api-overload-check"], id);
     this.#requests += requests;
     this.#lastUs = sim.now;
     observer.condition(`in-flight/${id}`, {
@@ -49,7 +49,7 @@ export class Rejections {
     const { sim, observer } = this.#core;
     const { id, lists } = this.#server;
     if (lists.isFull(sim.now) || sim.now - this.#lastUs < CHECK_PERIOD_US) {
-      sim.after(CHECK_PERIOD_US, sim.kinds["api-room"], id);
+      sim.after(CHECK_PERIOD_US, sim.kinds["api-overload-check"], id);
       return;
     }
     this.#requests = 0;

@@ -35,11 +35,11 @@ export class PodRoutes {
     this.#core = core;
     const mode = core.model.network.container?.mode;
     this.#mode = mode?.convergence.kind === "static" ? undefined : mode;
-    this.#views = new DelayedViews(core, "route-belief");
+    this.#views = new DelayedViews(core, "route-view");
   }
 
   readonly handlers = {
-    "route-belief": () => {
+    "route-view": () => {
       this.#affectedNodes.clear();
       this.#views.applyDue();
       const nodes = this.#affectedNodes.has(ANY) ? undefined : this.#affectedNodes;

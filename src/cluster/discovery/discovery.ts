@@ -117,11 +117,11 @@ export class Discovery {
   start(): void {
     const { sim } = this.#core;
     for (const times of [this.#createdUs, this.#resolvableUs]) {
-      for (const [service, atUs] of times) sim.schedule(atUs, sim.kinds["service-made"], service);
+      for (const [service, atUs] of times) sim.schedule(atUs, sim.kinds["service-created"], service);
     }
     const moments = new Set(this.#model.denied.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs]));
     for (const atUs of moments) {
-      if (atUs > 0 && Number.isFinite(atUs)) sim.schedule(atUs, sim.kinds["service-made"], ALL);
+      if (atUs > 0 && Number.isFinite(atUs)) sim.schedule(atUs, sim.kinds["service-created"], ALL);
     }
   }
 
@@ -250,7 +250,7 @@ export class Discovery {
   }
 
   readonly handlers = {
-    "service-made": (service: number) => this.#notify(service),
+    "service-created": (service: number) => this.#notify(service),
     "names-expire": (centre: number, sinceUs: number) => {
       if (this.#dnsDownSinceUs[centre] !== sinceUs) return;
       const { sim } = this.#core;

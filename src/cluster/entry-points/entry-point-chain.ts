@@ -57,20 +57,20 @@ export class EntryPointChain {
     this.#core = core;
     this.#answers = answers;
     this.#models = models;
-    this.#views = new DelayedViews(core, "door-belief");
+    this.#views = new DelayedViews(core, "entry-point-view");
     this.#hosts = hostsOf(models);
     this.#machines = new Machines(core, this.#views, () => this.#onBooted());
     this.#entryPoints = models.map((model, position) => this.#create(model, position, serving, proxies));
     this.retryPolicy = this.#innermostRetryPolicy(proxies);
     this.handlers = {
-      "door-belief": () => {
+      "entry-point-view": () => {
         this.#pendingChanges = new Map();
         this.#views.applyDue();
         const changes = [...this.#pendingChanges].sort(([a], [b]) => b - a);
         this.#pendingChanges = undefined;
         for (const [position, change] of changes) this.#changed(position, change);
       },
-      "door-names": (position: number) => {
+      "entry-point-dns": (position: number) => {
         const entryPoint = this.#entryPoints[position];
         if (entryPoint instanceof DnsEntryPoint) entryPoint.advance();
       },
@@ -78,9 +78,9 @@ export class EntryPointChain {
   }
 
   readonly handlers: {
-    readonly "door-belief": () => void;
+    readonly "entry-point-view": () => void;
     /** The event's subject is the entry point's index in the chain. */
-    readonly "door-names": (position: number) => void;
+    readonly "entry-point-dns": (position: number) => void;
   };
 
   /**
@@ -145,7 +145,7 @@ export class EntryPointChain {
     switch (model.kind) {
       case "dns":
         return new DnsEntryPoint(model, context, (afterUs) =>
-          sim.after(afterUs, sim.kinds["door-names"], position),
+          sim.after(afterUs, sim.kinds["entry-point-dns"], position),
         );
       case "vrrp":
         return new VrrpEntryPoint(model, context);

@@ -266,7 +266,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     /**
      * Fires when a member may have had, or lacked, a leader for long enough that API servers switch members.
      */
-    "etcd-unled": () => this.#core.api.availabilityMayHaveChanged(),
+    "etcd-no-leader": () => this.#core.api.availabilityMayHaveChanged(),
   };
 
   hasNoLeader(id: number): boolean {
@@ -292,7 +292,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
       this.#leaderStates[number] = isLed === undefined ? undefined : { isLed, sinceUs: sim.now };
       if (isLed === undefined || before === undefined) continue;
       const forUs = isLed ? model.controlPlane.etcd.electionTimeoutUs : this.#requestTimeoutUs;
-      sim.after(forUs, sim.kinds["etcd-unled"], number);
+      sim.after(forUs, sim.kinds["etcd-no-leader"], number);
     }
   }
 

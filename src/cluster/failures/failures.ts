@@ -60,7 +60,7 @@ export class Failures {
   readonly handlers = {
     "failure-begin": (index: number, occurrence: number) => this.#begin(index, occurrence),
     "failure-end": (index: number, occurrence: number) => this.#end(index, occurrence),
-    "link-carries": (link: number) => {
+    "link-restored": (link: number) => {
       this.#parts.network.carriesAgain(link);
       this.#changed();
     },

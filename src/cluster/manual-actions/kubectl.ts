@@ -44,7 +44,7 @@ export class Kubectl {
   }
 
   readonly handlers = {
-    "people-wait": (_: number, slot: number) => this.#waiting.take(slot)(),
+    "operator-wait": (_: number, slot: number) => this.#waiting.take(slot)(),
   };
 
   /**
@@ -69,7 +69,7 @@ export class Kubectl {
   /** Calls `then` after a delay. */
   wait(us: Micros, then: Done): void {
     const { sim } = this.#core;
-    sim.after(us, sim.kinds["people-wait"], 0, this.#waiting.put(then));
+    sim.after(us, sim.kinds["operator-wait"], 0, this.#waiting.put(then));
   }
 
   cordon(node: number, unschedulable: boolean, done: Done): void {

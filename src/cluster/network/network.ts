@@ -250,7 +250,7 @@ export class NetworkState implements Network {
       wait = Math.min(RETRANSMISSION_MAX_US, 2 * wait);
       at += wait;
     }
-    sim.schedule(Math.ceil(at), sim.kinds["link-carries"], from * this.#centreCount + to);
+    sim.schedule(Math.ceil(at), sim.kinds["link-restored"], from * this.#centreCount + to);
   }
 
   /** Handles a `link-carries` event. */

@@ -22,13 +22,13 @@ interface View {
 
 export class DelayedViews {
   readonly #core: ClusterCore;
-  readonly #event: "door-belief" | "route-belief";
+  readonly #event: "entry-point-view" | "route-view";
   readonly #views: View[] = [];
   /** The views scheduled for an update, by time. Entries may be stale, so `dueUs` is checked again. */
   readonly #due = new Map<Micros, View[]>();
 
   /** The handler of `event` must call {@link applyDue}. */
-  constructor(core: ClusterCore, event: "door-belief" | "route-belief") {
+  constructor(core: ClusterCore, event: "entry-point-view" | "route-view") {
     this.#core = core;
     this.#event = event;
   }

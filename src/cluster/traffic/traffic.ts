@@ -101,7 +101,10 @@ export class Traffic {
     discovery?.onChange((service) => this.#serviceChanged(service, -1, "names"));
     this.#entries.onChange(() => this.#onEntryChanged());
     const none = (): void => undefined;
-    const entryPointHandlers = this.entryPoints?.handlers ?? { "door-belief": none, "door-names": none };
+    const entryPointHandlers = this.entryPoints?.handlers ?? {
+      "entry-point-view": none,
+      "entry-point-dns": none,
+    };
     this.outcomes.routes.onChange((nodes) => {
       const isAffected = ({ node }: PodRecord): boolean => nodes?.has(node) !== false;
       if (
@@ -113,7 +116,7 @@ export class Traffic {
       this.#entries.networkChanged();
       this.#routesChanged("routes");
     });
-    const nameHandlers = discovery?.handlers ?? { "service-made": none, "names-expire": none };
+    const nameHandlers = discovery?.handlers ?? { "service-created": none, "names-expire": none };
     this.handlers = {
       ...plain.handlers,
       ...entryPointHandlers,

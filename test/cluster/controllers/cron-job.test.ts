@@ -10,18 +10,20 @@ const DEFAULT_TIMING = { schedule: "*/5 22 * * *", startsAt: "2026-03-02T21:58:0
  * Simulates a CronJob whose single pod runs for `duration`, by default every five minutes. Returns the start
  * of each run in minutes.
  */
-function runs(
-  duration: string,
-  spec: string,
-  more = "",
-  minutes = 31,
-  timing = DEFAULT_TIMING,
-): number[] {
+function runs(duration: string, spec: string, more = "", minutes = 31, timing = DEFAULT_TIMING): number[] {
   const round = minutes < 10 ? 60 : 1;
-  return simulatePods(duration, spec, more, minutes, timing).map(({ createdUs }) => Math.round((createdUs / MINUTE) * round) / round);
+  return simulatePods(duration, spec, more, minutes, timing).map(
+    ({ createdUs }) => Math.round((createdUs / MINUTE) * round) / round,
+  );
 }
 
-function simulatePods(duration: string, spec: string, more: string, minutes: number, { schedule, startsAt }: typeof DEFAULT_TIMING) {
+function simulatePods(
+  duration: string,
+  spec: string,
+  more: string,
+  minutes: number,
+  { schedule, startsAt }: typeof DEFAULT_TIMING,
+) {
   const text = `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -73,7 +75,10 @@ describe("a CronJob", () => {
 
   it("with Replace ends the previous run", () => {
     expect(runs("12m", "concurrencyPolicy: Replace")).toEqual([2, 7, 12, 17, 22, 27]);
-    const deleted = (policy: string) => simulatePods("12m", `concurrencyPolicy: ${policy}`, "", 13, DEFAULT_TIMING).map((pod) => pod.deletingUs >= 0);
+    const deleted = (policy: string) =>
+      simulatePods("12m", `concurrencyPolicy: ${policy}`, "", 13, DEFAULT_TIMING).map(
+        (pod) => pod.deletingUs >= 0,
+      );
     expect(deleted("Replace")).toEqual([true, true, false]);
     expect(deleted("Allow")).toEqual([false, false, false]);
   });
