@@ -159,8 +159,8 @@ describe("seatrial explain", () => {
     const config =
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nextenders: [{ urlPrefix: http://x }]\nprofiles:\n  - plugins: { multiPoint: { enabled: [{ name: CapacityScheduling }] } }\n";
     const expected = [
-      /devices\.json:1:\d+: (warning: )?spec\.resourceClaims: resourceClaims of a pod \(dynamic resource allocation\) decides/,
-      /class\.yaml:2:7: (warning: )?kind: DeviceClass \(dynamic resource allocation\) decides/,
+      /devices\.json:1:\d+: (warning: )?spec\.resourceClaims: resourceClaims of a pod \(dynamic resource allocation\) affects/,
+      /class\.yaml:2:7: (warning: )?kind: DeviceClass \(dynamic resource allocation\) affects/,
       /config\.yaml:3:1: (warning: )?extenders: extenders are not simulated/,
       /config\.yaml:5:\d+: (warning: )?profiles\[0\].*CapacityScheduling is neither a Kubernetes plugin nor a registered policy/,
     ];
