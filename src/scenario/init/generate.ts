@@ -12,7 +12,7 @@ import { calibrateScenario, type TrialOptions } from "./trial.js";
 export const SCENARIO_FILE = "scenario.yaml";
 
 export interface GeneratedScenario {
-  /** `scenario.yaml`, followed by the other files to write beside it. */
+  /** `scenario.yaml`, followed by the other files to write next to it. */
   readonly files: readonly TextFile[];
   readonly source: Source;
   readonly scenario: StarterScenario;

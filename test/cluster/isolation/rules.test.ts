@@ -364,7 +364,7 @@ overhead: { podFixed: { cpu: "1" } }
       "the pods of deployment/shop/web do not meet the restricted Pod Security Standard: runAsNonRoot is not true",
     ]);
     expect(messages("baseline", "securityContext: { privileged: true }")).toEqual([
-      "the pods of deployment/shop/web are not baseline: a privileged container",
+      "the pods of deployment/shop/web do not meet the baseline Pod Security Standard: a privileged container",
     ]);
   });
 
