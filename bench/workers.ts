@@ -82,14 +82,14 @@ function byShards(): Comparison {
 async function compareWithProcesses(comparison: Comparison, runCount: number): Promise<void> {
   const threads: number[] = [];
   const processes: number[] = [];
-  const cells = new Set<string>();
-  const inProcesses = () => wallUs(comparison, comparison.halves, 0, cells);
+  const runs = new Set<string>();
+  const inProcesses = () => wallUs(comparison, comparison.halves, 0, runs);
   for (let round = 0; round < ROUNDS; round++) {
     if (round % 2 === 1) processes.push(await inProcesses());
-    threads.push(await wallUs(comparison, [comparison.whole], 2, cells));
+    threads.push(await wallUs(comparison, [comparison.whole], 2, runs));
     if (round % 2 === 0) processes.push(await inProcesses());
   }
-  const agrees = cells.size === runCount;
+  const agrees = runs.size === runCount;
   const ratios = threads.map((us, round) => us / (processes[round] as number));
   const medianUs = { "two workers": median(threads), "two processes": median(processes) };
   measurements.push({
@@ -97,7 +97,7 @@ async function compareWithProcesses(comparison: Comparison, runCount: number): P
     of: { split: comparison.split, replications: REPLICATIONS, clock: "wall" },
     medianUs,
     rounds: ROUNDS,
-    counters: { cells: cells.size },
+    counters: { cells: runs.size },
     agrees,
   });
   if (!agrees) process.exitCode = 1;
@@ -106,7 +106,7 @@ async function compareWithProcesses(comparison: Comparison, runCount: number): P
   const [from, mean, to] = [low, (low + high) / 2, high].map((log) => Math.exp(log).toFixed(3));
   console.log(
     `two workers ${formatNumber(median(threads) / 1e6)} s, two processes ${formatNumber(median(processes) / 1e6)} s: ` +
-      `${median(ratios).toFixed(3)} times as long (median of ${ROUNDS} rounds; mean ${mean}, with 95 % from ${from} to ${to})` +
+      `${median(ratios).toFixed(3)} times as long (median of ${ROUNDS} rounds; mean ${mean}, 95 % interval ${from} to ${to})` +
       (agrees ? "" : "; RESULTS DIFFER"),
   );
 }
@@ -119,7 +119,7 @@ async function wallUs(
   comparison: Comparison,
   commands: readonly (readonly string[])[],
   workers: number,
-  cells: Set<string>,
+  runs: Set<string>,
 ): Promise<number> {
   const folder = mkdtempSync(join(scratch, "results-"));
   const options = ["--quiet", `--workers=${workers}`, `--replications=${REPLICATIONS}`];
@@ -129,20 +129,20 @@ async function wallUs(
   const beganMs = performance.now();
   await Promise.all(commands.map(run));
   const tookUs = 1_000 * (performance.now() - beganMs);
-  for (const out of outs) for (const entry of comparison.runsIn(out)) cells.add(entry);
+  for (const out of outs) for (const entry of comparison.runsIn(out)) runs.add(entry);
   rmSync(folder, { recursive: true });
   return tookUs;
 }
 
-async function measureIdleTime(study: ScenarioModel): Promise<void> {
-  const task = packageFile("bench/timed-cell.mjs").href;
-  const outcomes = await runScenario(study, planRuns(study.policies.length, REPLICATIONS), {
+async function measureIdleTime(scenario: ScenarioModel): Promise<void> {
+  const task = packageFile("bench/timed-run.mjs").href;
+  const outcomes = await runScenario(scenario, planRuns(scenario.policies.length, REPLICATIONS), {
     workers: 2,
     task,
   });
   const spans = outcomes.map((outcome) => {
     if (outcome.status !== "done" || !("span" in outcome.replication))
-      throw new Error("each cell is run and timed");
+      throw new Error("a run failed or was not timed");
     return outcome.replication.span as Span;
   });
   for (const thread of new Set(spans.map(({ threadId }) => threadId))) {
@@ -151,7 +151,7 @@ async function measureIdleTime(study: ScenarioModel): Promise<void> {
       Math.max(...own.map(({ endedMs }) => endedMs)) - Math.min(...own.map(({ beganMs }) => beganMs));
     const busyMs = own.reduce((sum, { beganMs, endedMs }) => sum + endedMs - beganMs, 0);
     console.log(
-      `a worker: ${own.length} cells in ${formatNumber(wholeMs / 1_000)} s, ${formatNumber(100 - (100 * busyMs) / wholeMs)} % of that between them, results sent included`,
+      `a worker: ${own.length} runs in ${formatNumber(wholeMs / 1_000)} s, ${formatNumber(100 - (100 * busyMs) / wholeMs)} % of that time between runs, including sending results`,
     );
   }
 }

@@ -16,7 +16,7 @@ export { type CapacityPlan, planCapacity } from "./analysis/capacity/plan-capaci
 export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
 export { type ClusterJobOptions, clusterJob } from "./analysis/experiments/cluster-job.js";
-export type { EtcdExperimentOptions, EtcdExperimentResult } from "./analysis/experiments/etcd.js";
+export type { EtcdExperimentOptions } from "./analysis/experiments/etcd.js";
 export { runEtcdExperiment } from "./analysis/experiments/etcd.js";
 export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
@@ -43,15 +43,16 @@ export {
 } from "./analysis/isolation/export.js";
 export type { WriteOptions } from "./analysis/results/csv.js";
 export { writeResult } from "./analysis/results/csv.js";
+export type { EtcdExperimentResult } from "./analysis/results/etcd-result.js";
 export { writeEtcdResult } from "./analysis/results/etcd-tables.js";
 export type {
+  ExperimentHeader,
   ExperimentOptions,
   ExperimentResult,
   FailedScenarioRun,
   NamedRun,
   Progress,
   ScenarioOutcome,
-  StudyHeader as ExperimentHeader,
 } from "./analysis/runner/experiment.js";
 export { runExperiment } from "./analysis/runner/experiment.js";
 export type { Verdict } from "./analysis/runner/objectives.js";
@@ -99,8 +100,8 @@ export type {
 export { whatIf } from "./analysis/snapshot/what-if.js";
 export type {
   Difference,
-  Figures as SampleStatistics,
   Observation,
+  SampleStatistics,
 } from "./analysis/statistics/statistics.js";
 export type { ComparisonRow, Summary, SummaryRow } from "./analysis/statistics/summary.js";
 export { summarise } from "./analysis/statistics/summary.js";
@@ -114,7 +115,7 @@ export type {
   StageName,
 } from "./base/metrics/replication.js";
 export { STAGES } from "./base/metrics/replication.js";
-export type { Model, PolicyModel, RunOptions, ScenarioModel as ScenarioModel } from "./cluster/model.js";
+export type { Model, PolicyModel, RunOptions, ScenarioModel } from "./cluster/model.js";
 export { simulate } from "./cluster/simulate.js";
 export type { EtcdStudyModel, EtcdVariant } from "./etcd/standalone/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
@@ -146,14 +147,14 @@ export type {
   CountCheck as Judgement,
 } from "./analysis/capacity/bisection.js";
 export type {
+  /** @deprecated Use `ExperimentHeader`. */
+  ExperimentHeader as StudyHeader,
   /** @deprecated Use `FailedScenarioRun`. */
   FailedScenarioRun as FailedCell,
   /** @deprecated Use `NamedRun`. */
   NamedRun as NamedCell,
   /** @deprecated Use `ScenarioOutcome`. */
   ScenarioOutcome as CellOutcome,
-  /** @deprecated Use `ExperimentHeader`. */
-  StudyHeader,
 } from "./analysis/runner/experiment.js";
 export type {
   /** @deprecated Use `RunIndex`. */
@@ -175,7 +176,7 @@ export type {
 } from "./analysis/snapshot/what-if.js";
 export type {
   /** @deprecated Use `SampleStatistics`. */
-  Figures,
+  SampleStatistics as Figures,
 } from "./analysis/statistics/statistics.js";
 export type {
   /** @deprecated Use `ScenarioModel`. */

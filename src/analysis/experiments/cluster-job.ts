@@ -57,7 +57,7 @@ function slurmScript(
     `#SBATCH --mem=${mebibytes}M`,
     "#SBATCH --requeue",
     "#SBATCH --open-mode=append",
-    `# Then: npx ${PACKAGE} merge results/${head.name}`,
+    `# When all tasks have finished, run: npx ${PACKAGE} merge results/${head.name}`,
     `exec npx --yes ${PACKAGE} ${source.command} ${names.map(quoted).join(" ")} --shard "$SLURM_ARRAY_TASK_ID/${parts}" --resume --workers ${cpus}`,
   ].join("\n");
 }
@@ -143,7 +143,7 @@ function kubernetesJob({ head: { name }, source }: Experiment, options: ClusterJ
     ...(options.claim === undefined ? [volumeClaim] : []),
     job,
   ];
-  const head = `# Then, where ${claim} is mounted: npx ${PACKAGE} merge ${name}`;
+  const head = `# When the Job has completed, run this in the folder where ${claim} is mounted: npx ${PACKAGE} merge ${name}`;
   return [head, ...objects.map((object) => writeYaml(object).trimEnd())].join("\n---\n");
 }
 
@@ -161,7 +161,7 @@ function packFiles(
 ): { readonly entryFiles: readonly string[]; readonly files: readonly PackedFile[] } {
   if (isOnClaim) return { entryFiles: entryFiles.map((file) => basename(file)), files: [] };
   if (files.includes("-"))
-    throw new BadInput(["expected files, which the job can take along, got the standard input"]);
+    throw new BadInput(["expected files, got the standard input, which cannot be copied into the Job"]);
   const paths = [...new Set(files.map((path) => resolve(path)))].sort();
   let root = dirname(resolve(entryFiles[0] ?? "."));
   while (paths.some((path) => relative(root, path).startsWith(".."))) root = dirname(root);
@@ -169,7 +169,7 @@ function packFiles(
   const bytes = paths.reduce((sum, path) => sum + statSync(path).size, 0);
   if ((bytes * 4) / 3 > CONFIG_MAP_BYTES_MAX) {
     throw new BadInput([
-      `the study's files are ${(bytes / 2 ** 20).toFixed(1)} MiB, more than a ConfigMap holds: copy their folder to a volume and name its claim with --files-claim`,
+      `the input files are ${(bytes / 2 ** 20).toFixed(1)} MiB, which is too large for a ConfigMap; copy their folder to a volume and pass its PersistentVolumeClaim with --files-claim`,
     ]);
   }
   const packed = paths.map((path, index) => ({

@@ -7,44 +7,19 @@ import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { type EtcdStudyOptions, openEtcdStudy } from "../input/open-etcd-study.js";
+import type { EtcdExperimentResult, EtcdJob } from "../results/etcd-result.js";
 import { writeEtcdResult } from "../results/etcd-tables.js";
 import { evaluateObjectives } from "../runner/objectives.js";
 import type { JobOutcome, PoolOptions } from "../runner/pool.js";
 import { type RunPlan, runPlan } from "../runner/runner.js";
 import { type RunOutcome, resultsOf } from "../runner/runs.js";
-import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
+import { summarise } from "../statistics/summary.js";
 import type { Experiment, ExperimentKind } from "./kind.js";
-
-/** One run: the index of its variant (`cell`) and its replication. */
-export interface EtcdJob {
-  readonly cell: number;
-  readonly replication: number;
-}
 
 export interface EtcdExperimentOptions extends PoolOptions {
   readonly onProgress?: (progress: { readonly finished: number; readonly total: number }) => void;
   /** Runs only these replications. The default is all of them. */
   readonly replications?: readonly number[];
-}
-
-/** A run that ended in an error, which is a bug in Seatrial. */
-export interface FailedEtcdRun extends EtcdJob {
-  readonly error: string;
-}
-
-export interface EtcdExperimentResult {
-  readonly study: EtcdStudyModel;
-  /** Every run, by variant and then by replication. */
-  readonly jobs: readonly EtcdJob[];
-  readonly outcomes: readonly JobOutcome<EtcdReplication>[];
-  /** The runs that completed, in the same order. */
-  readonly runs: readonly EtcdReplication[];
-  readonly failed: readonly FailedEtcdRun[];
-  readonly complete: boolean;
-  /** The statistics compare variants here, so `policy` holds the variant's name. */
-  readonly summary: readonly SummaryRow[];
-  /** Each variant against the first. */
-  readonly comparison: readonly ComparisonRow[];
 }
 
 export interface EtcdDetails {

@@ -115,7 +115,7 @@ export function finishExperiment<Details, Setup, Result>(
   };
   const written = (target: string, write: (folder: string) => readonly string[]) => {
     const { files, writeErrors } = writeCollectingErrors(target, () => write(target));
-    return { folder: target, files, writeErrors: writeErrors };
+    return { folder: target, files, writeErrors };
   };
   // `merge` and `resume` read these results back, so they are written only when every run has ended.
   const isReadBack = kind.tables !== undefined || head.shard !== undefined;
@@ -176,12 +176,12 @@ function canResume(folder: string, head: ExperimentHead, onWarning: RunnerOption
   if (differences.length === 0) return true;
   if (differences.length === 1 && differences[0] === VERSION_DIFFERENCE) {
     onWarning?.(
-      `warning: another version of Seatrial made the unfinished runs in ${folder}, so they are run again`,
+      `warning: the unfinished results in ${folder} are from another version of Seatrial, so all runs are repeated`,
     );
     return false;
   }
   throw new BadInput([
-    `--resume: ${folder} holds the runs of another study or of other inputs (changed: ${differences.join(", ")}); undo the change, or leave out --resume to start again`,
+    `--resume: ${folder} holds the runs of another experiment or of different inputs (changed: ${differences.join(", ")}); undo the change, or leave out --resume to start again`,
   ]);
 }
 

@@ -14,7 +14,7 @@ import { compileAndValidate, type OpenedScenario, openScenario } from "../input/
 import type { ExperimentInputOptions } from "../input/options.js";
 import { inputsOfScenario, policyFiles } from "../input/provenance.js";
 import { writeLayoutResults } from "../results/layout-tables.js";
-import type { StudyHeader } from "../runner/experiment.js";
+import type { ExperimentHeader } from "../runner/experiment.js";
 import { evaluateObjectives, isUntested } from "../runner/objectives.js";
 import type { RunPlan } from "../runner/runner.js";
 import { planRuns, type RunOutcome, resultsOf } from "../runner/runs.js";
@@ -28,7 +28,7 @@ export interface LayoutsDetails {
 }
 
 interface Layout {
-  readonly header: StudyHeader;
+  readonly header: ExperimentHeader;
   readonly question: string;
   readonly objectives: readonly Objective[];
 }
@@ -130,12 +130,12 @@ function checkLayouts(files: readonly string[], scenarios: readonly ScenarioMode
   const names = scenarios.map(({ model }) => model.name);
   const duplicate = names.find((name, index) => names.indexOf(name) !== index);
   if (duplicate !== undefined) {
-    throw new BadInput([`expected each scenario's metadata.name once, ${duplicate} is there twice`]);
+    throw new BadInput([`expected a unique metadata.name for each scenario, got ${duplicate} twice`]);
   }
   const indexWithoutFailures = scenarios.findIndex(({ model }) => model.failures.length === 0);
   if (indexWithoutFailures >= 0) {
     throw new BadInput([
-      `${files[indexWithoutFailures]}: expected failures: each of them is a column of the table`,
+      `${files[indexWithoutFailures]}: expected failures in spec.failures, because layouts are compared under each failure`,
     ]);
   }
 }
@@ -180,7 +180,7 @@ function evaluateLayout(
     outputs.flatMap((output) => ("latencies" in output ? output.latencies : [])),
   );
   const verdicts: VariantVerdict[] = [];
-  const cells = results.flatMap(({ variant, failure, outputs }) => {
+  const byFailure = results.flatMap(({ variant, failure, outputs }) => {
     if (failure === undefined) return [];
     const runs = outputs.filter((output) => "metrics" in output);
     const summary = summarise(header.policies, runs).rows;
@@ -191,7 +191,7 @@ function evaluateLayout(
     const result = { ...header, question: "", runs, summary, comparison: [], objectives: evaluated };
     return [{ failure: failure.name, result }];
   });
-  return { view: { name: header.name, latencies, question, cells }, verdicts };
+  return { view: { name: header.name, latencies, question, cells: byFailure }, verdicts };
 }
 
 function variantName({ layouts, variants }: Setup, variant: number): string {

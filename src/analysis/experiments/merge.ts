@@ -43,7 +43,7 @@ export function mergeShards(
   // Tables are a stable format, but the records of `runs.bin` are internal to one version.
   if (kind.tables === undefined && head.seatrial !== VERSION) {
     throw new BadInput([
-      `${first.folder}: expected a shard of Seatrial ${VERSION}; merge it with ${head.seatrial}`,
+      `${first.folder}: expected a shard of Seatrial ${VERSION}; merge it with version ${head.seatrial}`,
     ]);
   }
   let setup: unknown;
@@ -100,7 +100,7 @@ function checkShards(shards: readonly FinishedShard[], first: FinishedShard): vo
     const found = shards.filter((shard) => shard.index === index).map(({ folder }) => folder);
     const name = `shard ${index + 1} of ${first.count}`;
     if (found.length === 0) errors.push(`${name}: expected its results, but they are missing`);
-    if (found.length > 1) errors.push(`${name}: expected once, got ${found.join(", ")}`);
+    if (found.length > 1) errors.push(`${name}: expected one results folder, got ${found.join(", ")}`);
   }
   if (errors.length > 0) throw new BadInput(errors);
 }

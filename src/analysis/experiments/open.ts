@@ -49,7 +49,7 @@ export async function openFile(
     return (await import("./etcd.js")).openEtcdExperiment(file, options);
   }
   if (kind === "Study" && options.variant === undefined) {
-    const expected = "expected with a scenario, or with one --variant of a study";
+    const expected = "applies only to a scenario, or to one variant of a study (--variant)";
     refuseOptions(options, ["policy", "nodes", "replication", "events"], expected);
     return (await import("./study.js")).openStudyExperiment(file, options, expectRuns);
   }

@@ -45,7 +45,7 @@ export async function findWarmUps(
       const length = series.length < SERIES_LENGTH_MIN ? undefined : mser5(series);
       if (length !== undefined) return length;
       warnings.add(
-        `warning: ${column} does not settle in the first half of the run under ${policy}: half of the run is left out as warm-up; a longer horizon may help`,
+        `warning: ${column} does not settle in the first half of the run under ${policy}, so that half is used as the warm-up; a longer horizon may help`,
       );
       return Math.floor(horizonUs / metrics.seriesIntervalUs / 2);
     });

@@ -31,7 +31,7 @@ export async function initScenario(
   const { out } = options;
   const file = join(out, SCENARIO_FILE);
   if (existsSync(file)) {
-    throw new BadInput([`${file}: is there already; --out DIR puts a new one into another folder`]);
+    throw new BadInput([`${file}: already exists; use --out DIR to write to another folder`]);
   }
   const name = projectName(paths, out);
   const generated = await generateScenario({ paths, name, out }, userFiles(), {

@@ -55,7 +55,7 @@ export function importOpenb(options: OpenbImportOptions, warn: Warn): ImportedSc
     { path: `trace/${basename(options.nodes, ".gz")}`, text: nodes ?? "" },
     { path: `trace/${basename(options.pods, ".gz")}`, text: pods ?? "" },
   ];
-  const text = `# Question: which way of placing pods gets the most of this trace's work onto its machines?
+  const text = `# Question: which scheduling policy fits the most of this trace's pods onto its nodes?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:

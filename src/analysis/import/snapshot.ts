@@ -28,7 +28,7 @@ export function importSnapshot(
   const { unlabelled } = topologyOf(snapshot.objects);
   if (unlabelled.length > 0) {
     warn(
-      `warning: ${unlabelled.length} nodes have no zone label and are taken to stand in one zone of their own`,
+      `warning: ${unlabelled.length} nodes have no zone label, so they are grouped into one separate zone`,
     );
   }
   const manifests = snapshotManifests(snapshot, options.owned === true, warn);
@@ -49,7 +49,7 @@ function snapshotScenario(out: string, files: readonly string[], { objects }: Sn
     `# Question: what happens to this cluster (${files.map((file) => basename(file)).join(", ")}) when something fails?`,
     "#",
     `# Regions and zones: ${regions.map(({ name, zones }) => `${name} (${zones.join(", ")})`).join(", ")}, from the nodes' labels.`,
-    "# Add failures, traffic and objectives, then: seatrial run scenario.yaml",
+    "# Add failures, traffic and objectives, and then run: seatrial run scenario.yaml",
     "apiVersion: seatrial.dev/v1alpha1",
     "kind: Scenario",
     "metadata:",
@@ -61,7 +61,9 @@ function snapshotScenario(out: string, files: readonly string[], { objects }: Sn
     "",
     "  workload:",
     "    manifests: [manifests]",
-    ...(traffic.length === 0 ? [] : ["  #   traffic: # requests a second, by where users enter", ...traffic]),
+    ...(traffic.length === 0
+      ? []
+      : ["  #   traffic: # requests per second, by the zone in which they enter", ...traffic]),
     "",
     "  # failures:",
     `  #   - { name: zone-lost, kind: power, scope: { zone: ${zone} }, at: 5m, for: 10m }`,

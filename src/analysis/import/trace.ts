@@ -79,11 +79,12 @@ export async function importTrace(
       ...rows.kept.map((problem) =>
         formatProblem(isRejected ? problem : { ...problem, severity: "warning" }),
       ),
-      ...(more > 0 ? [`${more} more rows are not as published`] : []),
+      ...(more > 0 ? [`${more} more rows do not match the published format`] : []),
     ];
-    if (isRejected) throw new BadInput([...lines, "--skip-bad-rows leaves them out"]);
+    if (isRejected) throw new BadInput([...lines, "use --skip-bad-rows to skip these rows"]);
     for (const line of lines) observer.warn(line);
-    if (table.count === 0) throw new BadInput([`${files.join(" ")}: expected tasks, but none is left`]);
+    if (table.count === 0)
+      throw new BadInput([`${files.join(" ")}: expected at least one task, but none was found or selected`]);
     table.keep();
   } finally {
     table.close();
@@ -134,9 +135,9 @@ function scenarioText(format: TraceFormat, options: TraceImportOptions, table: T
   const { cpu, memory, nodes, out } = options;
   const count = nodes ?? Math.max(1, Math.ceil(table.meanMachines() / TARGET_UTILISATION));
   const horizon = (Math.floor((table.lastSeconds * SECOND) / MINUTE) + 1) * MINUTE;
-  return `# Question: how do ways of placing pods compare on ${format.description}?
+  return `# Question: how do scheduling policies compare on ${format.description}?
 #
-# The trace says what ran, not on how many of which machines: they are set here.
+# Only the tasks come from the trace. The number and size of the nodes are set in the node pool below.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -158,7 +159,8 @@ spec:
 
   workload:
     traces:
-      # resampled: each replication draws other tasks for the same moments, so that intervals say something
+      # With "resampled", each replication samples different tasks for the same arrival times.
+      # Confidence intervals are meaningful only if the replications differ.
       - tasks: { file: ${TASKS_FILE}, order: resampled }
 
   policies: [default, BestFit, WorstFit]

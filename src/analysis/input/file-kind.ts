@@ -42,11 +42,13 @@ export function refuseOtherKind(file: string, from: FileSource, wanted: "Scenari
   if (kind === wanted || typeof kind !== "string") return;
   const command = COMMANDS.get(kind);
   if (command !== undefined) {
-    throw new BadInput([`${file}: kind: expected ${wanted}, got "${kind}"; seatrial ${command} runs it`]);
+    throw new BadInput([`${file}: kind: expected ${wanted}, got "${kind}"; run it with seatrial ${command}`]);
   }
   if (isOurs || wanted !== "Scenario") return;
   const more =
-    kind === "KubeSchedulerConfiguration" ? "--policy takes it" : `seatrial init ${file} makes one of it`;
+    kind === "KubeSchedulerConfiguration"
+      ? "pass it with --policy"
+      : `create a scenario for it with seatrial init ${file}`;
   throw new BadInput([`${file}: kind: expected a Scenario, got "${kind}"; ${more}`]);
 }
 

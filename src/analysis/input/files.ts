@@ -57,7 +57,7 @@ export function writeFiles(folder: string, files: readonly TextFile[]): string[]
     });
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new BadInput([`expected a folder that can be written, got "${folder}" (${reason})`]);
+    throw new BadInput([`expected a writable folder, got "${folder}" (${reason})`]);
   }
 }
 
@@ -66,7 +66,7 @@ export function refuseToOverwrite(folder: string, files: readonly TextFile[], fo
   if (force) return;
   const existing = files.map(({ path }) => join(folder, path)).filter((path) => existsSync(path));
   if (existing.length === 0) return;
-  throw new BadInput(existing.map((path) => `${path}: is there already; --force overwrites it`));
+  throw new BadInput(existing.map((path) => `${path}: already exists; use --force to overwrite it`));
 }
 
 function writeAtomically(target: string, text: string): void {

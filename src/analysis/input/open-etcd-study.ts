@@ -44,7 +44,7 @@ export function openEtcdStudy(name: string, options: EtcdStudyOptions): OpenedEt
     ...(horizon === undefined ? {} : { horizonUs: horizon }),
   });
   stopOnErrors(problems);
-  if (study === undefined) throw new BadInput([`${path}: expected a study of etcd`]);
+  if (study === undefined) throw new BadInput([`${path}: expected an EtcdStudy`]);
   for (const { warmUpUs, horizonUs } of study.cells) {
     if (warmUpUs < horizonUs) continue;
     const message = `--horizon: expected more than the warm-up of ${formatDuration(warmUpUs)}`;

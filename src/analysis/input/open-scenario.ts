@@ -87,8 +87,7 @@ export async function compileAndValidate(
   const compiled = compileOpened(opened, nodePoolCounts, problems);
   if (compiled !== undefined) await checkPolicyFiles(compiled.study, problems);
   stopOnErrors(problems);
-  if (compiled === undefined)
-    throw new BadInput([`${opened.parsed.file}: expected a scenario that compiles`]);
+  if (compiled === undefined) throw new BadInput([`${opened.parsed.file}: expected a valid scenario`]);
   return { ...compiled, warnings: problems.list().map(formatProblem) };
 }
 
@@ -162,7 +161,7 @@ export function checkPool(parsed: ScenarioFile, pool: string, option: string, pr
 /** Checks the horizon against the warm-up after the options have been applied. */
 function checkTimes({ model }: ScenarioModel, problems: Problems): void {
   if (model.warmUpUs < model.horizonUs) return;
-  const message = `expected more than the warm-up of ${formatDuration(model.warmUpUs)} (--warm-up makes it shorter), got ${formatDuration(model.horizonUs)}`;
+  const message = `expected more than the warm-up of ${formatDuration(model.warmUpUs)} (use --warm-up to shorten it), got ${formatDuration(model.horizonUs)}`;
   problems.addFileError("--horizon", message);
 }
 

@@ -44,7 +44,7 @@ export function openSnapshot(
     return { ...input, added, profiles };
   }
   if (at !== undefined)
-    throw new BadInput([`--at: expected a scenario, whose run has moments, got ${snapshot.join(" ")}`]);
+    throw new BadInput([`--at: expected a scenario to simulate up to that time, got ${snapshot.join(" ")}`]);
   const unmodelled = strict ? "error" : "warning";
   const read = readObjects(snapshot, from, problems, { unmodelled, isSnapshot: true });
   if (!problems.hasErrors && !read.objects.some(({ kind }) => kind === "Node")) {
@@ -57,7 +57,7 @@ export function openSnapshot(
   const prioritized = withPriorities(read, snapshot.join(" "), problems);
   stopOrWarn(problems, warn);
   const leftOut = [...read.leftOut, ...added.leftOut].map(([kind, count]) => `${count} ${kind}`);
-  if (leftOut.length > 0) warn(`left out, deciding nothing about placement: ${leftOut.join(", ")}`);
+  if (leftOut.length > 0) warn(`ignored because they do not affect scheduling: ${leftOut.join(", ")}`);
   return { snapshot: prioritized, added, profiles };
 }
 
@@ -72,7 +72,7 @@ function warnOfMissingVolumes(objects: readonly KubernetesObject[], file: string
   );
   if (claiming === undefined) return;
   const { namespace, name } = claiming.metadata;
-  const message = `pod ${namespace}/${name} has claims, but there is no volume object here: volumes are not looked at (kubectl get pv,pvc,storageclasses,csinodes)`;
+  const message = `pod ${namespace}/${name} has volume claims, but the input has no storage objects, so volumes are not checked; add the output of kubectl get pv,pvc,storageclasses,csinodes`;
   problems.add({ file, path: "", message, severity: "warning" });
 }
 
@@ -90,7 +90,7 @@ function readProfiles(
   const [document] = readYaml(text, file, problems);
   if (document === undefined) {
     if (!problems.hasErrors)
-      problems.addFileError(file, "expected a KubeSchedulerConfiguration, found nothing");
+      problems.addFileError(file, "expected a KubeSchedulerConfiguration, but the file is empty");
     return [];
   }
   const builtInNames = new Set(POLICY_REGISTRY.map(({ name }) => name));

@@ -39,7 +39,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   const { problems, study, policies, first } = await checkStudy(scenarioFile(written, from), options, from);
   stopOnErrors(problems);
   if (study === undefined || first === undefined) {
-    throw new BadInput([`${written}: expected a study that compiles`]);
+    throw new BadInput([`${written}: expected a valid study`]);
   }
   const own = optionsOf(study, options);
   let last = { variant: 0, model: first };
@@ -98,11 +98,13 @@ export async function openVariant(
   if (study === undefined) throw new BadInput(problems.list().map(formatProblem));
   const settings = study.variants[variant];
   if (settings === undefined) {
-    throw new BadInput([`--variant: expected one from 0 to ${study.variants.length - 1}, got ${variant}`]);
+    throw new BadInput([
+      `--variant: expected a variant from 0 to ${study.variants.length - 1}, got ${variant}`,
+    ]);
   }
   const varied = variantScenario(study, settings, problems);
   stopOnErrors(problems);
-  if (varied === undefined) throw new BadInput([`${written}: expected a variant that compiles`]);
+  if (varied === undefined) throw new BadInput([`${written}: expected a valid variant`]);
   // A name of its own keeps its results apart from those of the study and of the base.
   const metadata = { name: `${study.written.metadata.name}-variant-${variant}` };
   const parsed = { ...varied, scenario: { ...varied.scenario, metadata } };
@@ -110,7 +112,9 @@ export async function openVariant(
     const policy = policies.find((each) => each.name === name || each.argument === name);
     if (policy !== undefined) return policy;
     const names = policies.map((each) => each.name);
-    throw new BadInput([`--policy: expected one of the study's (${names.join(", ")}), got "${name}"`]);
+    throw new BadInput([
+      `--policy: expected one of the study's policies (${names.join(", ")}), got "${name}"`,
+    ]);
   });
   const question = questionOf(from.readFile(study.file) ?? "");
   const own = optionsOf(study, options);
@@ -255,7 +259,7 @@ export function unknownName(
   const problems = new Problems();
   const place = { document: study.document, at: ["spec", ...at] };
   const suggestion = closestOf(name, known);
-  const message = `expected one that the results have: ${listSimilarNames(name, [...new Set(known)])}`;
+  const message = `expected a name that occurs in the results: ${listSimilarNames(name, [...new Set(known)])}`;
   addProblem(place, [], { message, value: name, suggestion }, problems);
   return new BadInput(problems.list().map(formatProblem));
 }

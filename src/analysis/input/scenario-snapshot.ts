@@ -60,7 +60,7 @@ export function scenarioSnapshot(
     const { horizonUs } = compiled.model;
     if (atUs > horizonUs)
       throw new BadInput([
-        `--at: expected a moment of the run, which ends at ${formatDuration(horizonUs)}, got ${formatDuration(atUs)}`,
+        `--at: expected a time within the run, which ends at ${formatDuration(horizonUs)}, got ${formatDuration(atUs)}`,
       ]);
     const objects = objectsAt(compiled.model, policy, 0, atUs);
     return { snapshot: { ...empty, objects }, added: empty, profiles, volumes: true };

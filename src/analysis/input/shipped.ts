@@ -53,6 +53,6 @@ export function scenarioFile(written: string, from: FileSource): string {
   const suggestion = closestOf(written, names);
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
   throw new BadInput([
-    `${written}: expected a scenario's file, or the name of one that comes with Seatrial (${names.join(", ")})${hint}`,
+    `${written}: expected a scenario file, or the name of a scenario that ships with Seatrial (${names.join(", ")})${hint}`,
   ]);
 }

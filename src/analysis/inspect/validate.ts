@@ -100,7 +100,7 @@ async function checkStudyFile(
 
 function checkEtcdStudy(file: string, from: FileSource): ValidatedFile {
   const { study, problems } = loadEtcdStudy(file, from);
-  if (study === undefined) return { file, what: "study of etcd", problems };
+  if (study === undefined) return { file, what: "etcd study", problems };
   const [first] = study.cells;
   const counts = [
     counted(study.cells.length, "variant"),
@@ -109,7 +109,7 @@ function checkEtcdStudy(file: string, from: FileSource): ValidatedFile {
       : [counted(first.etcd.members.length, "member"), counted(first.clients.length, "client")]),
     counted(study.replications, "replication"),
   ];
-  return { file, what: `study of etcd ${study.name}: ${counts.join(", ")}`, problems };
+  return { file, what: `etcd study ${study.name}: ${counts.join(", ")}`, problems };
 }
 
 function checkConfiguration(file: string, from: FileSource): ValidatedFile {

@@ -31,8 +31,7 @@ export function auditIsolation(options: AuditQuery, warn: Warn): SnapshotAudit {
   const nodes = snapshot.objects.filter((object) => object.kind === "Node");
   const topology = compileTopology({}, nodes, [], { document, at: [] }, problems);
   stopOnErrors(problems);
-  if (topology === undefined)
-    throw new BadInput([`${file}: expected nodes whose labels say where they stand`]);
+  if (topology === undefined) throw new BadInput([`${file}: expected nodes with region and zone labels`]);
   const rules = options.rules === undefined ? [] : rulesOf(options.rules, snapshot.objects, topology);
   return auditSnapshot(snapshot.objects, topology.nodes, rules);
 }

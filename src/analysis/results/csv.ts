@@ -164,7 +164,7 @@ function rowText(row: readonly TableCell[], place: (column: number) => string): 
     const cell = row[column];
     if (typeof cell === "string") isPlain &&= !SPECIAL.test(cell);
     else if (typeof cell === "number" && !Number.isFinite(cell))
-      assert(false, `${place(column)}: ${cell} is no figure`);
+      assert(false, `${place(column)}: ${cell} is not a finite number`);
   }
   return isPlain ? `${row.join()}\n` : stringify([row.map((cell) => String(cell ?? ""))]);
 }
@@ -191,7 +191,7 @@ function manifestOf(
     warnings: [
       ...new Set([...replications.flatMap((run) => run.warnings), ...constantWarnings(result.comparison)]),
     ],
-    failed: failed.map(({ policyFile: _, ...cell }) => ({ ...cell, error: cell.error.split("\n", 1)[0] })),
+    failed: failed.map(({ policyFile: _, ...run }) => ({ ...run, error: run.error.split("\n", 1)[0] })),
     cells: outcomes.map((outcome) => runEntry(study.policies, outcome)),
     ...(inputs === undefined ? {} : { inputs }),
   };

@@ -1,7 +1,6 @@
 /** The result files of an EtcdStudy. docs/reference/output-files.md explains every column. */
 import { present } from "../../base/assert.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { EtcdExperimentResult, EtcdJob } from "../experiments/etcd.js";
 import type { VariantVerdict } from "../experiments/kind.js";
 import {
   comparisonCells,
@@ -15,6 +14,7 @@ import {
   type TableCell,
 } from "./columns.js";
 import { type ExperimentInputs, writeTables } from "./csv.js";
+import type { EtcdExperimentResult, EtcdJob } from "./etcd-result.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 
 /** Writes all files of a result into `directory` and returns their names, the manifest first. Equal results give equal bytes. */
@@ -53,12 +53,12 @@ function replicationsTable(result: EtcdExperimentResult): Table {
 }
 
 function summaryTable(result: EtcdExperimentResult): Table {
-  const cells = variantFields(result);
+  const fieldsByVariant = variantFields(result);
   return {
     file: "summary.csv",
     header: [...variantColumns(result), ...SUMMARY_COLUMNS],
     rows: result.summary.map((row) => [
-      ...present(cells.get(row.policy), "a summary is of a cell"),
+      ...present(fieldsByVariant.get(row.policy), "a summary row belongs to a variant"),
       ...summaryCells(row),
     ]),
   };
@@ -145,9 +145,9 @@ function* rowsOf(
   result: EtcdExperimentResult,
   rows: (run: EtcdReplication) => readonly (readonly TableCell[])[],
 ): Iterable<readonly TableCell[]> {
-  const cells = variantFields(result);
+  const fieldsByVariant = variantFields(result);
   for (const run of result.runs) {
-    const head = present(cells.get(run.cell), "a run is of a cell");
+    const head = present(fieldsByVariant.get(run.cell), "a run belongs to a variant");
     for (const row of rows(run)) yield [...head, run.replication, ...row];
   }
 }

@@ -12,13 +12,13 @@ export function makeFolder(folder: string, warn?: (line: string) => void): void 
   try {
     mkdirSync(folder, { recursive: true });
   } catch (error) {
-    throw new BadInput([`--out: expected a folder that can be written, got "${folder}" (${textOf(error)})`]);
+    throw new BadInput([`--out: expected a writable folder, got "${folder}" (${textOf(error)})`]);
   }
   try {
     accessSync(folder, constants.W_OK);
   } catch (error) {
     // This is only a warning, because the summary is still printed.
-    warn?.(`warning: ${folder} cannot be written (${textOf(error)}): no files will be left there`);
+    warn?.(`warning: ${folder} cannot be written (${textOf(error)}), so no result files will be saved`);
   }
 }
 
@@ -59,7 +59,10 @@ export function writeCollectingErrors(folder: string, write: () => readonly stri
   } catch (error) {
     if (!(error instanceof UnwrittenFilesError)) throw error;
     const writeErrors = error.unwritten.map(({ file, reason }) => {
-      const older = file !== folder && existsSync(join(folder, file)) ? "; what stands there is older" : "";
+      const older =
+        file !== folder && existsSync(join(folder, file))
+          ? "; the existing file is from earlier results"
+          : "";
       return `${file === folder ? folder : join(folder, file)} could not be written: ${reason}${older}`;
     });
     return { files: error.written, writeErrors };

@@ -294,7 +294,7 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
           run.policy,
           run.replication,
           seconds(index * series.intervalUs),
-          ...indices.map((place) => derived(row[place] ?? null)),
+          ...indices.map((column) => derived(row[column] ?? null)),
         ]);
       }
     }

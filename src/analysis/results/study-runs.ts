@@ -4,8 +4,10 @@
  */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
+import { present } from "../../base/assert.js";
 import type { MetricValue, Replication } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
+import { CsvLines } from "../../kube/read/csv-lines.js";
 import { type EndedRun, type FailedRun, type RunId, storedRun } from "../runner/runs.js";
 import { METRIC_COLUMNS, metricCells, type Table, type TableCell } from "./columns.js";
 
@@ -113,12 +115,12 @@ export function runTables(
 export function readStudyRuns(folder: string, names: StudyNames): EndedRun<StudyRun>[] {
   const [runsPath, metricsPath] = [join(folder, RUNS_TABLE), join(folder, METRICS_TABLE)];
   if (!existsSync(runsPath) || !existsSync(metricsPath)) return [];
-  const [runRecords, metricRecords] = [csvRecords(runsPath), csvRecords(metricsPath)];
-  runRecords.next();
+  const [, ...runFields] = fieldsOf(csvRecords(runsPath));
+  const metricRecords = csvRecords(metricsPath);
   let offset = metricRecords.next().value?.end ?? 0;
   const runs: EndedRun<StudyRun>[] = [];
   try {
-    for (const { fields } of runRecords) {
+    for (const fields of runFields) {
       const row = parseRunRow(fields, names);
       const start = offset;
       for (let count = 0; count < row.rows; count++) {
@@ -155,7 +157,7 @@ function runOf(row: RunRow, metricsPath: string, offset: number, length: number)
   const warmUpUs = Math.round(row.warmUpSeconds * SECOND);
   if (status === "failed") return { variant, policyIndex, replication, status, error: message, warmUpUs };
   return storedRun(row, () => ({
-    metrics: [...csvRecords(metricsPath, offset, length)].map(({ fields }) => parseMetric(fields)),
+    metrics: fieldsOf(csvRecords(metricsPath, offset, length)).map(parseMetric),
     steps: steps ?? 0,
     digest: digest ?? "",
     warnings: message === "" ? [] : [message],
@@ -176,7 +178,7 @@ function parseMetric(fields: readonly string[]): MetricValue {
 }
 
 interface CsvRecord {
-  readonly fields: string[];
+  readonly text: string;
   /** The byte offset after the record. */
   readonly end: number;
 }
@@ -206,7 +208,7 @@ function* csvRecords(
         else if (bytes[i] === LINE_FEED && !isQuoted) {
           const text = bytes.toString("utf8", begin, i);
           begin = i + 1;
-          yield { fields: splitFields(text), end: start + begin };
+          yield { text, end: start + begin };
         }
       }
       start += begin;
@@ -219,21 +221,9 @@ function* csvRecords(
   }
 }
 
-function splitFields(record: string): string[] {
-  if (!record.includes('"')) return record.split(",");
-  const fields: string[] = [];
-  for (let at = 0; at <= record.length; at++) {
-    let field = "";
-    while (record[at] === '"') {
-      const end = record.indexOf('"', at + 1);
-      // Two quotes stand for one.
-      field += `${field === "" ? "" : '"'}${record.slice(at + 1, end)}`;
-      at = end + 1;
-    }
-    const end = record.indexOf(",", at);
-    fields.push(field + record.slice(at, end < 0 ? record.length : end));
-    if (end < 0) break;
-    at = end;
-  }
-  return fields;
+/** Whitespace is kept, because merged tables must have the same bytes as the originals. */
+function fieldsOf(records: Iterable<CsvRecord>): string[][] {
+  const texts = Array.from(records, ({ text }) => text);
+  const csv = new CsvLines(texts, ",", { trim: false });
+  return texts.map((text) => present(csv.cellsOf(text), "a complete record has no open quote"));
 }

@@ -40,7 +40,7 @@ export interface FailedScenarioRun extends NamedRun {
   readonly policyFile?: string;
 }
 
-export interface StudyHeader {
+export interface ExperimentHeader {
   readonly name: string;
   readonly seed: string;
   /** The first policy is the baseline. */
@@ -53,7 +53,7 @@ export interface StudyHeader {
 
 /** `Run` is what was kept of each run. */
 export interface ExperimentResult<Run = Replication> {
-  readonly study: StudyHeader;
+  readonly study: ExperimentHeader;
   /** Every run, in table order. */
   readonly outcomes: readonly ScenarioOutcome<Run>[];
   /** The runs that completed, in table order. */

@@ -33,7 +33,7 @@ export interface WorstOptions {
   readonly toUs: Micros;
   /** The number of schedules of each length. `maxFailures` is the greatest length. */
   readonly tries: number;
-  readonly most: number;
+  readonly maxFailures: number;
   /** The number of schedules that are evaluated together. */
   readonly batch: number;
 }
@@ -58,7 +58,7 @@ export async function findWorst(
     return (await breaks(schedules)).indexOf(true);
   };
   const random = new RandomStreams(options.seed).stream("worst");
-  for (let size = 1; size <= options.most; size++) {
+  for (let size = 1; size <= options.maxFailures; size++) {
     for (let started = 0; started < options.tries; started += options.batch) {
       const count = Math.min(options.batch, options.tries - started);
       const schedules = Array.from({ length: count }, () =>

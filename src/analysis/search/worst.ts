@@ -67,7 +67,7 @@ export function searchWorstCase(file: string, options: WorstCaseOptions): Promis
 
 async function search(file: string, options: WorstCaseOptions): Promise<WorstCase> {
   const opened = await openScenario(file, options, "first");
-  const { study, objectives } = await compileAndValidate(opened);
+  const { study: scenario, objectives } = await compileAndValidate(opened);
   const [firstObjective] = objectives;
   if (firstObjective === undefined) {
     throw new BadInput([
@@ -80,20 +80,20 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
     (await runSchedules(opened, schedules, options)).map((rows) => {
       const applicable = objectives.filter((objective) => !isUntested(objective, rows));
       for (const objective of applicable) untested.delete(objective);
-      const verdicts = evaluateObjectives(applicable, [study.policies[0]?.name ?? ""], rows);
+      const verdicts = evaluateObjectives(applicable, [scenario.policies[0]?.name ?? ""], rows);
       return verdicts.find(({ met, judged }) => !met && judged !== false)?.detail;
     });
   const [withoutFailure] = await missedBy([[]]);
   if (withoutFailure !== undefined) return { kind: "missedWithoutFailure", detail: withoutFailure };
-  const { warmUpUs, horizonUs, seed } = study.model;
+  const { warmUpUs, horizonUs, seed } = scenario.model;
   const { worst, tried } = await findWorst(
-    targetsOf(study.model),
+    targetsOf(scenario.model),
     {
       seed,
       fromUs: warmUpUs + (horizonUs - warmUpUs) / 10,
       toUs: warmUpUs + (horizonUs - warmUpUs) / 2,
       tries: options.tries,
-      most: options.maxFailures,
+      maxFailures: options.maxFailures,
       batch: BATCH_SIZE,
     },
     async (schedules) => {
@@ -170,7 +170,7 @@ function studyText(
   metric: string,
 ): string {
   const base = relative(dirname(resolve(out)), resolve(scenario)).replaceAll("\\", "/");
-  return `# Question: the shortest schedule of failures that was found to break an objective. What happens?
+  return `# Question: what happens under the shortest schedule of failures that was found to break an objective?
 apiVersion: seatrial.dev/v1alpha1
 kind: Study
 metadata: { name: worst }

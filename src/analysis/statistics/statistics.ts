@@ -18,7 +18,7 @@ export interface Observation {
 }
 
 /** The statistics of one metric over replications. A statistic that is not defined is null. */
-export interface Figures {
+export interface SampleStatistics {
   /** The number of observed values. */
   readonly n: number;
   /** The number of censored values, which `n` does not include. */
@@ -43,7 +43,7 @@ export interface QuantileInterval {
 }
 
 /** If some values are censored, only the quantiles that fall among the observed values are defined. */
-export function statisticsOf(observations: readonly Observation[]): Figures {
+export function statisticsOf(observations: readonly Observation[]): SampleStatistics {
   const observed = observations.filter((one) => !one.censored).map((one) => one.value);
   const censored = observations.length - observed.length;
   const sorted = Float64Array.from(observations, (one) =>

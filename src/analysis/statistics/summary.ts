@@ -4,16 +4,16 @@ import type { MetricValue, Replication } from "../../base/metrics/replication.js
 import {
   CONFIDENCE,
   type Difference,
-  type Figures,
   holmCorrected,
   type Observation,
   pairedDifference,
+  type SampleStatistics,
   statisticsOf,
   zeroFailureUpper95,
 } from "./statistics.js";
 
 /** One metric of one policy over its replications. */
-export interface SummaryRow extends Figures {
+export interface SummaryRow extends SampleStatistics {
   readonly policy: string;
   readonly metric: string;
   readonly of: string;
@@ -93,7 +93,7 @@ export function constantWarnings(comparison: readonly ComparisonRow[]): string[]
   const metrics = [...new Set(constant.map(({ metric }) => metric))];
   if (metrics.length === 0) return [];
   return [
-    `the policies differ by the same amount in every replication (${metrics.join(", ")}): replications that play the same pods in the same order count as one, and differences between them hold for these inputs, not for others`,
+    `the policies differ by the same amount in every replication (${metrics.join(", ")}): replications that replay the same pods in the same order are not independent, so the differences may not hold for other inputs`,
   ];
 }
 

@@ -7,22 +7,29 @@
  */
 import { loadCsvParse } from "./lazy-dependencies.js";
 
+interface CsvOptions {
+  /** Whether whitespace outside quotes is removed from a line that contains a quote. The default is true. */
+  readonly trim?: boolean;
+}
+
 /** Consecutive lines of a CSV file, without their line endings. */
 export class CsvLines {
   readonly #lines: readonly string[];
   readonly #separator: string;
+  readonly #options: CsvOptions;
   #quotedCells: ReadonlyMap<string, string[] | undefined> | undefined;
 
-  constructor(lines: readonly string[], separator: string) {
+  constructor(lines: readonly string[], separator: string, options: CsvOptions = {}) {
     this.#lines = lines;
     this.#separator = separator;
+    this.#options = options;
   }
 
   /** Returns the cells of one of the lines, or undefined if the line ends inside a quoted cell. */
   cellsOf(line: string): string[] | undefined {
     if (!line.includes('"')) return line.split(this.#separator);
     this.#quotedCells ??= this.#parseQuotedLines();
-    return this.#quotedCells.get(line) ?? parseCsvRecord(line, this.#separator);
+    return this.#quotedCells.get(line) ?? parseCsvRecord(line, this.#separator, this.#options);
   }
 
   /**
@@ -31,21 +38,29 @@ export class CsvLines {
    */
   #parseQuotedLines(): ReadonlyMap<string, string[] | undefined> {
     const quoted = this.#lines.filter((line) => line.includes('"'));
-    const records = parseRecords(quoted.join("\n"), this.#separator);
+    const records = parseRecords(quoted.join("\n"), this.#separator, this.#options);
     if (typeof records === "string" || records.length !== quoted.length) return new Map();
     return new Map(quoted.map((line, index) => [line, records[index]]));
   }
 }
 
 /** Returns the cells of one record, which may span lines, or undefined if the text ends inside a quoted cell. */
-export function parseCsvRecord(text: string, separator: string): string[] | undefined {
-  const records = parseRecords(text, separator);
+export function parseCsvRecord(
+  text: string,
+  separator: string,
+  options: CsvOptions = {},
+): string[] | undefined {
+  const records = parseRecords(text, separator, options);
   if (typeof records !== "string") return records[0];
   // In free text, such as the title `"Shop" in May`, quotes are ordinary characters.
   return records === "unclosed quote" ? undefined : text.split(separator);
 }
 
-function parseRecords(text: string, separator: string): string[][] | "unclosed quote" | "misplaced quote" {
+function parseRecords(
+  text: string,
+  separator: string,
+  { trim = true }: CsvOptions,
+): string[][] | "unclosed quote" | "misplaced quote" {
   const { parse, CsvError } = loadCsvParse();
   try {
     return parse(text, {
@@ -53,7 +68,7 @@ function parseRecords(text: string, separator: string): string[][] | "unclosed q
       record_delimiter: "\n",
       relax_column_count: true,
       relax_quotes: true,
-      trim: true,
+      trim,
     });
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;

@@ -2,7 +2,7 @@
  * The terminal report of an EtcdStudy: its question, its variants side by side, and a plot of outage against
  * false elections.
  */
-import type { EtcdExperimentResult } from "../../analysis/experiments/etcd.js";
+import type { EtcdExperimentResult } from "../../analysis/results/etcd-result.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import type { EtcdMetricName } from "../../base/metrics/metric-table.js";
 import { valueText } from "../../base/metrics/metric-text.js";

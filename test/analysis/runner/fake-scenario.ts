@@ -3,7 +3,7 @@ import type { Model, ScenarioModel } from "../../../src/cluster/model.js";
 
 /** A scenario whose model has only a name, a seed and times, for tests that run a fake task. */
 export function scenarioOf(policies: readonly string[], replications: number, seed = "test"): ScenarioModel {
-  const head: Partial<Model> = { name: "a study", seed, warmUpUs: 60_000_000, horizonUs: 3_600_000_000 };
+  const head: Partial<Model> = { name: "a scenario", seed, warmUpUs: 60_000_000, horizonUs: 3_600_000_000 };
   return {
     model: head as Model,
     policies: policies.map((name) => ({ name, profiles: [] })),

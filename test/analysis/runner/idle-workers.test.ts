@@ -91,9 +91,9 @@ describe("idle workers", () => {
   it("are terminated if the input turns out to be invalid", async () => {
     const work = withEarlyWorkers({ workers: 2 }, async (expectRuns) => {
       expectRuns(2);
-      throw new Error("a mistake in the file");
+      throw new Error("the file is invalid");
     });
-    await expect(work).rejects.toThrow("a mistake in the file");
+    await expect(work).rejects.toThrow("the file is invalid");
     expect(started).toHaveLength(2);
   });
 

@@ -59,14 +59,14 @@ describe("the pool", () => {
     0, 2,
   ])("keeps the converted result of each run, and fails only the run whose conversion throws (%i workers)", async (workers) => {
     const keep = ({ policy }: { policy: string }, { replication }: RunIndex): string => {
-      if (replication === 1) throw new Error("no figure");
+      if (replication === 1) throw new Error("conversion failed");
       return `${policy} ${replication}`;
     };
     const plan = scenarioPlan(scenarioOf(["ok"], 3), planRuns(1, 3), keep);
     const outcomes = (await runPlan(plan, { workers, task })).map(scenarioOutcome);
     expect(outcomes).toMatchObject([
       { status: "done", replication: "ok 0" },
-      { status: "failed", error: expect.stringContaining("no figure") },
+      { status: "failed", error: expect.stringContaining("conversion failed") },
       { status: "done", replication: "ok 2" },
     ]);
   });
@@ -112,7 +112,7 @@ describe("the pool", () => {
   it.each([0, 1, 2])("reports an exception as a failed run and continues (%i workers)", async (workers) => {
     const outcomes = await run(["throws", "ok"], 3, workers);
     expect(statuses(outcomes)).toBe("0/0 done, 0/1 failed, 0/2 done, 1/0 done, 1/1 done, 1/2 done");
-    expect(errorOf(outcomes[1])).toContain("RangeError: the second replication is cursed");
+    expect(errorOf(outcomes[1])).toContain("RangeError: the second replication fails");
     expect(errorOf(outcomes[1])).toContain("task.mjs");
   });
 

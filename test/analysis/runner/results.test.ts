@@ -353,7 +353,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     const manifest = JSON.parse(text);
     expect(manifest).toMatchObject({
       seatrial: "1.2.3",
-      name: "a study",
+      name: "a scenario",
       seed: "test",
       policies: ["default", "spread"],
       replications: 2,
@@ -395,7 +395,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     const [first] = broken;
     const metrics = [{ metric: "m", of: "x", value: Number.NaN, unit: "s" }];
     expect(() => write(resultWith(first === undefined ? [] : [{ ...first, metrics }]))).toThrow(
-      "replications.csv, column value: NaN is no figure",
+      "replications.csv, column value: NaN is not a finite number",
     );
     expect(readFileSync(join(folder, "replications.csv"), "utf8")).toBe(before["replications.csv"]);
     expect(readdirSync(folder).filter((name) => name.endsWith(".partial"))).toEqual([]);
@@ -527,7 +527,7 @@ describe("an experiment", () => {
   it("describes the failed run if no repeat command was given", async () => {
     const { failed } = await runExperiment(scenarioOf(["throws"], 2), { workers: 0, task: TASK });
     expect(failed[0]?.repeat).toBe('policy "throws", replication 1, seed "test"');
-    expect(failed[0]?.error).toContain("cursed");
+    expect(failed[0]?.error).toContain("the second replication fails");
   });
 });
 

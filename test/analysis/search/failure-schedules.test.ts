@@ -19,7 +19,7 @@ const PLACES: FailureTargets = {
   etcdMembers: ["etcd-a-0", "etcd-b-0"],
   apiServers: ["kube-apiserver-a-0"],
 };
-const OPTIONS = { seed: "1", fromUs: MINUTE, toUs: 10 * MINUTE, tries: 200, most: 3, batch: 8 };
+const OPTIONS = { seed: "1", fromUs: MINUTE, toUs: 10 * MINUTE, tries: 200, maxFailures: 3, batch: 8 };
 
 const search = (breaks: (failures: readonly ScheduledFailure[]) => boolean, seed = "1") =>
   findWorst(PLACES, { ...OPTIONS, seed }, async (schedules) => schedules.map(breaks));

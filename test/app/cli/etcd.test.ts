@@ -147,20 +147,22 @@ describe("the other commands", () => {
   it.each(["compare", "plan"])("%s names the command that runs an EtcdStudy", async (command) => {
     const { code, stderr } = await workspace.inProcess(command, "study.yaml");
     expect(code).toBe(2);
-    expect(stderr).toContain('study.yaml: kind: expected Scenario, got "EtcdStudy"; seatrial etcd runs it');
+    expect(stderr).toContain(
+      'study.yaml: kind: expected Scenario, got "EtcdStudy"; run it with seatrial etcd',
+    );
   });
 
   it("etcd names the command that runs a scenario", async () => {
     workspace.write("scenario.yaml", "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n");
     const { code, stderr } = await workspace.inProcess("etcd", "scenario.yaml");
     expect(code).toBe(2);
-    expect(stderr).toContain('kind: expected EtcdStudy, got "Scenario"; seatrial run runs it');
+    expect(stderr).toContain('kind: expected EtcdStudy, got "Scenario"; run it with seatrial run');
   });
 
   it("validate recognises an EtcdStudy and reports all its errors", async () => {
     const valid = await workspace.inProcess("validate", "study.yaml");
     expect(valid.code).toBe(0);
-    expect(valid.stdout).toMatch(/study\.yaml: valid \(study of etcd crash: 2 variants, 2 replications\)/);
+    expect(valid.stdout).toMatch(/study\.yaml: valid \(etcd study crash: 2 variants, 2 replications\)/);
     workspace.write(
       "wrong.yaml",
       STUDY.replace("[500ms, 2s]", "[400ms, 2s]").replace("centre: a", "centre: d"),

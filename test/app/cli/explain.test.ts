@@ -46,7 +46,7 @@ describe("seatrial explain", () => {
       "shop/cache-0: pending indefinitely: removing other pods would not help; the nodes, the pod or an object that it references must change",
       "shop/small: fits now, best on one of dr-1, prod-1, prod-2, remote-1 (total 429)",
     ]);
-    expect(stderr).toBe("left out, deciding nothing about placement: 1 ConfigMap\n");
+    expect(stderr).toBe("ignored because they do not affect scheduling: 1 ConfigMap\n");
     expect(stdout).toContain("  needs 200m more cpu on any of 4 nodes\n");
     expect(stdout).toContain("add a toleration for dedicated=gpu:NoSchedule (then fits on gpu-1)\n");
   });
@@ -61,7 +61,7 @@ describe("seatrial explain", () => {
     expect(stdout).toMatch(/^default\/web-\S+, default\/web-\S+, default\/web-\S+: pending until/);
     expect(await at("scenario.yaml", "2m")).toMatchObject({
       code: 2,
-      stderr: "--at: expected a moment of the run, which ends at 1m, got 2m\n",
+      stderr: "--at: expected a time within the run, which ends at 1m, got 2m\n",
     });
     expect(await at("cluster.yaml", "2m")).toMatchObject({ code: 2, stdout: "" });
   });

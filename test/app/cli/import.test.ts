@@ -134,7 +134,7 @@ describe("import snapshot", () => {
     const args = ["import", "snapshot", "cluster.yaml", "--out", "taken"];
     const refused = await workspace.inProcess(...args);
     expect(refused.code).toBe(2);
-    expect(refused.stderr).toMatch(/taken\/scenario\.yaml: is there already; --force overwrites it$/m);
+    expect(refused.stderr).toMatch(/taken\/scenario\.yaml: already exists; use --force to overwrite it$/m);
     expect(workspace.read("taken/scenario.yaml")).toBe("mine");
     expect(workspace.list("taken")).toEqual(["scenario.yaml"]);
     expect((await workspace.inProcess(...args, "--force")).code).toBe(0);

@@ -83,7 +83,7 @@ spec:
     workspace.write("mine/scenario.yaml", "mine\n");
     const { code, stderr } = await workspace.inProcess("init", "shop", "--out", "mine");
     expect(code).toBe(2);
-    expect(stderr).toMatch(/scenario\.yaml: is there already; --out DIR puts a new one into another folder/);
+    expect(stderr).toMatch(/scenario\.yaml: already exists; use --out DIR to write to another folder/);
     expect(workspace.read("mine/scenario.yaml")).toBe("mine\n");
   });
 

@@ -63,7 +63,7 @@ describe("a comparison of layouts", () => {
     workspace.write("c.yaml", layout("calm", ["a"], []));
     expect(await workspace.seatrial("compare", "a.yaml", "b.yaml")).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining("one is there twice"),
+      stderr: expect.stringContaining("got one twice"),
     });
     expect(await workspace.seatrial("compare", "a.yaml", "c.yaml")).toMatchObject({
       code: 2,

@@ -113,7 +113,7 @@ describe("a study", () => {
     const { code, stderr } = await run("--out", "half", "--resume");
     workspace.write("study.yaml", before);
     expect(code).toBe(2);
-    expect(stderr).toContain("holds the runs of another study");
+    expect(stderr).toContain("holds the runs of another experiment");
   });
 
   it("gives the same results from three shards as from one run", async () => {
