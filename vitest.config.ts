@@ -6,7 +6,7 @@ const BUILT = [
   "test/app/cli/**/*.test.ts",
   "test/analysis/runner/**/*.test.ts",
   "test/library/**/*.test.ts",
-  "test/readme.test.ts",
+  "test/docs/manual.test.ts",
   "test/tools/fuzz/main.test.ts",
   "test/report/page.test.ts",
 ];

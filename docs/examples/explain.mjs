@@ -1,4 +1,4 @@
-// Why is this pod pending? As a library. Run it in the project's folder: node docs/examples/explain.mjs
+// Explains a Pending pod with the library. Run it with: node docs/examples/explain.mjs
 import { fileURLToPath } from "node:url";
 import { applyChanges, defaultProfile, Explainer, fileSource, PlacementCluster, Problems, readObjects, schedulePending } from "seatrial";
 
@@ -10,7 +10,7 @@ const pod = "shop/train-0";
 const { verdict, suggestions } = new Explainer(PlacementCluster.of(objects, options)).explain(pod);
 console.log(`${pod}: ${verdict.kind}`);
 
-// Each suggestion by itself makes the pod fit: try the first on the objects, and place all that is pending.
+// Any one suggestion makes the pod fit. Apply the first, then schedule all Pending pods.
 const [first] = suggestions;
 console.log(JSON.stringify(first.changes));
 const changed = PlacementCluster.of(applyChanges(objects, first.changes), options);

@@ -1,4 +1,4 @@
-// Seatrial as a library. Run it in the project's folder: node docs/examples/library.mjs
+// Runs a scenario with the library. Run it with: node docs/examples/library.mjs
 import { fileURLToPath } from "node:url";
 import {
   compile,
@@ -13,7 +13,7 @@ import {
   simulate,
 } from "seatrial";
 
-// 1. A scenario file → what its author wrote, checked. Mistakes come as data, all at once.
+// 1. Parse and validate a scenario file. Validation errors are returned, not thrown.
 const file = fileURLToPath(new URL("../../scenarios/node-failure-defaults/scenario.yaml", import.meta.url));
 const files = fileSource();
 const parsed = parseScenario(file, files);
@@ -22,7 +22,7 @@ if (parsed.scenario === undefined) {
   process.exit(2);
 }
 
-// 2. → a model (plain data: dense ids, whole µs), the policies to compare, the promises to keep.
+// 2. Compile the scenario into a model, the policies to compare and the objectives.
 const { study, objectives, problems } = compile(parsed.scenario, files, {
   seed: "library-example",
   replications: 3,
@@ -33,16 +33,16 @@ if (study === undefined) {
 }
 console.log(`${study.model.name}: ${study.model.topology.nodes.length} nodes`);
 
-// 3. One run: simulate(model, policy, replication) → tables. The same arguments give the same tables.
+// 3. Simulate one replication under one policy. The same arguments always give the same result.
 const run = simulate(study.model, study.policies[0], 0, { events: true });
 console.log(`digest ${run.digest}, ${run.steps} events, ${run.pods.length} pods`);
 for (const failure of run.failures) {
   if (failure.rtoUs === null) continue;
-  console.log(`${failure.failure}: ${failure.workload} served again after ${failure.rtoUs / 1e6} s`);
+  console.log(`${failure.failure}: ${failure.workload} recovered after ${failure.rtoUs / 1e6} s`);
 }
 console.log(`first transition: ${run.events[0]?.kind} of ${run.events[0]?.subject}`);
 
-// 4. A policy of one's own, in code: put it on the shelf and into a profile.
+// 4. Define a custom policy, make it the only score of a profile, and register it.
 const fullest = definePolicy({
   name: "Fullest",
   dependsOn: "node",
@@ -60,7 +60,7 @@ const policy = { name: fullest.name, profiles: [profile] };
 const other = simulate(study.model, policy, 0, {}, registryWith([fullest]));
 console.log(`${fullest.name}: digest ${other.digest}`);
 
-// 5. A whole study over worker threads: every policy × replication, with 95 % intervals and verdicts.
+// 5. Run all policies and replications on worker threads, then evaluate the objectives.
 const result = await runExperiment(study, { workers: 2 });
 for (const { policy, met, detail } of evaluateObjectives(objectives, result.study.policies, result.summary)) {
   console.log(`${met ? "met" : "missed"}, ${policy}: ${detail}`);

@@ -1,4 +1,4 @@
-# Question: which timer shortens the outage for users, and which one brings the lost pods back sooner?
+# Question: which timer shortens the outage, and which one replaces the lost pods sooner?
 apiVersion: seatrial.dev/v1alpha1
 kind: Study
 metadata: { name: which-timer }

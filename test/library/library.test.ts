@@ -17,7 +17,7 @@ describe("the library", () => {
     });
     expect(text).toMatch(/^node-failure-defaults: 10 nodes$/m);
     expect(text).toMatch(/^digest [0-9a-f]{16}, \d+ events, \d+ pods$/m);
-    expect(text).toMatch(/^node-dies: deployment\/default\/web served again after [0-9.]+ s$/m);
+    expect(text).toMatch(/^node-dies: deployment\/default\/web recovered after [0-9.]+ s$/m);
     expect(text).toMatch(/^Fullest: digest [0-9a-f]{16}$/m);
     expect(text).toMatch(/^(met|missed), default: availability of service\/default\/web: mean 0\.99/m);
     const digests = text.match(/digest [0-9a-f]{16}/g) ?? [];

@@ -1,0 +1,41 @@
+/** Checks that the manual covers every command, shipped scenario and page. */
+import { execFileSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { join, posix } from "node:path";
+import { describe, expect, it } from "vitest";
+import { captures, GUIDES, markdownFiles, ROOT, readPage } from "./pages.js";
+
+describe("the manual", () => {
+  it("shows an example of every command that --help lists", () => {
+    const help = execFileSync(process.execPath, [join(ROOT, "dist/cli/main.js"), "--help"], {
+      encoding: "utf8",
+    });
+    const list = help.split("Commands:\n")[1]?.split("\n\n")[0] ?? "";
+    const commands = captures(list, /^ {2}(\w+)/gm).filter((name) => name !== "help");
+    const shown = captures(GUIDES.map(readPage).join("\n"), /^(?:\$ | *)seatrial (\w+)/gm);
+    expect(commands).toContain("run");
+    expect([...new Set(shown)].sort()).toEqual(commands.sort());
+  });
+
+  it("names only scripts that package.json has", () => {
+    const { scripts } = JSON.parse(readPage("package.json")) as { scripts: Record<string, string> };
+    const pages = markdownFiles().filter((page) => page !== "CHANGELOG.md");
+    const named = captures(pages.map(readPage).join("\n"), /\bnpm (?:run (?!-)|(?=start|test))([\w:-]+)/g);
+    expect(named).toContain("start");
+    expect(named.filter((name) => scripts[name] === undefined)).toEqual([]);
+  });
+
+  it("lists every shipped scenario, and no other", () => {
+    const listed = captures(readPage("docs/how-to/run-shipped-scenarios.md"), /^\| \[([\w-]+)\]/gm);
+    const shipped = readdirSync(join(ROOT, "scenarios"), { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map(({ name }) => name);
+    expect(listed.sort()).toEqual(shipped.sort());
+  });
+
+  it("links to every page from its index", () => {
+    const index = "docs/README.md";
+    const linked = captures(readPage(index), /\]\(([^)#]+)/g).map((path) => posix.join("docs", path));
+    expect(markdownFiles("docs").filter((page) => page !== index && !linked.includes(page))).toEqual([]);
+  });
+});

@@ -1,0 +1,111 @@
+/**
+ * Runs the commands on a page of the manual, in order, in a temporary folder that has the repository's `docs` and
+ * `scenarios`.
+ *
+ * An `sh` block is run as a script. A `console` block holds one `$ command` and its output. A comment on the line before
+ * a block can give options, separated by semicolons:
+ *
+ * - `not run` skips a block that needs a cluster, a browser or a download, or that would start these tests.
+ * - `exit: 1` is the expected exit code, if it is not 0.
+ * - `paragraphs: 2 3` quotes only these paragraphs of the output, counted from 1.
+ * - `file: PATH` quotes a file of the repository.
+ */
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { expect } from "vitest";
+import { ROOT } from "./pages.js";
+
+const BLOCK = /^(?:<!-- ([^\n]*) -->\n)?( *)```(\w+)\n(.*?)^\2```$/gms;
+
+/** Fails if a command fails or the page quotes other output. `vitest run FILE -u` updates the quoted output. */
+export async function expectPageToMatchCommands(page: string): Promise<void> {
+  const file = join(ROOT, page);
+  const text = readFileSync(file, "utf8");
+  const shell = new Shell();
+  try {
+    // A page that tells the reader to link the command has to work with that link alone.
+    if (!text.includes("```sh\nnpm link\n```")) shell.installCommand();
+    const updated = text.replace(BLOCK, (block, comment = "", indent, language, body) => {
+      const opening = block.slice(0, block.length - `${body}${indent}\`\`\``.length);
+      return `${opening}${runBlock(shell, language, body, parseOptions(comment))}${indent}\`\`\``;
+    });
+    await expect(updated).toMatchFileSnapshot(file);
+  } finally {
+    shell.remove();
+  }
+}
+
+type Options = ReadonlyMap<string, string>;
+
+function parseOptions(comment: string): Options {
+  return new Map(
+    comment.split("; ").map((option) => {
+      const [name = "", value = ""] = option.split(": ");
+      return [name, value];
+    }),
+  );
+}
+
+/** Returns the text that the block should contain. */
+function runBlock(shell: Shell, language: string, body: string, options: Options): string {
+  const file = options.get("file");
+  if (file !== undefined) return readFileSync(join(ROOT, file), "utf8");
+  if (options.has("not run")) return body;
+  const exitCode = Number(options.get("exit") ?? 0);
+  if (language === "sh") shell.run(body, exitCode);
+  if (language !== "console") return body;
+  const command = body.slice("$ ".length, body.indexOf("\n"));
+  return `$ ${command}\n${excerpt(shell.run(command, exitCode), options.get("paragraphs"))}\n`;
+}
+
+/** Keeps the listed paragraphs, and marks each omission with an ellipsis. */
+function excerpt(output: string, list: string | undefined): string {
+  if (list === undefined) return output;
+  const paragraphs = output.split("\n\n");
+  const kept = list.split(" ").map(Number);
+  expect(paragraphs.length, output).toBeGreaterThanOrEqual(Math.max(...kept));
+  return paragraphs
+    .map((paragraph, index) => (kept.includes(index + 1) ? paragraph : "..."))
+    .filter((paragraph, index, all) => paragraph !== "..." || all[index - 1] !== "...")
+    .join("\n\n");
+}
+
+/** A temporary working folder with its own npm prefix, so that `npm link` does not change the machine. */
+class Shell {
+  readonly #folder = mkdtempSync(join(tmpdir(), "seatrial-manual-"));
+  readonly #prefix = join(this.#folder, "npm-prefix");
+  readonly #bin = join(this.#prefix, "bin");
+
+  constructor() {
+    mkdirSync(this.#bin, { recursive: true });
+    for (const name of ["docs", "scenarios"]) symlinkSync(join(ROOT, name), join(this.#folder, name));
+  }
+
+  installCommand(): void {
+    symlinkSync(join(ROOT, "dist/cli/main.js"), join(this.#bin, "seatrial"));
+  }
+
+  /** Returns the standard output. */
+  run(script: string, exitCode: number): string {
+    const { status, stdout, stderr } = spawnSync("sh", ["-ec", script], {
+      cwd: script.startsWith("npm link") ? ROOT : this.#folder,
+      encoding: "utf8",
+      env: {
+        ...process.env,
+        PATH: `${this.#bin}${delimiter}${process.env.PATH}`,
+        npm_config_prefix: this.#prefix,
+        npm_config_offline: "true",
+        // Other tests are using the build, so `prepare` must not replace it. The shell `true` runs nothing.
+        npm_config_script_shell: "true",
+      },
+    });
+    expect(status, `${script}\n${stdout}${stderr}`).toBe(exitCode);
+    return stdout.trimEnd();
+  }
+
+  remove(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

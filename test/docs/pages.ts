@@ -1,0 +1,28 @@
+/** Lists and reads the repository's Markdown files. Paths are relative to its root. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+
+const GENERATED_FOLDERS = ["node_modules", "dist", "build", "results", ".git"];
+
+export function markdownFiles(folder = "."): string[] {
+  return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = posix.join(folder, entry.name);
+    if (entry.isDirectory()) return GENERATED_FOLDERS.includes(path) ? [] : markdownFiles(path);
+    return path.endsWith(".md") ? [path] : [];
+  });
+}
+
+/** The pages whose commands the tests run. */
+export const GUIDES = ["README.md", "docs/tutorial.md", ...markdownFiles("docs/how-to")];
+
+export function readPage(page: string): string {
+  return readFileSync(join(ROOT, page), "utf8");
+}
+
+/** Returns the first group of every match. */
+export function captures(text: string, pattern: RegExp): string[] {
+  return [...text.matchAll(pattern)].map(([, group = ""]) => group);
+}
