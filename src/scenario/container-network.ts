@@ -54,7 +54,7 @@ export const container = withExactlyOneOf(
   ["plugin", "file"],
 );
 
-const networkFile = z.strictObject({
+export const networkFile = z.strictObject({
   name: name.describe("The name of the network, used in messages."),
   says: optional(z.string(), "A one-line description.", ""),
   ipam: optional(

@@ -19,16 +19,24 @@ describe("the library", () => {
     expect(text).toMatch(/^digest [0-9a-f]{16}, \d+ events, \d+ pods$/m);
     expect(text).toMatch(/^node-dies: deployment\/default\/web recovered after [0-9.]+ s$/m);
     expect(text).toMatch(/^Fullest: digest [0-9a-f]{16}$/m);
-    expect(text).toMatch(/^(met|missed), default: availability of service\/default\/web: mean 0\.99/m);
+    expect(text).toMatch(/^(met|missed), default: availability of service\/default\/web: mean 99\.\d+ %/m);
     const digests = text.match(/digest [0-9a-f]{16}/g) ?? [];
     expect(new Set(digests).size).toBe(2);
   });
 
   it("exports every function that docs/reference/library.md names", () => {
-    const table = read("docs/reference/library.md").split("## Functions")[1]?.split("## What")[0] ?? "";
-    const names = [...table.matchAll(/`(\w+)\(/g)].map(([, name]) => name ?? "");
+    const names = [...read("docs/reference/library.md").matchAll(/^\| `(?:new )?(\w+)[.(]/gm)].map(
+      ([, name]) => name ?? "",
+    );
     expect(names.length).toBeGreaterThanOrEqual(10);
     for (const name of names) expect(library, name).toHaveProperty(name);
+  });
+
+  it("documents every exported value, either as current or as a former name", () => {
+    const [current, former] = [read("docs/reference/library.md"), read("docs/reference/former-names.md")];
+    const isDocumented = (name: string): boolean =>
+      new RegExp(`\`(new )?${name}[\`.(]`).test(current) || former.includes(`\n| \`${name}\` |`);
+    expect(Object.keys(library).filter((name) => !isDocumented(name))).toEqual([]);
   });
 
   it("keeps playCell as an alias of runEtcdVariant", () => {

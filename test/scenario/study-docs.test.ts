@@ -1,23 +1,13 @@
-/** Checks the Study reference against the schema, and compiles its example. */
+/** Compiles the example of the Study reference. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
-import { studyReference } from "../../tools/docs/field-reference.js";
 import { memory } from "./support.js";
 
-const FILE = "docs/reference/study.md";
-const text = readFileSync(FILE, "utf8");
-const GENERATED = "## All fields\n\n";
+const text = readFileSync("docs/reference/study.md", "utf8");
 
 describe("docs/reference/study.md", () => {
-  // The tables are generated from the schema. To update them, run `npx vitest run
-  // test/scenario/study-docs.test.ts -u`.
-  it("lists every field of the schema with its default", async () => {
-    const start = text.indexOf(GENERATED) + GENERATED.length;
-    await expect(`${text.slice(0, start)}${studyReference()}`).toMatchFileSnapshot(`../../${FILE}`);
-  });
-
   it("opens with an example whose variants are valid scenarios", () => {
     const example = /```yaml\n(# Question[\s\S]*?)```/.exec(text)?.[1] ?? "";
     const base = readFileSync("scenarios/node-failure-defaults/scenario.yaml", "utf8");

@@ -1,15 +1,18 @@
-/** Generates the manual's table of failure kinds. */
-
+/** Generates the table of docs/reference/failure-kinds.md. */
 import { FAILURE_KINDS } from "../../src/base/failures/failure-kinds.js";
+import { PARAMETER_GROUPS } from "../../src/scenario/failure-parameters.js";
 import { documentedKey, documentedValue } from "../../src/scenario/spellings.js";
+import { code, markdownTable } from "./markdown.js";
 
-export const FAILURE_KINDS_HEADER = "| Kind | Scopes | Effect |\n|---|---|---|\n";
-
-/** Returns a Markdown table. */
 export function failureKindsReference(): string {
-  const rows = Object.entries(FAILURE_KINDS).map(([name, { scopes, description, details }]) => {
-    const effect = details === undefined ? description : `${description} ${details}`;
-    return `| \`${documentedValue(name)}\` | ${scopes.map((scope) => `\`${documentedKey(scope)}\``).join(", ")} | ${effect} |\n`;
-  });
-  return FAILURE_KINDS_HEADER + rows.join("");
+  const keys = (names: readonly string[]): string => names.map(documentedKey).map(code).join(", ");
+  return markdownTable(
+    ["Kind", "Effect", "Scopes", "Parameters"],
+    Object.entries(FAILURE_KINDS).map(([name, { scopes, parameters, description, details }]) => [
+      code(documentedValue(name)),
+      details === undefined ? description : `${description} ${details}`,
+      keys(scopes),
+      parameters === undefined ? "" : keys(PARAMETER_GROUPS[parameters].fields),
+    ]),
+  );
 }

@@ -1,12 +1,14 @@
-/** The reference parts of docs/reference/scenario.md, docs/how-to/sweep-parameters.md and docs/how-to/study-etcd.md: a table for each mapping of a format, made from its schema. */
+/** Generates the field tables of the Scenario, Study and EtcdStudy references from their schemas. */
 import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
 import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 import { studySchema } from "../../src/scenario/schema/study.js";
+import { code, escaped, headingLink, markdownTable } from "./markdown.js";
 
-/** The parts of a JSON Schema that matter here. */
-interface Schema {
+/** The JSON Schema keywords that the generators read. */
+export interface Schema {
   readonly $ref?: string;
+  readonly $defs?: Readonly<Record<string, Schema>>;
   readonly title?: string;
   readonly description?: string;
   readonly default?: unknown;
@@ -23,116 +25,122 @@ interface Schema {
   readonly anyOf?: readonly Schema[];
 }
 
-/** Markdown: each mapping with its fields, their types, meanings and defaults. */
 export function scenarioReference(): string {
   return referenceOf(documentedJsonSchema(scenarioSchema));
 }
 
-/** The same of studies. */
 export function studyReference(): string {
   return referenceOf(documentedJsonSchema(studySchema));
 }
 
-/** The same of studies of etcd; distributions are explained with scenarios. */
+/** Leaves out the fields of distributions, which the Scenario reference lists. */
 export function etcdStudyReference(): string {
   const { $defs: _, ...schema } = documentedJsonSchema(etcdStudySchema);
   return referenceOf(schema);
 }
 
-function referenceOf(schema: Readonly<Record<string, unknown>>): string {
-  const whole = schema as Schema & { readonly $defs?: Readonly<Record<string, Schema>> };
+/** Returns one section for each object. Objects with identical fields share the section of the first. */
+function referenceOf(root: Schema): string {
   const sections: string[] = [];
-  const walk = (schema: Schema, path: string): void => {
-    const mapping = mappingOf(schema);
-    if (mapping?.properties === undefined) return;
-    sections.push(section(path, mapping));
-    for (const [name, field] of Object.entries(mapping.properties)) {
-      if (field.$ref !== undefined) continue;
-      const { inner, suffix } = elementOf(field);
-      walk(inner, `${path === "" ? "" : `${path}.`}${name}${suffix}`);
-    }
+  const headingsByFields = new Map<string, string>();
+  /** Returns the heading of the object's section, or undefined if the schema has no fields. */
+  const addSection = (schema: Schema, path: string): string | undefined => {
+    const { properties, required = [] } =
+      alternativesOf(schema).find((option) => option.properties !== undefined) ?? {};
+    if (properties === undefined) return undefined;
+    const fields = JSON.stringify([properties, required]);
+    const existing = headingsByFields.get(fields);
+    if (existing !== undefined) return existing;
+    const heading = path === "" ? "Top level" : code(path);
+    headingsByFields.set(fields, heading);
+    // The section's position is reserved, because its rows add the sections of nested objects.
+    const position = sections.push("") - 1;
+    const rows = Object.entries(properties).map(([name, field]) => {
+      const fieldPath = path === "" ? name : `${path}.${name}`;
+      // A field can be a list, or a union with a list as one alternative.
+      const items = alternativesOf(field).find(({ items }) => typeof items === "object")?.items;
+      const nested =
+        addSection(field, fieldPath) ??
+        (typeof items === "object" ? addSection(items, `${fieldPath}[]`) : undefined);
+      const type = escaped(typeText(field));
+      return [
+        code(name),
+        nested === undefined ? type : headingLink(type, nested),
+        escaped(field.description ?? ""),
+        required.includes(name) ? "required" : defaultText(field.default),
+      ];
+    });
+    sections[position] =
+      `### ${heading}\n\n${markdownTable(["Field", "Type", "Description", "Default"], rows)}`;
+    return heading;
   };
-  walk(whole, "");
-  const distribution = whole.$defs?.Distribution;
-  if (distribution !== undefined) walk(distribution, "distribution");
-  return `${sections.join("\n\n")}\n`;
+  addSection(root, "");
+  const distribution = root.$defs?.Distribution;
+  if (distribution !== undefined) addSection(distribution, "distribution");
+  return sections.join("\n");
 }
 
-/** The mapping itself, or that alternative of a union which is one. */
-function mappingOf(schema: Schema): Schema | undefined {
-  return schema.properties === undefined
-    ? schema.anyOf?.find((option) => option.properties !== undefined)
-    : schema;
-}
-
-/** What a list holds, or what stands under any key. */
-function elementOf(schema: Schema): { readonly inner: Schema; readonly suffix: string } {
-  if (typeof schema.items === "object") return { inner: schema.items, suffix: "[]" };
-  return { inner: schema, suffix: "" };
-}
-
-function section(path: string, { properties = {}, required = [] }: Schema): string {
-  const rows = Object.entries(properties).map(([name, field]) => {
-    const fallback = required.includes(name) ? "required" : defaultText(field.default);
-    return `| \`${name}\` | ${cell(typeText(field))} | ${cell(field.description ?? "")} | ${cell(fallback)} |`;
-  });
-  const heading = path === "" ? "The file" : `\`${path}\``;
-  return [`### ${heading}`, "", "| Field | Is | Means | Default |", "|---|---|---|---|", ...rows].join("\n");
+function alternativesOf(schema: Schema): Schema[] {
+  return [schema, ...(schema.anyOf ?? [])];
 }
 
 function typeText(schema: Schema): string {
   if (schema.$ref !== undefined) return "distribution";
   if (schema.title !== undefined) return schema.title;
-  if (schema.const !== undefined) return `\`${String(schema.const)}\``;
-  if (schema.enum !== undefined) return schema.enum.map((word) => `\`${String(word)}\``).join(", ");
+  if (schema.const !== undefined) return code(String(schema.const));
+  if (schema.enum !== undefined) return schema.enum.map((value) => code(String(value))).join(", ");
   if (schema.anyOf !== undefined) return [...new Set(schema.anyOf.map(typeText))].join(" or ");
   switch (schema.type) {
     case "array":
       return listText(schema);
     case "object":
-      return mapText(schema);
+      return objectText(schema);
     case "integer":
-      return `whole number${boundText(schema)}`;
     case "number":
-      return `number${boundText(schema)}`;
+      return `${schema.type}${boundText(schema)}`;
     case "boolean":
-      return "true or false";
+      return "boolean";
     default:
-      return "text";
+      return "string";
   }
 }
 
 function listText({ items, prefixItems }: Schema): string {
   if (prefixItems !== undefined)
     return `list of ${prefixItems.length} (${prefixItems.map(typeText).join(", ")})`;
-  return typeof items === "object" ? `list of ${typeText(items)}` : "list";
+  return typeof items === "object" ? `list of ${plural(typeText(items))}` : "list";
 }
 
-function mapText({ properties, additionalProperties }: Schema): string {
-  if (properties !== undefined || typeof additionalProperties !== "object") return "mapping";
-  const plain = Object.keys(additionalProperties).length === 0;
-  return plain ? "mapping" : `mapping of ${typeText(additionalProperties)}`;
+/** A map whose values have several forms is just a "map", because the list of forms would be unreadable. */
+function objectText({ properties, additionalProperties: values }: Schema): string {
+  if (properties !== undefined || typeof values !== "object" || Object.keys(values).length === 0)
+    return "object";
+  return values.title === undefined && values.anyOf !== undefined
+    ? "map"
+    : `map of ${plural(typeText(values))}`;
 }
 
-/** A whole number without a bound of its own has that of the safe integers. */
+function plural(type: string): string {
+  return type.replace(
+    /(?<![\w/`])(object|string|name|path|duration|integer|number|rate|quantity)(?![\w/`])/g,
+    (noun) => `${noun.replace(/y$/, "ie")}s`,
+  );
+}
+
+/** Zod gives an unbounded integer the minimum of the safe integers, which is not shown. */
 function boundText({ minimum, exclusiveMinimum }: Schema): string {
-  if (exclusiveMinimum !== undefined) return ` above ${exclusiveMinimum}`;
-  return minimum === undefined || minimum === Number.MIN_SAFE_INTEGER ? "" : ` from ${minimum}`;
+  if (exclusiveMinimum !== undefined) return ` > ${exclusiveMinimum}`;
+  return minimum === undefined || minimum === Number.MIN_SAFE_INTEGER ? "" : ` ≥ ${minimum}`;
 }
 
-/** A default as one would write it in the file. */
 function defaultText(value: unknown): string {
-  if (value === undefined) return "";
-  return `\`${flowText(value)}\``;
+  return value === undefined ? "" : code(flowText(value));
 }
 
+/** Formats a value in YAML's flow style. */
 function flowText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(flowText).join(", ")}]`;
   if (typeof value !== "object" || value === null) return value === "" ? '""' : String(value);
   const entries = Object.entries(value).map(([key, inner]) => `${key}: ${flowText(inner)}`);
   return entries.length === 0 ? "{}" : `{ ${entries.join(", ")} }`;
-}
-
-function cell(text: string): string {
-  return text.replaceAll("|", "\\|").replaceAll("<", "\\<");
 }

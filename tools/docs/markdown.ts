@@ -7,6 +7,24 @@ export function markdownTable(header: readonly string[], rows: readonly (readonl
   return `${line(header)}|${"---|".repeat(header.length)}\n${rows.map(line).join("")}`;
 }
 
+export function code(text: string): string {
+  return `\`${text}\``;
+}
+
+/** Escapes the characters outside code spans that Markdown would read as HTML or emphasis. */
+export function escaped(text: string): string {
+  return text.replace(/`[^`]*`|[<*]/g, (match) => (match.length === 1 ? `\\${match}` : match));
+}
+
+/** Returns a link to a heading on the same page, with the anchor that GitHub derives from it. */
+export function headingLink(text: string, heading: string): string {
+  const anchor = heading
+    .toLowerCase()
+    .replace(/[^\w -]/g, "")
+    .replaceAll(" ", "-");
+  return `[${text}](#${anchor})`;
+}
+
 /** Replaces the text between the lines `<!-- generated: NAME -->` and `<!-- end -->` of a page. */
 export function withGenerated(page: string, name: string, text: string): string {
   const marker = `<!-- generated: ${name} -->\n`;

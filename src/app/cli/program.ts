@@ -73,16 +73,21 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
     .addHelpText("after", HELP_FOOTER);
   try {
     const documented = withDocumentedCommand(args);
-    const named = COMMANDS.get(documented[0] ?? "");
-    // Without a known command, the help or a spelling suggestion is printed, and both need all commands.
-    const wanted = named === undefined ? [...COMMANDS.values()] : [named];
-    for (const add of await Promise.all(wanted.map((load) => load()))) add(program, run);
-    addFlagAliases(program);
+    await addCommands(program, run, documented[0]);
     await program.parseAsync(documented, { from: "user" });
     return code;
   } catch (error) {
     return exitCodeOf(error, args, terminal);
   }
+}
+
+/** Adds the command called `name`, or all commands if there is none of that name. */
+export async function addCommands(program: Command, run: Run, name = ""): Promise<void> {
+  const named = COMMANDS.get(name);
+  // Without a known command, the help or a spelling suggestion is printed, and both need all commands.
+  const wanted = named === undefined ? [...COMMANDS.values()] : [named];
+  for (const add of await Promise.all(wanted.map((load) => load()))) add(program, run);
+  addFlagAliases(program);
 }
 
 function exitCodeOf(error: unknown, args: readonly string[], terminal: Terminal): number {

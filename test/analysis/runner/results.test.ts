@@ -587,13 +587,15 @@ describe("docs/reference/output-files.md", () => {
     writeFileSync(join(folder, "x"), "");
     const files = writeResult(folder, resultWith([]), { version: "1", events: true });
     for (const file of files) {
-      const section = text.split(/^## /m).find((part) => part.startsWith(`\`${file}\``)) ?? "";
+      const section = text.split(/^##+ /m).find((part) => part.startsWith(`\`${file}\``)) ?? "";
       expect(section, file).not.toBe("");
       const whole = readFileSync(join(folder, file), "utf8");
       const columns = file.endsWith(".csv")
         ? (whole.split("\n")[0] ?? "").split(",")
         : Object.keys(JSON.parse(whole));
-      for (const column of columns) expect(section, `${file}: ${column}`).toContain(`| \`${column}\` |`);
+      // The page explains these two columns once for all tables.
+      for (const column of columns.filter((name) => name !== "policy" && name !== "replication"))
+        expect(section, `${file}: ${column}`).toMatch(new RegExp(`^\\|[^|]*\`${column}\``, "m"));
     }
     rmSync(folder, { recursive: true, force: true });
   });

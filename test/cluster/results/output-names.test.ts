@@ -50,10 +50,10 @@ describe("docs/reference/output-files.md", () => {
 
   it("lists the recovery stages, conditions and causes with the descriptions from the source", () => {
     for (const [heading, descriptions] of [
-      ["| stage of `users` | ends when |", USER_STAGES],
-      ["| stage of `capacity` | ends when |", CAPACITY_STAGES],
-      ["| condition | its `amount` |", CONDITIONS],
-      ["| cause | meaning |", CAUSES],
+      ["| Stage of `users` | Ends when |", USER_STAGES],
+      ["| Stage of `capacity` | Ends when |", CAPACITY_STAGES],
+      ["| Condition | What `amount` counts |", CONDITIONS],
+      ["| Cause | Meaning |", CAUSES],
     ] as const) {
       expect(names(heading)).toEqual(Object.keys(descriptions));
       for (const [name, meaning] of Object.entries(descriptions))

@@ -1,0 +1,87 @@
+/** Checks docs/reference/output-files.md against the files that each kind of experiment writes. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+
+const page = readFileSync(join(ROOT, "docs/reference/output-files.md"), "utf8");
+
+const STUDY = `apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: study }
+spec:
+  base: placement.yaml
+  replications: 2
+  vary: { myAxis: { path: spec.horizon, values: [1m, 2m] } }
+  primary: { metric: podsReady }
+  objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
+`;
+
+const ETCD_STUDY = `apiVersion: seatrial.dev/v1alpha1
+kind: EtcdStudy
+metadata: { name: etcd }
+spec:
+  horizon: 15s
+  replications: 1
+  network: { centres: [a] }
+  members: { a: 3 }
+`;
+
+function layout(name: string): string {
+  return `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: ${name} }
+spec:
+  horizon: 2m
+  replications: 1
+  topology:
+    sites:
+      - name: metro
+        centres: [{ name: a, nodePools: [{ name: web, count: 2, allocatable: { cpu: "4", memory: 8Gi } }] }]
+  workload: { manifests: [pods.yaml] }
+  failures: [{ kind: power, scope: { node: a-web-0 }, at: 1m }]
+`;
+}
+
+let workspace: Workspace;
+beforeAll(() => {
+  workspace = new Workspace();
+  workspace.write("pods.yaml", deployment(2));
+  workspace.write("placement.yaml", PLACEMENT);
+  workspace.write("study.yaml", STUDY);
+  workspace.write("etcd.yaml", ETCD_STUDY);
+  for (const name of ["one", "two"]) workspace.write(`${name}.yaml`, layout(name));
+});
+afterAll(() => workspace.remove());
+
+describe("docs/reference/output-files.md", () => {
+  it.each([
+    ["Files of a Study", ["run", "study.yaml"]],
+    ["Files of an EtcdStudy", ["etcd", "etcd.yaml"]],
+    ["Files of a layout comparison", ["compare", "one.yaml", "two.yaml"]],
+  ])("names every file, column and manifest field under %s", async (heading, args) => {
+    const { code, stderr } = await workspace.seatrial(...args, "--workers", "0", "--quiet", "--out", heading);
+    expect([code, stderr]).toEqual([0, ""]);
+    const chapter = sectionOf(page, `## ${heading}`);
+    for (const [file, text] of Object.entries(workspace.texts(heading))) {
+      // A chapter refers to the scenario's tables and to objectives.csv instead of repeating their columns.
+      const shared = file === "objectives.csv" ? page : sectionOf(page, "## Files of a Scenario");
+      const explained =
+        chapter + sectionOf(shared, `### \`${file === "primary.csv" ? "comparison.csv" : file}\``);
+      const missing = [file, ...fieldsOf(file, text)].filter((name) => !explained.includes(`\`${name}\``));
+      expect(missing, file).toEqual([]);
+    }
+  });
+});
+
+function fieldsOf(file: string, text: string): string[] {
+  if (file.endsWith(".json")) return Object.keys(JSON.parse(text));
+  const columns = file.endsWith(".csv") ? (text.split("\n", 1)[0] ?? "").split(",") : [];
+  return columns.filter((column) => column !== "myAxis");
+}
+
+/** Returns the text from a heading to the next heading of the same level, or "" if there is no such heading. */
+function sectionOf(text: string, heading: string): string {
+  const [level] = heading.split(" ");
+  return text.split(new RegExp(`^(?=${level} )`, "m")).find((part) => part.startsWith(`${heading}\n`)) ?? "";
+}

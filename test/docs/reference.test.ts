@@ -1,0 +1,53 @@
+/** Keeps the generated parts of docs/reference equal to their sources. `npm run docs` updates them. */
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { EXIT } from "../../src/app/cli/exit.js";
+import { METRICS } from "../../src/base/metrics/metric-table.js";
+import { cliReference } from "../../tools/docs/cli-reference.js";
+import { failureKindsReference } from "../../tools/docs/failure-kinds.js";
+import { etcdStudyReference, scenarioReference, studyReference } from "../../tools/docs/field-reference.js";
+import { formerNamesReference } from "../../tools/docs/former-names.js";
+import { withGenerated } from "../../tools/docs/markdown.js";
+import { boundReference, metricReference } from "../../tools/docs/metric-reference.js";
+import { outputReference } from "../../tools/docs/output-reference.js";
+
+type Sections = Record<string, string>;
+
+const PAGES: Record<string, () => Sections | Promise<Sections>> = {
+  "cli.md": async () => ({ commands: await cliReference() }),
+  "scenario.md": () => ({ fields: scenarioReference() }),
+  "study.md": () => ({ fields: studyReference() }),
+  "etcd-study.md": () => ({ fields: etcdStudyReference() }),
+  "failure-kinds.md": () => ({ kinds: failureKindsReference() }),
+  "metrics.md": () => ({
+    bounds: boundReference(),
+    ...Object.fromEntries(Object.entries(METRICS).map(([kind, table]) => [kind, metricReference(table)])),
+  }),
+  "output-files.md": outputReference,
+  "former-names.md": formerNamesReference,
+};
+
+const readPage = (page: string): string => readFileSync(`docs/reference/${page}`, "utf8");
+
+describe("the reference", () => {
+  it.each(
+    Object.entries(PAGES),
+  )("has an up-to-date %s (if not, run npm run docs)", async (page, generate) => {
+    const updated = Object.entries(await generate()).reduce(
+      (text, [name, section]) => withGenerated(text, name, section),
+      readPage(page),
+    );
+    await expect(updated).toMatchFileSnapshot(`../../docs/reference/${page}`);
+  });
+
+  it("lists nested commands and their options, but no hidden alias", async () => {
+    const text = await cliReference();
+    expect(text).toContain("### seatrial import snapshot\n");
+    expect(text).toContain("| `--reference-scan` |");
+    expect(text).not.toMatch(/--literal-scan|--cell|--most|--share|believe/);
+  });
+
+  it("explains every exit code", () => {
+    for (const code of Object.values(EXIT)) expect(readPage("cli.md")).toContain(`\n| ${code} | `);
+  });
+});

@@ -1,0 +1,77 @@
+/** Generates the commands of docs/reference/cli.md from the definitions that `--help` prints. */
+import { type Argument, Command, Help, type Option } from "commander";
+import { addCommands } from "../../src/app/cli/program.js";
+import { code, escaped, headingLink, markdownTable } from "./markdown.js";
+
+const help = new Help();
+
+export async function cliReference(): Promise<string> {
+  const program = new Command("seatrial");
+  await addCommands(program, async () => {});
+  return [commandTable(program), ...program.commands.flatMap((command) => sections(command, 2))].join("\n");
+}
+
+/** Returns the blocks of a command, followed by those of its subcommands. */
+function sections(command: Command, level: number): string[] {
+  const options = command.options.filter(({ hidden }) => !hidden);
+  const examples = textAfterHelp(command);
+  return [
+    `${"#".repeat(level)} ${fullName(command)}\n`,
+    `${escaped(command.description())}\n`,
+    textBlock(help.commandUsage(command)),
+    ...table("Argument", command.registeredArguments.map(argumentRow)),
+    ...table("Option", options.map(optionRow)),
+    ...(command.commands.length === 0 ? [] : [commandTable(command)]),
+    ...(examples === "" ? [] : [textBlock(examples)]),
+    ...command.commands.flatMap((subcommand) => sections(subcommand, level + 1)),
+  ];
+}
+
+function commandTable({ commands }: Command): string {
+  return markdownTable(
+    ["Command", "Purpose"],
+    commands.map((command) => [
+      headingLink(code(command.name()), fullName(command)),
+      sentence(help.subcommandDescription(command)),
+    ]),
+  );
+}
+
+function argumentRow(argument: Argument): string[] {
+  return [code(argument.name()), sentence(help.argumentDescription(argument))];
+}
+
+function optionRow(option: Option): string[] {
+  return [
+    code(option.flags),
+    `${option.mandatory ? "**Required.** " : ""}${sentence(help.optionDescription(option))}`,
+  ];
+}
+
+/** Commander has no getter for the text of `addHelpText`, so this prints the help without its standard part. */
+function textAfterHelp(command: Command): string {
+  const printed: string[] = [];
+  command
+    .configureHelp({ formatHelp: () => "" })
+    .configureOutput({ writeOut: (text) => printed.push(text) })
+    .outputHelp();
+  return printed.join("").trim();
+}
+
+function fullName(command: Command): string {
+  return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
+}
+
+function table(subject: string, rows: readonly string[][]): string[] {
+  return rows.length === 0 ? [] : [markdownTable([subject, "Description"], rows)];
+}
+
+function textBlock(text: string): string {
+  return `\`\`\`text\n${text}\n\`\`\`\n`;
+}
+
+/** Capitalises the first word, unless it is a name such as `etcd` or starts a list of literal values. */
+function sentence(text: string): string {
+  const capitalised = text.replace(/^(?!etcd|kube)[a-z](?=[a-z]*[ ;])/, (letter) => letter.toUpperCase());
+  return `${escaped(capitalised).replace(/\.$/, "")}.`;
+}

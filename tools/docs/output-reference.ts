@@ -1,0 +1,28 @@
+/** Generates the tables of docs/reference/output-files.md that explain the values of a column. */
+import { CAUSES, CONDITIONS } from "../../src/base/metrics/conditions.js";
+import { EVENT_KINDS, type EventKindDefinition } from "../../src/base/metrics/event-kinds.js";
+import { CAPACITY_STAGES, USER_STAGES } from "../../src/base/metrics/recovery-breakdown.js";
+import { code, markdownTable } from "./markdown.js";
+
+/** Returns each table by the name of its generated section. */
+export function outputReference(): Record<string, string> {
+  return {
+    "user stages": valueTable(["Stage of `users`", "Ends when"], USER_STAGES),
+    "capacity stages": valueTable(["Stage of `capacity`", "Ends when"], CAPACITY_STAGES),
+    conditions: valueTable(["Condition", "What `amount` counts"], CONDITIONS),
+    causes: valueTable(["Cause", "Meaning"], CAUSES),
+    events: markdownTable(
+      ["Kind", "What happened", "Subject", "Detail"],
+      Object.entries<EventKindDefinition>(EVENT_KINDS).map(
+        ([kind, { description, subject, detail = "" }]) => [code(kind), description, subject, detail],
+      ),
+    ),
+  };
+}
+
+function valueTable(header: readonly string[], descriptions: Readonly<Record<string, string>>): string {
+  return markdownTable(
+    header,
+    Object.entries(descriptions).map(([value, description]) => [code(value), description]),
+  );
+}
