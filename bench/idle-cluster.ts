@@ -38,9 +38,9 @@ const idle = clusterModel("2h");
 const digests = new Set<string>();
 
 /** Returns the CPU seconds for one simulated hour after the start-up. */
-function hour(literal: boolean): number {
+function hour(reference: boolean): number {
   const { model, policy } = idle;
-  const cluster = new Cluster(model, policy, registryWith(), new RandomStreams("bench/0"), { literal });
+  const cluster = new Cluster(model, policy, registryWith(), new RandomStreams("bench/0"), { reference });
   cluster.start();
   cluster.sim.run(SETTLED_US);
   const seconds = cpuSeconds(() => cluster.sim.run(SETTLED_US + HOUR_US));
@@ -48,12 +48,12 @@ function hour(literal: boolean): number {
   return seconds;
 }
 
-const rounds = Array.from({ length: ROUNDS }, () => ({ computed: hour(false), literal: hour(true) }));
+const rounds = Array.from({ length: ROUNDS }, () => ({ computed: hour(false), reference: hour(true) }));
 const computed = median(rounds.map((round) => round.computed));
-const literal = median(rounds.map((round) => round.literal));
+const reference = median(rounds.map((round) => round.reference));
 console.log(
-  `idle hour of 1,002 nodes: ${formatNumber(1000 * computed)} ms of CPU, event by event ${formatNumber(1000 * literal)} ms: ` +
-    `${formatNumber(literal / computed)} times as fast, ${digests.size === 1 ? "the same digest" : "DIGESTS DIFFER"}`,
+  `idle hour of 1,002 nodes: ${formatNumber(1000 * computed)} ms of CPU, event by event ${formatNumber(1000 * reference)} ms: ` +
+    `${formatNumber(reference / computed)} times as fast, ${digests.size === 1 ? "the same digest" : "DIGESTS DIFFER"}`,
 );
 if (digests.size > 1) process.exitCode = 1;
 

@@ -134,7 +134,7 @@ function scenarioOf({ app, sharedObjects = [], failure, hasAutoscaler }: OutageC
 console.log(`CPU s of 90 minutes on ${SIZES.join(" and ")} nodes, with ten pods a node`);
 for (const [title, outageCase] of Object.entries(CASES)) {
   const compared = scenarioOf(outageCase, COMPARED_NODES);
-  const digests = [{}, { literal: true, literalScan: true }].map(
+  const digests = [{}, { reference: true, referenceScan: true }].map(
     (options) => simulate(compared.model, compared.policy, 0, options).digest,
   );
   const agrees = new Set(digests).size === 1;

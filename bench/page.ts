@@ -93,8 +93,8 @@ async function measure(executablePath: string): Promise<void> {
     { ...file("scenario.yaml", scenario), buffer: Buffer.from(asYaml(scenario)) },
     file("scheduler.yaml", scheduler),
   ]);
-  await page.waitForSelector("code[data-policy], .mistakes", { timeout: 900_000 });
-  const errors = await page.locator(".mistakes").allTextContents();
+  await page.waitForSelector("code[data-policy], .errors", { timeout: 900_000 });
+  const errors = await page.locator(".errors").allTextContents();
   if (errors.length > 0) throw new Error(errors.join("\n"));
   await page.click('button:text-is("Play")');
   const [framesPerSecond, longest] = await frames();

@@ -15,13 +15,13 @@ spec:
           container: { plugin: calico, mode: bgp }
           proxy: { mode: ipvs }
           dns: { nodeLocal: true, lookups: 50% }
-          doors:
+          entryPoints:
             - { name: shop.example, kind: dns }
             - { name: vip, kind: vrrp, in: [production, local-dr, remote-dr] }
             - { name: nginx, kind: ingress, workload: deployment/ingress/nginx }
         spec.workload.calls:
-          - { from: deployment/shop/frontend, to: shop/search, share: 40%, retries: 1 }
-          - { from: deployment/shop/frontend, to: shop/checkout, share: 10%, retries: 1 }
+          - { from: deployment/shop/frontend, to: shop/search, fraction: 40%, retries: 1 }
+          - { from: deployment/shop/frontend, to: shop/checkout, fraction: 10%, retries: 1 }
           - { from: deployment/shop/checkout, to: shop/orders-db }
         spec.workload.objects:
           - { apiVersion: v1, kind: Namespace, metadata: { name: ingress } }

@@ -9,7 +9,7 @@ kind: EtcdStudy
 metadata:
   name: etcd-flapping-link
 spec:
-  question: A link comes and goes, 2 s down and 2 s up. What do clients see, and what does pre-vote change?
+  question: A link flaps, 2 s down and 2 s up. What do etcd clients see, and what does pre-vote change?
   seed: "flap"
   replications: 6
   warmUp: 8s

@@ -10,7 +10,7 @@ kind: EtcdStudy
 metadata:
   name: etcd-layouts
 spec:
-  question: Three or five members, and where? What does the loss of each centre cost, and what does every write cost?
+  question: Should etcd have three or five members, and where? What does the loss of each centre cost, and how long does a write take?
   seed: "layouts"
   replications: 6
   warmUp: 8s

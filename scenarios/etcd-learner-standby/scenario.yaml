@@ -11,7 +11,7 @@ kind: EtcdStudy
 metadata:
   name: etcd-learner-standby
 spec:
-  question: Is a learner in the remote centre a standby, when production and local DR are lost for good?
+  question: Can a learner in the remote centre serve as a standby when both metro centres are destroyed?
   seed: "standby"
   replications: 6
   warmUp: 5s

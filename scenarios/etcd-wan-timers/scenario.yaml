@@ -11,7 +11,7 @@ kind: EtcdStudy
 metadata:
   name: etcd-wan-timers
 spec:
-  question: Which timers over a WAN? Short ones notice a dead leader early, and depose living ones.
+  question: Which heartbeat interval and election timeout suit etcd over a WAN?
   seed: "wan"
   replications: 4
   warmUp: 15s

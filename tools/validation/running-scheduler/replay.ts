@@ -79,7 +79,7 @@ class Replay {
   }
 
   #clusterOf(items: readonly Json[]): PlacementCluster {
-    return PlacementCluster.of(objectsOf(items), { profiles: this.#profiles, shelf: this.#registry });
+    return PlacementCluster.of(objectsOf(items), { profiles: this.#profiles, registry: this.#registry });
   }
 }
 
