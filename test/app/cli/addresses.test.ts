@@ -5,14 +5,14 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
-let workshop: Workspace;
+let workspace: Workspace;
 
 beforeAll(() => {
-  workshop = new Workspace();
-  workshop.write("pods.yaml", deployment(3));
+  workspace = new Workspace();
+  workspace.write("pods.yaml", deployment(3));
 });
 
-afterAll(() => workshop.remove());
+afterAll(() => workspace.remove());
 
 /** The line of the first address field: PLACEMENT's first seven lines, then `network:` and `addresses:`. */
 const FIRST_LINE = 10;
@@ -24,9 +24,9 @@ const FIRST_LINE = 10;
 async function validateAddresses(addresses: readonly string[]) {
   const text = addresses.map((one) => `      ${one}\n`).join("");
   const scenario = PLACEMENT.replace("  horizon: 1m\n", `  network:\n    addresses:\n${text}  horizon: 1m\n`);
-  const { code, stdout, stderr } = await workshop.inProcess(
+  const { code, stdout, stderr } = await workspace.inProcess(
     "validate",
-    workshop.write("scenario.yaml", scenario),
+    workspace.write("scenario.yaml", scenario),
   );
   const messages = `${stdout}${stderr}`.split("\n").filter((line) => line.includes("spec.network.addresses"));
   const isWarning = (line: string): boolean => line.includes(": warning: ");
@@ -35,7 +35,7 @@ async function validateAddresses(addresses: readonly string[]) {
   // Every message points to one of the fields, and the exit code matches the verdict.
   expect([...lines].every((line) => line >= 0 && line < addresses.length)).toBe(true);
   expect(code).toBe(verdict === "refuse" ? 2 : 0);
-  return { verdict, lines: [...lines], said: messages.join("\n") };
+  return { verdict, lines: [...lines], messages: messages.join("\n") };
 }
 
 describe("validation of one address range", () => {
@@ -44,7 +44,7 @@ describe("validation of one address range", () => {
     ["10.20.0.0/16", "", "accept", "accept", "accept"],
     ["172.20.0.0/16", "", "accept", "accept", "accept"],
     ["192.168.0.0/16", "", "accept", "accept", "accept"],
-    ["100.64.0.0/16", "carriers", "warn", "warn", "warn"],
+    ["100.64.0.0/16", "carrier-grade NAT", "warn", "warn", "warn"],
     ["8.8.0.0/16", "public", "warn", "warn", "accept"],
     ["130.10.0.0/16", "public", "warn", "warn", "accept"],
     ["200.10.0.0/16", "public", "warn", "warn", "accept"],
@@ -54,7 +54,7 @@ describe("validation of one address range", () => {
     ["192.0.2.0/24", "documentation", "warn", "warn", "warn"],
     ["198.51.100.0/24", "documentation", "warn", "warn", "warn"],
     ["203.0.113.0/24", "documentation", "warn", "warn", "warn"],
-    ["198.18.0.0/15", "benchmarks", "warn", "warn", "warn"],
+    ["198.18.0.0/15", "benchmarking", "warn", "warn", "warn"],
     ["224.0.0.0/16", "class D, multicast", "refuse", "refuse", "refuse"],
     ["240.0.0.0/16", "class E", "refuse", "refuse", "refuse"],
     ["255.255.255.0/24", "broadcast", "refuse", "refuse", "refuse"],
@@ -66,7 +66,7 @@ describe("validation of one address range", () => {
     ["::/128", "unspecified", "refuse", "refuse", "refuse"],
   ])("%s (%s): pods %s, Services %s, nodes %s", async (range, name, ...expected) => {
     for (const [place, use] of ["pods", "services", "nodes"].entries()) {
-      const { verdict, said: messages } = await validateAddresses([`${use}: ${range}`]);
+      const { verdict, messages } = await validateAddresses([`${use}: ${range}`]);
       expect(`${use}: ${verdict}`).toBe(`${use}: ${expected[place]}`);
       if (verdict !== "accept") expect(messages).toContain(name);
     }
@@ -101,7 +101,7 @@ describe("validation of two address ranges", () => {
     ["accept", "pods: 10.244.0.0/16", peer("10.245.0.0/16")],
     ["accept", "pods: 10.244.0.0/16", "services: 10.96.0.0/12"],
   ])("%s: %s, %s", async (expected, first, second) => {
-    const { verdict, lines, said: messages } = await validateAddresses([first, second]);
+    const { verdict, lines, messages } = await validateAddresses([first, second]);
     expect(verdict).toBe(expected);
     if (expected === "accept") return;
     expect(lines).toEqual([1]);

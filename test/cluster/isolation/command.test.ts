@@ -85,12 +85,12 @@ spec:
 `;
 
 describe("seatrial isolation check", () => {
-  const workshop = new Workspace();
-  afterAll(() => workshop.remove());
+  const workspace = new Workspace();
+  afterAll(() => workspace.remove());
 
   it("reports violated constraints, the offending pods and the blast radius", async () => {
-    workshop.write("cluster.json", cluster(["a1", "a2", "a2", "b1"]));
-    const { code, stdout } = await workshop.inProcess("isolation", "check", "--snapshot", "cluster.json");
+    workspace.write("cluster.json", cluster(["a1", "a2", "a2", "b1"]));
+    const { code, stdout } = await workspace.inProcess("isolation", "check", "--snapshot", "cluster.json");
     expect(code).toBe(1);
     expect(stdout).toContain("1 rule broken, 0 preferences not met, 0 satisfied");
     expect(stdout).toMatch(
@@ -100,10 +100,10 @@ describe("seatrial isolation check", () => {
   });
 
   it("also checks a snapshot against a scenario's rules", async () => {
-    workshop.write("cluster.json", cluster(["a1", "a2", "b1", "b1"]));
-    workshop.write("rules.yaml", RULES);
+    workspace.write("cluster.json", cluster(["a1", "a2", "b1", "b1"]));
+    workspace.write("rules.yaml", RULES);
     const args = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "rules.yaml", "--json"];
-    const { code, stdout } = await workshop.inProcess(...args);
+    const { code, stdout } = await workspace.inProcess(...args);
     expect(code).toBe(0);
     const { findings } = JSON.parse(stdout) as {
       findings: { ruling: { rule: string }; extent: number; pods: string[] }[];
@@ -116,10 +116,10 @@ describe("seatrial isolation check", () => {
   });
 
   it("rejects a rules file without spec.isolation", async () => {
-    workshop.write("cluster.json", cluster(["a1"]));
-    workshop.write("bare.yaml", RULES.replace(/ {2}isolation:\n(?: {4}- .*\n)+/, ""));
+    workspace.write("cluster.json", cluster(["a1"]));
+    workspace.write("bare.yaml", RULES.replace(/ {2}isolation:\n(?: {4}- .*\n)+/, ""));
     const args = ["isolation", "check", "--snapshot", "cluster.json", "--rules", "bare.yaml"];
-    const { code, stderr } = await workshop.inProcess(...args);
+    const { code, stderr } = await workspace.inProcess(...args);
     expect({ code, stderr }).toEqual({
       code: 2,
       stderr: expect.stringContaining("expected a scenario with spec.isolation"),
@@ -130,12 +130,12 @@ describe("seatrial isolation check", () => {
 type Plain = Record<string, unknown>;
 
 describe("seatrial isolation export", () => {
-  const workshop = new Workspace();
-  afterAll(() => workshop.remove());
+  const workspace = new Workspace();
+  afterAll(() => workspace.remove());
 
   async function exported(...options: string[]): Promise<string> {
     const args = ["isolation", "export", "scenario.yaml", ...options];
-    const { code, stdout, stderr } = await workshop.inProcess(...args);
+    const { code, stdout, stderr } = await workspace.inProcess(...args);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     return stdout;
   }
@@ -144,8 +144,8 @@ describe("seatrial isolation export", () => {
     // Only seeds without exclusive nodes work, because manifests cannot carry the nodes' taints.
     for (const seed of [2]) {
       const [scenario, objects] = randomIsolation(seed, { ideal: true });
-      workshop.write("scenario.yaml", scenario);
-      workshop.write("objects.yaml", objects);
+      workspace.write("scenario.yaml", scenario);
+      workspace.write("objects.yaml", objects);
       const manifests = await exported("--manifests");
       const withRules = studyOf(scenario, { "objects.yaml": objects });
       const without = scenario.replace(/ {2}isolation:\n(?: {4}- .*\n)+/, "");
@@ -163,8 +163,8 @@ describe("seatrial isolation export", () => {
 
   it("writes the same changes as JSON patches in a kustomize component", async () => {
     const [scenario, objects] = randomIsolation(2, { ideal: false });
-    workshop.write("scenario.yaml", scenario);
-    workshop.write("objects.yaml", objects);
+    workspace.write("scenario.yaml", scenario);
+    workspace.write("objects.yaml", objects);
     const component = parse(await exported()) as {
       kind: string;
       patches: { target: Plain; patch: string }[];
@@ -189,10 +189,10 @@ describe("seatrial isolation export", () => {
 
   it("prints the taint command for exclusive nodes, and uses the rack label given by --rack-label", async () => {
     const [scenario, objects] = randomIsolation(4, { ideal: false });
-    workshop.write("scenario.yaml", scenario);
-    workshop.write("objects.yaml", objects);
+    workspace.write("scenario.yaml", scenario);
+    workspace.write("objects.yaml", objects);
     const args = ["isolation", "export", "scenario.yaml", "--rack-label", "example.com/row"];
-    const { stdout, stderr } = await workshop.inProcess(...args);
+    const { stdout, stderr } = await workspace.inProcess(...args);
     expect(stderr).toContain(
       "kubectl taint nodes -l 'kubernetes.io/hostname in (alpha-web-0, beta-web-0, gamma-web-0)' isolation.seatrial.dev/own:NoSchedule",
     );
@@ -289,15 +289,15 @@ describe("isolation-eight-ways", () => {
   });
 
   it("is shown by compare with violations, Pending pods and used nodes per policy", async () => {
-    const workshop = new Workspace();
+    const workspace = new Workspace();
     const scenario = `${ROOT}scenarios/isolation-eight-ways/scenario.yaml`;
     const args = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
-    const { stdout } = await workshop.inProcess(...args, "--out", "out");
+    const { stdout } = await workspace.inProcess(...args, "--out", "out");
     const table = stdout.slice(stdout.indexOf("\nIsolation "));
     expect(table).toMatch(/^\nIsolation +default +default-unruled +packed +packed-unruled\n/);
     expect(table).toMatch(/\none-a-rack, broken for +never +never +never +2m\n/);
     expect(table).toMatch(/\nPending pods \(mean\)( +[\d.]+){4}\nNodes in use \(mean\)( +[\d.]+){4}\n/);
-    expect(workshop.list("out")).toEqual(expect.arrayContaining(["blast-radius.csv", "isolation.csv"]));
-    workshop.remove();
+    expect(workspace.list("out")).toEqual(expect.arrayContaining(["blast-radius.csv", "isolation.csv"]));
+    workspace.remove();
   });
 });
