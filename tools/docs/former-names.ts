@@ -52,7 +52,7 @@ export function formerNamesReference(): Record<string, string> {
       uses.filter(({ kind }) => kind === "value"),
     ),
     commands: nameTable([...COMMAND_ALIASES, ...renamedFlags()]),
-    library: nameTable(LIBRARY_MODULES.flatMap(deprecatedExports)),
+    library: nameTable(LIBRARY_MODULES.flatMap(deprecatedExports).sort(([a], [b]) => (a < b ? -1 : 1))),
   };
 }
 

@@ -61,7 +61,8 @@ export const CAUSES = {
   stillRunning: "the previous run had not finished, and concurrencyPolicy is Forbid",
   noApi: "no API server responded to the component or accepted its connections",
   unheard: "the control plane received no heartbeats from their kubelets for the grace period",
-  allUnheard: "the same, and no other node was Ready, so all endpoints are removed and nothing is evicted",
+  allUnheard:
+    "their heartbeats were missing for the grace period and no other node was Ready, so all endpoints are removed and nothing is evicted",
   clock: "their clocks were set back, so their lease renewals looked older than the previous ones",
   shortGrace: "the grace period is shorter than two heartbeat intervals, so one late heartbeat exceeds it",
   message: "see the scheduler's message in the detail",
