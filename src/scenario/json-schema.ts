@@ -21,7 +21,7 @@ export function studyJsonSchema(): Readonly<Record<string, unknown>> {
 
 /** Returns the JSON Schema of an EtcdStudy. */
 export function etcdStudyJsonSchema(): Readonly<Record<string, unknown>> {
-  return jsonSchemaOf(etcdStudySchema, "etcd-study", "Seatrial study of etcd");
+  return jsonSchemaOf(etcdStudySchema, "etcd-study", "Seatrial etcd study");
 }
 
 /** Returns a JSON Schema with only the documented names, for the field reference. */

@@ -177,7 +177,8 @@ export function changeNode(node: Node, change: NodeChange): Node {
       return { ...node, metadata: { ...metadata, labels: Object.fromEntries(labels) } };
     }
     case "removeTaint": {
-      // When the node reports Ready again, the node lifecycle controller removes all such taints.
+      // Removing one of these taints stands for repairing the node. The node lifecycle controller then removes
+      // not-ready and unreachable, and the operator removes out-of-service.
       if (isNodeDownTaint(change.taint)) {
         return { ...node, taints: node.taints.filter((taint) => !isNodeDownTaint(taint)), ready: true };
       }

@@ -1,8 +1,10 @@
 /**
  * Writes the changes made on the page into the scenario file, so that the command line can reproduce them.
  */
+
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import { changedYaml, type YamlChange } from "../../kube/read/yaml.js";
+import { documentedValue } from "../../scenario/spellings.js";
 import { type Change, TIMERS } from "./changes.js";
 
 /** Returns the scenario's text with the changes applied. Everything else is preserved, including comments. */
@@ -28,7 +30,7 @@ function yamlChanges(change: Change, nextName: () => string): YamlChange | YamlC
     case "fail": {
       const { failure, scope, atSeconds, forSeconds, skipsLaterFailures } = change;
       const span = forSeconds === null ? {} : { for: `${forSeconds}s` };
-      const value = { name: nextName(), kind: failure, scope, at: `${atSeconds}s`, ...span };
+      const value = { name: nextName(), kind: documentedValue(failure), scope, at: `${atSeconds}s`, ...span };
       const path = ["spec", "failures"];
       const added = { path, append: value };
       return skipsLaterFailures
