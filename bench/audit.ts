@@ -1,6 +1,6 @@
 /**
- * Measures the cost of the isolation audit: runs each policy of the main scenario alternately with and
- * without it.
+ * Measures the CPU cost of the audit that checks isolation rules during a run. Each policy of the
+ * `production-centre-lost` scenario runs alternately with and without the audit.
  */
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";

@@ -1,6 +1,7 @@
 /**
- * A benchmark cluster with nodes in several zones, filled to about 80 % with pods of many classes. Pods then
- * arrive and depart. The same arguments always give the same cluster.
+ * A benchmark cluster with nodes in ten zones and, by default, 82 % of its CPU requested. Pods then arrive
+ * and depart. Each pod belongs to a class, which is a set of pods with the same labels and spec, like the
+ * replicas of a Deployment. The same arguments always give the same cluster.
  */
 
 import { RandomStreams } from "../src/engine/random.js";
@@ -21,14 +22,15 @@ import { registryWith } from "../src/policies/registry.js";
 export const NODE = { cpuMilli: 64_000, memoryBytes: 256 * 2 ** 30, pods: 110 };
 const ZONES = 10;
 /**
- * Fraction of the CPU that is requested when the measurement starts. Departures and arrivals keep it there.
+ * The default fraction of the cluster's CPU that is requested when the measurement starts. It stays near this
+ * value, because one pod departs for each pod that is placed.
  */
 const FILLED = 0.82;
 const NANO = 10n ** 9n;
 
 /**
- * The whole default profile, or only the plugins that the C++ baseline implements (resource fit, least
- * allocated and balanced allocation).
+ * The scheduler plugins to run: the whole default profile, or only those that the C++ baseline implements
+ * (resource fit, least allocated and balanced allocation).
  */
 export type PluginSet = "default profile" | "resources";
 
@@ -53,14 +55,18 @@ export class BigCluster {
   readonly #nodesOfPlaced: number[] = [];
   #pods = 0;
 
-  /** `rule` adds a scheduling constraint to the pods of every class. */
+  /**
+   * `classes` is the number of distinct pod specs, and `fill` is the fraction of the CPU to fill with pods.
+   * `rule` adds a scheduling constraint to every pod spec.
+   */
   constructor(nodes: number, classes: number, fill = FILLED, rule?: PodRule) {
     this.#random = new RandomStreams(`bench/${nodes}/${classes}`).stream("cluster");
     this.cache = new SchedulerCache(this.#resources);
     for (let id = 0; id < nodes; id++) this.cache.addNode(this.#node(id));
     this.#shapes = Array.from({ length: classes }, (_, id) => this.#shape(id, rule));
     const wanted = fill * nodes * NODE.cpuMilli;
-    // Stop early if no node has taken a pod for a whole round, which happens when memory runs out before CPU.
+    // Place pods on the nodes round-robin. Stop early if every node in turn has rejected a pod, which happens
+    // when memory runs out before CPU.
     for (let used = 0, node = 0, misses = 0; used < wanted && misses < nodes; node = (node + 1) % nodes) {
       const pod = this.arrival();
       if (this.#fits(pod, node)) {
@@ -82,7 +88,7 @@ export class BigCluster {
     });
   }
 
-  /** Creates the next pod, of a random class. */
+  /** Creates the next pod, with a spec chosen at random. */
   arrival(): PodInfo {
     const id = this.#pods++;
     return {
@@ -137,13 +143,14 @@ export class BigCluster {
   }
 
   /**
-   * Every class has the default topology spread. A tenth each also have pod affinity terms, a node selector
-   * or a toleration.
+   * Builds the pod spec with the given number. All specs use the default topology spread constraints. In
+   * addition, 10 % of the specs have pod affinity or anti-affinity, 10 % a node selector and 10 % a
+   * toleration.
    */
   #shape(id: number, rule: PodRule | undefined): PodShape {
     const labels: Labels = { app: `app-${id}` };
     const cpuMilli = 2000 + 500 * this.#random.below(25);
-    // The pod's fraction of a node's memory is 0.6 to 1.05 times its fraction of the CPU.
+    // Relative to the size of a node, the memory request is 0.6 to 1.05 times the CPU request.
     const memoryBytes = Math.round(cpuMilli * 4.096 * (0.6 + 0.05 * this.#random.below(10))) * 2 ** 20;
     const requests = { cpu: (BigInt(cpuMilli) * NANO) / 1000n, memory: BigInt(memoryBytes) * NANO };
     const container = { name: "main", image: "app", resources: { requests, limits: {} }, ports: [] };
@@ -170,7 +177,10 @@ function swapRemove<T>(list: T[], at: number): T {
   return taken;
 }
 
-/** Returns required anti-affinity by host, or preferred affinity by zone. */
+/**
+ * Returns required pod anti-affinity by host if `isAntiAffinity` is set, and otherwise preferred pod affinity
+ * by zone.
+ */
 function affinityOf(matchLabels: Labels, isAntiAffinity: boolean): Affinity {
   const podAffinityTerm = {
     topologyKey: isAntiAffinity ? "kubernetes.io/hostname" : "topology.kubernetes.io/zone",

@@ -1,6 +1,6 @@
 /**
- * Baselines written in C++. They are compiled if g++ is installed, and read their input from a file of 64-bit
- * integers.
+ * Compiles and runs the C++ programs that the benchmarks use as baselines. This needs g++. Each program reads
+ * its input from a file of 64-bit integers.
  */
 import { execFileSync, fork } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -15,7 +15,7 @@ export interface Compiled {
   remove(): void;
 }
 
-/** Compiles a source file of bench/. Returns undefined if g++ is missing. */
+/** Compiles a C++ source file in bench/. Returns undefined if g++ is missing or the compilation fails. */
 export function compiled(source: string): Compiled | undefined {
   const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
   const program = join(folder, "program");

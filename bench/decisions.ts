@@ -1,7 +1,8 @@
 /**
- * Measures the CPU time of a scheduling decision as the cluster grows, while pods arrive and depart. The fast
- * scan is compared with the reference scan of the same profile, and with a C++ loop over all nodes that only
- * considers resources. The implementations run in alternating rounds.
+ * Measures the CPU time of a scheduling decision as the cluster grows, while pods arrive and depart. The
+ * optimised search for a node (the fast scan) is compared with two baselines. One is the reference scan,
+ * which runs the same plugins node by node. The other is a C++ loop over all nodes that only considers
+ * resources. The implementations run in alternating rounds.
  *
  *   npm run bench -- decisions             all sizes
  *   npm run bench -- decisions small       up to 10,000 nodes
@@ -16,18 +17,18 @@ const isSmall = process.argv.includes("small");
 const LARGEST = isSmall ? 10_000 : 130_000;
 const SIZES = [...new Set([100, 1_000, 10_000, LARGEST])];
 /**
- * The largest number comes first, because later measurements run code that V8 has also optimised for the
- * earlier clusters. That never happens in a real run.
+ * The numbers of distinct pod specs to measure. The largest is measured first, because later measurements run
+ * code that V8 has also optimised for the earlier clusters, which would not happen in a real run.
  */
 const CLASSES = [1_000, 30, 1] as const;
 /** Percentage of the CPU that is requested when the measurement starts. */
 const PER_CENT_IN_USE = [70, 82, 95];
 /**
- * Decisions made before measuring, so that V8 has compiled the code and the caches of request sizes are
- * filled.
+ * The number of scheduling decisions made before measuring, so that V8 has compiled the code and the
+ * scheduler's caches are warm.
  */
 const WARM_UP = 20_000;
-/** Number of decisions for which the results of the two scans are compared. */
+/** The number of scheduling decisions for which the fast scan is checked against the reference scan. */
 const COMPARED = 12;
 
 type Growth = Record<"small" | "whole" | "resources" | "scan", number>;
@@ -57,7 +58,8 @@ async function againstSize(perCentInUse: number): Promise<Growth> {
   const large = clusterOf(LARGEST);
   const small = new Turnover(clusterOf(1_000), "default profile");
   const whole = new Turnover(large, "default profile");
-  // This profile gets its own cluster, because nodes are grouped by what all profiles of a cluster need.
+  // The resources-only profile gets its own cluster. The fast scan groups nodes by the properties that any
+  // profile of the cluster uses, so a shared cluster would have more groups than this profile needs.
   const resources = new Turnover(clusterOf(LARGEST), "resources");
   for (const contender of [small, whole, resources]) contender.timed(WARM_UP);
   collectGarbage();
@@ -100,8 +102,8 @@ async function againstReferenceScan(nodes: number, classes: number): Promise<voi
       "default profile": () => timeAfterWarmUp(search, many),
       "its literal scan": () => timeAfterWarmUp(reference, few),
     });
-    // Two new schedulers start at the same node index and use everything that the cluster has cached for the
-    // fast scan.
+    // Compare the two scans on new schedulers, so that both start their search at the same node index. The
+    // fast scan still uses the data that the cluster cached during the measurement.
     const late = new Turnover(cluster, "default profile", false, percentage);
     late.compare(new Turnover(cluster, "default profile", true, percentage), COMPARED);
     const [a = 0, b = 0] = Object.values(medianUs);
@@ -116,7 +118,10 @@ async function againstReferenceScan(nodes: number, classes: number): Promise<voi
   }
 }
 
-/** Discards the first decisions, which run with cold CPU caches after another implementation has run. */
+/**
+ * Returns the µs per decision. It first makes some untimed decisions, because the CPU caches are cold after
+ * another implementation has run.
+ */
 function timeAfterWarmUp(contender: Turnover, decisions: number): number {
   contender.timed(Math.ceil(decisions / 4));
   return contender.timed(decisions);

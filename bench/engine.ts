@@ -1,10 +1,10 @@
 /**
- * Compares the event list with other priority queues in one process.
+ * Compares the simulator's event list with other priority queues.
  *
- * The first comparison is with a plain binary heap of objects, at several sizes, in the hold model (D. W.
- * Jones, CACM 29, 1986): pop the first event and push one a random time later. The second replays the pushes
- * and pops of whole runs on the event list, its heap alone, a monotone radix list and C++'s
- * std::priority_queue.
+ * The first comparison is with a plain binary heap of objects, at several queue sizes. It uses the hold model
+ * (D. W. Jones, CACM 29, 1986), which repeatedly pops the first event and pushes one a random time later. The
+ * second comparison records the pushes and pops of whole simulation runs. It replays them on the event list,
+ * on the event list's heap alone, on a monotone radix list and on C++'s std::priority_queue.
  *
  *   npm run bench -- engine
  */
@@ -100,7 +100,10 @@ function holdObjects(size: number, holds: number): number {
   return ((performance.now() - start) * 1e6) / holds;
 }
 
-/** Reports the median of five rounds. The two alternate, so that a busy machine slows both equally. */
+/**
+ * Times the event list and the object heap at one queue size, and prints the median of five rounds. The two
+ * queues alternate, so that a busy machine slows both equally.
+ */
 function compare(size: number): void {
   const holds = 300_000;
   const ours: number[] = [];
@@ -123,8 +126,8 @@ function median(values: number[]): number {
 for (const size of [100, 1_000, 10_000, 100_000, 1_000_000]) compare(size);
 
 /**
- * Records the operations of a run on each of its event lists (etcd's first, then the cluster's). A push is
- * recorded as the event's time and a pop as -1.
+ * Simulates the scenario and records up to `limit` operations on each event list (etcd's list first, then the
+ * cluster's). A push is recorded as the event's time and a pop as -1.
  */
 async function operationsOf(scenario: string, limit: number): Promise<Float64Array[]> {
   const { loadScenario } = await import("../src/scenario/compile/compile.js");

@@ -24,8 +24,8 @@ export const REPLICAS = 100;
 const ZONES = 3;
 
 /**
- * Returns the CPU seconds, including the creation of the cluster. A `percentageOfNodesToScore` of 0 is
- * kube-scheduler's default.
+ * Schedules `pods` pods on an empty cluster and returns the CPU seconds taken, including the creation of the
+ * cluster. A `percentageOfNodesToScore` of 0 selects kube-scheduler's adaptive default.
  */
 export function fill(nodes: number, pods: number, percentageOfNodesToScore: number): number {
   return cpuSeconds(() => {
@@ -71,7 +71,10 @@ export function fill(nodes: number, pods: number, percentageOfNodesToScore: numb
   });
 }
 
-/** Returns one of twenty small resource requests. */
+/**
+ * Returns the CPU and memory requests for the pods of the given Deployment. There are twenty combinations,
+ * all small.
+ */
 export function requestsOf(deployment: number): { readonly cpuMilli: number; readonly mebibytes: number } {
   return { cpuMilli: 100 + 50 * (deployment % 10), mebibytes: 256 + 128 * (deployment % 20) };
 }

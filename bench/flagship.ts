@@ -1,6 +1,6 @@
 /**
- * Runs one replication of the main scenario per policy, and prints events per second and the speed relative
- * to real time.
+ * Runs the `production-centre-lost` scenario once per policy, and prints events per second and the speed
+ * relative to real time.
  */
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";

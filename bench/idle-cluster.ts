@@ -1,9 +1,11 @@
 /**
- * Measures idle time in a cluster of 1,002 nodes, 10,000 pods and five etcd members.
+ * Measures the CPU cost of simulating a mostly idle cluster of 1,002 nodes, 10,000 pods and five etcd
+ * members.
  *
- * It first compares an hour without failures in two modes: with heartbeats, lease renewals and node monitor
- * passes computed, and with each of them simulated as an event. It then runs a month with about 1.5 node
- * failures a day, including the start-up, and reports the cost of a day in each of four months.
+ * It first simulates an hour without failures in two ways. One skips over heartbeats, lease renewals and node
+ * monitor checks and computes their results, and the other simulates each of them as an event. It then runs a
+ * month with about 1.5 node failures a day, including the cluster's start-up. Finally it runs four months and
+ * reports the mean cost of a day in each month.
  */
 
 import { Cluster } from "../src/cluster/cluster.js";
@@ -37,7 +39,10 @@ function clusterModel(horizon: string, failures: readonly object[] = []) {
 const idle = clusterModel("2h");
 const digests = new Set<string>();
 
-/** Returns the CPU seconds for one simulated hour after the start-up. */
+/**
+ * Returns the CPU seconds needed to simulate one hour after the cluster has started. With `literal`, every
+ * periodic action is simulated as an event.
+ */
 function hour(reference: boolean): number {
   const { model, policy } = idle;
   const cluster = new Cluster(model, policy, registryWith(), new RandomStreams("bench/0"), { reference });

@@ -1,10 +1,11 @@
 /**
  * Measures how fast idle etcd members are simulated.
  *
- * Five idle members with random network delays run event by event, once as bare Raft members and once as etcd
- * over TCP. The bench reports their speed relative to real time, and the cost of an event relative to one
- * that only reschedules itself. It then simulates a year of hourly leader crashes with idle fast-forward and
- * compares that with the event-by-event simulation.
+ * Five idle members with random network delays are simulated event by event, once as plain Raft nodes without
+ * etcd's server (tools/bare-raft) and once as full etcd members over TCP. The benchmark reports their speed
+ * relative to real time, and the cost of an event relative to an event that does nothing. It then simulates a
+ * year of hourly leader crashes with idle fast-forward, which skips idle heartbeat rounds, and compares that
+ * with the event-by-event simulation.
  */
 
 import { RandomStreams } from "../src/engine/random.js";
@@ -36,7 +37,10 @@ const idle: Model = {
   skips: false,
 };
 
-/** A client writes every ten minutes. The leader crashes every hour and restarts a minute later. */
+/**
+ * Returns a model in which a client writes every ten minutes, and the leader crashes every hour and restarts
+ * a minute later. `skips` enables idle fast-forward.
+ */
 function crashing(hours: number, skips: boolean): Model {
   const plan = Array.from({ length: hours - 1 }, (_, i) => ({
     type: "crash" as const,
@@ -55,8 +59,8 @@ function runBare(model: Model, hours: number) {
 }
 
 /**
- * Returns the ns per event when each handler only schedules the next event, on a list as short as the
- * group's.
+ * Measures the engine's own overhead in ns per event, with a handler that only schedules the next event. Ten
+ * events are pending, about as many as in an idle Raft group.
  */
 function bareEvent(): number {
   const simulation = new Simulation(["bare"]);
@@ -66,7 +70,10 @@ function bareEvent(): number {
   return (seconds * 1e9) / simulation.steps;
 }
 
-/** The model of a full etcd group. Its log is kept short, because a restarting member reads all of it. */
+/**
+ * The model of five full etcd members. Frequent snapshots keep the Raft log short, because a restarting
+ * member reads the whole log.
+ */
 function etcdModel(skips: boolean): import("../src/etcd/model.js").EtcdModel {
   const hosts = Array.from({ length: 6 }, (_, h) => ({ name: `host-${h}`, centre: "one" }));
   return {

@@ -1,9 +1,9 @@
 /**
- * Runs the named benches, or all of them: npm run bench [-- NAME...] [--json FILE] [--rounds N]
+ * Runs the named benchmarks, or all of them: npm run bench [-- NAME...] [--json FILE] [--rounds N]
  *
- * Each bench prints absolute values and ratios to a baseline measured in the same run. The ratios are
- * comparable between machines. `--rounds` applies to `workers`, which needs many rounds to resolve a small
- * difference. The benches run as compiled modules from `build`.
+ * Most benchmarks print both absolute values and ratios to a baseline measured in the same run. The ratios
+ * are comparable between machines. `--rounds` applies only to the `workers` benchmark, which needs many
+ * rounds to resolve a small difference. The benchmarks run as compiled modules from `build`.
  */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
@@ -27,7 +27,7 @@ const ALL = [
 ];
 /** Arguments that individual benches read themselves. */
 const BENCH_ARGUMENTS = ["small", "study"];
-/** Released names of benches that were renamed. */
+/** Maps the old name of a renamed benchmark to its current name. */
 const ALIASES = { way: "request-path" };
 const { values, positionals } = parseArgs({
   options: { json: { type: "string" }, rounds: { type: "string" } },

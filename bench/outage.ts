@@ -1,7 +1,8 @@
 /**
  * Measures whole runs in which a centre loses power or is drained, and the remaining capacity is insufficient
- * or hard to use. Each case reports how the CPU time grows with four times the pods on four times the nodes.
- * A smaller version also runs on the reference implementations and must give the same digest.
+ * or hard to use. Each case reports how the CPU time grows when the numbers of pods and nodes are multiplied
+ * by four. A small version of each case also runs with the simulator's optimisations turned off, and must
+ * give the same digest (a hash of the run's results).
  */
 
 import { simulate } from "../src/cluster/simulate.js";
@@ -25,7 +26,7 @@ interface OutageCase {
 
 const selectorOf = (app: string) => ({ matchLabels: { app } });
 const small = (nth: number) => ({ cpuMilli: 1_000 + 250 * (nth % 9), mebibytes: 2_048 });
-/** These requests add up to 86 % of the cluster's CPU. */
+/** Large pod requests. With ten such pods per node, they add up to about 86 % of the cluster's CPU. */
 const large = (nth: number) => ({ cpuMilli: 3_500 + 500 * (nth % 9), mebibytes: 8_192 });
 const budget = (name: string) => ({
   apiVersion: "policy/v1",

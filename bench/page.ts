@@ -1,6 +1,6 @@
 /**
- * Measures the frame rate of the web page while it plays back the loss of a centre with 5,000 nodes and
- * 50,000 pods. The baseline is an empty page. Needs Chromium.
+ * Measures the frame rate of the web page while it plays back the loss of one centre in a cluster of 5,000
+ * nodes and 50,000 pods. The baseline is the page with no scenario loaded. Needs Chromium.
  */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
@@ -11,7 +11,10 @@ import { formatNumber } from "./measure.js";
 const NODES_IN_CENTRE = [1_700, 1_700, 1_600];
 const DEPLOYMENTS = 50;
 const REPLICAS = 1_000;
-/** At one simulated minute per second, this covers the outage and the evictions that follow it. */
+/**
+ * How long the frame rate is measured. At one simulated minute per second, this covers the outage and the
+ * evictions that follow it.
+ */
 const SECONDS = 5;
 
 const deployments = Array.from({ length: DEPLOYMENTS }, (_, index) => {

@@ -1,14 +1,15 @@
 /**
- * A monotone radix list, as an alternative to the engine's event list.
+ * A monotone radix list: a priority queue that is benchmarked against the engine's event list.
  *
- * An event waits in the bucket of the highest hexadecimal digit in which its time differs from the current
- * time. The nearest bucket is split into finer ones until it is short, and is then sorted into the "bottom",
- * from which events are popped. Times are integers and never earlier than the last one popped.
+ * Events are kept in buckets. An event's bucket is given by the highest hexadecimal digit in which its time
+ * differs from the current time. The earliest bucket is split into finer buckets until it is short. It is
+ * then sorted into an array called the "bottom", from which events are popped. Times must be integers and
+ * must not be earlier than the last time popped.
  */
 
 /** A bucket with at most this many events is sorted instead of split. */
 const BOTTOM_MAX = 24;
-/** 16^13 = 2^52, which covers every time in µs. */
+/** One level per hexadecimal digit of a time. 13 digits cover 2^52 µs, which is about 142 years. */
 const LEVELS = 13;
 const DIGITS = 16;
 
@@ -25,7 +26,7 @@ export class RadixList {
   readonly #counts = new Int32Array(LEVELS);
   /** The current time at each level, in units of 16^level. */
   readonly #present = new Float64Array(LEVELS + 1);
-  /** Sorted by time and sequence, latest first. */
+  /** The times of the next events to pop, sorted by time and sequence number with the latest first. */
   #bottomTimes: number[] = [];
   #bottomSequences: number[] = [];
   /** Events later than this time go into buckets. */
@@ -39,7 +40,8 @@ export class RadixList {
       return;
     }
     const times = this.#bottomTimes;
-    // Among equal times, the later sequence number is popped later, so it is inserted earlier in the array.
+    // Binary search for the insertion point. The new event goes before events with the same time, so that it
+    // is popped after them (the array is popped from its end).
     let low = 0;
     let high = times.length;
     while (low < high) {
@@ -86,7 +88,8 @@ export class RadixList {
         for (let i = 0; i < times.length; i++) this.#put(times[i] as number, sequences[i] as number);
         continue;
       }
-      // The bucket is in sequence order. Ties are reversed, because events are popped from the end.
+      // Sort by descending time. Ties are sorted by descending sequence number, because events are popped
+      // from the end of the array.
       const order = Array.from(times, (_, i) => i).sort(
         (a, b) => (times[b] as number) - (times[a] as number) || b - a,
       );

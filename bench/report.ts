@@ -6,8 +6,8 @@ export interface Measurement {
   /** The parameters of the measurement, such as sizes. */
   readonly of: Readonly<Record<string, string | number>>;
   /**
-   * Median CPU time in µs per decision or event, for each implementation. It is the time per run if `of` has
-   * a `clock`.
+   * The median time in µs for each implementation, usually CPU time per decision or event. If `of` has a
+   * `clock` field, it is the time of a whole run.
    */
   readonly medianUs: Readonly<Record<string, number>>;
   readonly rounds: number;
@@ -21,8 +21,8 @@ export interface Measurement {
 export const measurements: Measurement[] = [];
 
 /**
- * Runs the implementations in alternating rounds, so that a busy machine slows all equally. Returns the
- * median of each.
+ * Runs the implementations in alternating rounds, so that a busy machine slows them equally. Returns each
+ * implementation's median result by name.
  */
 export async function interleaved(
   rounds: number,

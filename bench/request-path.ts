@@ -1,6 +1,7 @@
 /**
- * Measures the cost of modelling the whole request path. The main scenario runs alternately with the full
- * path configured (request-path/study.yaml) and unchanged.
+ * Measures the CPU cost of modelling the whole path of a request from the client to a pod. The
+ * `production-centre-lost` scenario runs alternately unchanged and with the full path configured
+ * (request-path/study.yaml).
  */
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../src/base/package-files.js";
@@ -13,7 +14,10 @@ import { cpuSeconds } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
 
 const ROUNDS = 9;
-/** Each round has several runs, so that one variant does not always pay for the garbage of the other. */
+/**
+ * The number of runs per variant in each round. With a single run, one variant would always pay for
+ * collecting the other's garbage.
+ */
 const REPLICATIONS = 4;
 const problems = new Problems();
 const from = fileSource();

@@ -1,6 +1,6 @@
 /**
- * Measures a scheduling decision when every pod has an affinity or spread constraint on its own class. A
- * small and a large cluster run in alternating rounds.
+ * Measures the time of a scheduling decision when every pod has an affinity or topology spread constraint
+ * that selects the pods of its own application. A small and a large cluster run in alternating rounds.
  */
 import type { Labels, TopologySpreadConstraint } from "../src/kube/api/objects.js";
 import { BigCluster, type PodRule } from "./big-cluster.js";

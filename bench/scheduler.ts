@@ -1,13 +1,14 @@
 /**
  * Measures scheduling decisions per CPU second with the default profile, on 100 to 5,000 nodes in three
  * zones. It uses basic pods, pods spread over zones and hosts (DoNotSchedule), and pods with required
- * anti-affinity by host. Each pod is added to the cache before the next decision. It then fills whole
- * clusters from empty, with up to 500,000 pods.
+ * anti-affinity by host. Each pod is added to the scheduler cache before the next decision. A second part
+ * measures filling empty clusters with up to 500,000 pods.
  *
- * Two baselines run in the same process: the same profile on 100 nodes, and (for basic pods) a plain loop
- * over node objects that only computes resource fit and the two default resource scores. The rates of
- * kube-scheduler v1.34.1's own framework on a comparable machine are given for context. They exclude the
- * queue and the API server and are accurate to about a third.
+ * Two baselines run in the same process. One is the same profile on 100 nodes. The other, for basic pods
+ * only, is a plain loop over node objects that computes resource fit and the two default resource scores. For
+ * context, the results are also compared with the rates of the real kube-scheduler v1.34.1 framework on a
+ * comparable machine. Those rates exclude the scheduling queue and the API server, and may be off by about a
+ * third.
  */
 
 import { parseQuantity } from "../src/base/units/quantity.js";

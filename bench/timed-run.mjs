@@ -1,4 +1,7 @@
-/** A pool task that simulates a run and adds its thread, start time and end time, in ms on that thread's clock. */
+/**
+ * A worker pool task that simulates one run. It adds the thread ID and the start and end times (in ms, on
+ * that thread's clock) to the result.
+ */
 import { threadId } from "node:worker_threads";
 import { runJob as simulate } from "../dist/workers/task.js";
 

@@ -8,9 +8,10 @@ import type { Compiled } from "./compiled.js";
 import { cpuSeconds } from "./measure.js";
 
 /**
- * Keeps the first instance alive. V8 fixes the object size of a class at its seventh instance. If the earlier
- * instances have all been collected by then, it reserves no in-object fields, and classes with many private
- * fields become hash tables. Later measurements would be an eighth slower.
+ * Protects the first Turnover and its scheduler from garbage collection. V8 fixes the object size of a class
+ * when the seventh instance is created. If all earlier instances have been collected by then, V8 reserves no
+ * in-object fields, and objects with many private fields become hash tables. That would make later
+ * measurements about 12 % slower.
  */
 const kept: Turnover[] = [];
 
@@ -46,8 +47,8 @@ export class Turnover {
   }
 
   /**
-   * Lets `other` schedule each pod too and counts the differences. It must use the same cluster and start
-   * index.
+   * Schedules each new pod with both this scheduler and `other`, and counts the decisions that differ. Both
+   * must use the same cluster and start their search at the same node index.
    */
   compare(other: Turnover, decisions: number): void {
     for (let i = 0; i < decisions; i++) {
@@ -59,8 +60,8 @@ export class Turnover {
   }
 
   /**
-   * Schedules by resources alone, then lets scan.cpp repeat the same decisions. Returns the µs per decision
-   * of scan.cpp.
+   * Makes scheduling decisions, then has the C++ baseline (scan.cpp) repeat them, and returns the baseline's
+   * µs per decision. This scheduler must use only the resource plugins, as the baseline does.
    */
   async timeBaseline(program: Compiled, decisions: number): Promise<number> {
     const { cache } = this.#cluster;
@@ -82,7 +83,7 @@ export class Turnover {
     return Number(nanoseconds) / 1_000;
   }
 
-  /** Binds the pod if it found a node, and then removes a random pod. */
+  /** If the pod was scheduled, binds it and removes a random pod. Otherwise only counts the failure. */
   #apply(pod: PodInfo, decision: Decision): ReturnType<BigCluster["departure"]> | undefined {
     this.counters.decisions++;
     if (decision.kind !== "scheduled") {

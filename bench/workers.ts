@@ -1,7 +1,8 @@
 /**
- * Compares the wall-clock time of the flagship scenario on two worker threads with that of two processes,
- * each of which runs half of the policies. It also measures how long workers are idle between runs. With the
- * argument `study`, the scenario runs as a Study, and the two processes are its shards.
+ * Compares the wall-clock time of the `production-centre-lost` scenario on two worker threads with its time
+ * in two processes, each of which runs half of the policies. It also measures how long the worker threads are
+ * idle between runs. With the argument `study`, the scenario runs as a Study, and each process runs one of
+ * its two shards.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +27,10 @@ const ROUNDS = Number(
   parseArgs({ options: { rounds: { type: "string" } }, strict: false }).values.rounds ?? 9,
 );
 
-/** The command-line arguments for the same runs, as one command and as two halves. */
+/**
+ * Two ways to execute the same simulation runs: `whole` holds the arguments of a single command, and `halves`
+ * those of two commands that share the work.
+ */
 interface Comparison {
   readonly split: string;
   readonly whole: readonly string[];
@@ -101,7 +105,8 @@ async function compareWithProcesses(comparison: Comparison, runCount: number): P
     agrees,
   });
   if (!agrees) process.exitCode = 1;
-  // The interval is computed on logarithms, so that ratios of 0.5 and 2 cancel out.
+  // The confidence interval is computed on the logarithms of the ratios, so that ratios of 0.5 and 2 cancel
+  // out.
   const { low = Number.NaN, high = Number.NaN } = meanInterval(ratios.map(Math.log)) ?? {};
   const [from, mean, to] = [low, (low + high) / 2, high].map((log) => Math.exp(log).toFixed(3));
   console.log(
@@ -112,8 +117,8 @@ async function compareWithProcesses(comparison: Comparison, runCount: number): P
 }
 
 /**
- * Runs the commands in parallel and returns the time until the last one exits. Adds each run with its digest
- * to `runs`.
+ * Runs the commands in parallel and returns the wall-clock time in µs until the last one exits. Adds an entry
+ * to `runs` for each simulation run, including the digest of its results.
  */
 async function wallUs(
   comparison: Comparison,

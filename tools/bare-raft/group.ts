@@ -1,8 +1,8 @@
 /**
- * Simulates a group of bare Raft members with ticks, datagrams, disks, crashes and proposing clients, but
- * without etcd's server. It answers long-running questions that depend on Raft alone, such as years of leader
- * crashes for one layout. Tests also use it to compare idle fast-forward (src/etcd/idle-fast-forward.ts) with
- * a run that skips nothing.
+ * Simulates a "bare" Raft group, whose members run the Raft algorithm without etcd's server. It models ticks,
+ * datagrams, disks, crashes and clients that propose entries. It is used for long simulations that depend
+ * only on Raft, such as years of leader crashes. Tests also use it to compare idle fast-forward
+ * (src/etcd/idle-fast-forward.ts) with a run that simulates every heartbeat.
  *
  * As in src/etcd, members are numbered from 0, and a member's Raft id is its number plus one.
  */
@@ -22,7 +22,7 @@ import type { BareGroupModel, BareObserver, BareOutcome } from "./model.js";
 const BARE_EVENTS = [
   /** A member ticks. The arguments are (member, tick generation). */
   "tick",
-  /** A message arrives. The argument is the message's slot. */
+  /** A message arrives. The argument is its index in `#messages`. */
   "arrive",
   /** The sender's transport reports that a snapshot was not sent. The arguments are (from, to). */
   "unsent",
@@ -51,14 +51,16 @@ class Member implements IdleFollower {
   image: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
   /** Number of times that the member has started. */
   incarnation = 0;
-  /** Number of ticks in this incarnation. */
+  /** The number of ticks since the member last started. */
   ticks = 0;
   nextTickUs: Micros = 0;
-  /** A scheduled tick with a different generation is stale. */
+  /** Incremented to cancel the pending tick: a tick event that carries a different generation is ignored. */
   tickGeneration = 0;
-  /** The order in which the members' pending ticks were scheduled. */
+  /**
+   * The sequence number with which this member's pending tick was scheduled. It orders simultaneous ticks.
+   */
   tickOrder = 0;
-  /** The last write that the running fsync covers, or 0 if no fsync is running. */
+  /** The sequence number of the last write that the running fsync covers, or 0 if no fsync is running. */
   savingThrough = 0;
   appliedIndex = 0;
   term = 0;
@@ -83,7 +85,7 @@ interface ClientState {
 
 export class BareGroup implements IdleGroup {
   readonly tickUs: Micros;
-  /** Number of rounds that idle fast-forward skipped. */
+  /** The number of heartbeat rounds that idle fast-forward skipped. */
   roundsSkipped = 0;
   readonly #model: BareGroupModel;
   readonly #observer: BareObserver;
@@ -160,7 +162,8 @@ export class BareGroup implements IdleGroup {
     return best;
   }
 
-  // The IdleGroup interface. Everything that can happen to this group is an event of its own simulation.
+  // The next three methods implement IdleGroup. Nothing outside the group can affect it, so its own event
+  // list shows how long it stays idle.
 
   idleUntilUs(): Micros {
     return this.#simulation.idleUntil(this.#isSkippable);
@@ -203,7 +206,8 @@ export class BareGroup implements IdleGroup {
     const rounds = fastForwardIdle(this, leader.node, followers);
     if (rounds === 0) return false;
     this.roundsSkipped += rounds;
-    // Simultaneous events run in the order in which they were scheduled, so keep that order.
+    // Simultaneous events run in the order in which they were scheduled, so reschedule the ticks in their
+    // previous order.
     const live = [leader, ...followers].sort((a, b) => a.tickOrder - b.tickOrder);
     for (const member of live) {
       member.ticks += rounds;
@@ -220,8 +224,8 @@ export class BareGroup implements IdleGroup {
   }
 
   /**
-   * Carries out the effects of a member's step. `heartbeatId` identifies the tick or message that caused the
-   * step.
+   * Carries out the effects that a member's Raft node returned, such as sending messages and saving entries.
+   * `heartbeatId` is set if they were caused by a leader's tick or by a heartbeat message.
    */
   #handleEffects(member: Member, effects: Effects, heartbeatId?: HeartbeatId): void {
     const { messages, sendAfter } = effects;
@@ -269,13 +273,16 @@ export class BareGroup implements IdleGroup {
       this.#reportSnapshot(this.#member(message.from - 1), message.to - 1, isDelivered);
   }
 
-  /** Reports a lost snapshot through an event, because the sender is in the middle of a step. */
+  /**
+   * If the lost message is a snapshot, notifies the sender. This uses a separate event, because the sender's
+   * current effects are still being processed.
+   */
   #lose(message: Message): void {
     if (message.type !== "InstallSnapshot") return;
     this.#simulation.after(0, this.#simulation.kinds.unsent, message.from - 1, message.to - 1);
   }
 
-  /** The leader's transport learns the outcome of a snapshot without delay. */
+  /** Reports to the sender whether its snapshot was delivered. The report has no network delay. */
   #reportSnapshot(sender: Member, to: MemberNumber, isDelivered: boolean): void {
     if (sender.running === undefined) return;
     this.#handleEffects(sender, sender.running.reportSnapshot(raftId(to), isDelivered));

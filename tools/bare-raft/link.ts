@@ -1,6 +1,8 @@
 /**
- * One direction between two bare members. It carries datagrams with delay, loss and partitions, and all its
- * random numbers are counter-based.
+ * A one-way network link from one member of the simulated Raft group to another. It samples each message's
+ * delay and whether the message is lost. It also counts the active partitions, which the group checks when it
+ * sends and delivers a message. Random numbers are looked up by message or tick number, so skipping idle
+ * heartbeats does not change the fate of later messages.
  */
 
 import type { Micros } from "../../src/base/units/time.js";
@@ -42,8 +44,8 @@ export class BareLink {
   }
 
   /**
-   * Returns the delay in µs of the next message that is not a heartbeat or a heartbeat response, or
-   * {@link LOST}. It ignores partitions.
+   * Returns the delay in µs of the next message, or {@link LOST}. Heartbeats and their responses use
+   * `heartbeatDelayUs` instead. The caller must check for partitions.
    */
   nextDelayUs(): Micros {
     if (this.#constantUs !== undefined) return this.#constantUs;
@@ -52,7 +54,10 @@ export class BareLink {
     return Math.round(quantile(this.#path.oneWayUs, this.#delays.uniform(nth)));
   }
 
-  /** Returns the delay in µs of a heartbeat or its response, or {@link LOST}. It ignores partitions. */
+  /**
+   * Returns the delay in µs of a heartbeat or its response, or {@link LOST}. The caller must check for
+   * partitions.
+   */
   heartbeatDelayUs(heartbeatId: HeartbeatId, isResponse: boolean): Micros {
     if (this.#constantUs !== undefined) return this.#constantUs;
     const nth = 2 * heartbeatId.tick + (isResponse ? 1 : 0);

@@ -1,4 +1,7 @@
-/** The settings of a bare Raft group as plain data, and the interface for observing it. */
+/**
+ * The settings and the observer interface of a "bare" Raft group, which is a simulation of Raft without
+ * etcd's server.
+ */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { MemberNumber, PathModel } from "../../src/etcd/model.js";
@@ -10,24 +13,27 @@ export interface BareGroupModel {
   readonly members: number;
   readonly tickUs: Micros;
   /**
-   * Each process's first tick is delayed by a random fraction of this span. With 0, all members tick
-   * simultaneously.
+   * After a member starts, its first tick is delayed by a random fraction of this duration. With 0, members
+   * that start together tick simultaneously.
    */
   readonly phaseSpreadUs: Micros;
   /** Raft settings that differ from etcd's defaults. */
   readonly raft?: Partial<Omit<RaftConfig, "id" | "voters" | "sampleElectionTicks">>;
-  /** Indexed by sending member, then by receiving member. */
+  /** The delay and loss of each network link, indexed by sending member and then by receiving member. */
   readonly paths: readonly (readonly PathModel[])[];
   /** The duration of one fsync, which covers all writes made before it starts. */
   readonly fsyncUs: Micros;
   /**
-   * Number of entries applied between snapshots. Half as many are retained before a snapshot for slow
-   * followers.
+   * The number of entries applied between snapshots. After a snapshot, half this many entries are kept in the
+   * log for slow followers.
    */
   readonly snapshotEntries: number;
   readonly clients: readonly BareClient[];
   readonly plan: readonly BareFault[];
-  /** Enables idle fast-forward, which does not change anything that an observer sees. */
+  /**
+   * Enables idle fast-forward, which skips idle heartbeat rounds without changing anything that a {@link
+   * BareObserver} sees.
+   */
   readonly skips: boolean;
 }
 

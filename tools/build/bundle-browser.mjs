@@ -78,7 +78,7 @@ const scenarios = filesBelow("")
   .sort()
   .map((path) => ({ path, text: readFileSync(join(root, "scenarios", path), "utf8") }));
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-// The policy forbids all network requests, whatever the loaded files contain.
+// This Content-Security-Policy forbids the page to make network requests, whatever the loaded files contain.
 const rules =
   "default-src 'none'; script-src 'unsafe-inline' blob:; worker-src blob:; style-src 'unsafe-inline'; img-src data:";
 mkdirSync(join(root, "dist"), { recursive: true });

@@ -1,6 +1,7 @@
 /**
- * Bundles the command, the library and the modules that worker threads load. Reading hundreds of separate modules
- * would cost each command and each worker a third of a second. Dependencies stay outside the bundles.
+ * Bundles the CLI, the library and the modules that worker threads load. Loading hundreds of separate modules
+ * would add a third of a second to the start of each command and each worker. The npm dependencies are not
+ * bundled.
  */
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";

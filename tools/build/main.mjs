@@ -11,7 +11,7 @@ await Promise.all([
   import("./declarations.mjs"),
 ]);
 
-// test/build.ts reads the time of this file to see whether the build is current.
+// Update this file's modification time, which test/build.ts reads to see whether the build is current.
 const command = `${dist}/cli/main.js`;
 const now = new Date();
 chmodSync(command, 0o755);

@@ -33,7 +33,10 @@ export class StoreHistory {
   /** The versions of each key in ascending order of revision. An undefined `kv` is a deletion. */
   readonly #versions = new Map<string, { readonly revision: number; readonly kv: KeyValue | undefined }[]>();
   readonly #keys: readonly string[];
-  /** For each change, the latest call time of that change and all earlier ones. */
+  /**
+   * For each change, the latest `calledUs` (the time at which the request was issued) of that change and all
+   * earlier ones.
+   */
   readonly #calledUs: number[] = [];
 
   /**
@@ -80,8 +83,8 @@ export class StoreHistory {
   }
 
   /**
-   * The earliest time at which the store can have reached the revision, which is when all writes up to it had
-   * been issued.
+   * Returns the earliest time at which the store can have reached the revision. That is the time by which all
+   * writes up to that revision had been issued.
    */
   notBeforeUs(revision: number): Micros {
     return this.#calledUs[revision - this.firstRevision - 1] ?? Number.NEGATIVE_INFINITY;
@@ -107,8 +110,9 @@ export class StoreHistory {
 }
 
 /**
- * Applies the operations in sequence, usually the `order` of a linearization, and returns their changes. If
- * no read returned the value of a write with unknown outcome, the value is taken from its request.
+ * Applies the operations in sequence and returns the resulting changes. The sequence is usually the `order`
+ * that the linearizability check found. Values are taken from the requests, so writes that received no
+ * response are replayed too.
  */
 export function replayChanges(
   order: readonly Operation[],

@@ -3,9 +3,9 @@
  * store and the responses that they received. The request and response of an {@link Operation} have the same
  * shape as etcd's, so recorded values can be passed in unchanged.
  *
- * The recorder must classify errors. It omits a request that certainly had no effect because it was rejected
- * before being proposed. If the request may still take effect at any later time, as after a timeout or a
- * broken connection, it records an operation without `returnUs` and `answer`.
+ * The code that records a history must distinguish two kinds of error. A request that was rejected before
+ * being proposed certainly had no effect, and must be omitted. A request that may still take effect later, as
+ * after a timeout or a broken connection, must be recorded as an operation without `returnUs` and `answer`.
  */
 import type { Micros } from "../../src/base/units/time.js";
 
@@ -47,7 +47,10 @@ export interface DeleteRange extends KeyRange {
   readonly type: "deleteRange";
 }
 
-/** For a missing key, the revisions, version and lease are 0, and every comparison of its value fails. */
+/**
+ * One condition of a transaction. For a missing key, the revisions, version and lease compare as 0, and any
+ * comparison of the value fails.
+ */
 export interface Compare {
   readonly key: string;
   readonly target: "value" | "version" | "createRevision" | "modRevision" | "lease";
@@ -65,9 +68,9 @@ export interface Txn {
 }
 
 /**
- * Deletes the keys attached to the lease in one revision. A lease expiry is also recorded as this request. It
- * is attributed to a pseudo-client for the server, has no response, and its call time is the time of the
- * grant.
+ * A request that revokes a lease and deletes its keys in one revision. A lease expiry is recorded as such a
+ * request too. In that case the client is a placeholder for the server, there is no response, and the call
+ * time is the time at which the lease was requested.
  */
 export interface LeaseRevoke {
   readonly type: "leaseRevoke";

@@ -26,8 +26,8 @@ export interface LinearizabilityOptions {
 }
 
 /**
- * This takes about two seconds. With revisions, a history of 2,000 operations with 20 unknown outcomes needs
- * about 10,000 steps.
+ * A search of this many steps takes about two seconds. For comparison, a history of 2,000 operations with 20
+ * unknown outcomes needs about 10,000 steps when revisions are checked.
  */
 export const DEFAULT_MAX_STEPS = 1_000_000;
 
@@ -43,13 +43,16 @@ export type LinearizabilityResult =
 
 /** The first response that cannot be explained, with its context. */
 export interface Counterexample {
-  /** The history is linearizable until just before this operation returns, and not afterwards. */
+  /**
+   * The operation whose response makes the history non-linearizable. Until that response, the history is
+   * linearizable.
+   */
   readonly culprit: Operation;
   /** A linearization of the operations that returned before the culprit. */
   readonly prefix: readonly Operation[];
   /**
-   * The operations that could have followed the longest order found, none of which fits. They are the culprit
-   * or an operation that it rules out, and the operations concurrent with it.
+   * The operations that could have come next after the longest valid order found, but whose responses do not
+   * fit there. They include `culprit` or an operation that conflicts with it, and the concurrent operations.
    */
   readonly unplaced: readonly Operation[];
   /** A human-readable explanation of several lines. */
@@ -57,8 +60,8 @@ export interface Counterexample {
 }
 
 /**
- * The operations may be in any order, and those of one client may overlap. The history must not contain
- * serializable reads or reads of past revisions.
+ * Checks whether the history is linearizable. The operations may be in any order, and those of one client may
+ * overlap. The history must not contain serializable reads or reads of past revisions.
  */
 export function checkLinearizability(
   history: readonly Operation[],
@@ -83,7 +86,7 @@ export function checkLinearizability(
   return { verdict: "linearizable", order, steps: check.steps };
 }
 
-/** A read without a response has no effect and gives no information. */
+/** Returns false for a read without a response, which has no effect and gives no information. */
 function isRelevant({ request, answer }: Operation): boolean {
   return answer !== undefined || request.type !== "range";
 }
@@ -142,7 +145,10 @@ class Check {
   steps = 0;
   readonly #initialKvs: readonly KeyValue[];
   readonly #initialRevision: number;
-  /** The budget of each decision. While a violation is being explained, all decisions share it. */
+  /**
+   * The maximum number of search steps for each call of `decide`. During `explain`, all calls share this
+   * budget.
+   */
   #stepsLeft: number;
   #isExplaining = false;
 
@@ -154,7 +160,7 @@ class Check {
     this.#stepsLeft = options.maxSteps ?? DEFAULT_MAX_STEPS;
   }
 
-  /** `operations` must be sorted by call time. */
+  /** Decides whether the operations are linearizable. They must be sorted by call time. */
   decide(operations: readonly Operation[], keys: readonly string[]): Decision {
     const table = new KeyTable([...keys, ...keysOf(operations)]);
     const initial = table.state(this.#initialRevision, this.#initialKvs);
@@ -173,9 +179,9 @@ class Check {
   }
 
   /**
-   * Finds the first return that makes the history non-linearizable. Operations still in flight at that time
+   * Finds the first response that makes the history non-linearizable. Operations still in flight at that time
    * are treated as having an unknown outcome. Every prefix of a linearizable history is linearizable, so a
-   * binary search finds the position.
+   * binary search finds that response.
    */
   explain(operations: readonly Operation[], keys: readonly string[]): Counterexample {
     this.#isExplaining = true;
@@ -202,7 +208,10 @@ function isAnswered(operation: Operation): operation is AnsweredOperation {
   return operation.answer !== undefined && operation.returnUs !== undefined;
 }
 
-/** Returns the history up to and including the return number `count`. */
+/**
+ * Returns the history as it was just after the first `count` responses had arrived. Operations that were
+ * still in flight then lose their responses.
+ */
 function prefixThrough(
   operations: readonly Operation[],
   answered: readonly AnsweredOperation[],
@@ -222,7 +231,8 @@ function prefixThrough(
 }
 
 /**
- * Returns the operations that could follow `order`, which are those called before the first remaining return.
+ * Returns the operations that could come next after `order`. These are the remaining operations that were
+ * called before any remaining operation returned.
  */
 function candidates(window: readonly Operation[], order: readonly Operation[]): Operation[] {
   const placed = new Set(order);

@@ -1,7 +1,8 @@
 /**
- * Fast checks of revisions that need no search. They are necessary conditions for linearizability, and a
- * failure points to at most two operations. The store's revision never decreases from a response to a later
- * call, each change has its own revision, and all clients see the same data at a given revision.
+ * Fast checks of the revisions in a history. They are necessary conditions for linearizability and need no
+ * search, and a failure involves at most two operations. A request must not see a lower revision than one
+ * that was returned before it was sent. Two writes must not share a revision, and all clients must see the
+ * same data at a given revision.
  */
 import {
   describeKv,
@@ -65,8 +66,8 @@ function findSharedRevision(known: readonly Operation[]): Contradiction | undefi
 }
 
 /**
- * Finds two responses that disagree about a key at one revision, or a response that differs from the put of
- * that revision.
+ * Finds two responses that disagree about a key at the same revision, or a returned key-value that differs
+ * from the put that created its revision.
  */
 function findDisagreement(known: readonly Operation[]): Contradiction | undefined {
   const shown = new Map<string, { readonly kv: KeyValue; readonly by: Operation }>();
@@ -98,8 +99,8 @@ function findDisagreement(known: readonly Operation[]): Contradiction | undefine
 }
 
 /**
- * Finds a response whose revision is lower than one that was returned before its call. The revision of a
- * write must be strictly higher.
+ * Finds an operation that reports a lower revision than an operation that had completed before it began. A
+ * write must report a strictly higher revision.
  */
 function findRevisionDecrease(known: readonly Operation[]): Contradiction | undefined {
   const byReturn = known.slice().sort((a, b) => returnOf(a) - returnOf(b));

@@ -21,29 +21,34 @@
 export interface SearchModel<State> {
   readonly initial: State;
   /**
-   * Returns the state after the operation, or undefined if the operation's response rules it out as the next
-   * one. Returns the same object if nothing changed. An unknown operation with two `variants` is tried with
-   * each.
+   * Returns the state after the operation, or undefined if the recorded response is impossible in `state`.
+   * Returns the same state object if nothing changed. An operation without a response may have two possible
+   * effects (see `variants`), and `variant` selects one of them.
    */
   step(state: State, operation: number, variant: number): State | undefined;
   variants(operation: number): number;
   /** Whether the response alone shows that the operation changes nothing. */
   isPure(operation: number): boolean;
   /**
-   * Whether the unknown operation, which was just placed and led to `after`, can make a difference if `next`
-   * follows it immediately. The search calls this for each operation that could come next.
+   * Whether placing the operation `unknown`, which has no response, can make a difference if `next` follows
+   * it immediately. `after` is the state after `unknown`. The search calls this for each operation that could
+   * come next.
    */
   mayMatter(unknown: number, after: State, next: number): boolean;
   /** Whether to call `mayMatter`, which costs a scan of all operations that could come next. */
   readonly prunesUnknown: boolean;
   /**
-   * Whether this step makes it certain that some remaining operation can never be placed. Returning false is
-   * always safe. The model can track the remaining operations through {@link SearchModel.placed}.
+   * Whether applying the operation, which turns `before` into `after`, makes it impossible to place some
+   * remaining operation in the order. Returning false is always safe. The model can track the remaining
+   * operations through {@link SearchModel.placed}.
    */
   isDeadEnd(before: State, after: State, operation: number): boolean;
-  /** Called when the operation is placed, and again when backtracking removes it. */
+  /** Called when the search appends the operation to its order, and again when backtracking removes it. */
   placed(operation: number, isPlaced: boolean): void;
-  /** Whether the search may have to try both of two known operations that fit. */
+  /**
+   * Whether two operations with responses can both be valid as the next one, so that the search may have to
+   * try both.
+   */
   readonly branchesOnKnown: boolean;
   hash(state: State): number;
   equal(a: State, b: State): boolean;
@@ -54,8 +59,8 @@ export interface Span {
   readonly callUs: number;
   readonly returnUs?: number | undefined;
   /**
-   * Unknown operations of the same class (≥ 0) have the same effect wherever they are placed. -1 means that
-   * the operation shares no class.
+   * For an operation without a response, a number (≥ 0) that it shares with the operations that have the same
+   * effect. -1 means that it is not interchangeable with any other operation.
    */
   readonly effectClass: number;
 }
@@ -63,8 +68,8 @@ export interface Span {
 export interface SearchResult<State> {
   readonly verdict: "found" | "none" | "undecided";
   /**
-   * The linearization, or the longest order reached if none was found. Unknown operations that it omits had
-   * no effect.
+   * The linearization, or the longest valid order reached if none was found. An operation without a response
+   * that is not listed is assumed to have had no effect.
    */
   readonly order: readonly number[];
   /** The state after the last operation of `order`. */
@@ -82,7 +87,10 @@ export function searchLinearization<State>(
   return new Search(spans, model, maxSteps).run();
 }
 
-/** The number of visited points that can be compared in about the time of one model step. */
+/**
+ * Converts comparisons of visited search states into the step budget: this many comparisons take about as
+ * long as one model step.
+ */
 const COMPARED_PER_STEP = 4;
 
 /** A choice to which the search can backtrack. */
@@ -90,7 +98,10 @@ interface Frame<State> {
   readonly state: State;
   /** The number of operations placed before this choice. */
   readonly placed: number;
-  /** The call entry that was placed, and the variant that was used. */
+  /**
+   * The timeline entry of the operation that was chosen, and which of its possible effects (`variant`) was
+   * used.
+   */
   readonly entry: number;
   readonly variant: number;
 }
@@ -141,7 +152,10 @@ class Search<State> {
     return this.#result("found");
   }
 
-  /** Places every operation that fits and changes nothing. */
+  /**
+   * Appends to the order each operation that can come next and does not change the state, such as a read
+   * whose response matches.
+   */
   #placePure(): void {
     const timeline = this.#timeline;
     for (let entry = timeline.first; timeline.isCall(entry); ) {
@@ -159,7 +173,9 @@ class Search<State> {
   }
 
   /**
-   * Places the first operation that fits and leads to a new point, starting at the given entry and variant.
+   * Appends to the order the first candidate operation that is valid and leads to an unvisited search state.
+   * It tries the candidates starting at the given timeline entry and variant, and returns false if none is
+   * left.
    */
   #choose(entry: number, variant: number): boolean {
     const timeline = this.#timeline;
@@ -174,7 +190,8 @@ class Search<State> {
       for (; variantIndex < this.#model.variants(operation); variantIndex += 1) {
         const after = this.#step(this.#state, operation, variantIndex);
         if (after === undefined) continue;
-        // Placing an unknown operation that has no effect is the same as never placing it.
+        // Skip an operation without a response if it would have no visible effect here, because that is the
+        // same as omitting it.
         if (isUnknown && (after === this.#state || !this.#canMatter(operation, after))) continue;
         if (this.#model.isDeadEnd(this.#state, after, operation)) continue;
         if (this.#tryPoint(at, variantIndex, after, isUnknown)) return true;
@@ -211,7 +228,7 @@ class Search<State> {
     return this.#model.step(state, operation, variant);
   }
 
-  /** Places the operation and returns the entry that followed its call. */
+  /** Appends the operation to the order and returns the timeline entry that followed its call. */
   #place(entry: number): number {
     const operation = this.#timeline.operationOf(entry);
     this.#trail.push(operation);
@@ -230,7 +247,7 @@ class Search<State> {
     this.#state = frame.state;
   }
 
-  /** Records the current order if it has the most known operations so far. */
+  /** Saves the current order if it contains more operations with responses than any order before. */
   #recordBest(): void {
     const known = this.#timeline.knownCount - this.#timeline.knownLeft;
     if (known <= this.#bestKnown) return;
@@ -249,8 +266,8 @@ class Search<State> {
 const END = 0;
 
 /**
- * The calls and returns of the unplaced operations in time order, as a doubly linked list. Entries are
- * numbered from 1.
+ * The calls and returns of the operations that are not yet in the order, as a doubly linked list sorted by
+ * time. Entries are numbered from 1.
  */
 class Timeline {
   readonly knownCount: number;
@@ -260,9 +277,12 @@ class Timeline {
   /** For each entry, the operation number if it is a call, or ~operation if it is a return. */
   readonly #entries: Int32Array;
   readonly #callOf: Int32Array;
-  /** END if the operation has no return. */
+  /** For each operation, the entry of its return, or END if it has no response. */
   readonly #returnOf: Int32Array;
-  /** For each unknown operation, the previously called operation of the same effect class, or -1. */
+  /**
+   * For each operation without a response, the previously called operation with the same `effectClass`, or
+   * -1.
+   */
   readonly #previousOfClass: Int32Array;
   readonly #isOut: Uint8Array;
 
@@ -379,25 +399,28 @@ function previousOfClass(spans: readonly Span[]): Int32Array {
   return found;
 }
 
-/** A point of the search: the set of placed operations and the state. */
+/** A position in the search: the set of operations already in the order, and the resulting state. */
 interface Point<State> {
   readonly state: State;
-  /** A bit set of the placed known operations, starting at word `knownFrom`. All earlier words are full. */
+  /**
+   * A bit set of the operations with responses that are already in the order. It starts at 32-bit word
+   * `knownFrom`, and the omitted earlier words have all bits set.
+   */
   readonly known: Uint32Array;
   readonly knownFrom: number;
   readonly unknown: Uint32Array;
 }
 
 /**
- * The points already visited. They are compared in full, so a hash collision costs time but never gives a
- * wrong result.
+ * The search positions (points) that were already visited. They are compared in full, so a hash collision
+ * costs time but never gives a wrong result.
  */
 class VisitedPoints<State> {
   /** The number of point comparisons so far. */
   compared = 0;
   readonly #model: SearchModel<State>;
   readonly #isUnknown: Uint8Array;
-  /** For each operation, its index among the known or among the unknown operations. */
+  /** For each operation, its bit index in `#known` if it has a response, and otherwise in `#unknown`. */
   readonly #place: Int32Array;
   readonly #known: Uint32Array;
   readonly #unknown: Uint32Array;
@@ -427,7 +450,8 @@ class VisitedPoints<State> {
   }
 
   /**
-   * Whether placing the operation leads to a point that no visited point covers. If so, records that point.
+   * Whether appending the operation leads to a search position that is still worth exploring, given those
+   * already visited. If so, records that position as visited.
    */
   isNew(operation: number, state: State): boolean {
     this.toggle(operation);

@@ -1,9 +1,10 @@
 /**
- * Adapts the store of store.ts to the linearization search, with or without revisions.
+ * Adapts the sequential store of store.ts to the linearization search. The check can use or ignore the
+ * revisions in responses.
  *
- * With revisions, each response states the revision of the whole store, which almost fixes the order of the
- * known operations. A revision that no response claims must belong to an unknown operation, and later reads
- * of that revision reveal which one. Without revisions, only keys, values and counts are compared.
+ * Each response states the revision of the whole store, which almost fixes the order of the operations that
+ * have responses. A revision that none of them created must come from an operation without a response, and
+ * later reads reveal which one. When revisions are ignored, only keys, values and counts are compared.
  */
 import {
   covers,
@@ -21,12 +22,15 @@ import { applyRequest, decideTxn, type KeyTable, type StoreState } from "./store
 import { ValueSupply } from "./value-supply.js";
 
 /**
- * For each revision, the keys that responses prove were written at it, with the value if a response returned
- * it.
+ * Maps each revision to the keys that, according to the responses, were written at that revision. Each key
+ * maps to the written value, or to undefined if no response returned that value.
  */
 export type Evidence = ReadonlyMap<number, ReadonlyMap<string, string | undefined>>;
 
-/** Replaces a value that no response returns, because puts of such values are indistinguishable. */
+/**
+ * A placeholder for written values that no response returns. Puts of such values cannot be told apart, so the
+ * search treats them as the same.
+ */
 const UNSEEN = "\0unseen";
 
 export class StoreModel implements SearchModel<StoreState> {
@@ -40,14 +44,17 @@ export class StoreModel implements SearchModel<StoreState> {
   readonly #requests: readonly KvRequest[];
   readonly #pure: readonly boolean[];
   /**
-   * The number of variants of each operation. It is 2 for a transaction of unknown outcome when revisions are
-   * ignored.
+   * For each operation, the number of possible effects that the search must try. It is 2 (success or failure)
+   * for a transaction without a response when revisions are ignored, and otherwise 1.
    */
   readonly #variants: readonly number[];
   /** The revisions that belong to writes with a response. */
   readonly #claimed = new Set<number>();
   readonly #evidence: Evidence;
-  /** Used only when revisions are ignored. With revisions, a wrong step is detected immediately. */
+  /**
+   * Detects dead ends in the search when revisions are ignored. It is not needed with revisions, because they
+   * expose a wrong step immediately.
+   */
   readonly #supply: ValueSupply | undefined;
   #lastRevision: number;
   readonly #valueHashes = new Map<string, number>();
@@ -111,8 +118,8 @@ export class StoreModel implements SearchModel<StoreState> {
   mayMatter(unknown: number, _after: StoreState, next: number): boolean {
     const request = this.#requests[next] as KvRequest;
     if (request.type !== "put") return true;
-    // A put that follows immediately hides the unknown operation's effect, unless that operation also wrote
-    // other keys.
+    // If `next` is a put, it overwrites whatever `unknown` did to that key. `unknown` then matters only if it
+    // writes other keys.
     const written = this.#requests[unknown] as KvRequest;
     return writesOtherKeys(written, request.key);
   }
@@ -136,8 +143,8 @@ export class StoreModel implements SearchModel<StoreState> {
   equal(a: StoreState, b: StoreState): boolean {
     if (a === b) return true;
     if (this.#usesRevisions && a.revision !== b.revision) return false;
-    // Responses are compared without leases when revisions are ignored. States must still include them,
-    // because the end of a lease deletes its keys.
+    // When revisions are ignored, leases in responses are ignored too. States must still be compared by
+    // lease, because the end of a lease deletes its keys.
     const same = this.#usesRevisions
       ? sameKv
       : (one: KeyValue, other: KeyValue) => sameValue(one, other) && one.lease === other.lease;
@@ -252,9 +259,9 @@ export function gatherEvidence(operations: readonly Operation[]): Evidence {
 }
 
 /**
- * Returns the requests, replacing every value that no response returns with UNSEEN in those of unknown
- * outcome. Puts that differ only in such values then share an effect class. Nothing is replaced if any
- * transaction compares values, because the comparison could distinguish them.
+ * Returns the operations' requests. In requests without a response, each written value that no response
+ * returns is replaced with UNSEEN, so that the search can treat such puts as interchangeable. Nothing is
+ * replaced if any transaction compares values, because the comparison could tell them apart.
  */
 function canonicalRequests(operations: readonly Operation[]): KvRequest[] {
   const comparesValues = operations.some(

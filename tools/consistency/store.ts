@@ -95,9 +95,9 @@ export function applyRequest(
 }
 
 /**
- * Evaluates a transaction's comparisons when only keys and values are known, without revisions, versions or
- * leases. Returns undefined if that is not enough. Comparisons on a missing key can always be evaluated,
- * because all its numbers are 0.
+ * Evaluates a transaction's comparisons from keys and values alone, without revisions, versions or leases.
+ * Returns undefined if that information is not enough. A comparison on a missing key can always be evaluated,
+ * because the revisions, version and lease of a missing key are 0.
  */
 export function decideTxn(
   table: KeyTable,

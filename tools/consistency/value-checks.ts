@@ -24,8 +24,9 @@ import type { Contradiction } from "./revision-checks.js";
 interface Writer {
   readonly operation: Operation;
   /**
-   * Infinity if it may never take effect. Lowered to the return time of the first read of a value that only
-   * this request can have put.
+   * The latest time at which the request can have taken effect: its return time, or Infinity if it has no
+   * response. If a read returns a value that only this request can have put, it is lowered to that read's
+   * return time.
    */
   untilUs: number;
 }
@@ -115,8 +116,8 @@ function findUnwritten(key: string, facts: KeyFacts, before: string | undefined)
 }
 
 /**
- * Finds a read of a value whose only writer was followed by another write that completed before the read was
- * called.
+ * Finds a stale read: the returned value can come from only one write, and a later write had completed before
+ * the read was called.
  */
 function findStale(key: string, facts: KeyFacts, before: string | undefined): Contradiction | undefined {
   const onlyWriter = (value: string): Writer | undefined => {

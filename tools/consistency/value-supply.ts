@@ -1,12 +1,15 @@
 /**
- * Prunes the search by counting, for each value, the unplaced responses that return it and the unplaced
- * requests that may put it. A value that must still be read cannot be overwritten unless a remaining request
- * can put it again.
+ * Detects dead ends in the linearization search. For each key and value, it counts the remaining responses
+ * that return the value and the remaining requests that may put it. A value that must still be read must not
+ * be overwritten, unless a remaining request can put it again.
  */
 import { type KvRequest, type Operation, returnedKvs } from "./history.js";
 import type { StoreState } from "./store.js";
 
-/** The slots that an operation returns or may put. A slot numbers a pair of key and value. */
+/**
+ * The key-value pairs that an operation returns or may put. Each distinct pair is identified by a number,
+ * called its slot.
+ */
 interface SlotUse {
   readonly reads: readonly number[];
   readonly puts: readonly number[];
@@ -14,9 +17,12 @@ interface SlotUse {
 
 export class ValueSupply {
   readonly #uses: readonly SlotUse[];
-  /** The slot of each key and value. */
+  /** Maps a key and a value to the number (slot) that identifies the pair. */
   readonly #slots = new Map<string, Map<string, number>>();
-  /** Indexed by slot. */
+  /**
+   * For each key-value pair, the number of remaining responses that return it. `#putsLeft` counts the
+   * remaining puts.
+   */
   readonly #readsLeft: number[] = [];
   readonly #putsLeft: number[] = [];
 
@@ -30,14 +36,20 @@ export class ValueSupply {
     for (const number of operations.keys()) this.placed(number, 1);
   }
 
-  /** `by` is -1 when the operation is placed and +1 when it becomes unplaced. */
+  /**
+   * Updates the counts. `by` is -1 when the search appends the operation to its order, and +1 when it removes
+   * it.
+   */
   placed(operation: number, by: -1 | 1): void {
     const { reads, puts } = this.#uses[operation] as SlotUse;
     for (const slot of reads) this.#readsLeft[slot] = (this.#readsLeft[slot] as number) + by;
     for (const slot of puts) this.#putsLeft[slot] = (this.#putsLeft[slot] as number) + by;
   }
 
-  /** Whether placing the operation permanently removes a value that another unplaced operation returns. */
+  /**
+   * Whether the operation overwrites or deletes a value that a remaining operation must read and that no
+   * remaining request can put again.
+   */
   losesNeededValue(before: StoreState, after: StoreState, operation: number): boolean {
     for (const [number, kv] of before.kvs.entries()) {
       const next = after.kvs[number];

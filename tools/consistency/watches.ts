@@ -191,8 +191,8 @@ class WatchCheck {
   #checkCompaction(): void {
     const { compacted } = this.#watch;
     if (compacted === undefined || this.#nextRevision === undefined) return;
-    // A watch can still start at the compaction revision itself, because compaction keeps the latest
-    // versions.
+    // A watch may start at the compaction revision itself, so the cancellation is valid only if the watch
+    // needed an earlier revision.
     if (this.#nextRevision < compacted.revision) return;
     const text =
       `${this.#name()}: ended ${atText(compacted.atUs)} as compacted through ${compacted.revision}, ` +

@@ -26,7 +26,7 @@ export interface StudyDigestLibrary {
 }
 
 export function shippedScenarios(root: string): string[];
-/** The shortened horizon at which a scenario's digest is taken. */
+/** Returns the shortened simulated duration that is used to compute a scenario's digest. */
 export function shortHorizonUs(model: Model): number;
 export function digestRows(library: DigestLibrary, root: string, scenario: string): DigestRow[];
 export function shippedStudies(root: string): string[];

@@ -1,7 +1,8 @@
 /**
- * Defines the runs behind test/digests.json: one replication, with a shortened horizon, of every policy of
- * every shipped scenario and of every variant of every shipped EtcdStudy. Both `npm run digests` (compiled
- * modules, several versions of Node.js) and test/digests.test.ts (source files) use this definition.
+ * Defines the runs whose digests (hashes of the results) are stored in test/digests.json. There is one
+ * shortened run for each policy of each shipped scenario, and for each variant of each shipped EtcdStudy.
+ * Both `npm run digests` (compiled modules, several versions of Node.js) and test/digests.test.ts (source
+ * files) use this definition.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -12,7 +13,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
  */
 const AFTER_FIRST_US = 420 * 1_000_000;
 
-/** Time simulated of an EtcdStudy. Every shipped one injects its failure earlier. */
+/** How long an EtcdStudy is simulated. The shipped studies inject their failures before this time. */
 const STUDY_HORIZON_US = 26 * 1_000_000;
 
 /**
@@ -52,8 +53,8 @@ export function digestRows(library, root, scenario) {
   return policies.map((policy) => {
     const run = library.simulate(model, policy, 0, {});
     const { digest, steps, isolation, ...others } = run;
-    // The audit of isolation rules found in manifests does not affect the run, so it is only hashed if the
-    // scenario declares rules of its own.
+    // If the scenario declares no isolation rules, the audit only checks rules found in the manifests and
+    // does not affect the run. Its results are then left out of the hash.
     const tables = model.isolation === undefined ? others : { ...others, isolation };
     return {
       scenario,
@@ -65,7 +66,10 @@ export function digestRows(library, root, scenario) {
   });
 }
 
-/** A condition's `facts` repeat its `detail` as data for the reports, and are in no result file. */
+/**
+ * A JSON replacer that omits `facts`. A condition's `facts` only repeat its `detail` in structured form for
+ * the reports, and are not written to any result file.
+ */
 function withoutFacts(key, value) {
   return key === "facts" ? undefined : value;
 }
@@ -89,7 +93,11 @@ function load(library, file, overrides) {
   return study;
 }
 
-/** Ends shortly after the first failure or rollout, or at half the run if the scenario plans neither. */
+/**
+ * Returns the simulated duration for a scenario's digest. The run ends 420 s after the first planned failure
+ * or rollout, or halfway through if there is none, but at least 420 s after the warm-up. It never exceeds the
+ * scenario's own duration.
+ */
 export function shortHorizonUs(model) {
   const moments = [
     ...model.rollouts.map((rollout) => rollout.atUs),

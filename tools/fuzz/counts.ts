@@ -4,7 +4,10 @@
  */
 import type { TcpCounters } from "../../src/etcd/tcp/endpoint.js";
 
-/** A fault is counted only if it took effect. */
+/**
+ * The kinds of fault that are counted. A planned fault that is skipped, such as killing a member that is
+ * already down, is not counted.
+ */
 export const FAULT_KINDS = [
   "kill -9",
   "power off",
@@ -141,7 +144,10 @@ export function labelOf(key: string): string {
   return LABELS[key] ?? key;
 }
 
-/** The count of every kind, including zeros, as serialisable data. `turns` holds the transitions. */
+/**
+ * How often each kind of fault (`faults`) and each protocol transition (`turns`) occurred, including zero
+ * counts.
+ */
 export interface Counts {
   readonly faults: Record<string, number>;
   readonly turns: Record<string, number>;

@@ -1,6 +1,6 @@
 /**
- * Injects the faults of a plan into an etcd cluster. Each fault is reverted when its duration ends, or when
- * `heal` reverts all that remain.
+ * Injects the faults of a fuzz plan into a simulated etcd cluster. A temporary fault is reverted when its
+ * duration ends, or earlier if `heal` is called.
  */
 import { unreachable } from "../../src/base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
@@ -26,7 +26,8 @@ const RETRY_PAUSE_US: Micros = 700 * MILLISECOND;
 const LARGE_BYTES = 1_000_000;
 const LARGE_PUTS = 8;
 /**
- * A mid-write power failure polls for an unsynced write. These are its maximum wait and its polling interval.
+ * A power failure that should hit in the middle of a write first waits until the member has unsynced entries.
+ * These constants are the maximum wait and the polling interval.
  */
 const MID_WRITE_WAIT_US: Micros = SECOND;
 const MID_WRITE_POLL_US: Micros = 97;
@@ -69,7 +70,10 @@ export class FaultInjector {
     for (const fault of plan.faults) world.at(fault.atUs, () => this.#inject(fault));
   }
 
-  /** Reverts all active faults. A member that lost its disk and has not been replaced yet is only removed. */
+  /**
+   * Reverts all active faults. A member that lost its disk and has not been replaced yet is removed from the
+   * cluster without a replacement.
+   */
   heal(): void {
     this.#isHealed = true;
     for (const undo of [...this.#undo]) undo();
@@ -387,9 +391,9 @@ export class FaultInjector {
   }
 
   /**
-   * Whether the member can be removed safely: no member has lost its disk, and either the member is not a
-   * voter or two voters would remain. With only two voters, the removed one may be the only one that knows
-   * that the removal is committed. The other can then never be elected, in real etcd as well.
+   * Whether the member can be removed safely. No member may have lost its disk, and if the member is a voter,
+   * at least two other voters must remain. In a cluster of two voters, the removed voter may be the only one
+   * that knows that the removal is committed. The other voter can then never be elected, as in real etcd.
    */
   #canRemove(member: MemberNumber): boolean {
     const { voters } = this.#observer.configuration;
@@ -415,7 +419,8 @@ export class FaultInjector {
       !voters.includes(raftId(member))
     )
       return;
-    // Another voter may be in the process of being removed, which would leave too few for a quorum.
+    // Skip the fault while a voter is being removed, because losing a disk as well could leave too few voters
+    // for a quorum.
     if (voters.some((id) => this.#removed.has(id - 1))) return;
     this.#count("disk lost");
     this.#lost.add(member);

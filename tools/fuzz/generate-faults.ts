@@ -8,11 +8,17 @@ import type { Sampler } from "./sampler.js";
 
 const MIN_FAULTS = 5;
 const MAX_FAULTS = 11;
-/** The first fault waits for the cluster to start, and the last one is early enough to have an effect. */
+/**
+ * Faults start no earlier than this, so that the cluster is up. They also start at least `LAST_BEFORE_END_US`
+ * before the fault phase ends, so that they have an effect.
+ */
 const FIRST_US: Micros = 3 * SECOND;
 const LAST_BEFORE_END_US: Micros = 4 * SECOND;
 
-/** Runs longer than this get a long partition, because TCP needs minutes to detect some failures. */
+/**
+ * A run whose fault phase is longer than this also gets a long network partition, because TCP needs minutes
+ * to detect some failures.
+ */
 const LONG_US: Micros = 120 * SECOND;
 
 type RandomFaultType = Exclude<FaultType, "wipe">;
@@ -74,12 +80,14 @@ class FaultGenerator {
   /** Returns one fault, or a sequence of related faults. */
   make(type: RandomFaultType): readonly Fault[] {
     const fault = this.#one(type);
-    // An isolated member needs a snapshot when it reconnects. Kill it while the snapshot may be in transit.
+    // An isolated member may need a snapshot when it reconnects. Sometimes kill it just then, while the
+    // snapshot may be in transit.
     if (fault.type === "isolate" && fault.member !== "leader" && this.#random.withProbability(0.25)) {
       const atUs = fault.atUs + fault.forUs + this.#random.between(10, 800) * MILLISECOND;
       return [fault, { type: "kill", atUs, member: fault.member, forUs: this.#durationUs() }];
     }
-    // A voter that has been added but not started affects the quorum check of the next membership change.
+    // Sometimes add a second voter a second later. A voter that has been added but not started affects etcd's
+    // quorum check for the next membership change.
     if (fault.type === "add" && !fault.isLearner && this.#random.withProbability(0.4)) {
       const other = this.#spares.find((spare) => spare !== fault.member);
       if (other !== undefined) return [fault, { ...fault, atUs: fault.atUs + SECOND, member: other }];

@@ -18,21 +18,28 @@ import { Sampler } from "./sampler.js";
 /** The minimum duration of a run's fault phase. */
 const MIN_FAULT_PHASE_US: Micros = 60 * SECOND;
 const MIN_OPERATIONS = 200;
-/** The fraction of runs that last longer, because TCP connections take minutes to time out. */
+/**
+ * The fraction of runs whose fault phase is extended by `LONGER_US`, so that TCP connections have time to
+ * time out.
+ */
 const LONG_RUN_FRACTION = 0.01;
 const LONGER_US: Micros = 150 * SECOND;
 
 const READS = { lin: 80, ser: 20 };
 
 /**
- * The time allowed for recovery. TCP backoff can delay recovery from a 25 s black hole by another 25 s, and
- * other work may follow. The longest measured recovery was 32 s.
+ * The time that the cluster has to recover after the faults end. After packets have been dropped for 25 s,
+ * TCP's retransmission backoff can take another 25 s, and the members may then still have to catch up. The
+ * longest measured recovery was 32 s.
  */
 const MAX_RECOVERY_US: Micros = 60 * SECOND;
 
 const CENTRES = ["local", "metro", "remote"];
 
-/** The same seed and injected bug always give the same plan, unless the generator changes. */
+/**
+ * Generates the plan of a fuzz run. The same seed and injected bug always give the same plan, unless the
+ * generator changes.
+ */
 export function randomPlan(seed: string, bug?: BugName): FuzzPlan {
   const random = new Sampler(new RandomStreams(`swarm-etcd/${seed}`).stream("plan"));
   const model = randomModel(random);
@@ -53,7 +60,10 @@ export function randomPlan(seed: string, bug?: BugName): FuzzPlan {
   };
 }
 
-/** The hosts are ordered members first, then clients, then the administrator. */
+/**
+ * Returns the administrator's host, which is the last one. The members' hosts come first, then the clients'
+ * hosts.
+ */
 function adminHostOf(model: EtcdModel): number {
   return model.hosts.length - 1;
 }
@@ -99,7 +109,7 @@ function randomModel(random: Sampler): EtcdModel {
     costs: isSlowToApply ? { ...randomCosts(random), applyUs: 50_000 } : randomCosts(random),
     snapshotCount: random.pick([10, 10, 25, 60, ETCD_MODEL_DEFAULTS.snapshotCount]),
     snapshotCatchUpEntries: random.pick([3, 5, 20]),
-    // The small quota holds only some of the large puts of a "fill" fault.
+    // 30 % of the runs get a 4 MiB quota, which the large puts of a "fill" fault exceed.
     quotaBytes: random.withProbability(0.3) ? 4 * 1024 * 1024 : ETCD_MODEL_DEFAULTS.quotaBytes,
     strictReconfigCheck: random.withProbability(0.8),
     maxLearners: 1 + random.below(2),
@@ -163,7 +173,8 @@ function randomClients(random: Sampler, model: EtcdModel): ClientPlan[] {
     keys,
     pauseUs: { kind: "exponential", mean: pauseUs },
     leaseTtl: random.pick([2, 5, 10]),
-    // A read-only client has no failing writes to move it away from an isolated member.
+    // Some clients only read. A client switches member when a write fails, so only a read-only client keeps
+    // reading from an isolated member.
     ...(i > 0 && random.withProbability(0.4) ? { weights: READS } : {}),
   }));
   for (const name of ["watcher", "late watcher"])

@@ -15,7 +15,10 @@ export interface Histories {
   readonly records: readonly ClientRecord[];
   readonly watchers: readonly { readonly name: string; readonly watcher: Watcher }[];
   readonly committed: CommittedChanges;
-  /** Identifies the incarnation of a member's process at a given time. */
+  /**
+   * Returns a number that identifies which process of the member was running at the given time. It changes at
+   * every start and stop.
+   */
   readonly processAt: (member: number, atUs: Micros) => number;
   /** The highest term of any leader up to a given time. */
   readonly leaderTermAt: (atUs: Micros) => number;
@@ -27,7 +30,8 @@ export interface Histories {
 const MAX_STEPS = 300_000;
 
 /**
- * Throws the first violation. Returns the number of undecided histories (0 or 1) and the search steps used.
+ * Runs the consistency checks and throws on the first violation. In the result, `undecided` is 1 if the
+ * linearizability search ran out of steps and otherwise 0, and `steps` is the number of search steps used.
  */
 export function checkHistories(histories: Histories): { readonly undecided: number; readonly steps: number } {
   const operations = operationsOf(histories);
@@ -125,8 +129,8 @@ function serializableReads({ records, processAt }: Histories): SerializableRead[
     const outcome = response?.outcome;
     if (op !== "ser" || request.type !== "range" || outcome?.type !== "range" || endUs === undefined)
       continue;
-    // If the process ended during the read, it is unclear which incarnation responded. Including both in the
-    // name keeps the read from being compared with the reads of either.
+    // If the member restarted during the read, it is unclear which process responded. The name includes both
+    // processes, so that the read is not compared with the reads of either.
     const process = `${member}/${processAt(member, startUs)}-${processAt(member, endUs)}`;
     const header = { revision: response?.header.revision ?? 0 };
     reads.push({
@@ -143,8 +147,8 @@ function serializableReads({ records, processAt }: Histories): SerializableRead[
 }
 
 /**
- * Returns one record for each watch of the watcher. Each starts at the revision from which the watcher
- * resumed.
+ * Returns one record for each watch that delivered a response to the watcher. A record's start revision is
+ * the revision from which the watcher resumed.
  */
 function watchesOf({ name, watcher }: { readonly name: string; readonly watcher: Watcher }): WatchRecord[] {
   const records: { number: number; startRevision: number; responses: WatchRecord["responses"][number][] }[] =
@@ -187,8 +191,8 @@ function leasesOf({ records, committed, leaderTermAt }: Histories): LeaseRecord[
   for (const { request, response, startUs, endUs, client, key, op } of records) {
     if (request.type === "leaseRevoke") leases.get(request.id)?.revokesSentUs.push(startUs);
     else if (request.type === "leaseKeepAlive") {
-      // etcd's leader renews a lease without consulting the quorum, so a successful response from a deposed
-      // leader guarantees nothing.
+      // etcd's leader renews a lease without consulting the quorum, so a renewal counts as acknowledged only
+      // if the response did not come from a deposed leader.
       const isFromCurrentLeader = endUs !== undefined && (response?.header.term ?? 0) >= leaderTermAt(endUs);
       const isRenewed = response?.outcome.type === "lease" && response.outcome.ttl > 0;
       leases.get(request.id)?.keepAlives.push({

@@ -10,7 +10,7 @@ import type { WatchHistory } from "../../src/etcd/store/watch.js";
 import { type DurableImage, type Message, NONE } from "../../src/raft/types.js";
 import type { BugName } from "./plan.js";
 
-/** Injects the bug into every process that boots from this point on. */
+/** Injects the bug into every etcd server process that starts after this call. */
 export function injectBug(world: EtcdSimulation, name: BugName): void {
   for (const member of world.group.members) {
     const boot: Member["boot"] = member.boot.bind(member);
@@ -37,7 +37,7 @@ function patchServer(server: Server, name: BugName): void {
       forgetVote(server);
       return;
     case "wiped-member":
-      // This bug is in the plan, as a fault of type "wipe".
+      // This bug needs no patch. It is injected as a fault of type "wipe" in the fuzz plan.
       return;
     case "lease-not-extended":
       endLeasesAtOnce(server);
@@ -51,7 +51,8 @@ function patchServer(server: Server, name: BugName): void {
 }
 
 /**
- * The leader serves linearizable reads at its commit index without confirming that it is still the leader.
+ * Injects a bug: the leader serves linearizable reads at its commit index without confirming that it is still
+ * the leader.
  */
 function readWithoutIndex(server: Server): void {
   const { loop } = server;
@@ -62,7 +63,7 @@ function readWithoutIndex(server: Server): void {
   };
 }
 
-/** The leader treats entries as replicated as soon as it has sent them. */
+/** Injects a bug: the leader treats entries as replicated as soon as it has sent them. */
 function commitWithoutMajority(server: Server): void {
   const send = server.send.bind(server);
   server.send = (message, beat) => {
@@ -87,7 +88,7 @@ function commitWithoutMajority(server: Server): void {
   };
 }
 
-/** The disk acknowledges the last write without persisting it. */
+/** Injects a bug: the disk acknowledges the last write without persisting it. */
 function loseFsync(server: Server): void {
   const { loop } = server;
   const image = loop.image.bind(loop);
@@ -101,7 +102,7 @@ function loseFsync(server: Server): void {
     keepsWritten || before === undefined ? image(keepsWritten, tornEntries) : before;
 }
 
-/** The term is persisted, but the vote is not. */
+/** Injects a bug: a member persists its term but not its vote. */
 function forgetVote(server: Server): void {
   const { loop } = server;
   const image = loop.image.bind(loop);
@@ -111,14 +112,14 @@ function forgetVote(server: Server): void {
   };
 }
 
-/** A new leader expires all leases instead of extending them. */
+/** Injects a bug: a new leader expires all leases instead of extending them. */
 function endLeasesAtOnce(server: Server): void {
   const { leases } = server.store;
   const promote = leases.promote.bind(leases);
   leases.promote = (_, nowUs) => promote(-nowUs, nowUs);
 }
 
-/** Watches that catch up after a snapshot start one revision too late. */
+/** Injects a bug: watches that catch up after a snapshot start one revision too late. */
 function skipARevision(server: Server): void {
   const { watches } = server;
   const moveTo = watches.switchHistory.bind(watches);

@@ -3,8 +3,8 @@
  * event and at its end. It prints how often each kind of fault and each protocol transition occurred, and
  * shrinks the first failing run to a short plan.
  *
- * Exit codes: 0 no violation, 1 a violation or (in a full campaign) a fault or transition that never
- * occurred, 2 invalid arguments, 3 a worker failed.
+ * The exit code is 0 on success, 2 for invalid arguments and 3 if a worker failed. It is 1 if a violation was
+ * found, or if some fault or transition never occurred in 5,000 or more runs.
  */
 import { mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";

@@ -34,7 +34,10 @@ const INTERNAL_TRANSITIONS: Readonly<Record<InternalEvent, Transition>> = {
   watchCompacted: "watch compacted",
 };
 
-/** The last observed end of one process's log. */
+/**
+ * The index and term of the last Raft log entry at the previous inspection of a member. It is used to detect
+ * log truncation.
+ */
 interface LogSeen {
   node: RaftNode | undefined;
   lastIndex: number;
@@ -201,7 +204,8 @@ export class FuzzObserver {
   #applied(member: MemberNumber, index: number, request: LoggedRequest | undefined): void {
     if ((index - 1) % COMPARED_EVERY === 0) this.#compareAt(member, index - 1);
     if (!this.#committed.applied(index)) return;
-    // Process configuration changes here, while a leader that is being removed is still the leader.
+    // Reading `configuration` counts the newly committed membership changes. Do it here, while a leader that
+    // is being removed is still the leader.
     void this.configuration;
     const counter = this.#counter;
     switch (request?.type) {

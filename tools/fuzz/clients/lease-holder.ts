@@ -1,6 +1,7 @@
 /**
- * A client that holds a lease. It requests a lease, attaches a key to it, renews it after each third of its
- * TTL, and starts again when it loses the lease. After a failed request it tries the next member.
+ * A fuzzer client that holds an etcd lease. It requests a lease, attaches a key, and renews the lease
+ * whenever a third of the TTL has passed. If it loses the lease, it requests a new one. After a failed
+ * request it tries the next member.
  */
 import { assert } from "../../../src/base/assert.js";
 import { type Micros, SECOND } from "../../../src/base/units/time.js";
@@ -17,7 +18,7 @@ export interface LeaseHolderOptions extends WorkloadOptions {
   readonly targets: readonly Target[];
   /** The requested TTL in seconds. The member may grant more. */
   readonly ttl: number;
-  /** Defaults to the client's name. */
+  /** The key to attach to the lease. Defaults to the client's name. */
   readonly key?: string;
   /** The delay between a failure and the next attempt. */
   readonly retryPauseUs: Micros;
@@ -33,9 +34,9 @@ export interface Tenure {
   readonly keyPutUs: Micros | undefined;
   readonly renewals: number;
   /**
-   * The time until which the holder assumes that the lease is valid: the start of the last renewal or grant
-   * plus the TTL. The member starts counting later, so a lease that ends before this time has expired too
-   * early.
+   * The time until which the holder assumes that the lease is valid. It is the time at which the last
+   * successful renewal or grant was sent, plus the TTL. The member starts counting later, so a lease that
+   * ends before this time has expired too early.
    */
   readonly validUntilUs: Micros;
   readonly lostUs: Micros | undefined;
@@ -65,8 +66,8 @@ export class LeaseHolder implements Sleeper {
   #expiryAtUs: Micros = Number.POSITIVE_INFINITY;
   #tenure: OpenTenure | undefined;
   /**
-   * The operation in flight and the tenure that it belongs to. Either an operation is in flight or a wake-up
-   * is pending, never both.
+   * The request in flight, and the lease that was held when it was sent. While a request is in flight, the
+   * next one is not yet scheduled.
    */
   #record: OperationRecord | undefined;
   #recordTenure: OpenTenure | undefined;
@@ -138,12 +139,15 @@ export class LeaseHolder implements Sleeper {
     if (!this.#isStopped) this.#host.wakeAt(Math.max(nextUs, this.#host.now), this);
   }
 
-  /** Updates the tenure from the result and returns the time of the next attempt. */
+  /**
+   * Updates the state of the lease from the result of a request, and returns the time at which to send the
+   * next request.
+   */
   #handleResult(record: OperationRecord, tenure: OpenTenure | undefined): Micros {
     const now = this.#host.now;
     const retryUs = now + this.#options.retryPauseUs;
     const outcome = record.response?.outcome;
-    // The lease that this request was for expired in the meantime.
+    // If the lease expired while the request was in flight, ignore the result.
     if (tenure !== this.#tenure) return retryUs;
     if (tenure !== undefined && outcome !== undefined && isLeaseNotFound(outcome)) {
       this.#lose("notFound");

@@ -1,8 +1,8 @@
 /**
- * A client that issues a random mix of operations for the fuzzer's consistency checks. Its choices depend
- * only on the seed, its name and the operation number. The keys in {@link MixedOptions.keys} never have a
- * lease, so only recorded operations change them. The client attaches a separate key, `lease/NAME`, to its
- * lease.
+ * A client that issues a random mix of operations for the fuzzer's consistency checks. Its random numbers
+ * depend only on the seed, its name and the operation number. The keys in {@link MixedOptions.keys} never
+ * have a lease, so a lease expiry cannot delete them. The client attaches a separate key, `lease/NAME`, to
+ * its lease.
  */
 import { assert, unreachable } from "../../../src/base/assert.js";
 import type { Micros } from "../../../src/base/units/time.js";
@@ -23,8 +23,9 @@ import type { Compare, KeyValue } from "../../../src/etcd/requests.js";
 export type MixedOperation = ClientOperation | "leasedPut";
 
 /**
- * Relative weights, sampled in this order. An operation that needs a lease becomes a grant if the client has
- * none.
+ * The relative frequency of each operation. `lin` and `ser` are linearizable and serializable reads, and
+ * `cas` is a compare-and-swap. Reordering the entries changes what a seed generates. An operation that needs
+ * a lease becomes a lease grant if the client has none.
  */
 export const MIXED_WEIGHTS: Readonly<Record<MixedOperation, number>> = {
   put: 30,
@@ -56,7 +57,10 @@ export interface MixedOptions extends WorkloadOptions {
   readonly count?: number;
 }
 
-/** The second counter of the random stream, which separates the choices made for one operation. */
+/**
+ * The random choices made for one operation. Each choice looks up its own random number by the operation
+ * number and this index.
+ */
 const CHOICE = { operation: 0, key: 1, switch: 2, target: 3, pause: 4, compare: 5 } as const;
 
 /** The client's last observed state of a key. */
@@ -223,8 +227,8 @@ class MixedOperationSource implements OperationSource {
     const outcome = response.outcome;
     switch (outcome.type) {
       case "put":
-        // The header has the put's revision or a later one. If it is later, the next comparison fails and
-        // reads the key.
+        // The header's revision is that of the put or a later one. If it is later, the next compare-and-swap
+        // on the revision fails and reads the key again.
         this.#seen.set(record.key, { value: record.value, modRevision: response.header.revision });
         return;
       case "range":

@@ -1,6 +1,6 @@
 /**
- * A client that watches a key range. When the watch breaks, it resumes from the same revision on the next
- * member.
+ * A client that watches a key range. When the watch breaks, the client opens a new one on the next member,
+ * starting at the first revision that it has not received.
  */
 import { assert } from "../../../src/base/assert.js";
 import type { Micros } from "../../../src/base/units/time.js";
@@ -35,7 +35,7 @@ export interface WatcherOptions {
   readonly progressNotify?: boolean;
   /** The time of the first attempt. By default the client starts immediately. */
   readonly startUs?: Micros;
-  /** If set, receives each batch, and the batch is not stored. */
+  /** If set, each watch response is passed to this callback instead of being stored in `batches`. */
   readonly onBatch?: (batch: WatchedBatch) => void;
 }
 
@@ -98,8 +98,8 @@ export class Watcher implements Sleeper, WatchListener {
   }
 
   /**
-   * The revision from which the next watch resumes. Every earlier event in the range was received or lies in
-   * a gap.
+   * The revision from which the next watch resumes. Earlier events were either received or lost to compaction
+   * (see `gaps`).
    */
   get nextRevision(): number {
     return this.#nextRevision;
@@ -164,7 +164,10 @@ export class Watcher implements Sleeper, WatchListener {
     return this.#options.targets[this.#target] as Target;
   }
 
-  /** Closes an established watch that has been silent for too long. One timer serves successive watches. */
+  /**
+   * Closes the watch if it has been silent for `silenceUs`, and otherwise sets the timer again. The timer is
+   * shared by successive watches.
+   */
   #checkSilence(): void {
     const { silenceUs } = this.#options;
     const watch = this.#watch;
