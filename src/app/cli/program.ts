@@ -49,7 +49,7 @@ Get started:
 Exit codes:
   0  success
   1  an objective was missed
-  2  invalid input (nothing is written)
+  2  invalid input, or a result file could not be written
   3  internal error`;
 
 /** Runs one command line and returns its exit code; never rejects. */

@@ -63,7 +63,7 @@ function changed({ spec, ...others }: Written) {
       ...spec,
       failures: [
         ...failures,
-        { name: "manual-1", kind: "cut", scope: { between: ["a", "b"] }, at: "90s", for: "60s" },
+        { name: "manual-1", kind: "linkDown", scope: { between: ["a", "b"] }, at: "90s", for: "60s" },
         { name: "manual-2", kind: "power", scope: { node: "a-web-0" }, at: "95s" },
       ],
       actors: [

@@ -81,7 +81,7 @@ export function addPlanCommand(program: Command, run: Run): void {
     .option("--replica <workload...>", "show the cost of one more replica of a workload")
     .option(
       "--without-rules <workload...>",
-      "show the cost if a workload's required spread and pod affinity rules were only preferred",
+      "show the cost without a workload's required spread and pod affinity rules",
     )
     .option(
       "--until <percent>",
