@@ -1,4 +1,4 @@
-/** Finds the centre from which operators and their tools reach the API. */
+/** Finds the centre from which operators and their tools can reach an API server. */
 import type { ClusterCore } from "../core.js";
 
 /**

@@ -7,7 +7,10 @@ import { EtcdClients, RESOURCES } from "./etcd-clients.js";
 import { ListQueue, Writers } from "./in-flight.js";
 import { Rejections } from "./rejections.js";
 
-/** With more servers than this, two servers would sample the same random numbers. */
+/**
+ * The server id is part of the index of each random number for etcd reconnections. With more API servers than
+ * this, two of them would get the same random numbers.
+ */
 const MAX_SERVERS = 1_000;
 
 export class Server {
@@ -30,11 +33,11 @@ export class Server {
   paused = false;
   /** Incremented on each pause, so that timeouts from an earlier pause are ignored. */
   pauses = 0;
-  /** The server has been unresponsive for so long that its clients have closed their connections. */
+  /** True once the API server has been paused for so long that its clients have closed their connections. */
   abandoned = false;
   /**
-   * The number of active failures that expire the serving certificate. While it is above 0, clients cannot
-   * open new connections.
+   * The number of active injected failures that make the serving certificate expire. While it is above 0,
+   * clients cannot open new connections.
    */
   expired = 0;
   readonly etcd: EtcdClients;
@@ -63,7 +66,7 @@ export class Server {
     this.rejections = new Rejections(core, this);
   }
 
-  /** Records that the process has started, with new etcd connections and no queued lists. */
+  /** Records that the process has started. It has new etcd connections and no queued list requests. */
   started(now: Micros): void {
     this.up = true;
     this.startedUs = now;

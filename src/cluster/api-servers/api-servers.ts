@@ -29,9 +29,15 @@ export class ApiServers implements Api {
   readonly #log: AppliedLog;
   readonly #roundTrips: RoundTrips;
   readonly #availabilityListeners: (() => void)[] = [];
-  /** Undefined if the scenario never restores an earlier state. */
+  /**
+   * The history of API writes, which is needed to roll the store back. It is undefined if the scenario never
+   * restores etcd to an earlier state.
+   */
   readonly #history: StoreHistory | undefined;
-  /** Set while an etcd restore is pending. It rolls the store back when etcd applies its next entry. */
+  /**
+   * The function that rolls the object store back after an etcd restore. It is set by the restore, and is
+   * called when etcd applies its next log entry.
+   */
   #pendingRollback: (() => void) | undefined;
 
   constructor(core: ClusterCore) {
@@ -205,7 +211,10 @@ export class ApiServers implements Api {
     this.#server(instance).expired--;
   }
 
-  /** The number of successful writes so far, or 0 if the scenario keeps no history. */
+  /**
+   * The number of successful API writes so far. It is 0 if the scenario has no etcd restore, because no write
+   * history is kept then.
+   */
   get written(): number {
     return this.#history?.length ?? 0;
   }
@@ -215,16 +224,21 @@ export class ApiServers implements Api {
     return this.written - this.#log.writtenAfter(index);
   }
 
-  /** Returns the time of the write that follows the first `after` writes, or undefined if there is none. */
+  /**
+   * Returns the time of the API write that follows the first `after` successful writes, or undefined if there
+   * is none.
+   */
   writtenUs(after: number): Micros | undefined {
     return this.#history?.atUs(after);
   }
 
   /**
-   * Continues from an earlier state of etcd, whose log is truncated after `index`. If `isNew` is true, the
-   * log is a new one that starts with a snapshot up to `index`. As soon as etcd applies an entry again, the
-   * store is rolled back to its state after `written` writes. If the log is new or writes were lost, the API
-   * servers are restarted, so that all clients relist.
+   * Lets the API servers continue after etcd has been restored to an earlier state. `index` is the last log
+   * entry that etcd kept, and `written` is the number of successful API writes that survive. `isNew` means
+   * that etcd has a new log, which starts with a snapshot up to `index`.
+   *
+   * If the log is new or writes were lost, the running API servers are restarted so that their clients
+   * relist, and the object store is rolled back as soon as etcd applies an entry again.
    */
   continueFrom(index: number, written: number, isNew: boolean): void {
     if (!isNew && written === this.written) {

@@ -1,7 +1,7 @@
 /**
- * The API servers' view of etcd's log: the request behind each entry, and the store revision after it. The
- * first member to apply an entry changes the store. The other members reach that revision when they apply the
- * same entry.
+ * The API servers' view of etcd's log. For each entry, it records the API request that caused the entry and
+ * the store revision that resulted. All etcd members share one object store, which changes when the first
+ * member applies an entry. The other members reach that revision when they apply the same entry.
  */
 import { IdMap } from "../../engine/id-map.js";
 import type { ClusterCore } from "../core.js";
@@ -14,21 +14,29 @@ export class AppliedLog {
   #nextProposalId = 1;
   /** Requests that are proposed but not yet applied, by proposal id. */
   #proposed = new IdMap<Request>();
-  /** The request behind each entry, by log index, until its response is sent. */
+  /**
+   * The API request that caused each log entry, by log index. It is cleared once the response has been sent.
+   */
   readonly #requestAt: (Request | undefined)[] = [undefined];
   /** The store revision after each entry, by log index. */
   readonly #revisionAfter: number[] = [0];
-  /** The length of the history after each entry, by log index. Only filled if a history is kept. */
+  /**
+   * The number of successful API writes up to and including each log entry, by log index. It is only filled
+   * if a write history is kept for etcd restores.
+   */
   readonly #writtenAfter: number[] = [0];
   readonly #memberRevision: number[] = [];
 
-  /** Each successful write is added to `history`. */
+  /**
+   * If `history` is given, each successful API write is added to it, so that an etcd restore can undo the
+   * write.
+   */
   constructor(core: ClusterCore, history: StoreHistory | undefined) {
     this.#core = core;
     this.#history = history;
   }
 
-  /** Returns the id under which the request is proposed to Raft. */
+  /** Registers a request that is about to be proposed to Raft, and returns its proposal id. */
   register(request: Request): number {
     const data = this.#nextProposalId++;
     this.#proposed.set(data, request);
@@ -39,7 +47,8 @@ export class AppliedLog {
    * Records that a member has applied an entry. Returns the entry's request if it still awaits a response.
    */
   apply(member: number, index: number, data: number): Request | undefined {
-    // The first member to apply an entry has already applied all earlier entries.
+    // The first member to apply an entry has already applied all earlier entries, so a new entry always has
+    // the next index.
     if (index === this.#revisionAfter.length) this.#applyToStore(data);
     this.#memberRevision[member] = this.#revisionAfter[index] as number;
     return this.#requestAt[index];
@@ -68,12 +77,15 @@ export class AppliedLog {
     return this.#memberRevision[member] ?? 0;
   }
 
-  /** Returns the number of successful writes up to and including the entry, or 0 if no history is kept. */
+  /**
+   * Returns the number of successful API writes up to and including the log entry at `index`, or 0 if no
+   * write history is kept.
+   */
   writtenAfter(index: number): number {
     return this.#writtenAfter[index] ?? this.#history?.length ?? 0;
   }
 
-  /** Drops the entries after `index`, none of which changed the store. */
+  /** Drops the log entries after `index`. The caller guarantees that none of them changed the store. */
   truncateAfter(index: number): void {
     for (const list of [this.#requestAt, this.#revisionAfter, this.#writtenAfter]) {
       list.length = Math.min(list.length, index + 1);
@@ -93,7 +105,8 @@ export class AppliedLog {
     this.#requestAt.length = 0;
     this.#requestAt.length = index + 1;
     this.#revisionAfter.length = index + 1;
-    // A member that catches up on the old log reaches the current state when it applies the last entry.
+    // An etcd member that is still catching up on the old log reaches the store's current revision when it
+    // applies the entry at `index`.
     this.#revisionAfter.fill(this.#core.store.revision, isNew ? 0 : index);
     this.#writtenAfter.length = index + 1;
     this.#writtenAfter.fill(this.#history?.length ?? 0);

@@ -1,7 +1,7 @@
 /**
- * Tracks which API server each centre uses, and delivers that server's watch events. All watchers in a centre
- * receive a change in the same simulation event. A centre without a server receives nothing until it has
- * connected to one again.
+ * Tracks which API server each centre uses, and delivers that server's watch events. All connected watchers
+ * in a centre receive a change in the same simulation event. A centre without a server receives nothing until
+ * it has connected to one again.
  */
 import { assert, fail } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -17,22 +17,32 @@ interface CentreWatch {
   /** The API server in use, or -1. */
   server: number;
   /**
-   * The server that was in use until it stopped responding. Requests return to it if it recovers before the
-   * failover.
+   * The API server that was in use until it stopped responding, or -1. If this server recovers before the
+   * failover has completed, the centre sends its requests there again.
    */
   last: number;
-  /** The server to which connections are open, even if they carry no traffic at the moment, or -1. */
+  /**
+   * The API server to which the centre's clients have open connections, or -1. Connections can stay open
+   * while they carry no traffic, for example during a network partition.
+   */
   open: number;
-  /** The centre is failing over to another server. Its watches back off and deliver nothing until then. */
+  /**
+   * True while the centre is failing over to another API server. Its watches deliver nothing until the
+   * failover has completed.
+   */
   failingOver: boolean;
   /**
-   * When the server's process was killed, after which connections are refused and clients keep retrying. It
-   * is -1 if the server is healthy or merely unresponsive, which clients take longer to notice.
+   * The time at which the API server began to refuse connections because its process was killed. Clients
+   * notice this at once and keep retrying. It is -1 if the server is healthy, or if connections merely time
+   * out, which clients take longer to notice.
    */
   refusedUs: Micros;
   /** The revision up to which changes have been dispatched. */
   revision: number;
-  /** The time of the last scheduled delivery, which keeps deliveries in order. */
+  /**
+   * The time of the last scheduled delivery of watch events. Later deliveries are not scheduled before it, so
+   * that they stay in order.
+   */
   lastDeliveryUs: Micros;
 }
 
@@ -152,7 +162,10 @@ export class CentreWatches {
     return server < 0 ? -1 : revision;
   }
 
-  /** Delivers all changes to all centres immediately. Used in ideal mode. */
+  /**
+   * Delivers all changes to all centres immediately. Used when the control plane is `ideal`, that is, has no
+   * latency and never fails.
+   */
   deliverAll(): void {
     for (let centre = 0; centre < this.#centres.length; centre++)
       this.#dispatch(centre, this.#core.store.revision);
@@ -182,8 +195,8 @@ export class CentreWatches {
       this.#reconnect(centre);
       return;
     }
-    // If the server recovers before the failover, clients keep using it (measured: after 5 s of downtime,
-    // both leaders keep their leases).
+    // If the API server recovers before the failover has completed, clients keep using it. This was measured
+    // on a real cluster: after 5 s of downtime, both leader election leases were kept.
     const last = this.#servers[watch.last];
     watch.server = last !== undefined && this.#canServe(last, centre) ? last.id : -1;
     if (watch.failingOver) return;
@@ -200,7 +213,7 @@ export class CentreWatches {
     const watch = this.#watch(centre);
     watch.server = this.#serverFor(centre);
     watch.open = watch.server;
-    if (watch.server < 0) return; // The next availability change retries.
+    if (watch.server < 0) return; // The next change in API availability triggers another attempt.
     const serverRestarted = (this.#servers[watch.server]?.startedUs ?? -1) >= watch.refusedUs;
     watch.refusedUs = -1;
     watch.failingOver = false;
@@ -213,8 +226,8 @@ export class CentreWatches {
   }
 
   /**
-   * Queues the relists of all kubelets and proxies in the centre. Returns the extra delay that the server's
-   * in-flight limit causes.
+   * Queues the list requests that the centre's kubelets and kube-proxies send after an API server restart.
+   * Returns the extra delay that the server's limit on in-flight requests causes.
    */
   #relistDelayUs(centre: number, id: number): Micros {
     const { sim, store, model, network } = this.#core;
@@ -243,7 +256,7 @@ export class CentreWatches {
       watch.server = this.#serverFor(centre);
       watch.open = watch.server;
     }
-    if (watch.server < 0) return; // The next availability change retries.
+    if (watch.server < 0) return; // The next change in API availability triggers another attempt.
     this.#clients.serverAvailable(centre, false);
     this.#scheduleDelivery(centre);
     this.#changed();

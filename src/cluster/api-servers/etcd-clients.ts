@@ -1,7 +1,7 @@
 /**
  * An API server's connections to etcd. There is one for each resource type. They all break together, but each
- * reconnects with its own back-off (measured: after 120 s without etcd, leases could be written 55 s after
- * etcd returned, and pods after 61 s).
+ * reconnects with its own back-off. This was measured on a real cluster: after an etcd outage of 120 s,
+ * Leases could be written 55 s after etcd returned, and pods after 61 s.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { ApiWrite } from "../store/writes.js";
@@ -12,8 +12,8 @@ export const RESOURCES = ["leases", "pods", "others"] as const;
 export type Resource = (typeof RESOURCES)[number];
 
 /**
- * `down` means that no member's process is running. `unresponsive` means that the member is paused and its
- * connections are still open.
+ * The state of etcd as one API server sees it. `down` means that the etcd process has exited, so connections
+ * are refused. `unresponsive` means that the etcd member is paused and its connections are still open.
  */
 export type EtcdState = "available" | "down" | "unresponsive";
 
@@ -64,8 +64,8 @@ export class EtcdClients {
 }
 
 /**
- * Returns the resource type whose connection a write uses. Lease renewals are not simulated as individual
- * writes.
+ * Returns the resource type whose etcd connection an API write uses. It never returns `leases`, because Lease
+ * renewals are not simulated as individual writes.
  */
 export function resourceOf({ type }: ApiWrite): Resource {
   switch (type) {

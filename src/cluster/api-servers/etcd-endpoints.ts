@@ -34,7 +34,10 @@ export class EtcdEndpoints {
     return state === "available";
   }
 
-  /** Returns undefined if the server cannot detect a change, in which case it keeps its previous view. */
+  /**
+   * Returns the state of etcd as the API server sees it. Returns undefined if members are running but
+   * unreachable, because the server's connections then stay as they were.
+   */
   #state({ member }: Server, before: number): EtcdState | undefined {
     const { etcd, model } = this.#core;
     if (member >= 0) return etcd.memberPaused(member) ? "unresponsive" : "available";
@@ -49,8 +52,8 @@ export class EtcdEndpoints {
   }
 
   /**
-   * Prefers members that have a leader. Among those, it picks the one in the server's centre, or else the
-   * first.
+   * Chooses a reachable etcd member for the API server, or returns -1. Members that have a leader are
+   * preferred. Among those, the member in the server's own centre wins, or else the first one.
    */
   #choose(server: Server): number {
     const { etcd } = this.#core;

@@ -20,24 +20,28 @@ export const RETRY_AFTER_US = SECOND;
 export const MAX_RETRIES = 10;
 
 /**
- * Lists per node that return few objects. The kubelet lists its Node, RuntimeClasses, CSIDrivers and
- * CSINodes, and kube-proxy lists its Node.
+ * The number of small list requests that each node sends when it relists. The kubelet lists its Node,
+ * RuntimeClasses, CSIDrivers and CSINodes, and kube-proxy lists its Node.
  */
 const SMALL_LISTS = 5;
 /**
- * Lists per node that return many objects. The kubelet lists its pods and all Services, and kube-proxy lists
- * all Services and EndpointSlices.
+ * The number of large list requests that each node sends when it relists. The kubelet lists its pods and all
+ * Services, and kube-proxy lists all Services and EndpointSlices.
  */
 const LONG_LISTS = 4;
 const SERVICE_LISTS = 3;
 /**
- * The kubelet lists each ConfigMap and Secret that a pod mounts separately. The number per pod is assumed.
+ * The assumed number of list requests per pod. The kubelet sends one for each ConfigMap and Secret that the
+ * pod mounts.
  */
 const LISTS_PER_POD = 2;
-/** The assumed time to find, encode and send one object of a long list. */
+/** The assumed time for the API server to find, encode and send one object of a large list response. */
 const OBJECT_US = 0.05 * MILLISECOND;
 
-/** The nodes whose kubelets and proxies relist, as they all do after their API server has restarted. */
+/**
+ * The nodes whose kubelets and kube-proxies list their objects again, as they do after their API server has
+ * restarted.
+ */
 export interface Relists {
   readonly nodes: number;
   /** The number of pods on these nodes. */
@@ -63,8 +67,10 @@ export function relistCost(
 }
 
 /**
- * Models the list requests that reach one server as a series of rounds. Rejected requests return one second
- * later, spread over the same interval as before, and no lists arrive between rounds.
+ * Models the list requests that reach one API server as a series of rounds. In each round, the server handles
+ * as many requests as its in-flight limit allows and rejects the rest. The rejected requests return one
+ * second later as the next round, spread over the same interval as before. No list requests arrive between
+ * rounds.
  */
 export class ListQueue {
   readonly #limit: number;
@@ -85,9 +91,9 @@ export class ListQueue {
   }
 
   /**
-   * Adds lists whose total handling time is `workUs` and which arrive evenly over `withinUs` (at most 1 s),
-   * starting at `fromUs`. Returns the fraction that is rejected on the first attempt, and how long the limit
-   * delays the last response.
+   * Adds list requests that need `workUs` of handling time in total. They arrive evenly over `withinUs` (at
+   * most 1 s), starting at `fromUs`. Returns the fraction of them that is rejected on the first attempt, and
+   * the time by which the in-flight limit delays the last response.
    */
   add(
     fromUs: Micros,
@@ -111,8 +117,8 @@ export class ListQueue {
 export class Writers<Client> {
   readonly #limit: number;
   /**
-   * Clients without writes keep their entry, because a Map that repeatedly fills and empties reallocates its
-   * table each time.
+   * The number of in-flight writes by client. A client's entry is kept when its count reaches 0, because a
+   * Map that repeatedly fills and empties reallocates its table each time.
    */
   readonly #writes = new Map<Client, { count: number }>();
   #clients = 0;

@@ -1,10 +1,10 @@
 /**
- * Computes when a client reconnects after a server outage. Clients are not notified that the server is back,
- * so the time follows from their exponential back-off.
+ * Computes the time at which a client reconnects after a server outage. Clients are not notified that the
+ * server is back, so the time follows from their exponential back-off.
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
 
-/** Returns a uniform random number for the n-th wait. */
+/** Returns a uniform random number in [0, 1) for the jitter of the n-th back-off wait. */
 export type SampleWait = (nth: number) => number;
 
 /**
@@ -31,9 +31,9 @@ const RELIST = { firstUs: 0.8 * SECOND, mostUs: 30 * SECOND, resetUs: 120 * SECO
 export const FIRST_RELIST_SPREAD_US = RELIST.firstUs;
 
 /**
- * Returns when an API server's etcd connection that broke at `lostUs` works again, given that etcd responds
- * from `backUs` on. `unresponsive` means that etcd was paused rather than down, so that the old connection
- * and each new attempt have to time out first.
+ * Returns the time at which an API server's connection to etcd works again. The connection broke at `lostUs`,
+ * and etcd responds again from `backUs` on. `unresponsive` means that etcd was paused rather than down, so
+ * that the old connection and each new attempt have to time out first.
  */
 export function reconnectedUs(
   lostUs: Micros,
@@ -72,9 +72,10 @@ export class RelistBackoff {
 }
 
 /**
- * Returns when a client's watches that broke at `lostUs` run again, given that an API server responds from
- * `backUs` on. If `serverRestarted` is true, the server's watch cache starts after the last revision that the
- * client saw. The first attempt then fails with "too old resource version", and the second one relists.
+ * Returns the time at which a client's watches run again. The watches broke at `lostUs`, and an API server
+ * responds again from `backUs` on. If `serverRestarted` is true, the server's watch cache starts after the
+ * last revision that the client saw. The first attempt then fails with "too old resource version", and the
+ * second one relists.
  */
 export function relistedUs(
   lostUs: Micros,

@@ -1,6 +1,7 @@
 /**
- * Reports an API server's 429 responses in the results. The condition counts rejected requests from the first
- * one until the server has stopped rejecting for a while.
+ * Reports an API server's HTTP 429 responses in the results, as a `tooManyRequests` condition with the number
+ * of rejected requests. The condition begins with the first rejection, and ends once the server has rejected
+ * nothing for at least 2 s.
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
@@ -44,7 +45,10 @@ export class Rejections {
     });
   }
 
-  /** Clears the condition if the overload has ended. Handles the `api-room` event. */
+  /**
+   * Clears the `tooManyRequests` condition if the overload has ended, and otherwise schedules another check.
+   * Handles the `api-overload-check` event.
+   */
   checkOverload(): void {
     const { sim, observer } = this.#core;
     const { id, lists } = this.#server;

@@ -31,11 +31,14 @@ export class RoundTrips {
   readonly #watches: CentreWatches;
   readonly #log: AppliedLog;
   readonly #ideal: boolean;
-  /** Requests that a scheduled event refers to. */
+  /**
+   * Holds the requests that scheduled events refer to. An event can carry only numbers, so it carries the
+   * request's slot in this table.
+   */
   readonly #requests = new SlotTable<Request>();
   /**
-   * Requests that a server has accepted, in order of acceptance. Settled requests are removed by the next
-   * sweep.
+   * The requests that an API server has accepted, in order of acceptance. Requests that have completed or
+   * timed out are removed by the next timeout check (`#sweep`).
    */
   #inFlight: Request[] = [];
   #sweeping = false;
@@ -116,8 +119,8 @@ export class RoundTrips {
   }
 
   /**
-   * Counts one more active request and returns the factor by which handling is slowed when the server has
-   * more requests than it can process in parallel.
+   * Adds one to the API server's count of active requests, and returns the factor by which the handling time
+   * grows. The factor is above 1 if the server has more requests than it can process in parallel.
    */
   #slowdown(server: Server): number {
     server.activeRequests++;
@@ -168,8 +171,9 @@ export class RoundTrips {
   }
 
   /**
-   * Handles a read or an Event. It needs a leader with a quorum, but gets no log entry because the entry
-   * would change nothing. A read from the watch cache does not need etcd at all.
+   * Handles a request that changes no modelled object, such as a read or the creation of a Kubernetes Event.
+   * The request needs an etcd leader with a quorum, but no log entry is simulated for it. A read from the
+   * watch cache does not need etcd at all.
    */
   #handleNoop(request: Request, server: Server): void {
     const { sim, store, etcd } = this.#core;

@@ -12,15 +12,18 @@ import { RelistBackoff, relistedUs } from "./reconnection.js";
 
 type Listener = (centre: number, change: ApiChange) => void;
 
-/** A broken watch. */
+/** A watch that has broken and not yet resumed, so that its client is missing changes. */
 interface Gap {
   /** The revision that the watch had reached when it broke. */
   readonly revision: number;
-  /** When the client began to retry. */
+  /** The time at which the client began to retry. */
   sinceUs: Micros;
   /** The client has restarted since the watch broke, so its first successful attempt is a full list. */
   clientRestarted: boolean;
-  /** Identifies the gap in `watch-resumed` events, so that outdated events are ignored. */
+  /**
+   * Identifies this interruption of the watch in `watch-resumed` events, so that events for an earlier
+   * interruption are ignored.
+   */
   gapId: number;
 }
 
@@ -103,8 +106,9 @@ export class WatchClients {
   }
 
   /**
-   * Delivers the changes that a client missed, unless `dispatchedRevision` is negative because the centre has
-   * lost its server again. Handles the `watch-resumed` event.
+   * Resumes a broken watch and delivers the changes that its client missed. Does nothing if the centre has
+   * lost its API server again, in which case `dispatchedRevision` returns -1. Handles the `watch-resumed`
+   * event.
    */
   resumed(component: number, gapId: number, dispatchedRevision: (centre: number) => number): void {
     const found = this.#components[component];

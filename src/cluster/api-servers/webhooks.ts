@@ -52,7 +52,8 @@ export class Webhooks {
     const podWebhooks = configurations.flatMap(({ kind, webhooks }) =>
       webhooks.flatMap((webhook): PodWebhook[] => {
         const { service, asksForNewPods, namespaceSelector, objectSelector } = webhook;
-        // A webhook with a URL runs outside the cluster and is assumed to be available.
+        // A webhook that is configured with a URL instead of a Service runs outside the cluster. It is
+        // assumed to be available, so it is left out.
         if (!asksForNewPods || service === undefined) return [];
         const inNamespace = predicateOf(namespaceSelector);
         const matches = predicateOf(objectSelector);
@@ -107,8 +108,8 @@ export class Webhooks {
   }
 
   /**
-   * Returns undefined if the call succeeds. Otherwise returns the time until it fails, which is 0 or the
-   * webhook's timeout.
+   * Simulates one call to a webhook. Returns undefined if the call succeeds. Otherwise returns the time until
+   * the call fails, which is 0 or the webhook's timeout.
    */
   #callFailureUs(service: number, centre: number, { timeoutSeconds }: Webhook): Micros | undefined {
     const pods = this.#answers.endpointsFor(service, centre, false);

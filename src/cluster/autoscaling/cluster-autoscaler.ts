@@ -32,7 +32,8 @@ import type { NodeAutoscalerModel } from "./rules/model.js";
 const UNREADY_OK = 3;
 const UNREADY_FRACTION_MAX = 0.45;
 /**
- * A pass is skipped if all Pending pods are younger than this, because the scheduler may still place them.
+ * The autoscaler skips an iteration of its loop if all unschedulable pods are younger than this, because the
+ * scheduler may still place them.
  */
 const NEW_POD_US: Micros = 2 * SECOND;
 
@@ -48,7 +49,10 @@ export class ClusterAutoscaler {
   #memory = EMPTY_SCALE_DOWN_MEMORY;
   #lastScaleUpUs = Number.NEGATIVE_INFINITY;
 
-  /** With `isReference`, every pass runs even if its inputs have not changed. */
+  /**
+   * `isReference` selects the unoptimised reference implementation for tests, which recomputes each decision
+   * instead of reusing cached results.
+   */
   constructor(
     core: ClusterCore,
     model: NodeAutoscalerModel,
@@ -121,7 +125,8 @@ export class ClusterAutoscaler {
         return present(options[Math.floor(u * options.length)], "there is an option to pick");
       },
     });
-    // The expander's random choice depends on the time, so a result that chose an option cannot be reused.
+    // The expander's random choice of a node group depends on the current time. A result in which a group was
+    // chosen therefore expires at once and is not reused.
     return { result, untilUs: result.chosen === undefined ? this.#groups.backoffEndsUs : sim.now };
   }
 

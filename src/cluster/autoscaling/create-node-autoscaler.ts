@@ -5,7 +5,10 @@ import { Karpenter } from "./karpenter.js";
 import type { NodeGroups } from "./node-groups.js";
 import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL, NodeRemovals } from "./node-removals.js";
 
-/** Returns a component, or undefined if nothing scales the node pools. With `isReference`, no pass is skipped. */
+/**
+ * Returns the node autoscaler as a simulation component, or undefined if the scenario has none. `isReference`
+ * selects the unoptimised reference implementation for tests, which does not reuse cached results.
+ */
 export function createNodeAutoscaler(core: ClusterCore, groups: NodeGroups, isReference = false) {
   const settings = core.model.autoscaling?.nodes?.autoscaler;
   if (settings === undefined) return undefined;

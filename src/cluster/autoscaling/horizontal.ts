@@ -104,7 +104,7 @@ export class HorizontalController implements Controller {
   }
 
   onChange(): void {
-    // The controller only runs on its timer; changes to objects do not trigger a pass.
+    // The controller reconciles only on its timer, so it ignores changes to API objects.
   }
 
   pass(index: number, generation: number): void {
@@ -135,8 +135,8 @@ export class HorizontalController implements Controller {
   }
 
   /**
-   * Writes the new replica count. The recommendation is always recorded, but the scale event only if the
-   * write succeeds.
+   * Writes the new replica count to the API. The recommendation is always remembered for the stabilization
+   * window. The scale event, which the scaling policies count, is remembered only if the write succeeds.
    */
   #rescale(index: number, scaled: AutoscalerState, from: number, result: HorizontalPass): void {
     const { kind, id } = scaled.target;
@@ -244,8 +244,8 @@ export class HorizontalController implements Controller {
 }
 
 /**
- * Returns undefined if no pod has a value, because the controller treats an empty metrics response as an
- * error.
+ * Collects the metric of each pod, by pod id. Returns undefined if no pod has a value, because the controller
+ * treats an empty metrics response as an error.
  */
 function collect(
   pods: readonly PodRecord[],

@@ -1,6 +1,7 @@
 /**
  * The Karpenter controller. It batches Pending pods and launches the cheapest instances that fit them. Every
- * 10 s it searches for nodes to consolidate, and validates the result a second time before it acts.
+ * 10 s it searches for nodes to consolidate, and it acts only if a second search 15 s later gives the same
+ * result.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -16,7 +17,10 @@ import { allowedDisruptions, type Consolidation, consolidate } from "./rules/kar
 import { type MachineType, provision } from "./rules/karpenter/provision.js";
 import type { KarpenterModel } from "./rules/model.js";
 
-/** --batch-idle-duration and --batch-max-duration */
+/**
+ * Karpenter's --batch-idle-duration and --batch-max-duration, which limit how long it collects Pending pods
+ * before it provisions nodes.
+ */
 const BATCH_IDLE_US: Micros = SECOND;
 const BATCH_MAX_US: Micros = 10 * SECOND;
 /** How often provisioning is retried for pods that are still Pending, and how often consolidation runs. */
@@ -32,7 +36,10 @@ export class Karpenter {
   readonly #simulations: NodeSimulations;
   readonly #lastLaunches: PassCache<readonly MachineType[]>;
   readonly #lastConsolidation: PassCache<Consolidation | undefined>;
-  /** The Pending pods of the previous poll. A pod that is not among them starts or extends the batch. */
+  /**
+   * The ids of the pods that were Pending at the previous poll. Any other Pending pod is new, and starts or
+   * extends the batch of pods to provision nodes for.
+   */
   #seenPods: ReadonlySet<number> = new Set();
   #batch: { readonly sinceUs: Micros; lastUs: Micros } | undefined;
   #provisionedUs = 0;
@@ -41,7 +48,10 @@ export class Karpenter {
   /** A replacement in progress: the new node must be Ready before the old nodes are removed. */
   #replacing: { readonly fresh: number; readonly old: readonly number[] } | undefined;
 
-  /** With `isReference`, every pass runs even if its inputs have not changed. */
+  /**
+   * `isReference` selects the unoptimised reference implementation for tests, which recomputes each decision
+   * instead of reusing cached results.
+   */
   constructor(
     core: ClusterCore,
     model: KarpenterModel,
@@ -176,7 +186,10 @@ export class Karpenter {
     for (const { orders } of this.#groups.groups) yield* orders.keys();
   }
 
-  /** Presents the node pools as instance types. A pool in backoff has no instances available. */
+  /**
+   * Returns the node pools as Karpenter instance types. A pool that is in backoff after a failed launch has
+   * no instances available.
+   */
   #types(): MachineType[] {
     return this.#groups.groups.map((group) => {
       const { model, size, backoffUntilUs } = group;

@@ -1,7 +1,7 @@
 /**
- * Models metrics-server, which periodically scrapes all kubelets and reports each pod's mean usage since the
- * previous scrape. A pod has no metrics until it has been scraped twice, and none at all if the scenario
- * gives no cost for its workload.
+ * Models metrics-server, which periodically scrapes the kubelets and reports each pod's mean CPU usage since
+ * the previous scrape, and its current memory usage. A pod has no metrics until it has been scraped twice. It
+ * never has any if the scenario does not define the CPU and memory cost of its workload.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -103,8 +103,8 @@ export class MetricsServer {
   }
 
   /**
-   * If the manifests include the metrics-server Deployment, one of its pods must be serving. Otherwise it is
-   * assumed to be always available.
+   * Returns whether metrics-server is available. If the manifests include its Deployment, one of the
+   * Deployment's pods must be serving. Otherwise metrics-server is assumed to be always available.
    */
   #isUp(): boolean {
     const { store } = this.#core;

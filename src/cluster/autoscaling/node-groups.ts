@@ -43,13 +43,16 @@ export class Group {
 }
 
 /**
- * The initial backoff after a node fails to register. It doubles with each failure and resets after three
- * hours without one.
+ * The initial backoff of a node group after one of its nodes fails to register. It doubles with each failure
+ * up to 30 minutes, and resets after three hours without a failure.
  */
 const BACKOFF_FIRST_US = 300_000_000;
 const BACKOFF_MAX_US = 1_800_000_000;
 const BACKOFF_RESET_US = 10_800_000_000;
-/** --max-node-provision-time */
+/**
+ * The time after which a request for a machine is cancelled if its Node has not registered
+ * (--max-node-provision-time).
+ */
 const PROVISION_MAX_US = 900_000_000;
 
 export class NodeGroups {

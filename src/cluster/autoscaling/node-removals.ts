@@ -19,7 +19,7 @@ const TO_BE_DELETED: Taint = {
 const DELAY_AFTER_TAINT_US: Micros = 5 * SECOND;
 /** The retry interval for an eviction that a PodDisruptionBudget refuses. */
 const RETRY_US: Micros = 10 * SECOND;
-/** If pods are still not evicted after this time, the removal is abandoned. */
+/** If a node's pods are still not evicted after this time, the autoscaler gives up and keeps the node. */
 const EVICT_MAX_US: Micros = 120 * SECOND;
 /** --max-scale-down-parallelism and --max-drain-parallelism */
 const REMOVALS_MAX = 10;

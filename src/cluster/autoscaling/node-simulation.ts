@@ -1,6 +1,6 @@
 /**
- * Builds the cluster snapshot for one pass of a node autoscaler, from the nodes and pods in the API and the
- * machines still being provisioned.
+ * Builds the cluster snapshot on which a node autoscaler simulates scale-up and scale-down. The snapshot
+ * contains the nodes and pods in the API, and optionally the machines that are still being provisioned.
  */
 import { isTerminal } from "../../kube/api/pods.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
@@ -29,15 +29,15 @@ export class NodeSimulations {
   readonly #templates = new Map<number, NodeTemplate>();
   readonly #isReference: boolean;
   /**
-   * The pods, among the first `#podsSeen` in the store, that were live and unbound at the last call of
-   * `pending`.
+   * The pods that existed and were not bound to a node at the last call of `pending`. That call had seen the
+   * first `#podsSeen` pods of the store.
    */
   #unbound: readonly PodRecord[] = [];
   #podsSeen = 0;
 
   /**
-   * With `isReference`, every live pod is scanned to find the Pending ones, and PreFilter iterates over all
-   * pods in the cluster.
+   * `isReference` selects the unoptimised reference implementation for tests. It scans every live pod to find
+   * the Pending ones, and its PreFilter plugins iterate over all pods in the cluster.
    */
   constructor(core: ClusterCore, isReference: boolean) {
     this.#isReference = isReference;
@@ -78,8 +78,8 @@ export class NodeSimulations {
   }
 
   /**
-   * Each simulation gets its own plugin instances, because the counts that plugins keep are valid for one
-   * cache only.
+   * Each simulation gets its own instances of the scheduler plugins, because a plugin keeps pod counts that
+   * are valid for only one scheduler cache.
    */
   #simulationOf(cache: SchedulerCache, nodes: readonly number[]): ClusterSimulation {
     const context = { resources: this.#resources, streams: this.#core.streams };
@@ -147,8 +147,8 @@ export class NodeSimulations {
       return { ...NO_FACTS, owner };
     }
     const { owner, template, phase, createdUs, deletingUs, gracePeriodUs } = pod;
-    // The literal starts with a named field because V8 is slow to create and read objects that start with a
-    // spread.
+    // This object literal starts with a named field, because V8 is slow to create and read objects whose
+    // literal starts with a spread (`...`).
     const facts: Writable<PodFacts> = {
       annotations: template.annotations,
       phase,

@@ -1,13 +1,17 @@
 /**
- * Caches the result of an autoscaler pass. The cluster rarely changes between two passes, so most passes can
- * be skipped.
+ * Caches the results of a node autoscaler's periodic computations. A pass is one run of such a computation,
+ * for example planning a scale-up. The cluster rarely changes between two iterations of the autoscaler's
+ * loop, so most passes can be skipped.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 
-/** The result of a pass. Until `untilUs`, another pass with the same inputs would return the same result. */
+/**
+ * The result of one step of the autoscaler's loop, such as planning a scale-up. Until `untilUs`, running the
+ * step again with the same inputs would return the same result.
+ */
 export interface PassResult<T> {
   readonly result: T;
   readonly untilUs: Micros;
@@ -20,20 +24,22 @@ export function inputsOf({ store }: ClusterCore, groups: NodeGroups, removals: N
   return [store.revision, groups.version, [...removals.nodes].join()];
 }
 
-/** The cached result of one kind of pass. */
+/**
+ * Caches the last result of one step of the autoscaler's loop, such as planning a scale-up or a scale-down.
+ */
 export class PassCache<T> {
   readonly #isReference: boolean;
   #inputs: readonly unknown[] = [];
   #cached: PassResult<T> | undefined;
 
-  /** With `isReference`, the cache is bypassed and every pass runs. */
+  /** `isReference` disables the cache, so that tests can compare cached results with recomputed ones. */
   constructor(isReference: boolean) {
     this.#isReference = isReference;
   }
 
   /**
-   * Returns the cached result if it is still valid, and otherwise runs `pass`. `inputs` must cover everything
-   * that the pass reads except the clock. They are compared by identity.
+   * Returns the cached result if it is still valid, and otherwise calls `pass` to compute a new one. `inputs`
+   * must cover everything that `pass` reads except the clock. The inputs are compared with `===`.
    */
   getOrRun(nowUs: Micros, inputs: readonly unknown[], pass: () => PassResult<T>): T {
     const isSame =

@@ -1,6 +1,6 @@
 /**
- * Reports the VerticalPodAutoscaler's recommendations for each workload that has a cost model. The
- * recommendations are never applied.
+ * Reports the VerticalPodAutoscaler's recommendations for each workload whose CPU and memory usage the
+ * scenario defines. The recommendations are never applied to the pods.
  */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -52,7 +52,8 @@ export class VerticalReport {
       ): Measurement[] => [
         measurement(`${name}Recommended`, of, target),
         measurement(`${name}RecommendedLow`, of, lowerBound),
-        // The upper bound is infinite while the usage history is very short.
+        // The upper bound is infinite until the usage history has samples from two different times, and is
+        // then left out.
         ...(Number.isFinite(upperBound) ? [measurement(`${name}RecommendedHigh`, of, upperBound)] : []),
       ];
       return [...rows("cpu", recommendation.cpu), ...rows("memory", recommendation.memory)];

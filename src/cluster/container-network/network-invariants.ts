@@ -1,6 +1,7 @@
 /**
- * Checks the principles of the pod network that depend on the state of a run. The simulation models neither address
- * translation nor single packets, so the principles about those cannot be violated and are not checked.
+ * Checks the rules of the Kubernetes network model (`PRINCIPLES`) against the state of a run, for example
+ * that each pod has its own IP address. The simulation models neither address translation nor single packets,
+ * so the rules about those are not checked.
  */
 import { fail } from "../../base/assert.js";
 import type { Topology } from "../../topology/topology.js";
@@ -15,7 +16,10 @@ export interface PodNetwork {
   readonly routes: PodRoutes;
 }
 
-/** Throws an AssertionError that names the first violated principle. */
+/**
+ * Checks the rules of the Kubernetes network model, and throws an AssertionError that names the first
+ * violated rule.
+ */
 export function checkPodNetwork(
   pods: Iterable<PodRecord>,
   { addresses, routes }: PodNetwork,
@@ -23,7 +27,8 @@ export function checkPodNetwork(
 ): void {
   const owners = new Map<string, PodRecord>();
   for (const pod of pods) {
-    // If two containers want the same port, one of them crash-loops, so the pod can never be Ready.
+    // If two containers of a pod listen on the same port, one of them crash-loops, so the pod must never be
+    // Ready.
     if (pod.ready && hasPortConflict(pod)) violated("oneStack", nameOf(pod));
     const offset = addresses.offsetOf(pod);
     if (addresses.allocationsOf(pod) !== (offset === undefined ? 0 : 1)) violated("perPod", nameOf(pod));

@@ -11,9 +11,12 @@ const RETRY_US = 10 * SECOND;
 const RETRY_JITTER = 0.5;
 
 interface Range {
-  /** Maps each allocated offset in the range to the id of its pod. */
+  /** Maps each allocated IP address, given as an offset in the node's range, to the id of its pod. */
   readonly taken: Map<number, number>;
-  /** The offset allocated last. The search for a free one starts after it, as in the host-local plugin. */
+  /**
+   * The offset of the IP address that was allocated last. The search for a free address starts after it, as
+   * in the host-local IPAM plugin.
+   */
   last: number;
 }
 
@@ -24,7 +27,7 @@ export class PodAddresses {
   /** The pods that are waiting for an address, by workload. */
   readonly #waiting = new Map<string, Set<PodRecord>>();
 
-  /** Counts allocations and releases. */
+  /** The total number of IP address allocations and releases so far. */
   changes = 0;
 
   constructor(core: ClusterCore) {
@@ -109,7 +112,10 @@ export class PodAddresses {
     return range;
   }
 
-  /** Records whether the pod is waiting for an address, and reports one condition for its whole workload. */
+  /**
+   * Records whether the pod is waiting for an IP address, and reports the number of waiting pods of its
+   * workload in the results.
+   */
   #setWaiting(pod: PodRecord, isWaiting: boolean): void {
     const waiting = this.#waiting.get(pod.workload) ?? new Set<PodRecord>();
     if (waiting.has(pod) === isWaiting) return;

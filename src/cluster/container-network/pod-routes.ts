@@ -15,19 +15,24 @@ const ANY = -1;
 
 export class PodRoutes {
   readonly #core: ClusterCore;
-  /** Undefined if routes are static, in which case every working link is used. */
+  /**
+   * The data path of the container network, such as Calico with BGP. It is undefined if routes are static, in
+   * which case every working link is used.
+   */
   readonly #mode: PathMode | undefined;
   readonly #views: DelayedViews;
   /**
-   * The route views by pair of centres and by node. Each view is created when its link or node first fails.
+   * These maps hold the index in `#views` for each link between two centres and for each node. A view is the
+   * state, up or down, that the routing protocol has observed. It is created when its link or node first
+   * fails.
    */
   readonly #links = new Map<number, number>();
   readonly #nodes = new Map<number, number>();
   readonly #withdrawnUs = new Map<number, Micros>();
   readonly #listeners: ((nodes?: ReadonlySet<number>) => void)[] = [];
   /**
-   * The nodes whose pods became reachable or unreachable in the latest update of the views. Contains {@link
-   * ANY} if any node may be affected.
+   * The nodes whose pods became reachable or unreachable in the latest routing update. Contains {@link ANY}
+   * if any node may be affected.
    */
   readonly #affectedNodes = new Set<number>();
 
@@ -95,7 +100,10 @@ export class PodRoutes {
     return 1 - (1 - network.roundTripLoss(a, relay)) * (1 - network.roundTripLoss(relay, b));
   }
 
-  /** Returns a centre that is connected to both and can relay in a mesh, or -1. */
+  /**
+   * Returns a centre that can relay traffic between centres `a` and `b`, or -1 if there is none. Only mesh
+   * networks relay traffic.
+   */
   #detour(a: number, b: number): number {
     const { network, model } = this.#core;
     if (this.#mode?.convergence.kind !== "mesh") return -1;
@@ -111,8 +119,8 @@ export class PodRoutes {
     let index = views.get(key);
     if (mode === undefined || (index === undefined && isUp)) return;
     if (index === undefined) {
-      // While the link is still down, detecting the failure changes reachability only in a mesh, which then
-      // routes around it.
+      // While the link is still down, its pods are unreachable whether or not the failure has been detected.
+      // Detection matters only in a mesh network, which then routes around the link.
       const affectsReachability = (): boolean => mode.convergence.kind === "mesh" || isUpNow();
       index = this.#views.add(() => {
         if (affectsReachability()) this.#affectedNodes.add(views === this.#nodes ? key : ANY);

@@ -6,7 +6,7 @@ import type { ScaleDownOptions } from "./cluster-autoscaler/scale-down.js";
 import type { ScaleUpOptions } from "./cluster-autoscaler/scale-up.js";
 import type { HorizontalFlags } from "./horizontal/types.js";
 
-/** The autoscalers that a policy in a comparison can disable. */
+/** The autoscalers that can be disabled for one policy when a scenario compares several policies. */
 export const AUTOSCALERS = ["horizontal", "nodes"] as const;
 
 export interface AutoscalingModel {
@@ -23,12 +23,15 @@ export interface NodeAutoscalingModel {
   readonly groups: readonly NodeGroupModel[];
   /** The time from requesting a machine until its kubelet starts. */
   readonly provisioningUs: Variate;
-  /** Undefined if no autoscaler runs. The pools then keep their size and are only priced. */
+  /**
+   * The node autoscaler, or undefined if none runs. The node pools then keep their size, and only their cost
+   * is reported.
+   */
   readonly autoscaler?: NodeAutoscalerModel | KarpenterModel | undefined;
 }
 
 export interface NodeGroupModel {
-  /** `centre/pool` */
+  /** The name of the node group, in the form `centre/pool`. */
   readonly name: string;
   readonly minSize: number;
   readonly maxSize: number;

@@ -40,7 +40,10 @@ export type BlockingReason =
   | "NotEnoughPdb";
 
 export type Drainability =
-  /** The pod is ignored. */
+  /**
+   * The pod does not affect the removal of its node, because it is a mirror pod or has been terminating for
+   * too long.
+   */
   | { readonly kind: "skip" }
   /** The pod is removed together with the node. */
   | { readonly kind: "daemonSet" }
@@ -114,7 +117,8 @@ export function drainabilityOf(
 
 /**
  * Returns the time until which {@link drainabilityOf} and {@link isLongTerminating} give the same answers for
- * an unchanged pod.
+ * an unchanged pod. The answers change when a kube-system pod becomes old enough to evict, or when a pod has
+ * been terminating for too long.
  */
 export function drainabilityHoldsUntilUs({ shape }: PodInfo, facts: PodFacts, nowUs: number): number {
   const oldUs = shape.namespace === SYSTEM_NAMESPACE ? facts.createdAtUs + SYSTEM_POD_US : NEVER;

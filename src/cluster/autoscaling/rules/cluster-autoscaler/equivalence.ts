@@ -15,8 +15,8 @@ export interface PodGroup {
 const GROUPS_PER_CONTROLLER_MAX = 10;
 
 /**
- * Returns the groups in the order of their first pods. Pods with the same shape have the same labels and
- * spec.
+ * Groups equivalent pods, and returns the groups in the order of their first pods. Pods are compared by
+ * `shape`, an object that is shared by pods with the same labels and spec.
  */
 export function groupPods(pods: readonly PodInfo[], factsOf: FactsOf): PodGroup[] {
   const groups: { readonly first: PodInfo; readonly pods: PodInfo[] }[] = [];

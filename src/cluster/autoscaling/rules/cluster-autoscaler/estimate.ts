@@ -33,7 +33,10 @@ export function estimate(
   return { nodeCount: packing.used.size, pods: packing.placed };
 }
 
-/** Sorts the groups by one pod's CPU fraction plus memory fraction of a node, in descending order. */
+/**
+ * Sorts the pod groups by the size of their pods, largest first. The size of a pod is the fraction of a
+ * node's CPU that it requests plus the fraction of the node's memory.
+ */
 function largestFirst(groups: readonly PodGroup[], { facts }: NodeTemplate): PodGroup[] {
   const cpuMilli = milliValue(facts.allocatable.cpu ?? 0n);
   const memoryBytes = wholeValue(facts.allocatable.memory ?? 0n);
@@ -54,7 +57,10 @@ class Packing {
   readonly #nodesMax: number;
   readonly #created = new Set<number>();
   #last = -1;
-  /** False once the node limit is reached, after which later groups get no new nodes either. */
+  /**
+   * False once the limit on new nodes has been reached. The remaining pod groups can then use only the nodes
+   * that were already created.
+   */
   #mayCreate = true;
 
   constructor(simulation: ClusterSimulation, template: NodeTemplate, nodesMax: number) {
@@ -64,8 +70,8 @@ class Packing {
   }
 
   /**
-   * Packs one group's pods: first on the nodes created so far, and after the first pod that does not fit, on
-   * the newest node and further new ones.
+   * Packs a group of equivalent pods. The pods first go to any of the new nodes created so far. Once a pod
+   * fits on none of them, the remaining pods go to the newest node, and more nodes are created as needed.
    */
   add(pods: readonly PodInfo[]): void {
     let next = 0;
@@ -78,7 +84,10 @@ class Packing {
     for (; next < pods.length && this.#mayCreate; next++) if (!this.#addToNew(pods[next] as PodInfo)) return;
   }
 
-  /** Returns false if the pod does not fit, in which case the rest of its group will not fit either. */
+  /**
+   * Places the pod on the newest node, or else on a further new node. Returns false if it does not fit, in
+   * which case the equivalent pods of its group will not fit either.
+   */
   #addToNew(pod: PodInfo): boolean {
     if (this.#last >= 0 && this.#addToLast(pod)) return true;
     // If the newest node is empty and rejected the pod, another new node would reject it too.
@@ -100,8 +109,8 @@ class Packing {
       this.#recordPlacement(pod, this.#last);
       return true;
     }
-    // If the pod spreads over hostnames and the newest node violates the constraint, another node may satisfy
-    // it.
+    // If the newest node was rejected because of the pod's topology spread constraint on hostnames, another
+    // node may satisfy the constraint, so the other nodes are tried.
     const spread = pod.shape.spreadConstraints.some(({ topologyKey }) => topologyKey === HOSTNAME);
     if (!spread || !rejection.reasons.includes(SPREAD_REASON)) return false;
     const node = this.#simulation.scheduleAnywhere(pod, (id) => id !== this.#last);

@@ -60,12 +60,13 @@ const random: Expander = {
 
 export const EXPANDERS: readonly Expander[] = [leastWaste, mostPods, leastNodes, priority, random];
 
-/** The autoscaler's default. */
+/** The Cluster Autoscaler's default for --expander. */
 export const DEFAULT_EXPANDER = leastWaste.name;
 
 /**
- * Returns the unused CPU fraction plus the unused memory fraction. The number of pods is irrelevant, so a
- * small group that fits one pod can win.
+ * Returns the fraction of the new nodes' CPU that would stay unrequested, plus the same fraction for memory.
+ * The number of pods that fit does not count, so a node group with small nodes can win even if it fits only
+ * one pod.
  */
 function wasteOf({ group, nodeCount, pods }: ExpansionOption): number {
   const { cores, bytes } = coresAndBytesOf(group.template);
@@ -85,7 +86,10 @@ function lowest(
   return options.filter((_, i) => scores[i] === least);
 }
 
-/** Groups that match no pattern are dropped, unless no group matches at all. */
+/**
+ * Returns the options whose node group has the highest priority. Groups that match no pattern are dropped,
+ * unless no group matches at all.
+ */
 function byPriority(
   options: readonly ExpansionOption[],
   priorities: ExpanderPriorities,

@@ -24,13 +24,15 @@ export class Quota {
     }
   }
 
-  /** Returns the resources whose quota one more such machine would exceed. */
+  /**
+   * Returns the resources (`cpu`, `memory`) whose quota would be exceeded by adding one machine of this size.
+   */
   exceededBy(machine: Pick<NodeTemplate, "capacity">): readonly string[] {
     const { cores, bytes } = coresAndBytesOf(machine);
     return [...(cores > this.#cores ? ["cpu"] : []), ...(bytes > this.#bytes ? ["memory"] : [])];
   }
 
-  /** Returns how many such machines the quota allows, up to `wanted`. */
+  /** Returns how many machines of this size the remaining quota allows, up to `wanted`. */
   allowed(machine: Pick<NodeTemplate, "capacity">, wanted: number): number {
     const { cores, bytes } = coresAndBytesOf(machine);
     const byCores = cores > 0 ? Math.floor(this.#cores / cores) : wanted;

@@ -1,13 +1,15 @@
 /**
- * Computes how long a scale-down result stays valid in an unchanged cluster, so that identical passes can be
- * skipped.
+ * Computes how long the Cluster Autoscaler's scale-down plan stays valid in an unchanged cluster, so that the
+ * simulator can reuse the plan instead of recomputing it.
  */
 import { drainabilityHoldsUntilUs } from "./drainability.js";
 import type { ScaleDown, ScaleDownFacts, ScaleDownMemory } from "./scale-down.js";
 
 /**
- * Returns the time until which further passes, at the same interval as the last one, give the same result.
- * That holds if the pass left its memory equal to `before`, and lasts until the first timer expires.
+ * Returns the time until which planning a scale-down again would give the same result, provided that the
+ * cluster and the scan interval do not change. `before` is the state that the autoscaler remembered before it
+ * computed `result`. If that state has changed, the result cannot be reused and the current time is returned.
+ * Otherwise the result is valid until the first timer expires, such as a node's unneeded time.
  */
 export function repeatsUntilUs(facts: ScaleDownFacts, before: ScaleDownMemory, result: ScaleDown): number {
   const { nowUs, options, simulation, nodes, factsOf } = facts;

@@ -74,15 +74,21 @@ export type KeptReason =
   | "MinimalResourceLimitExceeded"
   | "BlockedByOnCompletionPod";
 
-/** The state that the autoscaler keeps between passes, keyed by node id. It is lost on restart. */
+/**
+ * The state that the autoscaler keeps between iterations of its loop. Nodes are identified by id. The state
+ * is lost when the autoscaler restarts.
+ */
 export interface ScaleDownMemory {
-  /** Since when each node has been continuously unneeded. */
+  /** The time since which each node has been continuously unneeded. */
   readonly unneededSinceUs: ReadonlyMap<number, number>;
-  /** When each unremovable node may be checked again. */
+  /** The time at which each unremovable node may be checked again. */
   readonly unremovableUntilUs: ReadonlyMap<number, number>;
-  /** The time of the last pass, or undefined before the first. */
+  /** The time at which scale-down was last evaluated, or undefined before the first evaluation. */
   readonly lastPassUs?: number;
-  /** The node on which each pod was placed in the last pass. The next pass tries that node first. */
+  /**
+   * The node to which each pod was moved in the last scale-down simulation. The next simulation tries that
+   * node first.
+   */
   readonly hints: ReadonlyMap<PodInfo, number>;
 }
 
@@ -105,12 +111,15 @@ export interface ScaleDownFacts {
    * their group's size.
    */
   readonly deleting: ReadonlySet<number>;
-  /** The cluster-wide minimums (--cores-total, --memory-total), and all existing machines. */
+  /**
+   * The cluster-wide minimums for cores and memory (--cores-total, --memory-total), and the existing machines
+   * that count towards them.
+   */
   readonly minimum?: { readonly limits: ClusterLimits; readonly machines: readonly GroupNode["machine"][] };
 }
 
 export interface ScaleDown {
-  /** The candidates, in the order in which they were examined. */
+  /** The nodes that were considered for removal, in the order in which they were examined. */
   readonly candidates: readonly GroupNode[];
   /**
    * For each node, the higher of its requested CPU and memory fractions. Nodes whose utilisation was not
@@ -120,8 +129,8 @@ export interface ScaleDown {
   readonly unneeded: readonly GroupNode[];
   readonly unremovable: ReadonlyMap<number, Unremovable>;
   /**
-   * The nodes to delete now, split into empty ones and those that need draining. Among the latter, drains
-   * that violate no budget come first.
+   * The nodes to delete now, split into empty nodes and nodes that need draining. In `deleteDrain`, the nodes
+   * whose pods can all be evicted at once without violating a PodDisruptionBudget come first.
    */
   readonly deleteEmpty: readonly GroupNode[];
   readonly deleteDrain: readonly GroupNode[];
@@ -135,11 +144,14 @@ interface Removable {
   readonly node: GroupNode;
   readonly moving: readonly PodInfo[];
   readonly waitsForPods: boolean;
-  /** True if the disruption budgets do not allow all its pods to be evicted at once. */
+  /** True if the PodDisruptionBudgets do not allow all of the node's pods to be evicted at once. */
   readonly risky: boolean;
 }
 
-/** Plans one scale-down pass, and leaves the simulation unchanged. */
+/**
+ * Plans the scale-down for one iteration of the autoscaler's loop. The cluster snapshot in `facts.simulation`
+ * is left unchanged.
+ */
 export function scaleDown(facts: ScaleDownFacts, memory: ScaleDownMemory): ScaleDown {
   const mark = facts.simulation.fork();
   const pass = new Pass(facts, memory);
@@ -159,7 +171,10 @@ class Pass {
   readonly #unremovableUntilUs = new Map<number, number>();
   readonly #removable: Removable[] = [];
   readonly #hints = new Map<PodInfo, number>();
-  /** The order in which this pass moved pods to other nodes. */
+  /**
+   * The pods that this scale-down simulation has moved to other nodes, each with its position in the order of
+   * the moves.
+   */
   readonly #moved = new Map<PodInfo, number>();
   readonly #removed = new Set<number>();
 
@@ -173,8 +188,8 @@ class Pass {
   }
 
   /**
-   * Returns the nodes of groups above their minimum size. Empty nodes come first, then nodes that were
-   * unneeded in the last pass, then the rest in list order.
+   * Returns the scale-down candidates, which are the nodes of groups above their minimum size. Empty nodes
+   * come first, then nodes that were unneeded in the previous iteration, then the rest in list order.
    */
   candidates(): GroupNode[] {
     const { nodes, deleting } = this.#facts;
@@ -190,8 +205,8 @@ class Pass {
   }
 
   /**
-   * Returns 0 if no pod would have to move, 1 if none would but the node must wait for a pod to complete, and
-   * undefined if the node is not empty.
+   * Ranks how empty a node is. Returns 0 if the node can be removed without evicting a pod, and 1 if it must
+   * first wait for a pod to complete. Returns undefined if the node is not empty.
    */
   #emptiness(node: number): 0 | 1 | undefined {
     const { simulation, factsOf, nowUs } = this.#facts;
@@ -224,7 +239,10 @@ class Pass {
     }
   }
 
-  /** Limits the search for unneeded nodes to slightly more than can be deleted soon. */
+  /**
+   * Returns how many unneeded nodes to search for at most. The limit is slightly more than the number of
+   * nodes that can be deleted soon.
+   */
   #unneededNodesLimit(): number {
     const { nowUs, options } = this.#facts;
     const { parallelism, unneededTimeUs } = options;
@@ -261,8 +279,8 @@ class Pass {
   }
 
   /**
-   * A successful removal is not reverted, so later candidates see the node gone and its pods using capacity
-   * elsewhere.
+   * Simulates removing the node and rescheduling its pods. A successful removal stays in the simulation, so
+   * later candidates see that the node is gone and that its pods use capacity elsewhere.
    */
   #simulateRemoval(candidate: GroupNode): Removable | Unremovable {
     const { simulation, factsOf, nowUs } = this.#facts;
@@ -289,7 +307,8 @@ class Pass {
   }
 
   /**
-   * Returns the node's pods by id, followed by those that this pass moved there, in the order of the moves.
+   * Returns the node's own pods in order of id, followed by the pods that this scale-down simulation moved to
+   * the node, in the order of the moves.
    */
   #podsOn(node: number): PodInfo[] {
     const rankOf = (pod: PodInfo) => this.#moved.get(pod) ?? -1;
@@ -375,7 +394,10 @@ class Pass {
     });
   }
 
-  /** Returns the cluster's capacity above its minimums, or undefined if it has none configured. */
+  /**
+   * Returns the cores and memory that the cluster has above its configured minimums, or undefined if no
+   * minimums are configured.
+   */
   #spare(): Quota | undefined {
     const { minimum } = this.#facts;
     if (minimum === undefined) return undefined;

@@ -37,7 +37,10 @@ export const SCALE_UP_DEFAULTS: ScaleUpOptions = {
 export const EXPENDABLE_PRIORITY_CUTOFF = -10;
 
 export interface ScaleUpFacts {
-  /** The existing nodes, plus the upcoming ones as empty Ready nodes. */
+  /**
+   * The cluster snapshot. It contains the existing nodes, and the nodes that are still being provisioned as
+   * empty Ready nodes.
+   */
   readonly simulation: ClusterSimulation;
   /** The capacity of every node in the simulation. */
   readonly machines: readonly Pick<NodeTemplate, "capacity">[];
@@ -50,7 +53,7 @@ export interface ScaleUpFacts {
   readonly pick: (options: readonly ExpansionOption[]) => ExpansionOption;
 }
 
-/** A pod that fits on no group's new nodes. */
+/** A Pending pod that would not fit on a new node of any node group that was considered. */
 export interface RemainingPod {
   readonly pod: PodInfo;
   /** For each group name, the reasons given by the scheduler plugin that rejected the pod. */
@@ -67,11 +70,17 @@ export interface ScaleUp {
   readonly remaining: readonly RemainingPod[];
   /** For each skipped group, the reasons why it was not considered. */
   readonly skipped: ReadonlyMap<string, readonly string[]>;
-  /** Pods that fit another group but not the chosen one. They wait for the next pass. */
+  /**
+   * The pods that would fit on another node group but not on the chosen one. They wait for the next iteration
+   * of the autoscaler's loop.
+   */
   readonly awaiting: readonly PodInfo[];
 }
 
-/** Plans one scale-up pass, and leaves the simulation unchanged. */
+/**
+ * Plans the scale-up for one iteration of the autoscaler's loop. The cluster snapshot in `facts.simulation`
+ * is left unchanged.
+ */
 export function scaleUp(facts: ScaleUpFacts): ScaleUp {
   const { simulation } = facts;
   const mark = simulation.fork();
@@ -111,7 +120,9 @@ function filterOutSchedulable({ simulation, pending, factsOf }: ScaleUpFacts): {
 /** A node group, and the pods that its new nodes could run. */
 interface GroupFit {
   readonly group: NodeGroup;
-  /** The pod groups whose first pod fits on a new node. */
+  /**
+   * The groups of equivalent pods that would fit on a new node. Only the first pod of each group is checked.
+   */
   readonly schedulable: readonly PodGroup[];
 }
 
@@ -229,8 +240,8 @@ export function bestOf(
 }
 
 /**
- * Caps the option's node count at the cluster limits, and distributes the nodes across the chosen group and
- * its similar groups.
+ * Caps the number of new nodes at the cluster-wide limits, and distributes the nodes across the chosen node
+ * group and the groups that are similar to it.
  */
 function grow({ groups, machines, options }: ScaleUpFacts, chosen: ExpansionOption, quota: Quota): Growth[] {
   const { group, nodeCount, similar } = chosen;

@@ -54,7 +54,10 @@ function sameKeysAnd(
   );
 }
 
-/** Returns the allocatable amount minus the requests of the template's pods, in milli-units. */
+/**
+ * Returns a new node's allocatable amount of the resource minus the requests of its DaemonSet and static
+ * pods, in milli-units.
+ */
 function freeOf({ facts, pods }: NodeTemplate, name: "cpu" | "memory"): number {
   const taken = pods.reduce((sum, pod) => sum + podRequestOf(pod, name), 0);
   return milliValue(facts.allocatable[name] ?? 0n) - taken;

@@ -21,15 +21,17 @@ export class ClusterSimulation {
    * Node ids in the order in which they were added, which is the order in which the autoscaler lists them.
    */
   readonly #nodes: number[];
-  /** The ids of reverted trial nodes, available for reuse. */
+  /**
+   * The ids of simulated nodes that a revert has removed again. They are reused for the next simulated nodes.
+   */
   readonly #freeIds: number[] = [];
   /** The index at which `scheduleAnywhere` last found a node. The next search starts after it. */
   #lastMatch = 0;
   #created = 0;
 
   /**
-   * `nodes` lists the ids of the cache's nodes in the autoscaler's order. A revert restores the cache to its
-   * earlier state.
+   * `nodes` lists the ids of the cache's nodes in the order in which the autoscaler lists them. The
+   * simulation modifies `cache` directly, and {@link revert} restores it.
    */
   constructor(cache: SchedulerCache, filters: FilterRunner, nodes: Iterable<number>) {
     this.cache = cache;
@@ -42,7 +44,8 @@ export class ClusterSimulation {
   }
 
   /**
-   * Records that the owner of the cache has added (`live`) or removed a node. Allowed only between passes.
+   * Updates the node list after the caller has added a node to the scheduler cache (`live` is true) or
+   * removed one. It must not be called while there are simulated changes that have not been reverted.
    */
   syncNode(node: number, live: boolean): void {
     assert(this.#undo.length === 0, "the cluster changes only between the autoscaler's passes");
@@ -51,7 +54,7 @@ export class ClusterSimulation {
     if (!live && at >= 0) this.#nodes.splice(at, 1);
   }
 
-  /** Returns a mark to pass to {@link revert}. */
+  /** Returns a mark for the current state. Passing the mark to {@link revert} undoes all later changes. */
   fork(): number {
     return this.#undo.length;
   }
@@ -128,8 +131,8 @@ export class ClusterSimulation {
   }
 
   /**
-   * Places the pod on the first acceptable node where it fits, searching from the last match onwards. Returns
-   * the node's id, or -1 if there is none.
+   * Places the pod on the first node that `isAcceptable` allows and where the pod fits. The search starts
+   * after the node that the previous search found. Returns the node's id, or -1 if there is none.
    */
   scheduleAnywhere(pod: PodInfo, isAcceptable: (node: number) => boolean): number {
     const { cache } = this;

@@ -48,7 +48,9 @@ export interface PodFacts {
   readonly localVolumes: readonly string[];
 }
 
-/** Looks up the facts of a pod in the simulation. */
+/**
+ * Looks up the owner, annotations and other {@link PodFacts} of a pod in the autoscaler's cluster snapshot.
+ */
 export type FactsOf = (pod: PodInfo) => PodFacts;
 
 export const GIBIBYTE = 1_073_741_824;

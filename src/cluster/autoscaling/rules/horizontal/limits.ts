@@ -22,8 +22,8 @@ export interface Normalized {
 }
 
 /**
- * Applies when the spec has no `behavior`: there is a single stabilization window, and one pass scales up to
- * at most max(4, 2 × current).
+ * Stabilizes and limits the recommended replica count for an autoscaler whose spec has no `behavior`. Only
+ * scale-down has a stabilization window, and one reconcile scales up to at most max(4, 2 × current) replicas.
  */
 export function normalize(facts: HorizontalFacts, memory: HorizontalMemory, recommended: number): Normalized {
   const { nowUs, spec, flags, specReplicas: current } = facts;
@@ -48,7 +48,10 @@ export function normalize(facts: HorizontalFacts, memory: HorizontalMemory, reco
   };
 }
 
-/** Applies when the spec has `behavior`: each direction has its own stabilization window and policies. */
+/**
+ * Stabilizes and limits the recommended replica count for an autoscaler whose spec has `behavior`. Scale-up
+ * and scale-down each have their own stabilization window and policies.
+ */
 export function normalizeWithBehavior(
   facts: HorizontalFacts,
   memory: HorizontalMemory,
@@ -125,8 +128,8 @@ function limitByPolicies(
 }
 
 /**
- * Returns the replica count that the policies allow. "Max" selects the largest change, which is the lowest
- * count when scaling down.
+ * Returns the replica count that the scaling policies allow. `selectPolicy: Max` selects the largest change,
+ * which is the lowest count when scaling down.
  */
 function allowedBy(
   { selectPolicy, policies }: ScalingRules,
@@ -138,8 +141,8 @@ function allowedBy(
   if (selectPolicy === "Disabled") return current;
   const sizes = policies.map(({ type, value, periodSeconds }) => {
     const sinceUs = nowUs - periodSeconds * SECOND_US;
-    // The replica count at the start of the period. Events in both directions count, so replicas that were
-    // just added may be removed again.
+    // `base` is the replica count at the start of the policy's period. It is reconstructed from both the
+    // scale-ups and the scale-downs since then.
     const base = current - changeSince(memory.scaleUps, sinceUs) + changeSince(memory.scaleDowns, sinceUs);
     if (type === "Pods") return up ? base + value : base - value;
     return up ? Math.ceil(base * (1 + value / 100)) : Math.trunc(base * (1 - value / 100));
@@ -153,7 +156,10 @@ function changeSince(events: readonly Timestamped[], sinceUs: number): number {
   return change;
 }
 
-/** Returns a copy with `entry` added. It replaces the last entry older than `oldestUs`, if there is one. */
+/**
+ * Returns a copy of `entries` with `entry` added. To keep the list short, the new entry overwrites the last
+ * entry that is older than `oldestUs`, if there is one.
+ */
 export function withEntry(
   entries: readonly Timestamped[],
   entry: Timestamped,
@@ -164,8 +170,8 @@ export function withEntry(
 }
 
 /**
- * Adds this pass's change to the scale events. Only `behavior` reads those events, so without it nothing is
- * recorded.
+ * Adds the change in replicas to the history of scale events. Only the scaling policies in `spec.behavior`
+ * read this history, so nothing is recorded if the spec has no `behavior`.
  */
 export function recordScaleEvent(
   memory: HorizontalMemory,

@@ -15,7 +15,10 @@ import type {
   Proposal,
 } from "./types.js";
 
-/** Computes the desired replica count with the new memory and status. Does not modify its arguments. */
+/**
+ * Computes the desired replica count, the autoscaler's new status, and the history of recommendations and
+ * scale events to remember (`memory`). Does not modify its arguments.
+ */
 export function horizontalPass(
   facts: HorizontalFacts,
   memory: HorizontalMemory,
@@ -64,7 +67,8 @@ function condition(status: boolean, reason: string): Condition {
 }
 
 /**
- * Zero replicas means that autoscaling is disabled, unless this autoscaler scaled the target to zero itself.
+ * Returns whether the autoscaler may scale up a target that has zero replicas. Zero replicas normally means
+ * that autoscaling is disabled, unless this autoscaler scaled the target to zero itself.
  */
 function canScaleFromZero({ flags, spec }: HorizontalFacts, conditions: Conditions): boolean {
   return flags.scaleToZero && conditions.ScaledToZero?.status === true && hasObjectOrExternalMetric(spec);
@@ -78,11 +82,17 @@ function hasObjectOrExternalMetric({ metrics }: HorizontalFacts["spec"]): boolea
 interface Evaluation {
   readonly proposals?: readonly Proposal[] | undefined;
   readonly active: Condition;
-  /** The highest proposal, or undefined if too many metrics failed and the pass must be abandoned. */
+  /**
+   * The highest replica count that any metric proposes. It is undefined if no metric could be read, or if a
+   * metric failed and the others propose scaling down.
+   */
   readonly recommended?: number;
 }
 
-/** The highest proposal wins. Failed metrics are skipped, but any failure prevents scaling down. */
+/**
+ * Computes the replica count that each metric proposes, and recommends the highest. Metrics that cannot be
+ * read are skipped, but any such failure prevents scaling down.
+ */
 function evaluate(facts: HorizontalFacts): Evaluation {
   if (facts.ambiguousSelector) return { active: condition(false, "AmbiguousSelector") };
   const { metrics } = facts.spec;

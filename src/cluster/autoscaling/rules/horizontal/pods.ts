@@ -12,7 +12,10 @@ export interface PodGroups {
   readonly ignored: readonly ScaledPod[];
 }
 
-/** Follows groupPods in pkg/controller/podautoscaler/replica_calculator.go. The first matching rule wins. */
+/**
+ * Classifies the pods as counted, missing a metric, unready or ignored. Follows groupPods in
+ * pkg/controller/podautoscaler/replica_calculator.go.
+ */
 export function groupPods(
   pods: readonly ScaledPod[],
   metrics: ReadonlyMap<string, PodMetric>,
@@ -53,9 +56,9 @@ function isCpuInitializing(
 }
 
 /**
- * Returns each pod's request in milli-units, or undefined if any container lacks one, which fails the metric
- * for all pods. Follows calculateRequests: pod-level requests, if present, take precedence over those of the
- * containers.
+ * Returns each pod's resource request in milli-units, by pod name. Returns undefined if any container has no
+ * request for the resource, because the metric then fails for all pods. As in Kubernetes' calculateRequests,
+ * pod-level requests take precedence over those of the containers.
  */
 export function requestsOf(
   pods: readonly ScaledPod[],

@@ -76,8 +76,8 @@ function utilizationRule(targetPercent: number, requests: ReadonlyMap<string, nu
 }
 
 /**
- * Returns floor(100 × part / whole). Uses BigInt when 100 × part exceeds the safe integers, as the memory of
- * many pods can.
+ * Returns floor(100 × part / whole). Uses BigInt if 100 × part exceeds Number.MAX_SAFE_INTEGER, which can
+ * happen for the total memory of many pods in millibytes.
  */
 function percentOf(part: number, whole: number): number {
   const hundredfold = part * 100;
@@ -153,7 +153,10 @@ function proposalFromTotal(
   return Math.ceil(ratio * ready);
 }
 
-/** The bounds are inclusive. */
+/**
+ * Returns whether the ratio of usage to target is so close to 1 that the autoscaler does not scale. A ratio
+ * exactly at the tolerance counts as within it.
+ */
 function isWithinTolerance({ spec: { behavior }, flags }: HorizontalFacts, ratio: number): boolean {
   const down = behavior?.scaleDown.tolerance ?? flags.tolerance;
   const up = behavior?.scaleUp.tolerance ?? flags.tolerance;

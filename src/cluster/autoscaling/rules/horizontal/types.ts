@@ -1,6 +1,6 @@
 /**
- * The inputs and outputs of a HorizontalPodAutoscaler pass. Times are in µs on the caller's clock, and metric
- * values are in milli-units (millicores, millibytes).
+ * The inputs and outputs of one reconcile pass of a HorizontalPodAutoscaler. Times are in µs on the caller's
+ * clock, and metric values are in milli-units (millicores, millibytes).
  */
 import type { HorizontalPodAutoscalerSpec, MetricSpec } from "../../../../kube/api/autoscaling.js";
 import type { PodPhase } from "../../../../kube/api/objects.js";
@@ -50,7 +50,10 @@ export interface PodMetric {
   readonly windowUs: number;
 }
 
-/** The responses of the metrics APIs in this pass. Undefined means an error or an empty response. */
+/**
+ * The responses of the metrics APIs during one reconcile. A method returns undefined for an error or an empty
+ * response.
+ */
 export interface MetricsApi {
   /** Returns the usage by pod name, summed over all containers unless `container` is given. */
   resource(resource: string, container?: string): ReadonlyMap<string, PodMetric> | undefined;
@@ -112,17 +115,20 @@ export const NO_STATUS: HorizontalStatus = { desiredReplicas: 0, conditions: {} 
 export type Proposal = number | undefined;
 
 export interface HorizontalPass {
-  /** The desired replica count after the pass. */
+  /** The desired replica count that the reconcile computed. */
   readonly desired: number;
   /** Whether `desired` must be written to the scale subresource. */
   readonly rescaled: boolean;
   readonly status: HorizontalStatus;
   readonly memory: HorizontalMemory;
-  /** One proposal per metric, or undefined if the pass ended before evaluating the metrics. */
+  /**
+   * The replica count that each metric proposes, or undefined if the reconcile ended before it evaluated the
+   * metrics.
+   */
   readonly proposals?: readonly Proposal[] | undefined;
   /**
-   * The intermediate values between the highest proposal and `desired`, or undefined if the pass ended
-   * earlier.
+   * The intermediate replica counts that lead from the metrics' recommendation to `desired`. It is undefined
+   * if the reconcile ended without a recommendation.
    */
   readonly steps?: NormalizationSteps;
 }

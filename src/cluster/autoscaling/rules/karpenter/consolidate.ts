@@ -36,7 +36,7 @@ export interface ConsolidationFacts {
   readonly budgets: readonly DisruptionBudget[];
   /** How many nodes may be disrupted at once ({@link allowedDisruptions}). */
   readonly allowed: number;
-  /** consolidationPolicy WhenEmpty */
+  /** True for `consolidationPolicy: WhenEmpty`, under which only empty nodes are removed. */
   readonly onlyEmpty: boolean;
 }
 
@@ -47,8 +47,8 @@ export interface Consolidation {
 }
 
 /**
- * Applies a disruption budget: `fraction` of all nodes, rounded up, minus the nodes that are being deleted or
- * are not Ready.
+ * Returns how many more nodes a NodePool's disruption budget allows to be disrupted. That is `fraction` of
+ * all nodes, rounded up, minus the nodes that are being deleted or are not Ready.
  */
 export function allowedDisruptions(
   fraction: number,
@@ -72,7 +72,7 @@ type Attempt = (removed: readonly Candidate[]) => Consolidation | undefined;
 export function consolidate(facts: ConsolidationFacts): Consolidation | undefined {
   const { nodes, allowed, onlyEmpty } = facts;
   if (allowed <= 0) return undefined;
-  // The budgets are never consumed, so each attempt starts with their full allowance.
+  // No attempt consumes the PodDisruptionBudgets, so each consolidation attempt sees their full allowance.
   const budgets = new RemainingBudgets(facts.budgets);
   const candidates = nodes
     .flatMap((node) => candidateOf(facts, budgets, node))
@@ -85,7 +85,10 @@ export function consolidate(facts: ConsolidationFacts): Consolidation | undefine
   return multiNodeConsolidation(attempt, batch) ?? singleNodeConsolidation(attempt, candidates);
 }
 
-/** Keeps the first `spare` candidates of each type, so that all of them can be removed together. */
+/**
+ * Keeps only as many candidates of each instance type as can be removed together without taking the node pool
+ * below its minimum size (`spare`).
+ */
 function withinSpare(candidates: readonly Candidate[]): readonly Candidate[] {
   const taken = new Map<string, number>();
   return candidates.filter(({ type, spare }) => {
@@ -127,8 +130,8 @@ function singleNodeConsolidation(
 }
 
 /**
- * Checks whether the nodes can be removed, either outright or with one replacement that is cheaper than their
- * total and of a different type.
+ * Checks whether the nodes can be removed, either outright or with one replacement node. The replacement must
+ * cost less than the removed nodes together, and its instance type must differ from theirs.
  */
 function simulateRemoval(
   { simulation, types }: ConsolidationFacts,
@@ -153,7 +156,10 @@ function simulateRemoval(
   return isDifferentType && replacement.price < price ? { nodes, replacement } : undefined;
 }
 
-/** Returns an empty list if one of the node's pods must not be disrupted. */
+/**
+ * Returns the node as a consolidation candidate in a list of one, or an empty list if one of its pods must
+ * not be disrupted.
+ */
 function candidateOf(
   { simulation, factsOf }: ConsolidationFacts,
   budgets: RemainingBudgets,
@@ -166,8 +172,8 @@ function candidateOf(
     if (facts.phase === "Succeeded" || facts.phase === "Failed") continue;
     if (facts.annotations[DO_NOT_DISRUPT] === "true") return [];
     if (isDaemonSetPod(facts) || facts.deleted !== undefined) continue;
-    // The Eviction API refuses a pod that matches two budgets, and Karpenter checks for this case
-    // (pkg/utils/pdb).
+    // The Eviction API refuses to evict a pod that matches more than one PodDisruptionBudget, so Karpenter
+    // does not consolidate its node (pkg/utils/pdb).
     const matching = budgets.matching(pod);
     if (matching.length > 1 || !matching.every((budget) => budgets.allows(budget))) return [];
     moving.push(pod);

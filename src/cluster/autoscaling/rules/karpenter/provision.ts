@@ -26,7 +26,10 @@ export interface Provisioning {
   readonly unschedulable: readonly PodInfo[];
 }
 
-/** Plans the launches. The simulation must contain the existing and upcoming nodes, and is left unchanged. */
+/**
+ * Plans which instances to launch for the Pending pods. The simulation must contain the existing nodes and
+ * those that are still being provisioned. It is left unchanged.
+ */
 export function provision(
   simulation: ClusterSimulation,
   pending: readonly PodInfo[],
@@ -70,8 +73,9 @@ class Planning {
   }
 
   /**
-   * Places the pod on an existing node, on a planned instance (fewest pods first) or on a new instance.
-   * Returns false if it fits nowhere.
+   * Places the pod on an existing node if possible. Otherwise it tries the instances already planned,
+   * starting with the one that has the fewest pods, and finally a new instance. Returns false if the pod fits
+   * nowhere.
    */
   add(pod: PodInfo): boolean {
     const planned = new Set(this.claims.map(({ node }) => node));

@@ -17,7 +17,7 @@ export interface Recommendation {
   readonly target: number;
   /** A request below this bound should be raised. */
   readonly lowerBound: number;
-  /** A request above this bound should be lowered. Both bounds tighten as the history grows. */
+  /** A request above this bound should be lowered. Both bounds tighten as the usage history grows. */
   readonly upperBound: number;
 }
 

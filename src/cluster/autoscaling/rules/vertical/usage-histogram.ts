@@ -26,8 +26,8 @@ export class UsageHistogram {
   }
 
   /**
-   * The weight of new samples doubles every half-life, which is equivalent to decaying the old ones. All
-   * times must be on the same clock.
+   * Adds a sample. The weight of new samples doubles with every half-life, which is equivalent to decaying
+   * the old ones. All values of `atUs` must come from the same clock.
    */
   add(value: number, weight: number, atUs: number): void {
     const scaledWeight = weight * Math.exp((atUs / this.#halfLifeUs) * Math.LN2);

@@ -1,4 +1,7 @@
-/** Compares the addresses that a cluster needs with the capacity of its address plan. */
+/**
+ * Compares the IP addresses that a cluster needs with the number that its pod and Service CIDR ranges
+ * provide.
+ */
 import type { KubernetesObject } from "../../../../kube/api/objects.js";
 import type { AddressCapacity } from "./plan.js";
 
@@ -25,7 +28,10 @@ export function servicesWithAddress(objects: readonly KubernetesObject[]): numbe
   );
 }
 
-/** Returns one row per resource, fullest first. Resources without a configured range are omitted. */
+/**
+ * Returns the used and available counts for nodes, pods per node and Services, with the highest utilisation
+ * first. A row is omitted if no configured address range limits it.
+ */
 export function addressUse(capacity: AddressCapacity, needs: AddressNeeds): AddressUseRow[] {
   const rows: AddressUseRow[] = [
     { what: "nodes", fits: capacity.nodes, used: needs.nodes },

@@ -73,8 +73,8 @@ function checkSingleRange({ use, range, at }: UsedRange, { nodeMask }: AddressPl
 }
 
 /**
- * Pods and Services may each have one range, or one per IP family. The Services' families must be in the same
- * order as the pods'.
+ * Checks the dual-stack rules. Pods and Services may each have one range, or one range per IP family. The
+ * Service ranges must list the IP families in the same order as the pod ranges.
  */
 function checkFamilies(plan: AddressPlan, use: AddressUse): PlanProblem[] {
   const own = plan.ranges.filter((used) => used.use === use);
@@ -128,8 +128,8 @@ function overlapOf(used: UsedRange, other: UsedRange): RangeProblem {
 }
 
 /**
- * The capacity of a plan. With dual stack, the smaller family sets the limit. A value is Infinity if no range
- * is configured for it.
+ * How many nodes, pods per node and Services the cluster's address ranges can hold. With dual stack, the IP
+ * family with fewer addresses sets the limit. A value is Infinity if no range is configured for it.
  */
 export interface AddressCapacity {
   readonly nodes: number;
@@ -166,7 +166,8 @@ function addressCount(bits: number): number {
 }
 
 /**
- * Returns min(max(16, size / 16), 256), or 0 for a range of at most 16 addresses
+ * Returns the number of Service addresses that are set aside for manual assignment (the static band). It is
+ * min(max(16, size / 16), 256), or 0 for a range of at most 16 addresses
  * (pkg/registry/core/service/ipallocator).
  */
 function staticBand(size: number): number {

@@ -12,7 +12,10 @@ type Verdict = "accept" | "warn" | "refuse";
 interface SpecialRange {
   readonly range: AddressRange;
   readonly verdicts: Readonly<Record<AddressUse, Verdict>>;
-  /** Completes a sentence such as "224.0.0.0/4 is ...". */
+  /**
+   * The description of the range in validation messages. It completes a sentence such as "224.0.0.0/4 is
+   * ...".
+   */
   readonly what: string;
 }
 
@@ -57,7 +60,8 @@ const SPECIAL: readonly SpecialRange[] = [
 ];
 
 /**
- * Nodes may have public addresses. Using them for pods or Services would shadow the real hosts that own them.
+ * Nodes may have public IP addresses. Public addresses for pods or Services cause a warning, because they
+ * make the real hosts with those addresses unreachable.
  */
 const PUBLIC: Readonly<Record<AddressUse, Verdict>> = { pods: "warn", services: "warn", nodes: "accept" };
 const NOUN: Readonly<Record<AddressUse, string>> = { pods: "pod", services: "Service", nodes: "node" };

@@ -4,14 +4,20 @@ import { BITS } from "../addresses/range.js";
 import type { Ipam } from "./types.js";
 
 export interface PodAddressing {
-  /** The maximum number of pod addresses per node, and (`pods`) in the whole cluster. */
+  /**
+   * `podsPerNode` is the maximum number of pod addresses on one node, and `pods` is the maximum in the whole
+   * cluster.
+   */
   readonly podsPerNode: number;
   readonly pods: number;
   /** How many nodes get a pod CIDR. Any further nodes never become Ready. */
   readonly nodes: number;
 }
 
-/** The plan must have a pod range. With dual stack, the family with fewer addresses sets the limit. */
+/**
+ * Returns the limits on pod addresses under an IPAM mode. `plan` must have a pod range. With dual stack, the
+ * IP family with fewer addresses sets the limit.
+ */
 export function addressingOf(plan: AddressPlan, ipam: Ipam): PodAddressing {
   const { nodes, podsPerNode } = capacityOf(plan);
   if (ipam.kind === "podCIDR") return { podsPerNode, pods: Infinity, nodes };

@@ -28,8 +28,8 @@ export function recoveryDelayMs(network: Convergence, lostMs: number, random: Ra
   if (network.kind !== "bgp") return 0;
   const remainingWaitMs = jittered(network.errorWaitMs, random()) - lostMs;
   if (remainingWaitMs > 0) return remainingWaitMs;
-  // Each peer is at a random point between two connection attempts, and the first attempt establishes the
-  // session.
+  // Each of the two BGP peers is at a random point between two connection attempts. The session is
+  // established by the peer that tries first.
   const nextAttemptMs = () => random() * jittered(network.retryMs, random());
   return Math.min(nextAttemptMs(), nextAttemptMs());
 }
