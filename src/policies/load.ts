@@ -15,10 +15,13 @@ const EXTENSIONS: readonly string[] = [".ts", ".mts", ".js", ".mjs"];
 export class PolicyFileError extends Error {
   override readonly name = "PolicyFileError";
   readonly file: string;
+  /** The message without the file's name. */
+  readonly reason: string;
 
-  constructor(file: string, message: string) {
-    super(`policy file ${file}: ${message}`);
+  constructor(file: string, reason: string) {
+    super(`policy file ${file}: ${reason}`);
     this.file = file;
+    this.reason = reason;
   }
 }
 

@@ -14,7 +14,7 @@ import { compileAndValidate, type OpenedScenario, openScenario } from "../input/
 import type { ExperimentInputOptions } from "../input/options.js";
 import { inputsOfScenario, policyFiles } from "../input/provenance.js";
 import { writeLayoutResults } from "../results/layout-tables.js";
-import type { ExperimentHeader } from "../runner/experiment.js";
+import { type ExperimentHeader, policyFileIfThrownIn } from "../runner/experiment.js";
 import { evaluateObjectives, isUntested } from "../runner/objectives.js";
 import type { RunPlan } from "../runner/runner.js";
 import { planRuns, type RunOutcome, resultsOf } from "../runner/runs.js";
@@ -31,6 +31,7 @@ interface Layout {
   readonly header: ExperimentHeader;
   readonly question: string;
   readonly objectives: readonly Objective[];
+  readonly policyFile: string | undefined;
 }
 
 interface LayoutVariant {
@@ -63,11 +64,11 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       write: (folder) => writeLayoutResults(folder, view, complete, verdicts),
     };
   },
-  describeFailure: (setup, { variant, replication, error }) => ({
-    variant: variantName(setup, variant),
-    replication,
-    error,
-  }),
+  describeFailure(setup, { variant, replication, error }) {
+    const { layout } = present(setup.variants[variant], "a run belongs to a variant");
+    const source = policyFileIfThrownIn(setup.layouts[layout]?.policyFile, error);
+    return { variant: variantName(setup, variant), replication, error, ...source };
+  },
 };
 
 export async function openLayoutsExperiment(
@@ -87,6 +88,7 @@ export async function openLayoutsExperiment(
       header: { name, seed, warmUpUs, horizonUs, replications: scenario.replications, policies },
       question: layout.question,
       objectives: options.objectives === true ? objectives : [],
+      policyFile: scenario.policies[0]?.file,
     });
   }
   checkLayouts(files, scenarios);

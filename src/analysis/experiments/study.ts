@@ -9,6 +9,7 @@ import type { ScenarioOptions } from "../input/options.js";
 import { inputsOfStudy, policyFiles } from "../input/provenance.js";
 import { type RunRow, readStudyRuns, runRowOf, type StudyRun } from "../results/study-runs.js";
 import { namesOf, type StudyHead, writeStudyResults } from "../results/study-tables.js";
+import { policyFileIfThrownIn } from "../runner/experiment.js";
 import { evaluateObjectives } from "../runner/objectives.js";
 import type { ExpectRuns } from "../runner/pool.js";
 import type { RunPlan } from "../runner/runner.js";
@@ -30,6 +31,8 @@ export interface StudyDetails {
 interface Setup {
   /** The study's file as the user named it. It is unknown when shards are merged. */
   readonly file?: string;
+  /** The file of each policy that has one. */
+  readonly filesOfPolicies?: readonly (string | undefined)[];
 }
 
 export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
@@ -46,10 +49,16 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       write: (folder) => writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }),
     };
   },
-  describeFailure({ file }, { variant, policyIndex, replication, error }, head) {
-    const { policies, seed } = head as StudyHead;
+  describeFailure({ file, filesOfPolicies }, { variant, policyIndex, replication, error }, head) {
+    const { policies, seed, inputs } = head as StudyHead;
     const policy = policies[policyIndex] ?? "";
-    const failure = { variant: String(variant), policy, replication, error };
+    const failure = {
+      variant: String(variant),
+      policy,
+      replication,
+      error,
+      ...policyFileIfThrownIn(filesOfPolicies?.[policyIndex], error),
+    };
     if (file === undefined) return failure;
     const selection = [
       "--variant",
@@ -59,7 +68,22 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       "--replication",
       String(replication),
     ];
-    const words = ["npx", "seatrial", "run", file, ...selection, "--seed", seed, "--workers", "0"];
+    const overrides = ["horizon", "warm-up", "traces"].flatMap((option) => {
+      const value = inputs.overrides[option];
+      return value === undefined ? [] : [`--${option}`, String(value)];
+    });
+    const words = [
+      "npx",
+      "seatrial",
+      "run",
+      file,
+      ...selection,
+      "--seed",
+      seed,
+      ...overrides,
+      "--workers",
+      "0",
+    ];
     return { ...failure, repeat: words.map(quoted).join(" ") };
   },
   tables: {
@@ -89,7 +113,7 @@ export async function openStudyExperiment(
   return {
     kind: STUDY,
     head,
-    setup: { file },
+    setup: { file, filesOfPolicies: compiledVariant(0).policies.map((policy) => policy.file) },
     plan: studyRunPlan(opened),
     source: {
       command: "run",

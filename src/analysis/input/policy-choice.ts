@@ -91,7 +91,7 @@ async function nameInFile(file: string, problems: Problems): Promise<string | un
     registryWith([policy]);
     return policy.name;
   } catch (error) {
-    problems.addFileError(file, messageOf(error, file));
+    problems.addFileError(file, messageOf(error));
     return undefined;
   }
 }
@@ -112,7 +112,7 @@ export async function checkPolicyFiles(scenario: ScenarioModel, problems: Proble
         problems.addFileError(policy.file, message);
       }
     } catch (error) {
-      problems.addFileError(policy.file, messageOf(error, policy.file));
+      problems.addFileError(policy.file, messageOf(error));
     }
   }
 }
@@ -121,8 +121,7 @@ function usesPlugin({ profiles }: PolicyModel, name: string): boolean {
   return profiles.some(({ plugins }) => plugins.some((plugin) => plugin.name === name));
 }
 
-function messageOf(error: unknown, file: string): string {
-  const message = error instanceof Error ? error.message : String(error);
-  const head = `policy file ${file}: `;
-  return error instanceof PolicyFileError && message.startsWith(head) ? message.slice(head.length) : message;
+function messageOf(error: unknown): string {
+  if (error instanceof PolicyFileError) return error.reason;
+  return error instanceof Error ? error.message : String(error);
 }

@@ -160,14 +160,18 @@ export function failedScenarioRun(
 ): FailedScenarioRun {
   const { name = `policy ${policyIndex}`, file } = policies[policyIndex] ?? {};
   const named = { policy: name, replication, seed: model.seed };
-  const isUsersError = file !== undefined && isThrownIn(file, error);
-  return { ...named, error, repeat: repeatCommand(named), ...(isUsersError && { policyFile: file }) };
+  return { ...named, error, repeat: repeatCommand(named), ...policyFileIfThrownIn(file, error) };
 }
 
-/** Whether the top frame of the stack is in the file. */
-function isThrownIn(file: string, stack: string): boolean {
+/** Attributes an error to the user's policy file if the top frame of its stack is in that file. */
+export function policyFileIfThrownIn(
+  file: string | undefined,
+  stack: string,
+): { readonly policyFile?: string } {
+  if (file === undefined) return {};
   const frame = stack.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
-  return frame.includes(file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1));
+  const name = file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1);
+  return frame.includes(name) ? { policyFile: file } : {};
 }
 
 function describeRun({ policy, replication, seed }: NamedRun): string {

@@ -186,6 +186,48 @@ profiles:
     expect(again.stderr).toMatch(/the injected error/);
   });
 
+  it("attributes an error to the policy file in a study and in layouts", async () => {
+    workspace.write(
+      "mine/throwing.ts",
+      `import { definePolicy } from "seatrial";
+       export default definePolicy({
+         name: "Throwing", dependsOn: "node",
+         score: () => { throw new Error("the injected error"); },
+       });`,
+    );
+    workspace.write(
+      "throwing-study.yaml",
+      `apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: throwing }
+spec:
+  base: scenario.yaml
+  policies: [./mine/throwing.ts]
+  primary: { metric: podsPlaced }
+`,
+    );
+    const layouts = ["a", "b"].map((name) => {
+      const failures = "  failures: [{ name: lost, kind: power, scope: { node: one-web-0 }, at: 10s }]\n";
+      const named = PLACEMENT.replace("name: placement", `name: ${name}`);
+      workspace.write(`${name}.yaml`, named.replace("  controlPlane: { mode: ideal }\n", failures));
+      return `${name}.yaml`;
+    });
+    const options = ["--replications", "1", "--horizon", "50s", "--workers", "0"];
+    const study = await workspace.seatrial("run", "throwing-study.yaml", ...options);
+    const comparison = await workspace.seatrial(
+      "compare",
+      ...layouts,
+      "--policy",
+      "mine/throwing.ts",
+      ...options,
+    );
+    for (const { code, stderr } of [study, comparison]) {
+      expect(stderr).toMatch(/^error in the policy file .*throwing\.ts, variant .*the injected error$/m);
+      expect(code).toBe(3);
+    }
+    expect(study.stderr).toMatch(/^repeat it with: .* --horizon 50s /m);
+  });
+
   it("stops on Ctrl-C and writes valid files for the finished runs", async () => {
     const log = join(workspace.folder, "begun.log");
     workspace.write("begun.log", "");

@@ -3,9 +3,14 @@ import type { PluginFactory } from "../../../policies/framework/types.js";
 
 export class PolicyFileError extends Error {
   override readonly name = "PolicyFileError";
+  readonly reason = "policies written in code work only on the command line (seatrial run)";
+
+  constructor(file: string) {
+    super();
+    this.message = `policy file ${file}: ${this.reason}`;
+  }
 }
 
 export function loadPolicy(file: string): Promise<PluginFactory> {
-  const message = `policy file ${file}: policies written in code work only on the command line (seatrial run)`;
-  return Promise.reject(new PolicyFileError(message));
+  return Promise.reject(new PolicyFileError(file));
 }
