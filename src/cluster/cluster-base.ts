@@ -1,8 +1,10 @@
 /**
- * What exists before the first component is built: the clock, the store and the core.
+ * Sets up what must exist before the first component is built: the simulation clock, the store of API
+ * objects, and the `ClusterCore` object through which components reach shared services.
  *
- * The core's services depend on each other in a cycle (etcd notifies the API servers, which propose to etcd), so each
- * gets the core before the core is complete. Reading a service that has not been built yet fails an assertion.
+ * These services depend on each other in a cycle: etcd notifies the API servers, and the API servers propose
+ * writes to etcd. Each service therefore receives the `ClusterCore` before all services have been added to
+ * it. Reading a service that has not been built yet fails an assertion.
  */
 import { fail } from "../base/assert.js";
 import type { RandomStreams } from "../engine/random.js";
@@ -22,7 +24,7 @@ export abstract class ClusterBase {
   readonly store = new ClusterStore();
   readonly core: ClusterCore;
   protected readonly components = new ComponentList();
-  /** Whether components use their reference implementations instead of their fast paths. */
+  /** Whether components use their unoptimised reference implementations instead of their fast paths. */
   protected readonly isReference: boolean;
   readonly #services: Services = {
     network: null,
@@ -47,13 +49,19 @@ export abstract class ClusterBase {
     this.core = new Core(model, this.sim, streams, this.store, this.#services);
   }
 
-  /** Appends a component to the list, and returns it. undefined stands for one that the scenario does not use. */
+  /**
+   * Appends a component to the cluster's list and returns it. If the scenario does not use the component, it
+   * is undefined and nothing is added.
+   */
   protected add<Part extends Component | undefined>(component: Part): Part {
     if (component !== undefined) this.components.add(component);
     return component;
   }
 
-  /** Adds only the handlers of a controller, because the controller manager starts it after winning its lease. */
+  /**
+   * Registers only the event handlers of a controller. The cluster does not start a controller itself,
+   * because the controller manager does that after it has won the leader election.
+   */
   protected addController<Part extends Pick<Component, "handlers"> | undefined>(controller: Part): Part {
     if (controller?.handlers !== undefined) this.components.add({ handlers: controller.handlers });
     return controller;
@@ -71,7 +79,9 @@ export abstract class ClusterBase {
 
 type ServiceName = "network" | "api" | "etcd" | "observer" | "webhooks" | "cores";
 
-/** null: not built yet. An optional service that the scenario does not use is undefined. */
+/**
+ * A service is null until it has been built. An optional service that the scenario does not use is undefined.
+ */
 type Services = { [Name in ServiceName]: ClusterCore[Name] | null };
 
 class Core implements ClusterCore {

@@ -1,9 +1,10 @@
 /**
  * The cluster of one run, as a list of components (component.ts).
  *
- * The order of the fields is the order in which components are built, started and notified, and in which their rows
- * appear in the results. It breaks ties between events at one instant, so changing it can change results. A component
- * can be given only those above it, which the compiler checks. One that the scenario does not use is undefined.
+ * Components are built, started and notified in the order of the fields, and their rows appear in the results
+ * in that order. The order also breaks ties between events at the same instant, so changing it can change
+ * results. A constructor can be given only components that are declared above it, which the compiler checks.
+ * A field is undefined if the scenario does not use that component.
  */
 import type { Replication } from "../base/metrics/replication.js";
 import { ApiServers } from "./api-servers/api-servers.js";
@@ -132,7 +133,7 @@ export class Cluster extends ClusterBase {
   readonly controllerElection = this.add(new ControllerManagerElection(this.core, this.controllerManager));
   readonly schedulerElection = this.add(new SchedulerElection(this.core, this.scheduler));
 
-  // What the scenario does to the cluster
+  // Workload changes, failures and manual actions that the scenario specifies
   readonly arrivals = this.add(new Arrivals(this.core));
   readonly rollouts = this.add(new Rollouts(this.core));
   readonly kubectl = this.add(new Kubectl(this.core));
@@ -181,7 +182,10 @@ export class Cluster extends ClusterBase {
     this.components.start();
   }
 
-  /** Returns the tables of the run. Call it once, after the run has reached its horizon. */
+  /**
+   * Returns the result tables of the run. Call it once, after the simulation has reached its end time (the
+   * horizon).
+   */
   results(replication: number): Replication {
     const { model, policy, components, sim } = this;
     const run = this.recorder.finish(

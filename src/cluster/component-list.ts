@@ -14,7 +14,11 @@ export class ComponentList {
     this.#components.push(component);
   }
 
-  /** `Handled` names the events whose components are listed, whether or not this scenario uses them. */
+  /**
+   * Merges the event handlers of all components into one table. The type `Handled` lists the events that any
+   * component can handle. An event whose component is not used in this scenario gets a handler that fails an
+   * assertion.
+   */
   handlers<Handled extends EventName>(): Handlers<Handled> {
     const handlers = new Map<string, Handler>();
     for (const component of this.#components) {
@@ -58,7 +62,7 @@ export class ComponentList {
     return this.#components.flatMap((component) => [...(component.warnings ?? [])]);
   }
 
-  /** Returns the run with the rows and columns of all components appended to its tables. */
+  /** Returns the run's results with the rows and columns of all components appended to its tables. */
   appendResults(run: Replication, horizonUs: Micros): Replication {
     const collect = <Row>(read: (component: Component) => Row | readonly Row[] | undefined): Row[] =>
       this.#components.flatMap((component) => read(component) ?? []);

@@ -9,9 +9,14 @@ import type { EventName } from "./events.js";
 import type { ActorStep } from "./model.js";
 import type { EtcdLoss } from "./results/etcd-losses.js";
 
-/** A component has only the members that it needs. Each member is called on all components in the order of the list. */
+/**
+ * All members are optional, so a component implements only those that it needs. The cluster calls each hook
+ * on its components in the order in which cluster.ts lists them.
+ */
 export interface Component {
-  /** The kinds of event that belong to this component. Each kind belongs to exactly one. */
+  /**
+   * The handlers for the kinds of event that this component owns. No two components may handle the same kind.
+   */
   readonly handlers?: Partial<Handlers<EventName>>;
   /** Called at time 0, after all components have been built. */
   start?(): void;
@@ -32,7 +37,7 @@ export interface Component {
   readonly warnings?: Iterable<string>;
   metrics?(): readonly Measurement[];
   conditions?(): readonly ConditionRow[];
-  /** Further columns of timeseries.csv. */
+  /** Returns the columns that this component adds to timeseries.csv. */
   series?(horizonUs: Micros): SeriesTable;
   isolationTables?(): IsolationTables;
 }

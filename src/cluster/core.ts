@@ -15,7 +15,7 @@ import type { ApiChange, ApiWrite, ApplyOutcome, NewPod } from "./store/writes.j
 /** The part of the simulation engine that components use: the clock and the event queue. */
 export type Clock = Pick<Simulation<EventName>, "now" | "kinds" | "schedule" | "after" | "idleUntil">;
 
-/** The combined answer of the admission webhooks for a new pod. */
+/** The combined response of the admission webhooks to the creation of a pod. */
 export interface WebhookAnswer {
   readonly isRefused: boolean;
   /** How long the request waits for webhooks that do not respond. */
@@ -42,14 +42,15 @@ export interface ClusterCore {
 /** The current state of power and connectivity. Only failures change it, and each query is a cheap lookup. */
 export interface Network {
   /**
-   * Whether messages pass in this direction: both centres have power and the link is up. Always true within a
-   * powered centre.
+   * Whether messages pass from centre `from` to centre `to`, which requires that both have power and that the
+   * link is up. Within one centre, it is true whenever the centre has power.
    */
   carries(from: number, to: number): boolean;
-  /** Whether messages pass in both directions, as a TCP connection requires. */
+  /** Whether messages pass in both directions between two centres, as a TCP connection requires. */
   connected(a: number, b: number): boolean;
   /**
-   * Whether the link itself is down. Unlike `carries`, this ignores the TCP back-off that follows a repair.
+   * Whether the link from one centre to the other is down. This becomes false as soon as the link is
+   * repaired, whereas `carries` may still have to wait for TCP's next retransmission.
    */
   isCut(from: number, to: number): boolean;
   isCentrePowered(centre: number): boolean;
@@ -80,18 +81,18 @@ export interface Etcd {
   writableAt(member: number): boolean;
   /** Whether the member's process is paused (SIGSTOP). Connections to it stay open. */
   memberPaused(member: number): boolean;
-  /** Whether the member has been without a leader for so long that requests sent to it have failed. */
+  /** Whether the member has been without a leader for so long that requests sent to it fail. */
   hasNoLeader(member: number): boolean;
   /** Whether the member has had a leader for at least one election timeout. */
   isLed(member: number): boolean;
   /**
-   * Whether the member has lost its peers because its certificate expired. API servers that know other
-   * members stop using it.
+   * Whether the member has lost contact with its peers because its certificate expired. API servers that are
+   * also configured with other members stop using it.
    */
   isShutOut(member: number): boolean;
   /**
-   * Proposes `data` (> 0) at a member. The member holds it while it knows no leader; if it forwards it to a
-   * dead leader, it is lost.
+   * Proposes a Raft entry with the payload `data` (> 0) at a member. The member holds the proposal back while
+   * it knows no leader. The proposal is lost if the member forwards it to a leader that has died.
    */
   propose(member: number, data: number): void;
   /** Returns the current voting members. */
@@ -111,8 +112,8 @@ export interface ApiClient {
   /** Sends one write. `done` is called once, when the response arrives or the request times out. */
   submit(operation: ApiWrite, done?: (outcome: RequestOutcome) => void): void;
   /**
-   * Sends a request that changes nothing in the model, such as a read or an Event. It still uses up the rate
-   * limit.
+   * Sends a request that changes nothing in the simulated cluster, such as a read or the creation of an
+   * Event. The request still counts against the client's rate limit.
    */
   submitNoop(done?: (outcome: RequestOutcome) => void): void;
   /** Drops all requests in flight because the process has died. Their `done` callbacks are never called. */
@@ -124,18 +125,21 @@ export interface ApiClient {
 
 export interface Api {
   /**
-   * Creates a client. `centreOf` returns its centre, or -1 while it is off the network. A `qps` of 0 means
-   * unlimited.
+   * Creates an API client. `centreOf` returns the centre in which the client runs, or -1 while the client is
+   * off the network. A `qps` of 0 means no rate limit.
    */
   client(name: string, centreOf: () => number, qps: number, burst: number): ApiClient;
   /** Whether a write sent now from this centre would succeed. */
   writable(centre: number): boolean;
   /**
-   * Whether a write sent now from this centre would hang in a paused etcd and still be applied when etcd
-   * resumes.
+   * Whether a write sent now from this centre would hang in a paused API server or etcd member, and could
+   * still be applied when that process resumes.
    */
   keepsWrites(centre: number): boolean;
-  /** Returns the API server that the clients of this centre use, or -1. */
+  /**
+   * Returns the index of the API server that the clients in this centre are connected to, or -1 if there is
+   * none.
+   */
   attached(centre: number): number;
   /**
    * Whether a new connection from this centre reaches an API server. Existing connections may work even if
@@ -148,16 +152,19 @@ export interface Api {
    */
   unobservedPods(component: string, centre: number): ReadonlySet<number>;
   /**
-   * Reports that a process of the component has started in this centre. It lists all objects as soon as an
-   * API server responds.
+   * Reports that a process of the component has started in this centre. The process lists all objects as soon
+   * as an API server responds.
    */
   clientStarted(component: string, centre: number): void;
   /**
-   * Calls `listener` with each change, in order, at the time when the watchers of a centre receive it.
-   * `component` names the owner of the watch for {@link clientStarted}.
+   * Calls `listener` with each change to an API object, in order, at the time when the watchers in a centre
+   * receive it. `component` is the name of the watching component, as passed to {@link clientStarted}.
    */
   onDispatch(listener: (centre: number, change: ApiChange) => void, component?: string): void;
-  /** `listener` is called after `writable` or `attached` may have changed for some centre. */
+  /**
+   * Registers a listener that is called whenever the result of `writable` or `attached` may have changed for
+   * some centre.
+   */
   onAvailability(listener: () => void): void;
   /** Must be called after a change of the network, an etcd member or the etcd leader. */
   availabilityMayHaveChanged(): void;
@@ -167,8 +174,8 @@ export interface Api {
 export interface Controller {
   readonly name: string;
   /**
-   * Called when the process in `centre` becomes the leader. The controller starts with empty state and
-   * resyncs all objects.
+   * Called when the controller manager in `centre` becomes the leader. The controller starts with empty state
+   * and resyncs all objects.
    */
   start(centre: number): void;
   stop(): void;
@@ -185,9 +192,9 @@ interface PurposeStream {
 }
 
 /**
- * Random numbers for the duration of individual steps. A number is addressed by its purpose, the simulated
- * time and a counter within that instant. An extra step under one policy therefore does not shift the numbers
- * that later steps get.
+ * Random numbers for short delays, such as the duration of one request. Each number is determined by its
+ * purpose (a name), the simulated time and a counter within that instant. If one scheduling policy causes an
+ * extra delay to be sampled, later delays therefore still get the same numbers as under other policies.
  */
 export class Noise {
   readonly #streams: RandomStreams;
@@ -199,7 +206,7 @@ export class Noise {
     this.#now = now;
   }
 
-  /** Samples `variate` in whole µs. The result is at least 0. */
+  /** Samples a duration from the distribution `variate`, in whole µs. The result is at least 0. */
   us(purpose: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
     const stream = this.#streamFor(purpose);

@@ -1,31 +1,41 @@
 /**
- * The kinds of event of a cluster. An event carries two numbers, its subject and its detail. Each comment
- * says what they mean; a number that is not mentioned is 0.
+ * The kinds of simulation event in a cluster. An event carries two numbers, called its subject and its
+ * detail. The comment on each kind says what they mean. A number that is not mentioned is 0.
  *
- * Events cannot be cancelled. Instead they carry a generation, and a handler ignores an event whose generation is older
- * than that of its subject (or of its component, if the subject is 0). A slot is an index into a table of pending work.
+ * Events cannot be cancelled. Instead, many carry a generation number, which the owner of the timer
+ * increments to invalidate its pending events. The handler then ignores an event with an outdated generation.
+ * A slot is an index into a table of pending work.
  */
 
 export const EVENT_NAMES = [
   // API servers and watches
-  /** The detail is the slot of a request. */
+  /** The event's detail is the request's index in the table of pending API requests. */
   "api-send",
-  /** The detail is the slot of a request. */
+  /** The event's detail is the request's index in the table of pending API requests. */
   "api-propose",
-  /** The detail is the slot of a request. */
+  /** The event's detail is the request's index in the table of pending API requests. */
   "api-result",
   "api-sweep",
   /** The subject is the API server, and the detail is the timer's generation. */
   "api-started",
-  /** The subject is the API server, and the detail is the sequence number of its pause. */
+  /**
+   * A paused API server has not answered an HTTP/2 ping in time. The event's subject is the server, and its
+   * detail is the number of times that the server has been paused.
+   */
   "api-ping-timeout",
   /** The subject is the API server. */
   "api-overload-check",
-  /** The subject is the API server, and the detail is the kind of object (etcd-clients.ts). */
+  /**
+   * An API server's etcd client reconnects. The event's subject is the server, and its detail is the resource
+   * type that the client serves (etcd-clients.ts).
+   */
   "api-dial",
   /** The subject is the centre. */
   "api-attach",
-  /** The subject is the component, and the detail is the sequence number of its broken watch. */
+  /**
+   * The event's subject is the watching component, and its detail identifies the interruption of the watch
+   * that now ends.
+   */
   "watch-resumed",
   /** The subject is the centre, and the detail is the last revision to deliver to its watchers. */
   "watch-deliver",
@@ -45,12 +55,15 @@ export const EVENT_NAMES = [
   "scheduler-cycle",
   /** The detail is the timer's generation. */
   "scheduler-decided",
-  /** The subject is the queue to flush (0 or 1), and the detail is the timer's generation. */
+  /**
+   * The event's subject says what to flush: the back-off queues (0), the unschedulable pool (1) or the pods
+   * whose wait at Permit has timed out (2). Its detail is the timer's generation.
+   */
   "scheduler-flush",
   // Kubelets
-  /** The subject is the pod, and the detail is the generation of its worker. */
+  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
   "kubelet-stage",
-  /** The subject is the pod, and the detail is the generation of its worker. */
+  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
   "kubelet-terminated",
   /** The subject is the node, and the detail is the timer's generation. */
   "kubelet-status",
@@ -60,9 +73,9 @@ export const EVENT_NAMES = [
   "kubelet-shutdown",
   /** The subject is the pod, and the detail is the node. */
   "kubelet-compare",
-  /** The subject is the pod, and the detail is the generation of its worker. */
+  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
   "pod-listening",
-  /** The subject is the pod, and the detail is the generation of its worker. */
+  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
   "pod-completed",
   // Controller manager
   /** The detail is the timer's generation. */
@@ -75,15 +88,24 @@ export const EVENT_NAMES = [
   "eviction-worker",
   /** The subject is the node, and the detail is the timer's generation. */
   "node-reported",
-  /** The subject is the slot of a patch, and the detail is the generation of the patcher. */
+  /**
+   * Retries a patch of a node's taints. The event's subject is the index of the pending patch, and its detail
+   * is the generation of the `TaintPatcher`.
+   */
   "taint-retry",
   /** The subject is the pod, and the detail is the sequence number of the eviction. */
   "toleration-end",
   /** The detail is the timer's generation. */
   "pod-gc",
-  /** The subject is the work queue, and the detail is epoch × 2³² + key. */
+  /**
+   * The event's subject is the work queue. Its detail packs the queue's generation (epoch) and the key of an
+   * object as epoch × 2³² + key.
+   */
   "controller-sync",
-  /** The subject is the work queue, and the detail is epoch × 2³² + key. */
+  /**
+   * The event's subject is the work queue. Its detail packs the queue's generation (epoch) and the key of an
+   * object as epoch × 2³² + key.
+   */
   "controller-timer",
   /** The subject is the volume. */
   "volume-moved",
@@ -94,7 +116,10 @@ export const EVENT_NAMES = [
   // Services and users
   /** The subject is the centre. */
   "proxy-sync",
-  /** The subject is the home centre, and the detail is the timer's generation. */
+  /**
+   * The event's subject is the home centre of the users who fail over, and its detail is the timer's
+   * generation.
+   */
   "entry-failover",
   "entry-point-view",
   /** The subject is the index of the entry point. */
@@ -102,24 +127,38 @@ export const EVENT_NAMES = [
   "route-view",
   /** The subject is the service. */
   "service-created",
-  /** The subject is service × 1000 + centre. */
+  /** The event's subject packs the ids of a headless Service and a centre as service × 1000 + centre. */
   "headless-step",
-  /** The subject is the centre, and the detail is the time since which it has reached no DNS server. */
+  /**
+   * The event's subject is a centre, and its detail is the time since which that centre has been unable to
+   * reach a DNS server.
+   */
   "names-expire",
   // Scripted by the scenario
-  /** The subject is the source, and the detail is 2 × index in its list, + 1 for a retry. */
+  /**
+   * The event's subject is the arrival stream. Its detail is twice the index of the pod in that stream, plus
+   * 1 if this is a retry.
+   */
   "arrival",
-  /** The subject is the index in the model. */
+  /** The event's subject is an index into `Model.rollouts`. */
   "rollout",
-  /** The subject is the index in the model. */
+  /** The event's subject is an index into `Model.actors`. */
   "actor",
-  /** The detail is the slot of the callback to run after the wait. */
+  /** The event's detail is the index of the pending callback to run after the wait. */
   "operator-wait",
-  /** The subject is the index in the model, and the detail is the occurrence. */
+  /**
+   * The event's subject is an index into `Model.failures`, and its detail counts the occurrences of that
+   * failure.
+   */
   "failure-begin",
-  /** The subject is the index in the model, and the detail is the occurrence. */
+  /**
+   * The event's subject is an index into `Model.failures`, and its detail counts the occurrences of that
+   * failure.
+   */
   "failure-end",
-  /** The subject is from × number of centres + to. */
+  /**
+   * The event's subject identifies the link between two centres, as `from` × the number of centres + `to`.
+   */
   "link-restored",
   // Load and autoscalers
   "load-step",

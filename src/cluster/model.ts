@@ -26,7 +26,10 @@ import type { IsolationModel } from "./isolation/rules/model.js";
 import type { LoadModel } from "./load/rules/model.js";
 
 export interface Model {
-  /** The words that the scenario file uses for centres and sites, if any. They affect no result. */
+  /**
+   * The words that the scenario file uses for centres and sites, such as "zone" and "region". They affect
+   * only the wording of the output.
+   */
   readonly terms?: TopologyTerms;
   readonly name: string;
   /** The base seed. The random streams of a replication derive from `<seed>/<replication>`. */
@@ -68,13 +71,19 @@ export interface DeschedulerModel extends DeschedulerSettings {
   readonly everyUs: Micros;
 }
 
-/** One policy of a comparison: its scheduler profiles and, for a custom policy, the file to load. */
+/**
+ * One of the scheduling policies that a scenario compares. It consists of scheduler profiles and, for a
+ * custom policy, the file to load.
+ */
 export interface PolicyModel {
   readonly name: string;
   readonly profiles: readonly ProfileSpec[];
   /** The absolute path of a custom policy file. Its plugin is added to the registry before the run. */
   readonly file?: string;
-  /** The autoscalers and workloads to leave out under this policy (see under-policy.ts). */
+  /**
+   * The autoscalers and workloads that are removed from the scenario when this policy is simulated (see
+   * under-policy.ts).
+   */
   readonly without?: readonly string[];
 }
 
@@ -101,7 +110,7 @@ export interface ClusterEtcdModel {
   readonly checkQuorum: boolean;
   /** The duration of a WAL fsync, in µs. */
   readonly fsyncUs: Variate;
-  /** Whether the members' tickers start in phase (`together`) or each with a random phase (`drawn`). */
+  /** Whether the members' Raft timers tick in phase (`together`) or each with a random phase (`drawn`). */
   readonly tickPhase: "together" | "drawn";
   /** The time from a process restart until the member takes part in Raft again, in µs. */
   readonly startUs: Variate;
@@ -123,8 +132,8 @@ export interface ApiServerModel {
   /** The time to handle a request, excluding etcd and the network, in µs. */
   readonly requestUs: Variate;
   /**
-   * The number of requests that one server handles in parallel at full speed. With n times as many in flight,
-   * each takes n times as long. undefined means no limit.
+   * The number of requests that one API server handles in parallel at full speed. With n times as many in
+   * flight, each request takes n times as long. undefined means no limit.
    */
   readonly parallelRequests?: number;
   /** The maximum number of requests in flight on one server. Further requests are rejected. */
@@ -137,8 +146,8 @@ export interface ApiServerModel {
   /** The time from a process restart until the server handles requests, in µs. */
   readonly startUs: Variate;
   /**
-   * The time until clients stop using a server that does not respond, in µs. They notice a refused connection
-   * immediately.
+   * The time until clients stop using an API server that does not respond, in µs. If the server refuses
+   * connections instead, they switch immediately.
    */
   readonly failoverUs: Variate;
   /**
@@ -169,10 +178,14 @@ export interface ControllerManagerModel {
   readonly nodeMonitorPeriodUs: Micros;
   readonly nodeMonitorGracePeriodUs: Micros;
   /**
-   * The time per node that a node monitor pass takes, excluding its writes, in µs. It delays the next pass.
+   * The time that one pass of the node lifecycle controller spends on each node, excluding API writes, in µs.
+   * The total delays the next pass.
    */
   readonly monitorPassPerNodeUs: Variate;
-  /** The number of nodes per second and zone whose pods are evicted (--node-eviction-rate). */
+  /**
+   * The number of failed nodes per second, in each zone, that get the NoExecute taint which evicts their pods
+   * (--node-eviction-rate).
+   */
   readonly nodeEvictionRate: number;
   readonly secondaryNodeEvictionRate: number;
   readonly unhealthyZoneThreshold: number;
@@ -229,9 +242,10 @@ export interface KubeletModel {
   readonly clientQps: number;
   readonly clientBurst: number;
   /**
-   * The durations of the stages of pod startup, in µs. The containers run after the sandbox, image pull and
-   * container stages. `relistUs` is the time until the kubelet notices that, and `readinessUs` the time until
-   * the application responds. Those two and the pod's probes determine when the pod becomes Ready.
+   * The durations of the stages of pod startup, in µs. The containers are running once the sandbox, image
+   * pull and container stages have ended. From then, `relistUs` is the time until the kubelet notices the
+   * containers, and `readinessUs` is the time until the application responds. These two times and the pod's
+   * probes determine when the pod becomes Ready.
    */
   readonly start: {
     readonly sandboxUs: Variate;
@@ -253,8 +267,8 @@ export interface KubeletModel {
    */
   readonly registry?: number;
   /**
-   * The total grace period of a graceful node shutdown; 0 disables it. `shutdownGraceCriticalUs` of it is
-   * reserved for critical pods.
+   * The total grace period of a graceful node shutdown; 0 disables it. The last part of it,
+   * `shutdownGraceCriticalUs`, is reserved for critical pods.
    */
   readonly shutdownGraceUs: Micros;
   readonly shutdownGraceCriticalUs: Micros;
@@ -278,23 +292,26 @@ export interface ContainerModel {
 
 export interface NetworkModel {
   /**
-   * The duration of one kube-proxy sync in a centre, in µs. Further changes are batched for
-   * `proxyMinSyncPeriodUs` after a sync.
+   * The duration of one kube-proxy sync in a centre, in µs. After a sync, further endpoint changes are
+   * batched for `proxyMinSyncPeriodUs`.
    */
   readonly proxySyncUs: Variate;
   readonly proxyMinSyncPeriodUs: Micros;
   /** Defaults to iptables. */
   readonly proxyMode?: "iptables" | "ipvs" | "nftables";
   /**
-   * The time (health checks and DNS) until the users of a centre that has lost power fail over to the next
-   * centre. They fail back the same time after its recovery.
+   * The time until the users of a centre that has lost power fail over to the next centre, which covers
+   * health checks and DNS. Failing back after the centre has recovered has the same delay distribution.
    */
   readonly entryFailoverUs: Variate;
-  /** The entry points of user traffic, outermost first. If set, they replace `entryFailoverUs`. */
+  /**
+   * The entry points of user traffic, such as DNS and load balancers, in the order in which a request passes
+   * them. If set, they replace `entryFailoverUs`.
+   */
   readonly doors?: readonly EntryPointModel[];
   /**
-   * The centres that have a standby cluster, which serves all users who enter there; undefined if there are
-   * none.
+   * The centres that have a separate standby cluster, which serves all requests that enter there; undefined
+   * if there are none.
    */
   readonly standby?: readonly number[];
   /** If undefined, pods are reachable wherever the underlying network is connected. */
@@ -302,13 +319,13 @@ export interface NetworkModel {
   /** If undefined, pod IP addresses never run out. */
   readonly podAddresses?: PodAddressing;
   /**
-   * If true, a repaired link carries traffic only from TCP's next retransmission (see `heal` in network.ts);
-   * otherwise immediately.
+   * If true, a repaired link carries traffic again only at TCP's next retransmission (see `heal` in
+   * network.ts). If false, it does so immediately.
    */
   readonly healRetransmission: boolean;
 }
 
-/** A stream of bare pods that are created during the run. */
+/** A stream of bare pods (pods without a controller) that are created during the run. */
 export interface ArrivalModel {
   readonly name: string;
   readonly process:
@@ -319,7 +336,10 @@ export interface ArrivalModel {
   readonly endUs: Micros;
   /** The maximum number of pods. If undefined, pods arrive until `endUs`. */
   readonly count?: number;
-  /** How the class of each arrival is chosen: by weight, in file order or in shuffled order. */
+  /**
+   * How each new pod's template is chosen from `classes`: at random by weight, in file order or in shuffled
+   * order.
+   */
   readonly order: ArrivalOrder;
   readonly classes: readonly ArrivalClass[];
 }
@@ -379,7 +399,10 @@ export interface DataCopyModel {
   readonly timeoutUs: Micros;
 }
 
-/** Open-loop requests to a service. */
+/**
+ * The user requests to a Service. They arrive at a fixed rate that does not depend on the responses (open
+ * loop).
+ */
 export interface TrafficModel {
   readonly namespace: string;
   readonly service: string;
@@ -392,22 +415,25 @@ export interface TrafficModel {
 export type { FailureTarget };
 
 export interface FailureModel extends FailureParameters {
-  /** Unique. It names the failure in results, and its random stream. */
+  /** A unique name, which identifies the failure in the results and selects its random stream. */
   readonly name: string;
   readonly kind: FailureKindName;
   /** All targets fail at the same instant. The two directions of a link are two targets. */
   readonly targets: readonly FailureTarget[];
-  /** The failure begins at fixed times, or a random time after `notBeforeUs` and after each repair. */
+  /**
+   * When the failure begins. With `at`, it begins at fixed times. With `drawn`, it first begins a random time
+   * after `notBeforeUs`, and again a random time after each repair.
+   */
   readonly occurrence:
     | { readonly kind: "at"; readonly timesUs: readonly Micros[] }
     | { readonly kind: "drawn"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros };
-  /** Time to repair in µs; undefined: the failure is never repaired. */
+  /** The time to repair, in µs. If undefined, the failure is never repaired. */
   readonly repairUs?: Variate;
 }
 
 /**
- * One manual action of an operator or a runbook. `seen` stands for whatever triggered the actor: the nodes,
- * the nodes of the pods, or the etcd members.
+ * One manual action of an operator or a runbook. The value `seen` selects the objects that triggered the
+ * action: the matching nodes, the nodes of the matching pods, or the matching etcd members.
  */
 export type ActorStep =
   | {
@@ -415,8 +441,8 @@ export type ActorStep =
       readonly nodes: readonly FailureTarget[] | "seen";
     }
   /**
-   * `of` is kind/namespace/name of a workload, or pod/namespace/name. If undefined, the pods that triggered
-   * the actor are deleted.
+   * `of` names a workload as kind/namespace/name, or one pod as pod/namespace/name. If it is undefined, the
+   * step deletes the pods that triggered the actor, or the pods on the nodes that triggered it.
    */
   | { readonly kind: "deletePods"; readonly of: string | undefined; readonly force: boolean }
   | {
@@ -462,9 +488,12 @@ export type TriggerKind =
   | "etcdMemberDown";
 
 export interface ActorModel {
-  /** Unique. It also names the actor's random stream. */
+  /** A unique name, which also selects the actor's random stream. */
   readonly name: string;
-  /** The actor starts at fixed times, or when a state has lasted for `forUs`. */
+  /**
+   * The actor starts at fixed times, when a state such as a NotReady node has lasted for `forUs`, or when a
+   * rollout has failed.
+   */
   readonly trigger:
     | { readonly kind: "at"; readonly timesUs: readonly Micros[] }
     | { readonly kind: TriggerKind; readonly forUs: Micros }
@@ -501,27 +530,31 @@ export interface RunOptions {
   readonly pendingReasons?: boolean;
   readonly stepsMax?: number;
   /**
-   * Use the reference implementations instead of the fast paths: simulate idle time event by event, run every
-   * autoscaler pass and compute every response time.
+   * Use the unoptimised reference implementations instead of the fast paths. They simulate idle time event by
+   * event, run every iteration of the autoscalers' loops, and recompute response times instead of reusing
+   * them.
    */
   readonly reference?: boolean;
   /** @deprecated Use `reference`. */
   readonly literal?: boolean;
   /**
-   * Make each scheduling attempt call every plugin for every node. This is the reference that the grouped
-   * scan is tested against.
+   * Make each scheduling attempt call every plugin for every node. Tests compare this with the default,
+   * faster scan, which evaluates groups of equivalent nodes together.
    */
   readonly referenceScan?: boolean;
   /** @deprecated Use `referenceScan`. */
   readonly literalScan?: boolean;
 }
 
-/** Everything that a worker needs to simulate any policy and replication of one model. */
+/** Everything that a worker thread needs to simulate any policy and replication of one model. */
 export interface ScenarioModel {
   readonly model: Model;
   readonly policies: readonly PolicyModel[];
   readonly replications: number;
   readonly options: RunOptions;
-  /** Keep the event log of this replication under every policy, even if `options.events` is not set. */
+  /**
+   * The index of a replication whose event log is kept under every policy, even if `options.events` is not
+   * set.
+   */
   readonly eventsOf?: number;
 }

@@ -1,6 +1,7 @@
 /**
- * The interface through which components report what happens, for the results, the digest and the event log.
- * The observer is notified at the true time of each change and never influences the simulation.
+ * The interface through which components report what happens, for the results, the event log and the digest
+ * (a hash of the run). The observer is notified when each change actually happens, without any watch delay,
+ * and never influences the simulation.
  */
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { Micros } from "../base/units/time.js";
@@ -28,8 +29,8 @@ export type ConditionFact = Omit<ConditionRow, "fromUs" | "untilUs">;
 export interface Observer {
   pod(transition: PodTransition, pod: PodRecord): void;
   /**
-   * `holder` is an etcd member id or a centre, or -1 if there is no leader. `term` is the Raft term or the
-   * number of leaders so far.
+   * Reports a change of leader. `holder` is the member id for etcd and the centre for other components, or -1
+   * if there is no leader. `term` is the Raft term for etcd, and otherwise the number of leaders so far.
    */
   leader(of: LeaderOf, holder: number, term: number): void;
   /** The proxies of a centre now send the service's requests to these pods. */
@@ -47,8 +48,8 @@ export interface Observer {
    */
   condition(key: string, fact: ConditionFact | undefined): void;
   /**
-   * `targets` are the resolved targets of this occurrence. `repairDueUs` is undefined if the failure is never
-   * repaired.
+   * Reports that a failure begins or ends. `targets` are the concrete targets that were chosen for this
+   * occurrence. `repairDueUs` is undefined if the failure is never repaired.
    */
   failure(
     action: "begin" | "end",
@@ -67,6 +68,9 @@ export interface Observer {
   process(name: string, action: "exit" | "start"): void;
   /** The scheduler begins a scheduling attempt. */
   attempt(pod: PodRecord): void;
-  /** A scheduling attempt failed. `filterMessage` is `message` without what the PostFilter plugins added. */
+  /**
+   * A scheduling attempt failed. `filterMessage` is the part of `message` that comes from the Filter plugins,
+   * without the text about preemption that the PostFilter plugins append.
+   */
   unschedulable(pod: PodRecord, message: string, filterMessage?: string): void;
 }

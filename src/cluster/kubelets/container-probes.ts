@@ -32,8 +32,8 @@ export interface ProbeOutcome {
 }
 
 /**
- * Returns the probe outcome for a pod, which is Ready when all its containers are and is killed as soon as
- * one of them is.
+ * Returns the combined probe outcome for a pod. The pod is Ready when all its containers are ready, and its
+ * kill time is the earliest at which a probe kills any container.
  */
 export function podProbeOutcome(containers: readonly Container[], start: ContainerStart): ProbeOutcome {
   let readyUs = start.observedUs;
@@ -63,8 +63,9 @@ export function containerProbeOutcome(container: Container, start: ContainerStar
 }
 
 /**
- * Returns when the container counts as started, which the other probes and later init containers wait for,
- * and when its startup probe would kill it. The earlier of the two takes effect.
+ * Returns two times: when the container counts as started, and when its startup probe would kill it. Only the
+ * earlier of the two takes effect. The container's other probes and any later init containers wait until it
+ * has started.
  */
 export function startupProbeOutcome(
   { startupProbe }: Container,
@@ -77,8 +78,8 @@ export function startupProbeOutcome(
 }
 
 /**
- * Returns the time of a liveness or startup probe's first success, and the time at which it would reach its
- * failure threshold.
+ * Returns the time of a liveness or startup probe's first success, and the time at which the probe would
+ * reach its failure threshold if it kept failing.
  */
 function firstSuccessOrKill(
   probe: Probe,
@@ -96,9 +97,9 @@ function firstSuccessOrKill(
 }
 
 /**
- * Returns when a readiness probe reaches its success threshold. The probe runs when the container is observed
- * running, again immediately after its first result, and then once per period. Runs within the initial delay
- * are skipped.
+ * Returns the time at which a readiness probe reaches its success threshold. The probe first runs when the
+ * container counts as started, again immediately after its first result, and then once per period. Runs
+ * within the initial delay are skipped.
  */
 function readinessTimeUs(
   probe: Probe,

@@ -25,7 +25,7 @@ export class Images {
   readonly #present: readonly Set<string>[];
   /** The pull in progress on each node. */
   readonly #pulls: (Pull | undefined)[] = [];
-  /** The back-off that follows each pod's next failed pull. */
+  /** For each pod, the back-off delay that will follow its next failed pull. */
   readonly #backoffs = new Map<PodRecord, Micros>();
   /** The pods in ImagePullBackOff, by workload. */
   readonly #waiting = new Map<string, Set<PodRecord>>();
@@ -43,8 +43,8 @@ export class Images {
   }
 
   /**
-   * Ensures that the pod's images are present. Returns 0 if they are, and otherwise the time after which to
-   * call again. `pullUs` is the time to pull all of the pod's images.
+   * Starts or continues pulling the pod's images. Returns 0 if they are all present, and otherwise the delay
+   * after which to call again. `pullUs` is the time that it takes to pull all of the pod's images.
    */
   waitUs(pod: PodRecord, pullUs: Micros): Micros {
     const { now } = this.#core.sim;
@@ -98,7 +98,10 @@ export class Images {
     return network.nodeOnNetwork(node) && network.connected(centre, this.#registry);
   }
 
-  /** Updates the workload's `image` condition in the results. */
+  /**
+   * Updates the number of the workload's pods in ImagePullBackOff, which the results report as its `image`
+   * condition.
+   */
   #report(pod: PodRecord, isWaiting: boolean): void {
     const waiting = this.#waiting.get(pod.workload) ?? new Set();
     if (waiting.has(pod) === isWaiting) return;
@@ -127,8 +130,8 @@ function containersOf({ template }: PodRecord): readonly Container[] {
 }
 
 /**
- * Applies the API server's default, which is Always if the image has the tag `latest` or neither a tag nor a
- * digest.
+ * Returns whether the container's `imagePullPolicy` is Always. If the policy is not set, it defaults to
+ * Always for an image with the tag `latest`, or with neither a tag nor a digest.
  */
 function pullsAlways({ image, imagePullPolicy }: Container): boolean {
   if (imagePullPolicy !== undefined) return imagePullPolicy === "Always";

@@ -1,7 +1,7 @@
 /**
- * The init steps that precede a pod's regular containers (computeInitContainerActions in
- * kuberuntime_manager.go). An init container runs to completion. A sidecar keeps running, and the next step
- * begins once it has started. The kubelet observes either event with its next PLEG relist.
+ * Simulates the init containers of a pod, one per step (computeInitContainerActions in
+ * kuberuntime_manager.go). The next step begins when an ordinary init container has completed, or when a
+ * sidecar has started. The kubelet notices either event at its next PLEG relist.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -21,8 +21,9 @@ export interface InitStep {
 }
 
 /**
- * Computes one init step. `admittedUs` is when the kubelet admitted the pod, `duration` is the run time of an
- * init container, and `sample` samples the duration of a named part of the step.
+ * Computes the outcome of one init container. `admittedUs` is the time at which the kubelet admitted the pod,
+ * and `duration` is the container's run time unless it is a sidecar. `sample` returns a random duration for a
+ * named part of the step.
  */
 export function initStep(
   container: Container,

@@ -1,7 +1,7 @@
 /**
  * The kubelets of all nodes. Each one watches the pods bound to its node, runs them (pod-workers.ts) and
- * renews its lease (leases.ts). A node that is off the network keeps running its pods. A node that loses
- * power loses all in-memory state.
+ * renews the node's lease (nodes/leases.ts). A node that is off the network keeps running its pods. A node
+ * that loses power loses all in-memory state.
  */
 import { assert, unreachable } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -38,16 +38,17 @@ interface KubeletState {
   isolated: boolean;
   apiOutages: number;
   /**
-   * The kubelet started while no API server accepted new connections. This counts as one of the `apiOutages`.
+   * Whether the kubelet cannot connect because it started while no API server accepted new connections. This
+   * counts as one of the `apiOutages`.
    */
   lockedOut: boolean;
   /** The number of active failures that make the kubelet report NotReady. */
   notReadyCauses: number;
-  /** During a graceful shutdown, the step that runs when the pods being stopped have terminated. */
+  /** During a graceful node shutdown, the callback to run when the current phase of the shutdown ends. */
   shutdown: (() => void) | undefined;
   /**
-   * When the cloud provider delivered the machine, which overrides the topology's `joinsAtUs`. Infinity if
-   * the machine was released.
+   * The time at which the cloud provider delivered the machine, which overrides the topology's `joinsAtUs`.
+   * It is Infinity after the machine has been returned to the provider.
    */
   deliveredUs: Micros | undefined;
 }
@@ -203,16 +204,17 @@ export class Kubelets {
     sim.after(0, sim.kinds["kubelet-boot"], node, ++kubelet.generation);
   }
 
-  /** Releases the machine to the cloud provider. It stays off until it is delivered again. */
+  /** Returns the machine to the cloud provider. It stays off until it is delivered again. */
   withdraw(node: number): void {
     this.powerOff(node);
     this.#node(node).deliveredUs = Number.POSITIVE_INFINITY;
   }
 
   /**
-   * Performs a graceful node shutdown (pkg/kubelet/nodeshutdown). The Node becomes NotReady, and its pods are
-   * terminated, critical pods last, and marked Failed. Then `off` is called, which happens immediately if
-   * there is no shutdown grace period. Pods that are bound during the shutdown are not started.
+   * Performs a graceful node shutdown (pkg/kubelet/nodeshutdown), and then calls `off`. The Node becomes
+   * NotReady, and its pods are terminated and marked Failed, with critical pods last. Pods that are bound
+   * during the shutdown are not started. If no shutdown grace period is configured, `off` is called
+   * immediately.
    */
   shutDown(node: number, off: () => void): void {
     const { shutdownGraceUs, shutdownGraceCriticalUs } = this.#core.model.kubelet;
@@ -280,8 +282,8 @@ export class Kubelets {
   }
 
   /**
-   * Reconnects the node. The kubelet lists its pods immediately, renews its lease at the next attempt, and
-   * reports Ready in its next status loop.
+   * Reconnects the node to the network. The kubelet lists its pods immediately, renews its lease at the next
+   * attempt, and reports Ready at its next periodic status update.
    */
   reconnect(node: number): void {
     this.#node(node).isolated = false;
@@ -354,8 +356,8 @@ export class Kubelets {
   }
 
   /**
-   * Updates whether the kubelet is locked out. A kubelet that starts cannot connect to API servers whose
-   * certificates have expired.
+   * Updates `lockedOut`. A newly started kubelet cannot connect while the certificates of the API servers are
+   * expired.
    */
   #connect(node: number): void {
     const { api, model } = this.#core;
@@ -402,8 +404,8 @@ export class Kubelets {
   }
 
   /**
-   * Schedules a node status update for the kubelet's next status loop, because the API differs from its own
-   * state.
+   * Schedules a write of the node's status for the kubelet's next periodic status update. Called when the
+   * Node in the API may differ from the kubelet's own state.
    */
   #scheduleStatusUpdate(node: number): void {
     const kubelet = this.#node(node);
@@ -418,8 +420,8 @@ export class Kubelets {
   }
 
   /**
-   * Samples the time until the next status loop. Loops are `statusPeriodUs` plus up to 4 % apart, and their
-   * phase is random.
+   * Samples the time until the kubelet's next periodic status update. Updates are `statusPeriodUs` plus
+   * jitter (up to 4 % by default) apart, and the current position within that period is random.
    */
   #toNextLoopUs(node: number): Micros {
     const { streams, model } = this.#core;

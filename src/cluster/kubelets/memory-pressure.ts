@@ -1,7 +1,7 @@
 /**
- * Tracks which kubelets report MemoryPressure and which pods they reject while they do (`synchronize` and
- * `Admit` in pkg/kubelet/eviction/eviction_manager.go). The condition outlasts the shortage, so that an
- * evicted pod's replacement does not return to the node immediately.
+ * Tracks which kubelets report MemoryPressure, and which pods they reject as a result (`synchronize` and
+ * `Admit` in pkg/kubelet/eviction/eviction_manager.go). The condition stays set for five minutes after the
+ * memory shortage ends, so that an evicted pod's replacement does not return to the node immediately.
  */
 
 import { MINUTE, type Micros } from "../../base/units/time.js";
@@ -17,10 +17,16 @@ const TRANSITION_US: Micros = 5 * MINUTE;
 
 export class MemoryPressure {
   readonly #core: ClusterCore;
-  /** For each node with the condition, when it was last below its eviction threshold. */
+  /**
+   * For each node with MemoryPressure, the last time at which its available memory was below the eviction
+   * threshold.
+   */
   readonly #lastBelowUs = new Map<number, Micros>();
 
-  /** A node that has the memory-pressure taint at the start counts as below its threshold until time 0. */
+  /**
+   * A node that starts the run with the memory-pressure taint is treated as if it was last low on memory at
+   * time 0.
+   */
   constructor(core: ClusterCore) {
     this.#core = core;
     for (const { id, memoryPressure } of core.store.nodes) if (memoryPressure) this.#lastBelowUs.set(id, 0);
@@ -32,15 +38,15 @@ export class MemoryPressure {
   }
 
   /**
-   * Updates the conditions from the nodes that are currently below their eviction threshold. Returns the
-   * nodes whose condition changed, sorted by id.
+   * Updates the MemoryPressure conditions. `belowThreshold` holds the nodes whose available memory is
+   * currently below the eviction threshold. Returns the nodes whose condition changed, sorted by id.
    */
   update(belowThreshold: ReadonlySet<number>): number[] {
     const { now } = this.#core.sim;
     const changed = [...belowThreshold].filter((node) => !this.#lastBelowUs.has(node));
     for (const node of belowThreshold) this.#lastBelowUs.set(node, now);
     for (const [node, lastBelowUs] of this.#lastBelowUs) {
-      // This corresponds to nodeConditionsObservedSince.
+      // Keep the condition for the transition period, as the kubelet's nodeConditionsObservedSince does.
       if (now - lastBelowUs < TRANSITION_US) continue;
       this.#lastBelowUs.delete(node);
       changed.push(node);

@@ -1,8 +1,11 @@
 /**
- * The kubelet's admission check: by its own accounting, the node must have enough free resources and free
- * host ports (predicateAdmitHandler, which uses the scheduler's filters). A scheduler can overcommit a node
- * if it has not seen a binding, either its own that timed out or one of the previous leader. The surplus pod
- * then fails here (OutOfcpu, OutOfpods) and is replaced.
+ * The kubelet's admission check (predicateAdmitHandler, which uses the scheduler's filters). The kubelet
+ * admits a pod only if, by its own accounting, the node has enough free resources and the pod's host ports
+ * are free.
+ *
+ * A scheduler can overcommit a node if it has missed a binding: its own bind request timed out but succeeded,
+ * or the previous leader bound the pod. The kubelet then rejects the pod that does not fit, and that pod
+ * fails (OutOfcpu, OutOfpods).
  */
 
 import { milliValue, wholeValue } from "../../base/units/quantity.js";
@@ -28,8 +31,9 @@ export class NodeAdmission {
   /** The names of all allocatable resources in the cluster. The first is `pods`. */
   readonly #resources: readonly string[];
   /**
-   * Free capacity by node, then resource, with CPU in millicores. It is negative if the initial pods
-   * overcommit the node, and NaN if the node lacks the resource.
+   * The free amount of each resource on each node, at index node × number of resources + resource. CPU is in
+   * millicores. An amount is negative if the initial pods overcommit the node, and NaN if the node lacks the
+   * resource.
    */
   readonly #free: Float64Array;
   readonly #ports = new Map<number, UsedPorts>();

@@ -9,7 +9,7 @@ export interface PodDependencies {
   readonly statuses: StatusManager;
   readonly volumes: AttachDetachController;
   readonly addresses: PodAddresses;
-  /** Undefined if the scenario has no registry that can fail. */
+  /** Undefined unless the scenario places the image registry in a centre, where it can become unreachable. */
   readonly images: Images | undefined;
   readonly admission: NodeAdmission;
 }

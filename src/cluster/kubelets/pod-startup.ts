@@ -165,7 +165,8 @@ export class PodStartup {
   }
 
   /**
-   * Computes when the newly started application responds and how its probes turn out, and sets the timers.
+   * Computes when the newly started application begins to respond, and when its probes make it Ready or kill
+   * it. Then sets the timers for these events.
    */
   #startProbes(worker: PodWorker): void {
     const { pod, admittedUs, startedUs } = worker;
@@ -178,7 +179,8 @@ export class PodStartup {
       readyUs: Math.max(verdict.readyUs, worker.sidecarsReadyUs),
       killedUs: verdict.killedUs,
     };
-    // A pod without a Service receives no requests, so it needs no event for this.
+    // A pod without a Service receives no requests, so the exact time at which it starts to listen does not
+    // matter and needs no timer.
     if (pod.services.length === 0) worker.listening = true;
     else this.#workers.setTimer(worker, "pod-listening", listeningUs - startedUs);
     this.#workers.setTimer(worker, "kubelet-stage", observedUs - startedUs);
@@ -208,8 +210,8 @@ export class PodStartup {
   }
 
   /**
-   * Handles a port conflict. The second container on the port exits as soon as it starts, so the pod keeps
-   * restarting it and never becomes Ready.
+   * Handles two containers of the pod that use the same port. The second one exits as soon as it starts, so
+   * the kubelet keeps restarting it and the pod never becomes Ready.
    */
   #crashOnPortConflict(worker: PodWorker): void {
     worker.status.ready = false;

@@ -1,6 +1,6 @@
 /**
- * Handles the end of a pod's containers, whether they exit, are killed by a probe or terminate with their
- * pod, and frees the pod's resources.
+ * Stops a pod's containers and frees the pod's resources. Containers stop when they exit on their own, when a
+ * probe kills them, or when their pod is terminated.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -93,8 +93,8 @@ export class PodTermination {
   }
 
   /**
-   * Returns the termination time of the regular containers or the running init container (`containersUs`),
-   * and the total including the sidecars that have started (`totalUs`).
+   * Returns how long termination takes. `containersUs` covers the regular containers, or the init container
+   * that is running. `totalUs` also includes the sidecars that have started, which stop afterwards.
    */
   #terminationTimes(
     worker: PodWorker,
@@ -133,8 +133,8 @@ export class PodTermination {
       this.drop(worker);
       return;
     }
-    // A long-running service exits successfully on SIGTERM (measured). A batch pod that is stopped before it
-    // completes has failed.
+    // A long-running service exits with code 0 on SIGTERM, as observed on a real cluster. A batch pod that is
+    // stopped before it completes is marked Failed, and so is a pod stopped by a node shutdown.
     const exitsCleanly = worker.pod.template.spec.restartPolicy === "Always" && !worker.shutDown;
     worker.status.phase = worker.outcome ?? (exitsCleanly ? "Succeeded" : "Failed");
     this.#deps.statuses.write(worker.status);

@@ -44,13 +44,19 @@ const NO_PROBE_OUTCOME: ProbeOutcome = {
   killedUs: Number.POSITIVE_INFINITY,
 };
 
-/** The time fields are assigned in the constructor, for the reason given in `stored-pod.ts`. */
+/**
+ * `startedUs` and `sidecarsReadyUs` are assigned in the constructor instead of by field initialisers, which
+ * avoids a V8 deoptimisation (see store/stored-pod.ts).
+ */
 export class PodWorker {
   readonly pod: PodRecord;
   readonly status: PodStatus;
   readonly admittedUs: Micros;
   stage: Stage = "starting";
-  /** Timers carry this number, so changing it cancels them. */
+  /**
+   * Each of the pod's timers carries this number and is ignored if it differs, so changing it cancels the
+   * timers.
+   */
   generation: number;
   /** The containers are running. */
   running = false;
@@ -59,19 +65,25 @@ export class PodWorker {
   startedUs: Micros;
   probes = NO_PROBE_OUTCOME;
   starts = 0;
-  /** The number of completed init steps, and the time at which the sidecars among them are ready. */
+  /**
+   * `initialised` is the number of init containers that have completed or, for sidecars, started.
+   * `sidecarsReadyUs` is the time at which those sidecars are all ready.
+   */
   initialised = 0;
   sidecarsReadyUs: Micros;
-  /** The sidecar that is starting will be killed by its startup probe. */
+  /** Whether the sidecar that is currently starting will be killed by its startup probe. */
   startFails = false;
   /** How long the sidecars take to stop after the regular containers have exited. */
   sidecarsStopUs: Micros = 0;
   /** The phase that results from the containers' exit, if they exited on their own. */
   outcome: "Succeeded" | "Failed" | undefined;
-  /** The containers are being stopped because their sandbox is gone, after which the pod starts again. */
+  /**
+   * Whether the containers are being stopped because their sandbox is gone. The pod then starts again in a
+   * new sandbox.
+   */
   sandboxLost = false;
   backoffUs: Micros = 0;
-  /** The pod is terminated by a node shutdown. */
+  /** Whether the pod is being terminated by a node shutdown. */
   shutDown = false;
 
   /** Creates the state of a pod that the kubelet has just observed and not yet started. */

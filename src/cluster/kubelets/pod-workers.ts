@@ -22,7 +22,7 @@ import { isTerminatingOrEnded, type PodWorker } from "./pod-worker.js";
 import { StatusManager } from "./status-manager.js";
 import { type PodTimer, WorkerRegistry } from "./worker-registry.js";
 
-/** The state of a pod that survives a power loss on the node's disk. */
+/** The part of a pod's state that is stored on the node's disk and therefore survives a power loss. */
 interface PersistedPod {
   readonly starts: number;
   readonly restarts: number;
@@ -37,7 +37,7 @@ export class PodWorkers {
   readonly #startup: PodStartup;
   readonly #termination: PodTermination;
   readonly pressure: MemoryPressure;
-  /** Indexed by node, then by pod id. */
+  /** The pod state that survived a power loss, by node and then by pod id. */
   readonly #persisted: (Map<number, PersistedPod> | undefined)[] = [];
 
   constructor(
@@ -138,7 +138,10 @@ export class PodWorkers {
     this.#termination.drop(worker);
   }
 
-  /** Sets the result of a running pod's readiness probe, which fails while the pod responds too slowly. */
+  /**
+   * Sets the result of a running pod's readiness probe. The load model uses this to fail the probe of an
+   * overloaded pod.
+   */
   setReadiness(pod: PodRecord, ready: boolean): void {
     const worker = this.#workers.find(pod.id);
     if (worker?.stage !== "running" || worker.status.phase !== "Running") return;
@@ -153,10 +156,10 @@ export class PodWorkers {
   }
 
   /**
-   * Makes running containers exit immediately, after which the pod's restart policy applies. If the sandbox
-   * is killed instead, the containers keep running until the kubelet stops them gracefully to create a new
-   * sandbox (SyncPod in kuberuntime_manager.go). If they share its process namespace, the kernel kills them
-   * with it (pid_namespaces(7)).
+   * Crashes a pod's containers, after which the pod's restart policy applies. With `withSandbox`, the sandbox
+   * is killed instead. The containers then keep running until the kubelet stops them gracefully to create a
+   * new sandbox (SyncPod in kuberuntime_manager.go). With `shareProcessNamespace`, however, the kernel kills
+   * them together with the sandbox (pid_namespaces(7)).
    */
   crash(pod: PodRecord, withSandbox: boolean): void {
     const worker = this.#workers.find(pod.id);
@@ -197,8 +200,9 @@ export class PodWorkers {
   }
 
   /**
-   * Terminates either the node's critical pods or all its other pods for a node shutdown, and marks them
-   * Failed. Each pod gets its grace period, up to `limitUs`. Returns the time until the last one has ended.
+   * Terminates pods for a node shutdown and marks them Failed: the critical pods if `critical` is true, and
+   * otherwise the non-critical pods. Each pod gets its grace period, up to `limitUs`. Returns the time until
+   * the last one has ended.
    */
   shutDown(node: number, critical: boolean, limitUs: Micros): Micros {
     let longest = 0;
@@ -231,8 +235,8 @@ export class PodWorkers {
   }
 
   /**
-   * Admits and starts a pod. If its containers died in a power loss, it starts again only if its restart
-   * policy allows that, and fails with `Never` (computePodActions in kuberuntime_manager.go, getPhase in
+   * Admits and starts a pod. A pod whose containers died in a power loss is started again unless its restart
+   * policy is `Never`, in which case it fails (computePodActions in kuberuntime_manager.go, getPhase in
    * kubelet_pods.go).
    */
   #admitAndStart(worker: PodWorker): void {
@@ -252,8 +256,9 @@ export class PodWorkers {
     }
     // After a brief power loss the API may still show the pod as Ready, so the status is corrected.
     this.#deps.statuses.write(worker.status);
-    // A pod that is rejected for memory pressure, free resources or exclusive cores fails, whatever its
-    // restart policy (Evicted, OutOfcpu, TopologyAffinityError).
+    // The kubelet rejects a pod because of memory pressure (Evicted), a lack of resources (such as OutOfcpu)
+    // or a lack of exclusive cores (TopologyAffinityError). A rejected pod fails, whatever its restart
+    // policy.
     const isAdmitted = this.pressure.admits(pod) && this.#deps.admission.admit(pod);
     if (!isAdmitted || this.#core.cores?.admit(pod) === false) {
       this.#termination.release(pod);

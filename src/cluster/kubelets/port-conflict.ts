@@ -3,8 +3,9 @@ import { sidecarsOf } from "../../kube/api/pods.js";
 import type { PodRecord } from "../store/records.js";
 
 /**
- * The containers and sidecars of a pod share its address, so each port can be bound only once. Other init
- * containers have exited by then.
+ * Returns whether two of the pod's containers or sidecars declare the same port. They share the pod's IP
+ * address, so each port can be bound only once. Ordinary init containers are ignored, because they exit
+ * before the regular containers start.
  */
 export function hasPortConflict({ template }: PodRecord): boolean {
   const { initContainers, containers: regular } = template.spec;

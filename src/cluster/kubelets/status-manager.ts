@@ -1,7 +1,8 @@
 /**
- * The kubelet's status manager (pkg/kubelet/status). A status change is written immediately, with at most one
- * write per pod in flight. A failed write, or a change by another component (such as the NotReady mark after
- * a node was unreachable), is corrected by the next periodic sync, which runs every 10 s (syncBatch).
+ * The kubelet's status manager (pkg/kubelet/status). It writes a change of a pod's status immediately, with
+ * at most one write per pod in flight. A periodic sync every 10 s (syncBatch) retries failed writes. It also
+ * corrects changes made by other components, for example when a pod was marked not Ready while its node was
+ * unreachable.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -41,7 +42,10 @@ export class StatusManager {
   readonly #onRemoved: (pod: PodRecord) => void;
   /** The statuses of all current pod workers, by pod id. */
   readonly #statuses = new IdMap<PodStatus>();
-  /** For each node, the time of one periodic sync, which fixes the phase of all others. */
+  /**
+   * For each node, the time of one periodic sync. The node's other syncs follow at multiples of
+   * `SYNC_PERIOD_US`.
+   */
   readonly #syncPhaseUs: Micros[];
 
   /** `onRemoved` is called when a response shows that the pod object no longer exists. */
@@ -80,7 +84,10 @@ export class StatusManager {
     this.#statuses.delete(status.pod.id);
   }
 
-  /** Writes the status if the API differs from it. Call it whenever either may have changed. */
+  /**
+   * Writes the kubelet's status of the pod to the API if the two differ. Call it whenever either may have
+   * changed. If only the API's copy has changed, the write waits for the next periodic sync.
+   */
   write(status: PodStatus, syncing = false): void {
     if (status.writing) return;
     const operation = pendingWrite(status);

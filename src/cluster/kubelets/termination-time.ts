@@ -28,7 +28,10 @@ export function containersTerminationUs(
   return hookUs + Math.min(remainingGraceUs(graceUs, hookUs), terminationUs);
 }
 
-/** Returns when the last sidecar exits, given that the other containers have exited after `othersUs`. */
+/**
+ * Returns the time at which the last sidecar exits, given that the other containers have exited at
+ * `othersUs`.
+ */
 export function sidecarsTerminationUs(
   sidecars: readonly Container[],
   graceUs: Micros,
@@ -37,8 +40,8 @@ export function sidecarsTerminationUs(
 ): Micros {
   let endUs = othersUs;
   for (const sidecar of sidecars.toReversed()) {
-    // The sidecar's hook runs immediately. The sidecar then waits for its turn, but not beyond the grace
-    // period.
+    // The sidecar's preStop hook runs immediately. The sidecar then waits for the containers that must stop
+    // before it, but not beyond the grace period.
     const turnUs = Math.max(Math.min(graceUs, longestHookUs([sidecar])), Math.min(graceUs, endUs));
     endUs = Math.max(endUs, turnUs + Math.min(remainingGraceUs(graceUs, turnUs), terminationUsOf(sidecar)));
   }

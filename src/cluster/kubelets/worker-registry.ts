@@ -1,6 +1,6 @@
 /**
- * The pod workers of all kubelets, by pod id and by node. It also holds what start-up and termination share:
- * timers, random durations and the serving state.
+ * Holds the pod workers of all kubelets, by pod id and by node. It also provides what both pod start-up and
+ * pod termination need: timers, random durations, and notifications when a pod starts or stops serving.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -13,7 +13,9 @@ import type { PodRecord } from "../store/records.js";
 import { PodWorker } from "./pod-worker.js";
 import type { PodStatus } from "./status-manager.js";
 
-/** The number of container starts per pod incarnation that get distinct random numbers. */
+/**
+ * Each of a pod's first 1024 container starts gets its own random numbers. After that, the numbers repeat.
+ */
 const MAX_STARTS = 1024;
 
 export type PodTimer = "kubelet-stage" | "kubelet-terminated" | "pod-listening" | "pod-completed";
@@ -24,7 +26,10 @@ export class WorkerRegistry {
   readonly #byNode: Set<PodWorker>[];
   readonly #listeners: ((pod: PodRecord, serving: boolean) => void)[] = [];
   #generations = 0;
-  /** The random stream of the most recently used revision, by stage, then workload. */
+  /**
+   * Caches one random stream for each stage (such as "sandbox") and workload. The stream belongs to the
+   * revision of the workload that was used last.
+   */
   readonly #streams = new Map<
     string,
     Map<string, { readonly revision: number; readonly stream: CounterBasedStream }>
@@ -73,8 +78,8 @@ export class WorkerRegistry {
   }
 
   /**
-   * Samples the duration of a stage. The random number depends on the pod's identity and not on the time, so
-   * the duration is the same under every policy.
+   * Samples the duration of one stage of a pod's start-up or termination. The random number depends on the
+   * pod's identity and not on the time, so the duration is the same under every scheduling policy.
    */
   sampleUs(worker: PodWorker, stage: string, variate: Variate): Micros {
     if (variate.kind === "constant") return Math.max(0, Math.round(variate.value));
@@ -86,7 +91,10 @@ export class WorkerRegistry {
     return sampleDelayUs(variate, bits);
   }
 
-  /** Each revision of a Deployment numbers its pods from the start, so each needs its own stream. */
+  /**
+   * Returns the random stream for one stage of a workload's revision. Each revision needs its own stream,
+   * because pod ordinals, which select the random number, start again in each revision of a Deployment.
+   */
   #streamFor({ workload, revision }: PodRecord, stage: string): CounterBasedStream {
     let byWorkload = this.#streams.get(stage);
     if (byWorkload === undefined) {

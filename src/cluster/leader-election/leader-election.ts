@@ -20,11 +20,11 @@ import type { EtcdLoss } from "../results/etcd-losses.js";
 
 /** client-go's JitterFactor, which spreads out the candidates' polls. */
 const JITTER_FACTOR = 1.2;
-/** The processes of a component start this far apart, so the first one in the list wins the lease. */
+/** The instances of a component start this far apart, so that the first one listed wins the lease. */
 const START_GAP_US = 10 * SECOND;
 /**
- * The probability that a renewal stuck in a paused etcd is still written when etcd resumes (measured: 3 of
- * 6).
+ * The probability that a lease renewal stuck in a paused etcd is still written when etcd resumes. On a real
+ * cluster, this happened in 3 of 6 trials.
  */
 const LATE_RENEWAL_PROBABILITY = 0.5;
 
@@ -44,42 +44,57 @@ interface Candidate {
   readonly index: number;
   readonly centre: number;
   running: boolean;
-  /** Whether the process is paused (SIGSTOP). A tick that falls due in the meantime runs when it resumes. */
+  /**
+   * Whether the process is paused (SIGSTOP). A lease attempt that falls due in the meantime runs when the
+   * process resumes.
+   */
   paused: boolean;
   /**
-   * The number of active failures that expire its client certificate. While it is positive, all its requests
-   * are refused.
+   * The number of active failures that expire the process's client certificate. While the number is positive,
+   * all requests of the process are refused.
    */
   expired: number;
-  /** Whether it started while no API server accepted new connections, and has not connected since. */
+  /**
+   * Whether the process started while no API server accepted new connections, and has not connected since.
+   */
   cannotConnect: boolean;
-  /** Whether it lost the lease while it was paused and resumed still acting as the leader. */
+  /** Whether the process lost the lease while it was paused, and still acts as the leader after resuming. */
   staleLeader: boolean;
   hasOverdueTick: boolean;
   leading: boolean;
-  /** Whether it has lost the lease and its request to release the lease is hanging. */
+  /**
+   * Whether the process has failed to renew the lease and is waiting for its release request to time out
+   * before it exits.
+   */
   exiting: boolean;
-  /** Whether its last request got no response. */
+  /** Whether the process's last lease request got no response. */
   unanswered: boolean;
-  /** Whether one of its requests is hanging. */
+  /** Whether a lease request of the process is waiting for a response or for its timeout. */
   hanging: boolean;
-  /** Ticks that carry an older generation are ignored. */
+  /**
+   * Incremented to cancel the candidate's pending timer, because events with an older generation are ignored.
+   */
   generation: number;
   observedVersion: number;
   observedUs: Micros;
-  /** For a leader, the time of the first failed renewal; Infinity if the last renewal succeeded. */
+  /**
+   * For a leader, the time of the first in the current series of failed renewals; Infinity if the last
+   * renewal succeeded.
+   */
   failingSinceUs: Micros;
 }
 
 /** The Lease object of one component. */
 interface Lease {
   holder: number;
-  /** Increases with each renewal. */
+  /** Increases whenever the lease is acquired, renewed or released. */
   version: number;
   transitions: number;
 }
 
-/** The subject of both events is the index of a candidate. */
+/**
+ * The kinds of simulation event that an election uses. Both carry the index of a candidate as their subject.
+ */
 interface ElectionEvents {
   readonly tick: EventName;
   readonly restart: EventName;
@@ -134,7 +149,10 @@ export abstract class LeaderElection {
     core.api.onAvailability(() => this.#availabilityChanged());
   }
 
-  /** Starts all candidates. In ideal mode there is no election, and the first instance leads permanently. */
+  /**
+   * Starts all candidates. In the `ideal` control-plane mode there is no election, and the first instance
+   * leads permanently.
+   */
   start(): void {
     if (this.#core.model.controlPlane.mode === "ideal") {
       const first = this.#candidates[0];
@@ -198,7 +216,7 @@ export abstract class LeaderElection {
     }
   }
 
-  /** Resumes the process in this centre. A tick that fell due during the pause runs immediately. */
+  /** Resumes the process in this centre. A lease attempt that fell due during the pause runs immediately. */
   resume(centre: number): void {
     for (const candidate of this.#candidates) {
       if (candidate.centre !== centre || !candidate.paused) continue;
@@ -237,7 +255,10 @@ export abstract class LeaderElection {
     }
   }
 
-  /** After a restore that lost writes, the caches of all candidates are ahead of etcd, so the operator restarts them. */
+  /**
+   * Restarts all candidates after an etcd restore that lost writes, as an operator would, because their
+   * caches are then ahead of etcd.
+   */
   etcdRestored({ writes }: EtcdLoss): void {
     if (writes > 0) this.restartAll();
   }
@@ -313,8 +334,9 @@ export abstract class LeaderElection {
   }
 
   /**
-   * Returns the extra time that a request takes if the API server does not respond. The first unanswered
-   * request adds nothing, so an outage that ends before the next attempt costs only that one attempt.
+   * Returns the extra time that a lease request takes because the API server does not respond. The first
+   * unanswered request adds no time, so a short outage costs only one attempt. Each further one waits for the
+   * request timeout.
    */
   #hangTimeUs(candidate: Candidate): Micros {
     const { api } = this.#core;
@@ -353,7 +375,7 @@ export abstract class LeaderElection {
     const { api } = this.#core;
     this.#stopLeading(candidate);
     this.#hasStuckRenewal = this.#lease.holder === candidate.index && api.keepsWrites(candidate.centre);
-    // The scheduler tries to release its lease first, and that request may hang too (measured; see
+    // The scheduler tries to release its lease before it exits, and that request may hang too (measured; see
     // docs/concepts/control-plane.md).
     if (this.#model.releaseOnCancel && this.#hangTimeUs(candidate) > 0) {
       candidate.exiting = true;

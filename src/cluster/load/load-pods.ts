@@ -1,4 +1,4 @@
-/** Tracks each pod's request queue, and the capacity that its CPU limit and its node allow. */
+/** Tracks each pod's request queue, and the throughput that the pod's CPU limit and its node allow. */
 
 import { milliValue } from "../../base/units/quantity.js";
 import type { Micros } from "../../base/units/time.js";
@@ -9,18 +9,21 @@ import { capacityOf, coresUsed, memoryUsed, type RequestCost } from "./rules/cos
 import { QueueCurve, type QueueState } from "./rules/queue.js";
 import type { Responses } from "./rules/responses.js";
 
-/** The requests in a pod that belong to one Service. */
+/** The requests that a pod has received through one Service. */
 export interface ServiceRequests {
   readonly service: number;
   inSystem: number;
   arrivals: number;
-  /** The response times from the last step in which it had requests. */
+  /** The response times from the last load step in which the pod had such requests. */
   responses: Responses | undefined;
 }
 
 export interface PodLoad {
   readonly pod: PodRecord;
-  /** Undefined if the pod has no cost model, in which case it serves any number of requests instantly. */
+  /**
+   * The CPU and memory cost of a request. If the scenario gives none, the pod serves any number of requests
+   * instantly.
+   */
   readonly cost: RequestCost | undefined;
   readonly parts: ServiceRequests[];
   /** The pod's CPU request and limit, in cores. */
@@ -32,9 +35,9 @@ export interface PodLoad {
   servedPerSecond: number;
   /** The CPU time used since the containers started. */
   cpuUs: number;
-  /** When these containers received their first request. */
+  /** The time at which the pod's current containers received their first request. */
   readonly sinceUs: Micros;
-  /** The state after the last step, or undefined before the first. */
+  /** The state of the pod's request queue after the last load step, or undefined before the first. */
   queue: QueueState | undefined;
 }
 
@@ -50,7 +53,10 @@ export class PodLoads {
   readonly #curves = new Map<number, QueueCurve>();
   /** The allocatable cores of each node. */
   readonly #cores: Float64Array;
-  /** For each node, the cores used and requested by pods with a cost model in the last step. */
+  /**
+   * For each node, the cores that its pods used and requested in the last load step. Only pods with a request
+   * cost are counted.
+   */
   readonly #used: Float64Array;
   readonly #requested: Float64Array;
 

@@ -37,7 +37,7 @@ export class LoadProbes {
     this.#core = core;
     this.#kubelets = kubelets;
     load.onStep((atUs, stepUs) => {
-      // Iterate over a copy, because a restart removes the pod from the collection.
+      // Iterate over a copy, because restarting a pod removes it from `load.pods`.
       for (const pod of [...load.pods.all]) this.#runProbes(pod, atUs, stepUs);
     });
   }

@@ -46,7 +46,10 @@ export class LoadResults {
     return this.#series.table(horizonUs);
   }
 
-  /** The values of the step that has just ended are recorded as holding until the next step ends. */
+  /**
+   * Records the values of the load step that has just ended. In the time series, they apply until the next
+   * step ends.
+   */
   #recordStep(atUs: Micros, warm: boolean): void {
     this.#load.services.forEach(({ offered, answered, capacity, responseUs }, i) => {
       const levels = [offered, answered, capacity, responseUs / SECOND];

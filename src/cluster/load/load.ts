@@ -1,7 +1,8 @@
 /**
- * Simulates requests that consume resources. In each step, requests are distributed over the endpoints in the
- * proxies' view and join the pods' queues. They then succeed, are refused, time out or are lost. Traffic is
- * modelled as a fluid, so the cost of a step does not depend on the request rate.
+ * Simulates user requests that consume CPU and memory, in time steps of fixed length. In each step, requests
+ * are distributed over the endpoints that the proxies know, and join the queues of those pods. They then
+ * succeed, are refused, time out or are lost. Traffic is modelled as a continuous flow, so the time to
+ * simulate a step does not depend on the request rate.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -34,7 +35,7 @@ export interface ServiceLoad {
   readonly keepAliveFraction: number;
   readonly attempts: Attempts;
   readonly times: ResponseTimes;
-  /** The response times computed most recently for any of its pods, kept for reuse. */
+  /** The response times that were computed most recently for any pod of this Service, kept for reuse. */
   responses: Responses | undefined;
   /**
    * In requests per second: the new user requests, the successful requests, and the capacity of the pods
@@ -46,12 +47,15 @@ export interface ServiceLoad {
   /** The mean response time in the last step. */
   responseUs: number;
   successRate: number;
-  /** The number of requests that succeeded in time, and (`failed`) that failed, in the current step. */
+  /**
+   * `succeeded` and `failed` count the requests in the current step. A request that timed out counts as
+   * failed.
+   */
   succeeded: number;
   failed: number;
   sumUs: number;
   served: number;
-  /** The totals at the end of the warm-up. */
+  /** The request totals at the end of the warm-up, which are subtracted from the results. */
   before: { arrived: number; answered: number };
 }
 
@@ -199,8 +203,8 @@ export class Load {
   }
 
   /**
-   * Distributes the step's requests over the entry centres, and from there over the endpoints in the proxies'
-   * view.
+   * Distributes the step's requests over the centres at which users enter, and from there over the endpoints
+   * that each centre's proxies know.
    */
   #send(target: ServiceLoad, atUs: Micros, seconds: number): void {
     const base = target.rates.reduce((sum, rate) => sum + rate, 0);
@@ -341,8 +345,9 @@ export class Load {
   }
 
   /**
-   * Reuses earlier results where possible. Under steady load a queue's state does not change, and under
-   * changing load identical pods have identical states.
+   * Returns the response times for a queue state, reusing an earlier result for the same state where
+   * possible. This is common, because a queue's state does not change under steady load, and identical pods
+   * have identical states.
    */
   #responsesOf(target: ServiceLoad, part: ServiceRequests, queue: QueueState): Responses {
     if (this.#isReference) return new Responses(queue, target.users.timeoutUs);
@@ -357,8 +362,8 @@ export class Load {
     const { sim, model } = this.#core;
     const { attempts, succeeded, failed } = target;
     const before = { ...attempts.totals };
-    // Retries are disabled during the warm-up, because the first seconds without pods would otherwise cause a
-    // retry storm.
+    // Retries are disabled during the warm-up. No pod is running in the first seconds of a run, which would
+    // otherwise cause a retry storm.
     attempts.settle(succeeded, failed, sim.now > model.warmUpUs);
     target.answered = succeeded / seconds;
     target.responseUs = target.served > 0 ? target.sumUs / target.served : 0;
@@ -400,5 +405,5 @@ export class Load {
   }
 }
 
-/** Listeners are not notified of smaller changes in the success rate. */
+/** Listeners are notified only if the success rate changes by more than this, or reaches 0 or 1. */
 const SUCCESS_RATE_STEP = 1e-3;

@@ -1,7 +1,8 @@
 /**
  * Simulates memory pressure for pods whose memory usage the scenario specifies. The kernel OOM-kills
- * containers that exceed their limit and, when a node runs out of memory, those with the highest OOM score.
- * Every 10 s, the kubelet evicts one pod from a node that is below its eviction threshold.
+ * containers that exceed their limit. When a node runs out of memory, it also kills those with the highest
+ * OOM score. Every 10 s, the kubelet evicts one pod if its node's available memory is below the eviction
+ * threshold.
  */
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -20,7 +21,7 @@ const MONITORING_US: Micros = 10 * SECOND;
 
 /** The kubelet operations that memory pressure triggers. */
 export interface KilledPods {
-  /** Kills the pod's containers immediately. They are then restarted. */
+  /** Kills the pod's containers immediately, after which the pod's restart policy applies. */
   crash(pod: PodRecord, withSandbox: boolean): void;
   /** Marks the pod as Failed and stops it permanently. */
   evict(pod: PodRecord): void;

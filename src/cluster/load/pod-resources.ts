@@ -11,7 +11,10 @@ export const UNLIMITED_CORES = 1e6;
 const limits = new WeakMap<PodSpec, number>();
 const requests = new WeakMap<PodSpec, number>();
 
-/** Returns the pod-level limit, or else the sum of the containers' limits if every container has one. */
+/**
+ * Returns the pod's CPU limit in cores. This is the pod-level limit if there is one, and otherwise the sum of
+ * the containers' limits. If any container has no limit, the sum is `UNLIMITED_CORES`.
+ */
 export function cpuLimitOf(spec: PodSpec): number {
   let cores = limits.get(spec);
   if (cores === undefined) {
@@ -37,7 +40,10 @@ export function cpuRequestOf(spec: PodSpec): number {
 const memoryLimits = new WeakMap<PodSpec, number>();
 const memoryRequests = new WeakMap<PodSpec, number>();
 
-/** Like {@link cpuLimitOf}, but returns Infinity if there is no limit. */
+/**
+ * Returns the pod's memory limit in bytes, by the same rules as {@link cpuLimitOf}, or Infinity if there is
+ * no limit.
+ */
 export function memoryLimitOf(spec: PodSpec): number {
   let bytes = memoryLimits.get(spec);
   if (bytes === undefined) {

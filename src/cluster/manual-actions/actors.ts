@@ -1,7 +1,8 @@
 /**
- * Actors, which stand for operators and runbooks. An actor either starts at fixed times or polls the API and
- * etcd every 10 s for its trigger, and then runs its steps in order. It does not act on the same object again
- * until that object has recovered in between.
+ * Simulates actors, which stand for human operators and runbooks. An actor starts either at fixed times or
+ * when a trigger matches, which it checks by polling the API or etcd every 10 s. It then runs its steps in
+ * order. An object, such as a NotReady node, triggers the actor again only after it has stopped matching in
+ * between.
  */
 
 import { present } from "../../base/assert.js";
@@ -48,8 +49,8 @@ export class Actors {
   readonly #upgrades: NodeUpgrades;
   readonly #reconfigure: ActorTools["reconfigure"];
   /**
-   * By actor, then object id: since when the object has matched the trigger, and whether the actor has acted
-   * on it.
+   * For each actor, a map from the id of each object that matches its trigger to the time since which the
+   * object has matched, and whether the actor has acted on it.
    */
   readonly #matches: readonly Map<number, { readonly sinceUs: Micros; acted: boolean }>[];
   readonly #runCounts: number[];
@@ -65,7 +66,7 @@ export class Actors {
   }
 
   readonly handlers = {
-    /** Starts an actor with an `at` trigger, or lets any other actor poll. */
+    /** Starts an actor that runs at fixed times (an `at` trigger). Any other actor checks its trigger. */
     actor: (index: number) => {
       const actor = this.#core.model.actors[index] as ActorModel;
       if (actor.trigger.kind === "at") this.#act(index, NO_OBJECTS);
@@ -121,8 +122,8 @@ export class Actors {
   }
 
   /**
-   * Returns the members that are down or, for `noEtcdLeader`, one placeholder for the whole group while it
-   * has no leader.
+   * Returns the etcd members that match the trigger. For `etcdMemberDown`, these are the voters that are
+   * down. For `noEtcdLeader`, it is a single placeholder entry while etcd has no leader.
    */
   #matchingMembers(kind: "noEtcdLeader" | "etcdMemberDown"): { readonly id: number }[] {
     const { etcd } = this.#core;

@@ -19,7 +19,10 @@ export class Etcdctl {
   readonly #onLoss: (loss: EtcdLoss) => void;
   readonly #kubectl: Pick<Kubectl, "wait">;
 
-  /** `onLoss` is called after each successful recovery with the lost writes, even if there are none. */
+  /**
+   * `onLoss` is called after each successful restore or force-new-cluster. It receives the number of lost
+   * writes, which may be 0.
+   */
   constructor(
     core: ClusterCore,
     kubectl: Pick<Kubectl, "wait">,
@@ -38,8 +41,8 @@ export class Etcdctl {
     const onResult = (error: string | undefined): void => {
       if (isFinished) return;
       isFinished = true;
-      // The response arrives inside etcd's nested simulation, so the next step is scheduled as a cluster
-      // event.
+      // etcd runs in a nested simulation with its own event queue, and this callback runs inside it. The next
+      // step is therefore scheduled as an event of the cluster's simulation instead of being called directly.
       if (error === undefined) this.#kubectl.wait(0, done);
       else this.#kubectl.wait(RETRY_US, () => this.change(request, done));
     };

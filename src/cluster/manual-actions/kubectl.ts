@@ -17,13 +17,13 @@ import type { ApiWrite } from "../store/writes.js";
 /** The assumed time after which an operator retries a request that got no response. */
 const RETRY_US = SECOND;
 /**
- * `kubectl drain` retries an eviction that a budget rejects after 5 s, and polls every second until the pods
- * are gone.
+ * `kubectl drain` waits 5 s before it retries an eviction that a PodDisruptionBudget has rejected. It polls
+ * every second until the pods are gone.
  */
 const EVICTION_RETRY_US = 5 * SECOND;
 const POLL_US = SECOND;
 
-/** The maximum number of pod names in a drain's condition. */
+/** The maximum number of blocked pods that the results name for one drain. */
 const MAX_NAMES = 3;
 
 const OUT_OF_SERVICE = { key: TAINT_OUT_OF_SERVICE, value: "nodeshutdown", effect: "NoExecute" } as const;
@@ -48,8 +48,8 @@ export class Kubectl {
   };
 
   /**
-   * Reports whether operators can reach the API. This differs from the cluster's own access, because kubectl
-   * opens a new connection each time.
+   * Records in the results whether operators have lost access to the API. They can lose it while cluster
+   * components keep working, because kubectl opens a new connection each time.
    */
   #reportAccess(isLost: boolean): void {
     const { observer, api, model } = this.#core;
@@ -96,8 +96,8 @@ export class Kubectl {
   }
 
   /**
-   * With `force`, the grace period is 0, which removes the object immediately, whatever the state of its
-   * node.
+   * Deletes a pod. With `force`, the grace period is 0, so the Pod object is removed immediately, even if its
+   * node is unreachable.
    */
   deletePod(pod: PodRecord, force: boolean, done: Done): void {
     const gracePeriodUs = force ? 0 : pod.template.spec.terminationGracePeriodSeconds * SECOND;
@@ -121,8 +121,8 @@ export class Kubectl {
         observer.actor(name, `${pod.name} kept by its budget`);
         this.#reportDrain(node, blocked);
       };
-      // An empty node reports the pods that would block a drain anywhere in the cluster, because they could
-      // have been on this node.
+      // If this node has no pods to evict, report the pods anywhere in the cluster whose PodDisruptionBudgets
+      // would block a drain, because they could have been scheduled on this node.
       if (pods.length === 0) this.#reportDrain(node, new Set(podsBlockedByBudgets(this.#core.store)));
       for (const pod of pods) this.#evict(pod, isCurrent, onBlocked);
       this.#waitUntilGone(pods, isCurrent, () => {
@@ -135,8 +135,8 @@ export class Kubectl {
   }
 
   /**
-   * Reports the state of a drain in the results. `blocked` holds the pods that the drain cannot evict, or
-   * could not if they were on its node.
+   * Reports the state of a drain in the results. `blocked` holds the pods whose PodDisruptionBudgets block
+   * the drain, or would block it if the pods were on this node.
    */
   #reportDrain(node: number, blocked: ReadonlySet<PodRecord>): void {
     const { observer, model } = this.#core;
@@ -153,7 +153,8 @@ export class Kubectl {
   }
 
   /**
-   * Retries the eviction until it succeeds. `onBlocked` is called the first time that a budget rejects it.
+   * Retries the eviction until it succeeds or the drain is cancelled. `onBlocked` is called the first time
+   * that a PodDisruptionBudget rejects it.
    */
   #evict(
     pod: PodRecord,

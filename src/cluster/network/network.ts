@@ -18,15 +18,16 @@ import type { ClusterCore, Network } from "../core.js";
  */
 const RETRANSMISSION_US = 0.21 * SECOND;
 /**
- * The longest retransmission interval. It is the last one that begins before clients give up a broken
- * connection and reconnect, 13 to 39 s into the partition. In measurements, centres that were partitioned for
- * 100 and 150 s were back 9 to 16 s after the repair (docs/concepts/network.md).
+ * The longest TCP retransmission interval in the model, about 27 s. It is the last interval that begins
+ * before clients give up a broken connection and reconnect, which they do 13 to 39 s into a partition. On a
+ * real cluster, centres that were partitioned for 100 and 150 s were back 9 to 16 s after the repair
+ * (docs/concepts/network.md).
  */
 const RETRANSMISSION_MAX_US = RETRANSMISSION_US * 2 ** 7;
 
 /**
- * A user waits about 5 s, and TCP retransmits after 0.2, 0.6, 1.4 and 3 s. A request therefore fails only if
- * all five transmissions are lost.
+ * The number of times that a packet is sent before a user gives up. A user waits about 5 s, and TCP
+ * retransmits after 0.2, 0.6, 1.4 and 3 s. A request therefore fails only if all five transmissions are lost.
  */
 const TRANSMISSIONS = 5;
 
@@ -34,14 +35,19 @@ interface DirectedLink {
   readonly from: number;
   readonly to: number;
   readonly oneWayUs: Variate;
-  /** The packet loss of the healthy link. `loss` also includes the active slowdowns. */
+  /**
+   * The packet loss of the healthy link. `loss` also includes the packet loss from active failures
+   * (`slowdowns`).
+   */
   readonly baseLoss: number;
   loss: number;
   /** The factor by which the active slowdowns multiply the latency. */
   latency: number;
   readonly slowdowns: Slowdown[];
   readonly delays: CounterBasedStream;
-  /** The lookup table for `oneWayUs`, used while the link has no slowdown. */
+  /**
+   * A lookup table for sampling `oneWayUs` quickly. It is used while no failure changes the link's latency.
+   */
   readonly baseDelays: DelayTable;
   /** The time of the last latency sample. `counter` numbers the samples within that instant. */
   lastSampleUs: Micros;
@@ -229,10 +235,10 @@ export class NetworkState implements Network {
   }
 
   /**
-   * Repairs one partition. With `healRetransmission`, the TCP connections that survived it are still in
-   * retransmission back-off. The link then carries traffic only from the first time t0 + 0.21 s × (2^k − 1)
-   * after the repair, where t0 is the start of the partition and each interval is capped at 27 s. A
-   * `link-carries` event marks that time.
+   * Repairs one partition of a link. With `healRetransmission`, the TCP connections that survived the
+   * partition are still in retransmission back-off, so the link carries traffic only from their next
+   * retransmission. The first retransmission is 0.21 s after the start of the partition, and the interval
+   * then doubles up to 27 s. A `link-restored` event marks the time at which traffic resumes.
    */
   heal(from: number, to: number): void {
     const { sim, model } = this.#core;
@@ -253,7 +259,7 @@ export class NetworkState implements Network {
     sim.schedule(Math.ceil(at), sim.kinds["link-restored"], from * this.#centreCount + to);
   }
 
-  /** Handles a `link-carries` event. */
+  /** Handles a `link-restored` event, which ends the TCP back-off that follows a repaired partition. */
   carriesAgain(linkIndex: number): void {
     const link = this.#links[linkIndex];
     assert(link !== undefined && link.blockingPartitions > 0, "a link-carries event follows a partition");

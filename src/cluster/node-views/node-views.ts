@@ -16,8 +16,8 @@ export interface NodeView {
   /** The time from which this view applies. */
   readonly fromUs: Micros;
   /**
-   * `cutOff`: the kubelet runs but its node is isolated. `noApi`: it reaches no API server. `well`: it is
-   * healthy.
+   * The kubelet's state. `off`: it is not running. `cutOff`: its node is isolated from the network. `noApi`:
+   * it is disconnected only from the API servers. `well`: it is healthy.
    */
   readonly kubelet: "off" | "cutOff" | "noApi" | "well";
   /**
@@ -34,7 +34,7 @@ export interface NodeView {
   readonly centres: readonly CentreView[];
 }
 
-/** How the requests from one centre fare on the node. */
+/** How many of the node's pods receive requests from one centre, and how many of them respond. */
 export interface CentreView {
   readonly centre: string;
   /** The number of pods on the node to which the centre's proxies send requests. */
@@ -44,8 +44,8 @@ export interface CentreView {
 }
 
 /**
- * Simulates one replication and returns the views of a node after the warm-up, with one entry for each
- * change.
+ * Simulates one replication and returns how the components see one node after the warm-up. The list has a new
+ * entry whenever any component's view changes.
  */
 export function simulateNodeViews(
   model: Model,

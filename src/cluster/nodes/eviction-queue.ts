@@ -31,8 +31,8 @@ export class EvictionBucket {
   }
 
   /**
-   * Replaces the bucket if the rate changes (SwapLimiter). The new bucket starts full unless the old one was
-   * empty.
+   * Changes the rate by replacing the token bucket (SwapLimiter). The new bucket starts empty if the old one
+   * had no token available, and full otherwise.
    */
   swap(perSecond: number, now: Micros): void {
     if (perSecond === this.#perSecond) return;
@@ -42,7 +42,9 @@ export class EvictionBucket {
   }
 }
 
-/** A FIFO queue that accepts each node only once until the node is removed. */
+/**
+ * A FIFO queue of nodes. A node that has been added cannot be added again until `remove` is called for it.
+ */
 export class EvictionQueue {
   readonly bucket: EvictionBucket;
   readonly #waiting = new Set<number>();

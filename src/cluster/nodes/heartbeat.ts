@@ -1,12 +1,12 @@
 /**
  * A periodic heartbeat of every node, such as lease renewals or status reports. Simulating each beat as an
- * event would be too slow, so beats are computed on demand. Each beat follows from the previous one, a random
- * interval and whether the API was writable at the time. To "settle" a node is to compute its beats up to a
- * given time.
+ * event would be too slow, so beats are computed on demand. The time of each beat follows from the previous
+ * beat, a random interval, and whether the API was writable. To "settle" a node is to compute its beats up to
+ * a given time.
  *
- * Intervals come in pairs with a constant sum: each is uniformly distributed, and the second is as far below
- * the mean as the first is above it. Whole pairs can therefore be skipped, so settling a month costs the same
- * as settling a minute.
+ * The random intervals come in pairs with a constant sum: the first is uniformly distributed, and the second
+ * is as far below the mean as the first is above it. Whole pairs can therefore be skipped, so settling a
+ * month costs the same as settling a minute.
  */
 import type { Micros } from "../../base/units/time.js";
 
@@ -14,18 +14,19 @@ export interface HeartbeatRules {
   /** Returns the time of the node's first attempt in the run. */
   readonly first: (node: number) => Micros;
   /**
-   * Returns the interval from beat 2 × `pair` to the next attempt, which is at most `pairUs`. Beat 0 is the
-   * last one before the run.
+   * Returns the first of the two intervals in pair number `pair`, which runs from beat 2 × `pair` to the next
+   * attempt. It is at most `pairUs`. Beat 0 is the last one before the run.
    */
   readonly interval: (node: number, pair: number) => Micros;
-  /** The sum of the two intervals that follow an even-numbered beat. */
+  /** The constant sum of the two intervals in each pair. A pair starts at an even-numbered beat. */
   readonly pairUs: Micros;
   /** Returns the wait after `failures` consecutive failed attempts (at least 1). */
   readonly retry: (node: number, failures: number) => Micros;
 }
 
 /**
- * A beat taken from a recorded run. The node beats at `atUs`, and then not again until after `silentUntilUs`.
+ * A heartbeat whose time is fixed ("pinned") to match a recording of a real cluster. The node beats at
+ * `atUs`, and then not again until after `silentUntilUs`.
  */
 export interface Pin {
   readonly atUs: Micros;
@@ -40,7 +41,7 @@ export class Heartbeat {
   readonly #failures: Float64Array;
   /** The clock rates of the nodes whose rate is not 1. */
   readonly #rates = new Map<number, number>();
-  /** The remaining pins of each node, earliest first. */
+  /** For each node, the recorded heartbeats that it still has to reproduce, earliest first. */
   readonly #pins = new Map<number, Pin[]>();
 
   constructor(nodes: number, rules: HeartbeatRules) {
@@ -57,14 +58,17 @@ export class Heartbeat {
   }
 
   /**
-   * Returns the time of the last successful beat up to the settled time. It is negative if that beat was
-   * before the run.
+   * Returns the time of the node's last successful beat, as of the last call to {@link settle}. It is
+   * negative if that beat was before the run.
    */
   last(node: number): Micros {
     return this.#last[node] as number;
   }
 
-  /** Returns the time of the first attempt after the settled time, or Infinity if the node is stopped. */
+  /**
+   * Returns the time of the node's next attempt, as of the last call to {@link settle}, or Infinity if the
+   * node is stopped.
+   */
   next(node: number): Micros {
     return this.#next[node] as number;
   }
@@ -79,8 +83,8 @@ export class Heartbeat {
   }
 
   /**
-   * Sets the rate of the node's clock, which scales its intervals from `now` on. The node must be settled up
-   * to `now`.
+   * Sets the rate of the node's clock, which scales its heartbeat intervals from `now` on. Call {@link
+   * settle} with `now` first.
    */
   setRate(node: number, rate: number, now: Micros): void {
     const before = this.#rates.get(node) ?? 1;
@@ -90,7 +94,10 @@ export class Heartbeat {
     if (Number.isFinite(next)) this.#next[node] = now + Math.round(((next - now) * before) / rate);
   }
 
-  /** Computes all attempts up to `now`. `succeeds` is the outcome of every attempt since the last call. */
+  /**
+   * Computes the node's heartbeat attempts up to `now`. `succeeds` says whether the attempts since the last
+   * call all succeed or all fail.
+   */
   settle(node: number, now: Micros, succeeds: boolean): void {
     if (succeeds) this.#skipPairs(node, now);
     while ((this.#next[node] as number) <= now) {
@@ -124,7 +131,10 @@ export class Heartbeat {
     this.#next[node] = at;
   }
 
-  /** Makes the node follow a recorded beat. Pins must be added in chronological order, before the run. */
+  /**
+   * Fixes the time of one of the node's beats to match a recording. Pins must be added in chronological
+   * order, before the run.
+   */
   pin(node: number, pin: Pin): void {
     const pins = this.#pins.get(node);
     if (pins === undefined) this.#pins.set(node, [pin]);
@@ -132,7 +142,10 @@ export class Heartbeat {
     this.#scheduleNext(node, this.#next[node] as number);
   }
 
-  /** Skips whole pairs of successful beats, leaving at least one beat to compute before `now`. */
+  /**
+   * Skips ahead by whole pairs of successful beats, whose total duration is constant. At least one beat up to
+   * `now` is left for the caller to compute.
+   */
   #skipPairs(node: number, now: Micros): void {
     const { pairUs } = this.#rules;
     if (now - (this.#next[node] as number) < 2 * pairUs) return;

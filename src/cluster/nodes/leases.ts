@@ -38,8 +38,9 @@ interface NodeClock {
   readonly offsetUs: Micros;
   readonly rate: number;
   /**
-   * The latest timestamp that the lease carried before `setUs`, and the time of the last renewal that
-   * counted.
+   * `latestUs` is the latest timestamp that the lease carried before the clock changed at `setUs`.
+   * `countedUs` is the true time of the last renewal before that change which the node lifecycle controller
+   * accepted as new.
    */
   readonly latestUs: Micros;
   readonly countedUs: Micros;
@@ -49,12 +50,18 @@ export class NodeLeases {
   readonly #core: ClusterCore;
   readonly #leases: Heartbeat;
   readonly #reports: Heartbeat;
-  /** Whether each centre could write, and whether each node was on the network, since the last settlement. */
+  /**
+   * Whether each centre can write to the API, and whether each node is on the network. Heartbeats that have
+   * not been computed yet are evaluated with these values.
+   */
   readonly #writable: boolean[];
   readonly #onNetwork: Uint8Array;
   readonly #nodesOf: number[][];
   readonly #centreOf: number[];
-  /** Nodes whose renewals were disturbed and are not back to normal yet. */
+  /**
+   * The nodes whose lease renewals were affected by a failure and may not be back on their normal schedule
+   * yet.
+   */
   readonly #irregular = new Set<number>();
   /** The clocks of the nodes that have ever had a clock fault. */
   readonly #clocks = new Map<number, NodeClock>();
@@ -127,7 +134,10 @@ export class NodeLeases {
     this.#irregular.add(node);
   }
 
-  /** Returns the time of the last renewal whose timestamp was later than all earlier ones. */
+  /**
+   * Returns the time of the last renewal that the node lifecycle controller accepts as new, because its
+   * timestamp is later than all earlier ones.
+   */
   #countedUs(node: number): Micros {
     const before = this.#clocks.get(node)?.countedUs;
     return before === undefined || this.#counts(node) ? this.#leases.last(node) : before;
@@ -165,8 +175,8 @@ export class NodeLeases {
   }
 
   /**
-   * The nodes whose renewals are disturbed. Every other node has renewed its lease within {@link
-   * longestGapUs} and continues to do so.
+   * The nodes whose lease renewals may be late or missing. Every other node has renewed its lease within
+   * {@link longestGapUs} and continues to do so.
    */
   get irregular(): Iterable<number> {
     const { now } = this.#core.sim;
@@ -178,7 +188,10 @@ export class NodeLeases {
     return this.#irregular;
   }
 
-  /** Sets whether the node is on the network. Attempts up to now are settled with the previous state. */
+  /**
+   * Sets whether the node is on the network. Heartbeat attempts up to now are first computed with the
+   * previous state.
+   */
   setOnNetwork(node: number, onNetwork: boolean): void {
     this.#settle(node, this.#core.sim.now);
     this.#onNetwork[node] = onNetwork ? 1 : 0;
@@ -210,8 +223,8 @@ export class NodeLeases {
   }
 
   /**
-   * Makes a node follow a lease renewal from a recorded run. Pins must be added in chronological order,
-   * before the run.
+   * Fixes the time of one of the node's lease renewals to match a recording of a real cluster. Pins must be
+   * added in chronological order, before the run.
    */
   pinLease(node: number, pin: Pin): void {
     this.#leases.pin(node, pin);

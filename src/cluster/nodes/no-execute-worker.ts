@@ -11,8 +11,8 @@ import { NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE } from "./node-taints.js";
 import type { TaintPatcher } from "./taint-patcher.js";
 
 /**
- * NodeEvictionPeriod plus the wake-up overhead. With one token every 10 s, taints were measured 10.07 s
- * apart.
+ * The worker's period: NodeEvictionPeriod (100 ms) plus 0.4 ms of wake-up overhead. On a real cluster with a
+ * rate limit of one node per 10 s, taints were applied 10.07 s apart.
  */
 const PERIOD_US: Micros = 100 * MILLISECOND + 400;
 
@@ -22,7 +22,10 @@ export class NoExecuteWorker {
   readonly #readyOf: (node: number) => NodeReady;
   readonly #unoptimised: boolean;
   #zones: readonly EvictionQueue[] = [];
-  /** The end of the last pass. Ticks follow it at multiples of the period. */
+  /**
+   * The time at which the worker last finished going through the queues. Its ticks follow at multiples of
+   * `PERIOD_US`.
+   */
   #idleSinceUs: Micros = 0;
   #busy = false;
   #generation = 0;
@@ -30,8 +33,8 @@ export class NoExecuteWorker {
   #tickUs: Micros = Number.POSITIVE_INFINITY;
 
   /**
-   * If `unoptimised` is true, every tick is an event, as in the real controller. The differential test uses
-   * this.
+   * If `unoptimised` is true, every tick is simulated, even if it has nothing to do. Tests compare the
+   * optimised worker with this.
    */
   constructor(
     core: ClusterCore,

@@ -1,11 +1,11 @@
 /**
- * The eight workers that keep the NoSchedule taints of nodes in line with their conditions
- * (doNodeProcessingPassWorker). They act as soon as they observe a change, limited only by the controller's
- * client.
+ * The eight workers that keep the NoSchedule taints of nodes in line with the nodes' conditions
+ * (doNodeProcessingPassWorker). They act as soon as they observe a change, subject only to the rate limit of
+ * the controller's API client.
  *
- * A failed update is logged and not retried ("TODO: Add nodeName back to the queue" in release 1.36). The
- * taints then stay wrong until the next update of the Node, which is at the latest its kubelet's next status
- * report.
+ * The real controller logs a failed update and does not retry it ("TODO: Add nodeName back to the queue" in
+ * release 1.36). The taints then stay wrong until the Node is next updated, at the latest by its kubelet's
+ * next status report.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";

@@ -49,7 +49,7 @@ interface Pass {
   readonly taints: readonly (readonly Taint[])[];
   next: number;
   workersBusy: number;
-  /** The time that the pass needs to scan all nodes has elapsed. */
+  /** Whether the time that the pass needs to scan all nodes has elapsed. */
   scanned: boolean;
   ended: boolean;
   readonly counts: ZoneCounts;
@@ -77,7 +77,10 @@ export class NodeLifecycle implements Controller {
   #nodeCount = 0;
   #ready: NodeReady[] = [];
   #taints: (readonly Taint[])[] = [];
-  /** Nodes that were unhealthy at their last visit or have changed since. */
+  /**
+   * The nodes that were unhealthy when a monitor pass last visited them, or whose condition or taints have
+   * changed since.
+   */
   readonly #unhealthy = new Set<number>();
   #nodesToRetry = new Set<number>();
   #pass: Pass | undefined;
@@ -225,9 +228,9 @@ export class NodeLifecycle implements Controller {
   }
 
   /**
-   * Returns the nodes that the pass has to visit. A pass that writes visits all nodes, because any visit may
-   * have to wait for a free worker. A pass without writes visits only the unhealthy nodes, because the other
-   * visits take no time and have no effect.
+   * Returns the nodes that the monitor pass has to visit. If the pass will write to the API, it visits all
+   * nodes, because a write occupies a worker and can delay any other visit. Otherwise it visits only the
+   * unhealthy nodes, because the other visits would take no time and have no effect.
    */
   #nodesToVisit(): number[] {
     const { now } = this.#core.sim;
@@ -245,7 +248,10 @@ export class NodeLifecycle implements Controller {
     return this.#shuffled(writes || this.#unoptimised ? this.#nodes() : visits);
   }
 
-  /** Returns the nodes that may be unhealthy. All others are Ready, untainted and renewing their leases. */
+  /**
+   * Returns the nodes that may be unhealthy. All others are Ready, have no not-ready or unreachable NoExecute
+   * taint, and are renewing their leases.
+   */
   #possiblyUnhealthy(): readonly number[] {
     const irregular = this.#probes.irregularNodes();
     if (irregular === undefined) return this.#nodes();
@@ -254,7 +260,10 @@ export class NodeLifecycle implements Controller {
     return [...candidates];
   }
 
-  /** The real controller lists nodes from a hash map, so their order differs in every pass. */
+  /**
+   * Returns the nodes in random order. The real controller lists nodes from a hash map, so their order
+   * differs in every pass.
+   */
   #shuffled(nodes: readonly number[]): number[] {
     const stream = this.#core.streams.counted("node-lifecycle/order");
     const { now } = this.#core.sim;
@@ -275,7 +284,7 @@ export class NodeLifecycle implements Controller {
     }
     return {
       order,
-      // A pass without visits does not need its own copy.
+      // A pass that visits no nodes does not need a snapshot of their state.
       ready: order.length === 0 ? this.#ready : [...this.#ready],
       taints: order.length === 0 ? this.#taints : [...this.#taints],
       next: 0,
@@ -288,8 +297,8 @@ export class NodeLifecycle implements Controller {
   }
 
   /**
-   * In its first pass, a new leader removes the NoExecute taints of all nodes sequentially before it checks
-   * their health.
+   * In its first pass, a new leader removes the not-ready and unreachable NoExecute taints from all nodes,
+   * one node at a time. Only then does it check their health.
    */
   #registerNodes(pass: Pass): void {
     const steps: Step[] = [];
@@ -336,8 +345,8 @@ export class NodeLifecycle implements Controller {
   #writeUnknown(pass: Pass, node: number): void {
     this.#client.submit({ type: "nodeReady", node, ready: "Unknown" }, (outcome) => {
       if (outcome === "ok") {
-        // The lister shows the change within a millisecond or two, long before the eviction worker's next
-        // tick.
+        // Update the controller's view immediately. In reality the informer cache shows the change within a
+        // millisecond or two, long before the NoExecute worker's next tick.
         this.#ready[node] = "Unknown";
         this.#unhealthy.add(node);
         if (this.#processNode(pass, node, pass.ready[node] as NodeReady, "Unknown")) this.#work(pass);
@@ -347,7 +356,7 @@ export class NodeLifecycle implements Controller {
       pass.tries.set(node, tries);
       const { sim } = this.#core;
       if (tries < STATUS_TRIES) sim.after(STATUS_RETRY_US, sim.kinds["monitor-mark"], node, this.#generation);
-      else this.#work(pass); // The node is neither counted nor evicted in this pass.
+      else this.#work(pass); // Give up. This pass leaves the node out of its zone's counts and does not taint it.
     });
   }
 
@@ -395,7 +404,8 @@ export class NodeLifecycle implements Controller {
         { node, remove: [opposite] },
       ];
     }
-    // An untainted node is queued again in every pass, so the queue has the order of the last pass.
+    // Until a node has its NoExecute taint, every pass removes it from the queue and adds it again. The queue
+    // is therefore in the order of the last pass.
     if (!hasTaint(taints, wanted)) this.#zones.queueOf(node).remove(node);
     this.#zones.queueOf(node).add(node);
     this.#noExecute.wake();
@@ -487,7 +497,8 @@ export class NodeLifecycle implements Controller {
 }
 
 /**
- * Returns the key for Events about a node. It is negative because pod ids, which start at 0, are keys too.
+ * Returns the key that identifies a node to the Event recorder. It is negative so that it cannot collide with
+ * pod ids, which are also used as keys.
  */
 function eventObject(node: number): number {
   return -1 - node;

@@ -1,7 +1,8 @@
 /**
- * Tracks when the node lifecycle controller last saw each node renew (its probe timestamp), and which nodes a
- * monitor pass has to visit. Visiting a healthy node that renews on time only updates that timestamp. Such
- * visits are skipped, and the timestamp is reconstructed from the times of the passes when it is needed.
+ * Tracks when the node lifecycle controller last saw each node renew its lease (the node's probe timestamp),
+ * and which nodes a monitor pass has to visit. For a healthy node that renews on time, a visit only updates
+ * that timestamp. The simulator skips such visits, and reconstructs the timestamp from the times of the
+ * passes when it is needed.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { NodeLeases } from "./leases.js";
@@ -10,8 +11,8 @@ export class NodeProbes {
   readonly #leases: NodeLeases;
   #graceUs: Micros = 0;
   /**
-   * For each node, the last renewal that was observed and the time at which it was first observed (-1 before
-   * the first probe).
+   * For each node, `#seenUs` is the time of the last lease renewal that the controller has observed.
+   * `#probeUs` is the time at which it first observed that renewal, or -1 before its first check.
    */
   #seenUs: Float64Array = new Float64Array(0);
   #probeUs: Float64Array = new Float64Array(0);
@@ -49,7 +50,10 @@ export class NodeProbes {
     return this.#graceUs < this.#leases.longestGapUs ? undefined : this.#leases.irregular;
   }
 
-  /** Records a pass, which counts as a probe of every node that it does not visit. */
+  /**
+   * Records the time of a monitor pass, so that the probe timestamps of the nodes that it skips can be
+   * reconstructed later.
+   */
   recordPass(now: Micros): void {
     const passes = this.#passesUs;
     const since = (passes[passes.length - 1] ?? now) - this.#leases.longestGapUs;
@@ -58,7 +62,10 @@ export class NodeProbes {
     passes.push(now);
   }
 
-  /** Probes the node and returns whether it has not renewed for longer than the grace period. */
+  /**
+   * Updates the node's probe timestamp if it has renewed its lease. Returns whether the controller has seen
+   * no renewal for longer than the grace period.
+   */
   probeTimedOut(node: number, now: Micros): boolean {
     const renewedUs = this.#catchUp(node, now);
     if (renewedUs > (this.#seenUs[node] as number)) {
@@ -75,8 +82,8 @@ export class NodeProbes {
   }
 
   /**
-   * Reconstructs what the passes that skipped the node would have observed. Returns the node's last renewal
-   * up to `now`.
+   * Updates the node's probe timestamp as if the earlier monitor passes had not skipped the node. Returns the
+   * time of the node's last lease renewal up to `now`.
    */
   #catchUp(node: number, now: Micros): Micros {
     const renewedUs = this.#leases.lastRenewal(node, now);

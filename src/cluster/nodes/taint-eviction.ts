@@ -22,7 +22,10 @@ interface Eviction {
   /** When the toleration time started. */
   readonly sinceUs: Micros;
   readonly generation: number;
-  /** The timer is still running. After it has fired, the entry only prevents a second eviction. */
+  /**
+   * Whether the toleration timer is still running. After it has fired, this record is kept to track retries
+   * and to prevent a second eviction.
+   */
   waiting: boolean;
   tries: number;
 }
@@ -142,7 +145,10 @@ export class TaintEviction implements Controller {
     });
   }
 
-  /** Retries a failed eviction a few times. After that, only a new taint or binding triggers it again. */
+  /**
+   * Retries a failed eviction, up to `TRIES` attempts in total. After that, the pod is evicted only if its
+   * node's NoExecute taints change again.
+   */
   #failed(pod: PodRecord, eviction: Eviction): void {
     if (this.#evictions.get(pod.id) !== eviction) return;
     const { sim } = this.#core;

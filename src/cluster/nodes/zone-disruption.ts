@@ -16,8 +16,8 @@ export type ZoneState = "Initial" | "Normal" | "PartialDisruption" | "FullDisrup
 const SMALL_LOSS_MAX = 2;
 
 /**
- * The fraction is compared in single precision, as in the real controller, so 11 of 20 nodes reach a
- * threshold of 0.55.
+ * Returns a zone's state from its numbers of ready and not-ready nodes. As in the real controller, the
+ * fraction of not-ready nodes is compared in single precision, so 11 of 20 nodes reach a threshold of 0.55.
  */
 export function zoneState(ready: number, notReady: number, unhealthyZoneThreshold: number): ZoneState {
   if (ready === 0 && notReady > 0) return "FullDisruption";
@@ -44,7 +44,10 @@ export type DisruptionChange =
   | { readonly kind: "none" }
   /** All zones are fully disrupted. All NoExecute taints are removed and all eviction rates become 0. */
   | { readonly kind: "enterMasterDisruption" }
-  /** A node is Ready again. All probe timestamps are reset and each zone gets the rate of its state. */
+  /**
+   * Not all zones are fully disrupted any more. The grace period of every node restarts, and each zone gets
+   * the eviction rate for its state.
+   */
   | { readonly kind: "leaveMasterDisruption" }
   /** The zones with these indices changed state. */
   | { readonly kind: "zones"; readonly changed: readonly number[] };
@@ -119,7 +122,10 @@ export class Zones {
     return this.#queues[this.#zoneOf[node] as number] as EvictionQueue;
   }
 
-  /** Returns counts in which all nodes are ready except those in `uncounted`, which the pass counts later. */
+  /**
+   * Returns the initial per-zone counts for a monitor pass. The nodes in `uncounted` are left out, because
+   * the pass counts them as it visits them. All other nodes are counted as ready.
+   */
   countsWithout(uncounted: readonly number[]): ZoneCounts {
     const ready = [...this.#sizes];
     for (const node of uncounted) {
@@ -136,7 +142,10 @@ export class Zones {
     column[zone] = (column[zone] as number) + 1;
   }
 
-  /** Returns the change that these counts would cause. */
+  /**
+   * Returns how the zones' disruption states would change with these node counts, without applying the
+   * change.
+   */
   change(counts: ZoneCounts): DisruptionChange {
     return disruptionChange(this.#states, this.#statesOf(counts));
   }

@@ -16,8 +16,8 @@ import { nodesOfPods, waitsForOldPod } from "./waiting-owners.js";
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 
 /**
- * `hasNoControllers` is true if no controller manager is running, so that failed nodes are not marked
- * NotReady.
+ * Returns one row for each workload and reason for which pods are stuck. `hasNoControllers` is true if the
+ * controller manager has no leader, in which case failed nodes are not marked NotReady.
  */
 export function waitingPodRows(
   model: Model,

@@ -18,7 +18,10 @@ export function rolloutRows(model: Model, store: ClusterStore, podsOf: PodsByWor
   return model.rollouts.flatMap((rollout, index) => rolloutRow(model, store, podsOf, rollout, index));
 }
 
-/** Returns the time at which a rollout completed, or its progress if it did not. */
+/**
+ * Returns the row that reports when a rollout completed, or how far it got. Returns an empty list if there is
+ * nothing to report.
+ */
 function rolloutRow(
   model: Model,
   store: ClusterStore,

@@ -8,7 +8,7 @@ import type { ClusterStore } from "../store/store.js";
 import { laterServicesOf } from "./later-services.js";
 import type { SuccessHistory } from "./recovery-time.js";
 
-/** `service` is `namespace/name`. */
+/** Returns the rows for one Service, which `service` names as `namespace/name`. */
 export function failingServiceRows(
   { horizonUs, warmUpUs, metrics, discovery }: Model,
   store: ClusterStore,

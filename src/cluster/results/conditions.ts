@@ -39,7 +39,10 @@ const ALWAYS_REPORTED: ReadonlySet<ConditionRow["condition"]> = new Set([
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 
-/** Healthy nodes that were marked NotReady while the same failures were active. */
+/**
+ * A group of healthy nodes that were wrongly marked NotReady. Nodes are grouped by the set of failures that
+ * was active at the time.
+ */
 interface FalseNotReady {
   /** The names of the failures that were in effect. */
   readonly failures: readonly string[];
@@ -112,7 +115,10 @@ export class Conditions {
     this.#voters = members;
   }
 
-  /** Reassesses why etcd has no leader, because a new failure can turn an election into a loss of quorum. */
+  /**
+   * Called when a failure begins. Reassesses why etcd has no leader, because the new failure can turn an
+   * ordinary election into a loss of quorum.
+   */
   failureBegan(): void {
     if (this.#leaderless !== undefined) this.#leaderless.reason = this.#whyLeaderless();
   }
@@ -211,7 +217,8 @@ export class Conditions {
       ...this.#reported.values(),
       ...etcd,
       ...lost,
-      // A gap that is still open is skipped if `lost` already reports it with a more precise cause.
+      // Skip a period without a leader that lasts until the end of the run if `lost` already reports it with
+      // a more precise cause.
       ...this.#gaps
         .rows(horizonUs, etcd)
         .filter((gap) => gap.untilUs !== null || !lost.some(({ of }) => of === gap.of)),
@@ -254,8 +261,8 @@ export class Conditions {
 }
 
 /**
- * Merges rows that have the same cause and follow each other closely. The `amount` of a merged row is the
- * number of episodes.
+ * Merges consecutive rows that have the same cause and are less than `REPORT_MIN_US` apart. The `amount` of a
+ * merged row is the number of rows that it replaces.
  */
 function mergeEpisodes(rows: readonly ConditionRow[]): ConditionRow[] {
   const merged: ConditionRow[] = [];

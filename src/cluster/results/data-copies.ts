@@ -1,8 +1,8 @@
 /**
- * Measures data loss for replicated data: how many acknowledged writes would be missing if a replica took
- * over when the primary is lost (the RPO), and for how long writes were blocked. The model calls the primary
- * the source and a replica a copy. Writes arrive at a constant rate, so the state between two network changes
- * can be calculated without events.
+ * Measures data loss for replicated data. It computes how many acknowledged writes would be missing if a
+ * replica took over from a lost primary (the RPO), and for how long writes were blocked. The code calls the
+ * primary the "source" and a replica a "copy". Writes arrive at a constant rate, so the state between two
+ * network changes can be calculated without simulating them.
  */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
@@ -11,23 +11,27 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { DataModel } from "../model.js";
 
-/** One outage of the source. */
+/** One outage of the primary (the source). */
 interface Loss {
   readonly atUs: Micros;
-  /** null if the source did not come back. */
+  /** The end of the outage, or null if the primary did not come back. */
   untilUs: Micros | null;
   /**
-   * The writes acknowledged within this time before the outage are on no copy. Infinity if no copy is left.
+   * The length of the period before the outage whose acknowledged writes are on no surviving replica.
+   * Infinity if no replica survived.
    */
   missingUs: Micros;
-  /** The centre of the most up-to-date copy; -1 if there is none or the data is etcd's. */
+  /** The centre of the most up-to-date replica. It is -1 if there is none, and for etcd's own data. */
   centre: number;
 }
 
 interface DataState {
   readonly model: DataModel;
   isSourceUp: boolean;
-  /** For each copy, the time since which it has been unreachable; undefined if it is reachable. */
+  /**
+   * For each replica, the time since which the primary has been unable to reach it; undefined if it is
+   * reachable.
+   */
   readonly unreachableSinceUs: (Micros | undefined)[];
   /** The time up to which `stoppedUs`, the total time with blocked writes, has been accumulated. */
   accumulatedToUs: Micros;
@@ -49,11 +53,15 @@ export class DataCopies {
       stoppedUs: 0,
       losses: [],
     }));
-    // etcd members come back some time after the repair, which is not a network change.
+    // etcd members restart some time after a repair, without a network change, so changes in API availability
+    // are watched too.
     core.api.onAvailability(() => this.networkChanged());
   }
 
-  /** Also called when etcd has gained or lost a leader. */
+  /**
+   * Updates the state of all replicated data. It is also called when the API's availability may have changed,
+   * for example when etcd gains or loses a leader.
+   */
   networkChanged(): void {
     for (const state of this.#states) this.#update(state);
   }
@@ -76,8 +84,8 @@ export class DataCopies {
     if (state.isSourceUp && !isSourceUp) {
       state.losses.push({ atUs: sim.now, untilUs: null, ...this.#missing(state) });
     } else if (!isSourceUp && last?.atUs === sim.now) {
-      // A single failure takes down several components one after another at the same instant, so the loss is
-      // recomputed.
+      // A single failure takes down several components one after another at the same instant. Recompute the
+      // data loss after each, because a replica may have gone down too.
       Object.assign(last, this.#missing(state));
     } else if (!state.isSourceUp && isSourceUp && last !== undefined) last.untilUs = sim.now;
     state.isSourceUp = isSourceUp;
@@ -88,7 +96,7 @@ export class DataCopies {
     }
   }
 
-  /** Finds the most up-to-date copy and how far it is behind. */
+  /** Finds the most up-to-date surviving replica and how far it is behind the primary. */
   #missing({ model: { source }, unreachableSinceUs }: DataState): Pick<Loss, "missingUs" | "centre"> {
     const { network, sim } = this.#core;
     if (source === undefined) return { missingUs: this.#etcdMissingUs(), centre: -1 };
@@ -112,9 +120,9 @@ export class DataCopies {
   }
 
   /**
-   * Returns how far a surviving member is behind if it is forced into a new cluster. The lost majority
-   * committed the writes, and the survivor learns of a commit one link latency later (measured; see quorum
-   * loss in docs/validation/etcd.md).
+   * Returns how far a surviving etcd member would be behind if it were restarted with --force-new-cluster.
+   * The lost majority committed the writes, and the survivor learns of each commit one link latency later
+   * (measured; see quorum loss in docs/validation/etcd.md).
    */
   #etcdMissingUs(): Micros {
     const { etcd, network } = this.#core;
@@ -150,7 +158,10 @@ export class DataCopies {
   }
 }
 
-/** Returns how long within an interval the running source blocked writes to wait for an unreachable copy. */
+/**
+ * Returns for how long, between `fromUs` and `toUs`, the running primary blocked writes to wait for an
+ * unreachable replica.
+ */
 function blockedUs(
   { model: { source }, unreachableSinceUs }: DataState,
   fromUs: Micros,
@@ -169,7 +180,8 @@ function metricsOf({ model: { of, writesPerSecond }, losses, stoppedUs }: DataSt
   const worstUs = Math.max(0, ...losses.map(({ missingUs }) => missingUs));
   const stopped = measurement("writesStopped", of, stoppedUs / SECOND);
   if (worstUs === Number.POSITIVE_INFINITY) {
-    // All that was ever written, or what came after the last backup: at least this run's.
+    // No replica survived, so everything written since the last backup, if any, is lost. The run does not
+    // know that time, so it reports the writes since its own start as a lower bound.
     const atUs = losses.find(({ missingUs }) => missingUs === worstUs)?.atUs ?? 0;
     const seconds = atUs / SECOND;
     return [

@@ -30,7 +30,7 @@ interface Loss {
 
 export class EarlyStops {
   readonly #warmUpUs: Micros;
-  /** By service and then by centre. Centres without traffic have no entry. */
+  /** The request streams, by service and then by centre. Centres without traffic have no entry. */
   readonly #streams = new Map<number, Map<number, Stream>>();
   readonly #losses = new Map<string, Loss>();
   readonly #reaches: (centre: number, node: number) => boolean;
@@ -61,7 +61,8 @@ export class EarlyStops {
     if (pod.deletingUs < 0) return;
     for (const service of pod.services) {
       for (const [centre, stream] of this.#streams.get(service) ?? []) {
-        // During a network partition the requests are lost whether or not the pod runs.
+        // Skip a pod that receives no requests from this centre. During a network partition, its requests
+        // would be lost even if it were still running.
         if (!stream.endpoints.includes(pod.id) || !this.#reaches(centre, pod.node)) continue;
         this.#accumulate(stream, now);
         stream.ended.add(pod);
@@ -78,7 +79,7 @@ export class EarlyStops {
     for (const pod of stream.ended) if (!pods.includes(pod.id)) stream.ended.delete(pod);
   }
 
-  /** Call this at the end of the run. */
+  /** Returns one row for each workload that lost requests. Call it at the end of the run. */
   rows(): ConditionRow[] {
     return [...this.#losses].flatMap(([of, { pods, requests, fromUs, untilUs }]): ConditionRow[] =>
       requests < REQUESTS_MIN

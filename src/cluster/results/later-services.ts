@@ -13,8 +13,8 @@ interface LaterService {
 }
 
 /**
- * Returns the late Services among `service` (`namespace/name`) and everything that its pods call, directly or
- * indirectly.
+ * Returns the Services that are only created during the run and that `service` (`namespace/name`) needs.
+ * These can be `service` itself, or Services that its pods call directly or indirectly.
  */
 export function laterServicesOf(service: string, store: ClusterStore, model: DiscoveryModel): LaterService[] {
   const later = new Map(model.later.map((one) => [`${one.namespace}/${one.service}`, one.atUs]));

@@ -29,7 +29,10 @@ export class LeaderGaps {
     if (open !== undefined) open.untilUs = now;
   }
 
-  /** Records the exit of a process. If it was the leader, `why` supplies the cause of the gap. */
+  /**
+   * Records the exit of a process. If it was the leader, a period without a leader begins, and `why` supplies
+   * its cause.
+   */
   processExited(process: string, now: Micros, why: (of: Component) => Reason): void {
     for (const [of, leading] of this.#leading) {
       if (leading !== process) continue;
@@ -46,8 +49,8 @@ export class LeaderGaps {
   }
 
   /**
-   * Returns the gaps that are long enough to report, not counting their overlap with `etcd`, the periods
-   * without an etcd leader.
+   * Returns the periods without a leader that are long enough to report. `etcd` lists the periods in which
+   * etcd had no leader, and any overlap with them does not count towards the length.
    */
   rows(horizonUs: Micros, etcd: readonly ConditionRow[]): ConditionRow[] {
     return this.#gaps.flatMap(({ of, fromUs, untilUs, reason }): ConditionRow[] => {

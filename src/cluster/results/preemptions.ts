@@ -43,8 +43,8 @@ function groupsOf<Key>(
 }
 
 /**
- * Returns the next pod of higher priority that was bound to the victim's node. `others` are all pods ever
- * bound to that node.
+ * Infers which pod preempted the victim: the first pod of higher priority that was bound to the victim's node
+ * after the victim was deleted. `others` are all pods ever bound to that node.
  */
 function preemptorOf(victim: PodRecord, others: readonly PodRecord[]): PodRecord | undefined {
   const priorityOf = ({ template }: PodRecord): number => template.spec.priority ?? 0;

@@ -10,7 +10,10 @@ import type { Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
-/** If a larger fraction of the pods is still Pending, the mean scheduling wait is marked as censored. */
+/**
+ * If more than this fraction of the pods is still Pending at the end, the mean scheduling wait is marked as
+ * censored (only a lower bound).
+ */
 const PENDING_FRACTION_MAX = 0.1;
 
 /** Waiting times are in seconds and cover only the pods created after the warm-up. */
@@ -64,8 +67,8 @@ export class PodOutcomes {
   }
 
   /**
-   * Returns the completion time of each Job, from the start of the run. The value is censored if the Job did
-   * not complete.
+   * Returns the completion time of each Job, measured from the start of the run. For a Job that did not
+   * complete, the value is the length of the run and is marked as censored (only a lower bound).
    */
   completions(): Measurement[] {
     const completedUs = new Map<number, Micros>();
@@ -83,9 +86,10 @@ export class PodOutcomes {
   }
 
   /**
-   * Returns the scheduling wait metrics. A pod that is still Pending and has waited longer than any scheduled
-   * pod contributes its wait so far, as a lower bound. Any such pod censors the maximum. The 99th percentile
-   * is censored if it falls among these pods, and the mean if they exceed `PENDING_FRACTION_MAX`.
+   * Returns the metrics of the time that pods waited to be scheduled. A pod that is still Pending is
+   * included, with its wait so far, if it has waited longer than every scheduled pod. Such pods can make a
+   * metric censored (only a lower bound). The maximum is censored if there is any such pod, the 99th
+   * percentile if they exceed 1 % of the pods, and the mean if they exceed `PENDING_FRACTION_MAX`.
    */
   #waitMetrics(): Measurement[] {
     const { warmUpUs, horizonUs } = this.#model;

@@ -32,7 +32,7 @@ export class SuccessRates {
   readonly #traffic: TrafficTotals;
   readonly #services: readonly TrafficService[];
 
-  /** The initial objects must already be in the store. */
+  /** The scenario's initial API objects must already be in the store. */
   constructor(store: ClusterStore, traffic: TrafficTotals) {
     this.#traffic = traffic;
     this.#services = traffic.services.map((id) => {
@@ -47,7 +47,7 @@ export class SuccessRates {
     });
   }
 
-  /** The names of the services, in column order. */
+  /** The names of the services, in the order of their columns in the time series. */
   get services(): string[] {
     return this.#services.map(({ name }) => name);
   }
@@ -79,7 +79,7 @@ export class SuccessRates {
     return this.#servicesBackedBy(workload).map(({ id }) => id);
   }
 
-  /** Returns the history of each service, by name. */
+  /** Returns the success rate over time of each service, by `namespace/name`. */
   histories(): Map<string, SuccessHistory> {
     return new Map(this.#services.map((service) => [service.name, this.#historyOf(service)]));
   }

@@ -55,8 +55,8 @@ export class ClusterRecorder implements Observer {
   readonly #nodeTaints = new Map<number, readonly Taint[]>();
   readonly #leaders: Partial<Record<StageName, number>> = {};
   /**
-   * During an etcd restore: the pods that the restore has removed and that have no replacement yet, by
-   * workload.
+   * Set only during an etcd restore. For each workload, it holds the pods that the restore has removed and
+   * that have not yet been matched with a pod that it brings back.
    */
   #removedByRestore: Map<string, PodRecord[]> | undefined;
 
@@ -83,7 +83,10 @@ export class ClusterRecorder implements Observer {
     store.listen((change) => this.#onChange(change));
   }
 
-  /** `listener` is called when the containers of a pod start (1) or stop (-1), whether or not the API knows. */
+  /**
+   * Registers a listener that is called when the containers of a pod actually start (1) or stop (-1),
+   * whatever the pod's status in the API says.
+   */
   onContainers(listener: (pod: PodRecord, delta: 1 | -1) => void): void {
     this.#containerListeners.push(listener);
   }
@@ -219,8 +222,9 @@ export class ClusterRecorder implements Observer {
   }
 
   /**
-   * A pod removed by an etcd restore counts as lost only if the restore brings back another pod of its
-   * workload.
+   * Called for each added pod. During an etcd restore, it records one of the workload's removed pods as lost.
+   * A pod that the restore removes thus counts as lost only if the restore brings back another pod of the
+   * same workload.
    */
   #matchRemovedByRestore({ workload }: PodRecord, now: Micros): void {
     const before = this.#removedByRestore?.get(workload)?.shift();
@@ -242,8 +246,8 @@ export class ClusterRecorder implements Observer {
     const now = this.#now();
     if (ready) {
       this.#ready.add(pod.id);
-      // After a restore, a pod on a powered-off node can be Ready in the API. That status is stale and is no
-      // recovery.
+      // After an etcd restore, a pod on a powered-off node can be Ready in the API. That status is stale, so
+      // it does not count as a recovery.
       if (!this.#recovery.isDown(pod.node)) {
         this.#recovery.podReady(pod, now);
         this.#recovery.podReached(pod, "started", now);
@@ -267,7 +271,8 @@ export class ClusterRecorder implements Observer {
     const now = this.#now();
     if (pod.deletingUs < 0) {
       if (!isTerminal(pod)) this.#noteRemovedByRestore(pod);
-      // A pod without a grace period is deleted and removed in a single change.
+      // A pod without a grace period is removed without first being marked for deletion, so its deletion is
+      // recorded here.
       this.#deleting(pod);
     }
     if (pod.node < 0 && !isTerminal(pod)) this.#usage.podPending(now, -1);

@@ -1,7 +1,8 @@
 /**
- * Builds the `users` recovery breakdown. Which rise in a service's success rate was the recovery is known
- * only at the end of the run. This file therefore records the chain of causes behind every rise (pod status,
- * EndpointSlice, proxy sync or entry point), and later turns the chain of the decisive rise into stages.
+ * Builds the `users` recovery breakdown, which splits the time until user requests succeed again into stages.
+ * A service's success rate can rise several times, and only at the end of the run is it known which rise was
+ * the recovery. This file therefore records the chain of causes behind every rise (pod status, EndpointSlice,
+ * proxy sync or entry point), and later turns the chain of the decisive rise into stages.
  */
 import {
   type CapacityStage,
@@ -25,9 +26,9 @@ interface CauseChain {
   readonly syncedUs?: Micros;
   /** When the EndpointSlices got the endpoints that the proxies synced. */
   readonly sliceUs?: Micros;
-  /** When the last of the removed pods was marked not Ready or deleted. */
+  /** When the last of the pods that the proxy sync removed was marked not Ready or deleted. */
   readonly noticedUs?: Micros;
-  /** The pod that the sync added, and when it became Ready. */
+  /** The pod that the proxy sync added as an endpoint, and when it became Ready. */
   readonly added?: { readonly pod: number; readonly readyUs: Micros };
   /** The routing change of the entry points. */
   readonly path?: PathChange;
@@ -44,7 +45,9 @@ export interface FaultTimes {
   readonly atUs: Micros;
   /** The absolute time of the repair; null if there was none. */
   readonly endedUs: Micros | null;
-  /** The milestones up to a working control plane, in µs after the fault. */
+  /**
+   * The stages that the control plane went through until it worked again, with times in µs after the fault.
+   */
   readonly leaders: readonly Milestone<"repaired" | "controlPlane">[];
   /**
    * Returns the milestones of a replacement pod, in µs after the fault; undefined if the pod is not a
@@ -65,7 +68,7 @@ export class RecoveryCauses {
   readonly #synced = new Map<number, Sync>();
   /** The most recent routing change of the entry points, and its time. */
   #lastRoutingChange: { readonly path: PathChange; readonly atUs: Micros } | undefined;
-  /** By service and then by time. */
+  /** The causes of each rise in a success rate, by service and then by the time of the rise. */
   readonly #chains = new Map<number, Map<Micros, CauseChain>>();
 
   constructor(store: ClusterStore) {
@@ -91,7 +94,7 @@ export class RecoveryCauses {
 
   /**
    * Records a rise in the service's success rate. `via` is the service whose endpoints changed, which can be
-   * a dependency.
+   * another service that this one calls.
    */
   improved(service: number, cause: SuccessRateCause, now: Micros, via = service): void {
     let chains = this.#chains.get(service);
@@ -103,8 +106,8 @@ export class RecoveryCauses {
   }
 
   #chainOf(service: number, cause: SuccessRateCause): Omit<CauseChain, "cause"> {
-    // The load model updates the success rate one step later, so the most recent change before it is taken as
-    // the cause.
+    // The load model reports a new success rate only at its next step, and without the original cause. The
+    // later of the last routing change and the last proxy sync is therefore taken as the cause.
     const routingChangedUs = this.#lastRoutingChange?.atUs ?? -1;
     const isByEntryPoint =
       cause === "entry" || (cause === "load" && routingChangedUs >= (this.#synced.get(service)?.atUs ?? 0));
@@ -116,8 +119,7 @@ export class RecoveryCauses {
   }
 
   /**
-   * Returns the `users` breakdown for a workload that backs these services and recovered `rtoUs` after the
-   * fault.
+   * Splits the recovery time that users saw (`rtoUs`) into stages, for a workload that backs these services.
    */
   breakdown(services: readonly number[], fault: FaultTimes, rtoUs: Micros): StageSpan<UserStage>[] {
     const atUs = fault.atUs + rtoUs;
@@ -128,8 +130,8 @@ export class RecoveryCauses {
   }
 
   /**
-   * Attributes the last proxy sync either to the removal of lost pods or to the addition of a new pod,
-   * whichever began later.
+   * Returns the causes of the service's last proxy sync. The sync is attributed either to the removal of lost
+   * pods or to the addition of a new pod, depending on which pod changed its state later.
    */
   #endpointsChain(service: number): Omit<CauseChain, "cause"> {
     const { before, after, atUs } = this.#synced.get(service) ?? { before: [], after: [], atUs: 0 };
@@ -149,8 +151,8 @@ export class RecoveryCauses {
     }
     const sliceUs = this.#published.get(after);
     const head = { syncedUs: atUs, ...(sliceUs === undefined ? {} : { sliceUs }) };
-    // If some endpoints remain, it was the removal of the lost pods that helped, even if the same sync added
-    // pods.
+    // If the sync removed some endpoints and kept others, the removal of the lost pods is what raised the
+    // success rate, even if the same sync also added pods.
     const hasSurvivors = noticedUs !== undefined && before.some((id) => has.has(id));
     if (added !== undefined && !hasSurvivors && added.readyUs > (noticedUs ?? -1)) return { ...head, added };
     return noticedUs === undefined ? head : { ...head, noticedUs };
@@ -177,7 +179,8 @@ function milestonesOf(
     if (at !== undefined && at !== null && at - atUs <= rtoUs) milestones.push({ stage, atUs: at - atUs });
   };
   if (path !== undefined) {
-    // If the entry point reacted to something that happened after the fault, it was waiting for the repair.
+    // If the change that the entry point reacted to happened after the fault, the recovery had to wait for
+    // the repair, so the repair is a stage.
     if (path.sinceUs > atUs) add("repaired", endedUs);
     for (const { stage, atUs: at } of path.milestones) add(stage, at);
     return [
@@ -187,8 +190,8 @@ function milestonesOf(
   }
   const replaced = added && milestonesOfPod(added.pod);
   if (replaced !== undefined) {
-    // The `capacity` breakdown has the details of a replacement. Only its detection and the repair are
-    // included here.
+    // Of the replacement pod's stages, include only the detection of the failure and the repair. The other
+    // stages are reported in the `capacity` breakdown.
     for (const { stage, atUs: at } of replaced)
       if (stage === "noticed" || stage === "repaired") add(stage, atUs + at);
   } else if (noticedUs === undefined) add("repaired", endedUs); // the original endpoints are back

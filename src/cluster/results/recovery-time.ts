@@ -18,11 +18,14 @@ export interface SuccessHistory {
 
 /** How one success rate recovered from a fault. */
 export interface Recovery {
-  /** null if it did not recover by the horizon (censored), or if no request succeeded before the fault. */
+  /**
+   * The recovery time. It is null if the success rate had not recovered by the end of the run, or if no
+   * request succeeded before the fault.
+   */
   readonly rtoUs: Micros | null;
   /**
-   * If the RTO is censored, its lower bound: the last time below the threshold, measured from the fault.
-   * Otherwise null.
+   * If the success rate had not recovered by the end of the run, a lower bound for the RTO: the time from the
+   * fault until the rate was last below the recovery threshold. Otherwise null.
    */
   readonly censoredAtUs: Micros | null;
   readonly preShare: number;
@@ -35,9 +38,9 @@ export interface Recovery {
 }
 
 /**
- * Computes the RTO: the time from the fault until the success rate stays at or above `recoveryShare` of its
- * pre-fault level for `recoveryHoldUs`. A hold period that the horizon cuts short does not count. If no
- * request succeeded before the fault, there is no level to return to and no RTO.
+ * Computes the RTO, which is the time from the fault until the success rate has recovered. To count as
+ * recovered, the rate must stay at or above `recoveryShare` of its pre-fault level for `recoveryHoldUs`
+ * before the run ends. If no request succeeded before the fault, there is no level to return to and no RTO.
  *
  * A fault may affect users only later, when the control plane reacts to it. A first drop before
  * `impactDeadlineUs` is therefore attributed to the fault, and the healthy time before that drop does not
@@ -140,21 +143,21 @@ export function mergeHistories(histories: readonly SuccessHistory[]): SuccessHis
 
 /**
  * Returns each workload's worst RTO of the run, the stage times of that failure, and the time to full
- * capacity. Censored RTOs take part with their lower bounds. The result is itself censored if any failure
- * with an impact had not recovered by the horizon.
+ * capacity. If a workload had not recovered from a failure by the end of the run, the lower bound of that RTO
+ * is used. The workload's worst RTO is then marked as censored (only a lower bound).
  */
 export function recoveryMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
   return [...userMetrics(failures), ...capacityMetrics(failures, horizonUs)];
 }
 
 /**
- * Returns each workload's longest time to full capacity. It is censored if replicas are still missing at the
- * end.
+ * Returns each workload's longest time from a failure until all its replicas were back. The value is marked
+ * as censored (only a lower bound) if replicas are still missing at the end of the run.
  */
 function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
   const longest = new Map<string, { readonly us: Micros; readonly censored: boolean }>();
   for (const { workload, atUs, capacity } of failures) {
-    // The bare pods of an arrival stream are never replaced.
+    // The pods of an arrival stream have no controller and are never replaced, so they are skipped.
     if (capacity === undefined || capacity.lostPods === 0 || subjectOf(workload).kind === "arrival") continue;
     const us = capacity.fullUs ?? horizonUs - atUs;
     const before = longest.get(workload);
@@ -177,8 +180,8 @@ function userMetrics(failures: readonly FailureRow[]): Measurement[] {
   const lengthOf = (row: FailureRow): number => row.rtoUs ?? row.rtoAtLeastUs ?? 0;
   return [...byWorkload].flatMap(([workload, rows]) => {
     const row = rows.reduce((worst, other) => (lengthOf(other) > lengthOf(worst) ? other : worst));
-    // Faults without any impact are ignored below, so that one just before the horizon does not censor the
-    // others.
+    // Faults without any impact are ignored below. Otherwise a harmless fault just before the end of the run,
+    // too late to confirm a recovery, would mark the workload's RTO as only a lower bound.
     if (!rows.some(isAffected)) {
       return [{ ...measurement("rto", workload, 0), untouched: true }];
     }

@@ -58,7 +58,8 @@ interface Occurrence {
   readonly repairDueUs: Micros | undefined;
   readonly affectedNodes: ReadonlySet<number>;
   /**
-   * For each component whose leader the fault affected: when a new leader was elected, in µs after the fault.
+   * For each component whose leader the fault affected, the time at which a new leader was elected, in µs
+   * after the fault.
    */
   readonly leaders: Partial<Record<StageName, Micros>>;
   /**
@@ -68,7 +69,10 @@ interface Occurrence {
   readonly resumptionsUs: Micros[];
   /** The components whose leader was in an affected centre, and may therefore have been lost. */
   readonly lostLeaders: Set<StageName>;
-  /** Whether so much time has passed since the repair that new effects are not attributed to this failure. */
+  /**
+   * Whether so much time has passed since the repair that new effects are no longer attributed to this
+   * failure.
+   */
   settled: boolean;
   readonly workloads: Map<string, WorkloadLoss>;
   /** For each affected node, the entries of `workloads` that had pods on it. */
@@ -86,7 +90,7 @@ export interface ActiveFailure {
 
 type ServicesOf = (pod: number) => readonly number[];
 
-/** The recovery stage that a new leader of each component completes. */
+/** For each component, the stage of the recovery that is reached when it elects a new leader. */
 export const LEADER_STAGES = {
   etcd: "etcdLeader",
   "kube-controller-manager": "kcmLeader",
@@ -97,9 +101,12 @@ export class RecoveryTracker {
   readonly #model: Model;
   readonly #longestGraceUs: Micros;
   readonly #occurrences: Occurrence[] = [];
-  /** The occurrences that can still reach further stages. */
+  /** The occurrences of failures whose recovery is still being tracked. */
   #open: Occurrence[] = [];
-  /** The occurrences that are repaired but not yet settled, in order of repair. */
+  /**
+   * The occurrences that are repaired, but so recently that new effects are still attributed to them. They
+   * are in order of repair.
+   */
   readonly #settling: Occurrence[] = [];
   readonly #trafficWorkloads: readonly string[];
   #etcdLeaderlessUs: Micros | undefined;
@@ -115,8 +122,8 @@ export class RecoveryTracker {
   }
 
   /**
-   * Opens an occurrence and records the pods on the affected nodes as lost. `leaderCentres` has the centre of
-   * each current leader.
+   * Starts tracking an occurrence of a failure, and records the pods on the affected nodes as lost.
+   * `leaderCentres` has the centre of each component's current leader.
    */
   begin(
     {
@@ -244,8 +251,8 @@ export class RecoveryTracker {
   }
 
   /**
-   * Records that an etcd restore removed a pod. The loss is attributed to the open failures, which made the
-   * restore necessary.
+   * Records that an etcd restore removed a pod. The loss is attributed to the failures that are still being
+   * tracked, on the assumption that they made the restore necessary.
    */
   podRemovedByRestore(pod: PodRecord, now: Micros): void {
     for (const open of this.#open) {
@@ -302,20 +309,20 @@ export class RecoveryTracker {
     for (const open of this.#open) open.workloads.get(pod.workload)?.containersRun(pod.id, now - open.atUs);
   }
 
-  /** Whether any occurrence is still open. */
+  /** Whether the recovery from any failure is still being tracked. */
   get hasOpenFailures(): boolean {
     return this.#open.length > 0;
   }
 
-  /** Whether a failure that is not yet settled affects the node. */
+  /** Whether the node is affected by a failure that is active or was repaired recently (see `SETTLE_US`). */
   isAffected(node: number, now: Micros): boolean {
     this.#settle(now);
     return this.#open.some((open) => !open.settled && open.affectedNodes.has(node));
   }
 
   /**
-   * Whether an unsettled failure disrupts the node's pods. If not, the node is healthy, whatever its status
-   * in the API.
+   * Whether an active or recently repaired failure disrupts the node's pods. If not, the node counts as
+   * healthy, whatever its status in the API.
    */
   isDisrupted(node: number, now: Micros): boolean {
     this.#settle(now);
@@ -324,7 +331,7 @@ export class RecoveryTracker {
     );
   }
 
-  /** Whether an unsettled failure skews the node's clock. */
+  /** Whether an active or recently repaired failure skews the node's clock. */
   isClockSkewed(node: number): boolean {
     return this.#open.some(
       (open) => !open.settled && open.affectedNodes.has(node) && this.#hasTrait(open, "skewsClocks"),
@@ -350,8 +357,8 @@ export class RecoveryTracker {
   }
 
   /**
-   * Returns the rows of failures.csv. `historyOf` returns a workload's success rate, or undefined if it has
-   * no traffic. `userBreakdownOf` returns the `users` breakdown of a recovery that took `rtoUs`.
+   * Returns the rows of failures.csv. `historyOf` returns a workload's success rate over time, or undefined
+   * if it has no traffic. `userBreakdownOf` splits the recovery time that users saw (`rtoUs`) into stages.
    */
   rows(
     historyOf: (workload: string) => SuccessHistory | undefined,
@@ -363,7 +370,7 @@ export class RecoveryTracker {
     return this.#occurrences.flatMap((open, index) => {
       if (!this.#hasTrait(open, "disruptsPods"))
         for (const loss of open.workloads.values()) loss.excludeReadyPods();
-      // A drop that begins after the next failure may be caused by that failure instead.
+      // A drop in the success rate that begins after the next failure is not attributed to this one.
       const nextUs = this.#occurrences[index + 1]?.atUs ?? horizonUs;
       const impactDeadlineUs = Math.min(nextUs, open.atUs + nodeMonitorGracePeriodUs + SETTLE_US);
       const leaders = controlPlaneMilestones(open);
@@ -438,8 +445,9 @@ export class RecoveryTracker {
   }
 
   /**
-   * Settles the repaired failures whose effects would have shown by now. A leader that has not changed was
-   * not lost, and a pod that is still Ready was never out of service.
+   * Stops attributing new effects to the failures that were repaired long enough ago for all effects to have
+   * shown. If a leader has not changed by then, it was not lost. If a pod is still Ready, it was never out of
+   * service.
    */
   #settle(now: Micros): void {
     const nodeMonitorGracePeriodUs = this.#longestGraceUs;
@@ -477,7 +485,10 @@ function containsSorted(id: number, ascending: readonly number[]): boolean {
   return ascending[low] === id;
 }
 
-/** Whether the occurrence is settled and all its lost pods are back or replaced. */
+/**
+ * Whether tracking can end, because no new effects are attributed to the occurrence and all its lost pods are
+ * back or replaced.
+ */
 function isClosed({ settled, workloads }: Occurrence): boolean {
   if (!settled) return false;
   for (const loss of workloads.values()) if (!loss.isRecovered) return false;
@@ -490,8 +501,8 @@ function repairedAfter({ atUs, endedUs }: Occurrence): Micros | undefined {
 }
 
 /**
- * Returns the milestones up to a working control plane. The repair is one of them if the leaders came back
- * only after it.
+ * Returns the stages that the control plane went through until it worked again. The repair is one of them if
+ * the new leaders were elected only after it.
  */
 function controlPlaneMilestones(open: Occurrence): Milestone<"repaired" | "controlPlane">[] {
   const { etcdLeader, kcmLeader } = open.leaders;

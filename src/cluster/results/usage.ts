@@ -28,8 +28,8 @@ export class Usage {
   /** The nodes that count towards the capacity. */
   readonly #presentNodes: Set<number>;
   /**
-   * The requested fraction of each resource, if nodes join during the run; undefined if the capacity is
-   * constant.
+   * The fraction of each resource's capacity that pods request. It is tracked only if nodes join during the
+   * run, because the capacity is otherwise constant.
    */
   readonly #utilisation: readonly Level[] | undefined;
   readonly #levels: readonly Level[];
@@ -37,7 +37,7 @@ export class Usage {
   readonly #series: SeriesRecorder;
   readonly #firstServiceColumn: number;
   readonly #requests = new Map<PodSpec, readonly number[]>();
-  /** The pods whose requests are currently counted. */
+  /** The pods whose resource requests are currently counted. */
   readonly #counted = new IdSet();
 
   /** `services` names the services that get a success rate column. */
@@ -94,12 +94,12 @@ export class Usage {
     this.#series.set(this.#firstServiceColumn + service, now, rate);
   }
 
-  /** Starts counting the pod's requests. A second call has no effect. */
+  /** Starts counting the pod's resource requests. A second call has no effect. */
   allocate(pod: PodRecord, now: Micros): void {
     if (this.#counted.add(pod.id)) this.#allocate(pod, now, 1);
   }
 
-  /** Stops counting the pod's requests. */
+  /** Stops counting the pod's resource requests. */
   release(pod: PodRecord, now: Micros): void {
     if (this.#counted.delete(pod.id)) this.#allocate(pod, now, -1);
   }

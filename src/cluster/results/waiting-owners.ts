@@ -20,7 +20,7 @@ const NAMES_MAX = 3;
 
 /**
  * Whether the pod's controller creates no replacement until the pod has terminated. DaemonSets are excluded
- * because their pods cannot move.
+ * because their pods cannot move to another node.
  */
 export function waitsForOldPod(store: ClusterStore, { owner }: PodRecord): boolean {
   if (owner.kind === "StatefulSet") return true;
@@ -28,8 +28,8 @@ export function waitsForOldPod(store: ClusterStore, { owner }: PodRecord): boole
 }
 
 /**
- * Reports evicted pods that delayed their replacement until they finally terminated on a temporarily failed
- * node.
+ * Reports evicted pods whose replacements were delayed. Each of these pods was stuck in Terminating on a
+ * failed node for a while, and its controller waited for it to be removed.
  */
 export function delayedReplacementRows(model: Model, store: ClusterStore): ConditionRow[] {
   const waits = new Map<string, PodRecord[]>();

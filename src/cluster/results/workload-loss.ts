@@ -2,8 +2,9 @@
  * Tracks the pods that one workload lost to one occurrence of a failure, until all its replicas are back.
  *
  * Kubernetes does not link a new pod to the one that it replaces. Each lost pod that is deleted therefore
- * leaves a vacancy, and the workload's next new pod fills the oldest vacancy. Each pod collects milestones,
- * and those of the last pod to return to service become the `capacity` breakdown.
+ * leaves a vacancy, and the workload's next new pod fills the oldest vacancy. Each pod records when it
+ * reaches each stage (its milestones). The milestones of the last pod to return to service become the
+ * `capacity` breakdown, which explains the time until all replicas were back.
  */
 import { type CapacityStage, type Milestone, spansUpTo } from "../../base/metrics/recovery-breakdown.js";
 import type { CapacityLoss, StageName } from "../../base/metrics/replication.js";
@@ -13,14 +14,15 @@ import type { PodRecord } from "../store/records.js";
 /** The stages that a pod has reached. All times in this file are in µs after the fault. */
 type Milestones = Milestone<CapacityStage>[];
 
-/** A lost pod or its replacement that is returning to service. */
+/** A pod on its way back into service: either a lost pod that has come back, or a replacement. */
 interface Successor {
   readonly pod: PodRecord;
   /** The stages already recorded, so that each counts only once for this pod. */
   readonly passed: Set<StageName>;
   readonly milestones: Milestones;
   /**
-   * The milestones of the pod that it replaces. If this pod ends early, the next replacement inherits them.
+   * The milestones of the lost pod that this pod replaces. If this pod ends before it is in service, the next
+   * replacement inherits them.
    */
   readonly inherited: Milestones;
 }
@@ -104,8 +106,8 @@ export class WorkloadLoss {
   }
 
   /**
-   * Records a new pod, which is a replacement if there is a vacancy. `repairedUs` is the time of the repair,
-   * if it has happened.
+   * Records a new pod, which counts as a replacement if a lost pod has ended and has none yet. `repairedUs`
+   * is the time of the repair, if it has happened.
    */
   create(pod: PodRecord, atUs: Micros, repairedUs: Micros | undefined): void {
     const inherited = this.#vacancies.shift();
@@ -160,7 +162,10 @@ export class WorkloadLoss {
     return this.#replacements.get(pod)?.milestones;
   }
 
-  /** `leaders` are the milestones up to a working control plane. */
+  /**
+   * Returns how many pods the workload lost, and how long it took until all were back. `leaders` are the
+   * stages that the control plane went through until it worked again.
+   */
   capacity(leaders: readonly Milestone<CapacityStage>[]): CapacityLoss {
     const missingPods = this.#missing() + this.#lostBarePods;
     const fullUs = missingPods > 0 ? null : (this.#restored?.atUs ?? 0);

@@ -1,6 +1,6 @@
 /**
- * The sorted run is compacted once at least this many entries, and at least half of its entries, have been
- * popped.
+ * Popped entries are removed from the sorted array (`#run`) once there are at least this many, and they make
+ * up at least half of it.
  */
 const COMPACT_THRESHOLD = 1024;
 
@@ -12,7 +12,7 @@ const COMPACT_THRESHOLD = 1024;
 export class Heap<T> {
   readonly #before: (a: T, b: T) => boolean;
   readonly #entries: T[] = [];
-  /** The sorted run. Entries before `#head` have been popped. */
+  /** The sorted array of the entries that arrived in order. Entries before `#head` have been popped. */
   #run: T[] = [];
   #head = 0;
 

@@ -14,7 +14,10 @@ export class ShapesByTemplate {
   readonly #store: ClusterStore;
   readonly #topology: Topology;
   readonly #compiler: PodShapes;
-  /** Shapes by template, then by the node that the pod is pinned to, with one shape per namespace. */
+  /**
+   * The compiled shapes, by pod template and then by the node that the pod is pinned to (-1 for none). Each
+   * list has one shape per namespace.
+   */
   readonly #shapes = new Map<object, Map<number, PodShape[]>>();
 
   constructor(store: ClusterStore, topology: Topology, compiler: PodShapes) {

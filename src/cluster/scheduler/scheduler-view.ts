@@ -30,11 +30,12 @@ export interface SchedulerSetup {
   readonly registry: ReadonlyMap<string, PluginFactory>;
   readonly budgets: () => readonly DisruptionBudget[];
   /**
-   * Claims and volumes. The work of the volume controllers is done here without delay: provisioning and
-   * binding take no time, and a claim stays bound to the place where its first pod was scheduled.
+   * The PersistentVolumeClaims and PersistentVolumes. The simulated scheduler also does the work of the
+   * volume controllers, so provisioning and binding take no time. A claim stays bound to the location where
+   * its first pod was scheduled.
    */
   readonly volumes: VolumeTable;
-  /** See `RunOptions`. */
+  /** Whether to call every plugin for every node instead of using the faster scan (see `RunOptions`). */
   readonly referenceScan: boolean;
   readonly warnings: Set<string>;
   /** Returns a pod's CPU usage in millicores, as reported by metrics-server. */
@@ -218,7 +219,8 @@ export class SchedulerView {
     if (isTerminal(pod) || pod.removed) return;
     const info = this.#infos.get(pod.id) ?? this.#infoOf(pod);
     info.startTimeUs = this.#core.sim.now;
-    // A bind that timed out may still succeed after the pod was assumed on another node (AddPod in cache.go).
+    // A bind that timed out may still succeed after the pod was assumed on another node. The pod is then
+    // moved to its actual node in the cache (AddPod in cache.go).
     this.unplace(info, (assumed) => assumed !== pod.node);
     if (!this.#cached.has(pod.id)) this.place(info, pod.node);
     this.queue.moveOn({ kind: "AssignedPodAdd", pod: info }, this.#core.sim.now);

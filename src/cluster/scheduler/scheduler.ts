@@ -2,10 +2,10 @@
  * kube-scheduler's main loop. It takes one pod at a time from the queue, runs the scheduling framework on it,
  * and binds it asynchronously.
  *
- * A scheduling cycle takes simulated time. A bind waits for the client's rate limiter (50 QPS, burst 100)
- * while further cycles run. The status patch for an unschedulable pod is sent synchronously through the same
- * limiter, so one such pod stalls the loop until the binds queued before it have been sent (measured, see
- * docs/concepts/scheduling.md).
+ * A scheduling cycle takes simulated time. A bind waits for the client's rate limiter (by default 50 QPS,
+ * burst 100) while further cycles run. The status patch for an unschedulable pod is sent synchronously
+ * through the same limiter, so one such pod stalls the loop until the binds queued before it have been sent
+ * (measured, see docs/concepts/scheduling.md).
  */
 
 import { present } from "../../base/assert.js";
@@ -34,8 +34,8 @@ const UNSCHEDULABLE = 1;
 const PERMIT = 2;
 
 /**
- * The rejecting plugins recorded for a pod that failed at Permit. Any event may make the rest of its group
- * schedulable.
+ * The set of rejecting plugins that is recorded for a pod that failed at Permit. Any cluster event requeues
+ * such a pod, because the event may make the rest of its pod group schedulable.
  */
 const REJECTED_BY_PERMIT: ReadonlySet<string> = new Set(["Permit"]);
 
@@ -61,8 +61,8 @@ export class Scheduler {
   #backoffFlushScheduled = false;
   #unschedulableFlushScheduled = false;
   /**
-   * When the current leader started. The unschedulable pool is flushed at multiples of the period after this
-   * time.
+   * The time at which the current leader started. The unschedulable pool is flushed at multiples of
+   * `unschedulableFlushUs` after this time.
    */
   #startedUs: Micros = 0;
   #inFlight: { readonly waiting: WaitingPod; readonly decision: Decision } | undefined;
@@ -150,7 +150,10 @@ export class Scheduler {
     this.#client.pause();
   }
 
-  /** A former leader that resumes is not simulated, because its binds would find the pods already bound. */
+  /**
+   * Resumes the paused process if it is still the current leader. A former leader that resumes is ignored,
+   * because its binds would find the pods already bound.
+   */
   onResumed(centre: number): void {
     if (this.#centre !== centre || this.#view === undefined) return;
     this.#inbox.resume();
@@ -259,7 +262,10 @@ export class Scheduler {
     }
   }
 
-  /** Rejects the pods that wait at Permit with this pod. They lose their nodes and are retried later. */
+  /**
+   * Rejects the other pods of this pod's group that are waiting at Permit. They lose their reserved nodes and
+   * are retried later.
+   */
   #rejectGroup(pod: PodInfo, reason: "refused" | "lost"): void {
     for (const { id } of this.#leaderView.framework(pod).permits.giveUp(pod, reason)) {
       const other = this.#awaitingPermit.take(id);

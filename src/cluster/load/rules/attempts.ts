@@ -15,7 +15,7 @@ export class Attempts {
   readonly totals: AttemptTotals = { arrived: 0, answered: 0, failed: 0 };
   /** The requests in progress, indexed by their number of previous attempts. */
   readonly #inProgress: Float64Array;
-  /** The requests to send in the next step, with the same index. */
+  /** The requests to send in the next step, indexed by their number of previous attempts. */
   readonly #toSend: Float64Array;
 
   constructor(retries: number) {
@@ -24,8 +24,8 @@ export class Attempts {
   }
 
   /**
-   * Returns the number of requests to send now: the `fresh` ones plus the retries of those that failed in the
-   * previous step.
+   * Returns the number of requests to send now: the new user requests (`fresh`), plus the retries of requests
+   * that failed in the previous step.
    */
   send(fresh: number): number {
     this.totals.arrived += fresh;
@@ -34,9 +34,9 @@ export class Attempts {
   }
 
   /**
-   * Records how many of the requests in progress or just sent have succeeded or failed. The rest stay in
-   * progress. First attempts and retries are affected in the same proportion. If `retry` is false, failed
-   * requests are not retried.
+   * Records the outcome of a step, in which `answered` requests succeeded and `failed` requests failed. The
+   * rest stay in progress. The outcomes are spread proportionally over first attempts and retries. If `retry`
+   * is false, failed requests are not retried.
    */
   settle(answered: number, failed: number, retry = true): void {
     const inProgress = this.#inProgress;

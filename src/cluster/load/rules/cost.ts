@@ -10,7 +10,10 @@ export interface RequestCost {
   readonly concurrency: number;
   /** How many further requests can wait before new ones are refused. Infinity means that none are refused. */
   readonly queue: number;
-  /** The memory usage of an idle pod, and the additional usage per request in the pod. */
+  /**
+   * The memory usage of an idle pod, and the additional usage for each request that is queued or being
+   * served.
+   */
   readonly memoryBytes: number;
   readonly memoryPerRequestBytes: number;
 }
@@ -22,7 +25,10 @@ export interface PodCapacity {
   readonly perSecond: number;
 }
 
-/** `cores` is the CPU available to the pod's containers, or Infinity if it is unlimited. */
+/**
+ * Returns how many requests a pod can serve. `cores` is the CPU available to its containers, or Infinity if
+ * that is unlimited.
+ */
 export function capacityOf({ cpuUs, serviceUs, concurrency }: RequestCost, cores: number): PodCapacity {
   assert(serviceUs > 0 && serviceUs >= cpuUs, "a request takes at least its CPU time");
   const byCpu = cpuUs > 0 ? (cores * serviceUs) / cpuUs : Number.POSITIVE_INFINITY;

@@ -28,8 +28,8 @@ export function demandAt({ daily, steps, bursts }: Demand, atUs: number): number
 }
 
 /**
- * Returns 1 at the peak and 0 half a day away. It interpolates with 3u² − 2u³ rather than a cosine, which
- * JavaScript engines round differently.
+ * Returns the shape of the daily cycle, which is 1 at the peak and 0 twelve hours away. It interpolates with
+ * 3u² − 2u³ rather than a cosine, because JavaScript engines round the cosine differently.
  */
 function dayShape(sincePeakUs: number): number {
   const inDay = ((sincePeakUs % DAY_US) + DAY_US) % DAY_US;

@@ -17,7 +17,8 @@ for (let i = 0, end = FIRST_US; i < BUCKETS; i++, end *= GROWTH) ENDS_US[i] = en
 export interface ResponseDistribution {
   readonly meanUs: number;
   /**
-   * `fractions` starts at bucket `first`, and `beyond` is the fraction that is slower than its last bucket.
+   * `fractions[i]` is the fraction of requests in bucket `first + i`. `beyond` is the fraction that is slower
+   * than the last of these buckets.
    */
   readonly first: number;
   readonly fractions: readonly number[];
@@ -25,8 +26,8 @@ export interface ResponseDistribution {
 }
 
 /**
- * Returns the distribution for requests that all wait for a fixed time and are then served as in an M/M/c
- * queue. `time` is in µs.
+ * Returns the distribution of response times for requests that all wait for a fixed backlog delay and are
+ * then served as in an M/M/c queue. The durations in `time` are in µs.
  */
 export function distributionOf(time: ResponseTime, servers: number, serviceUs: number): ResponseDistribution {
   const { mean, backlogDelay, utilisation } = time;

@@ -13,7 +13,10 @@ export interface MemoryUser {
   readonly qos: QosClass;
 }
 
-/** The default of --eviction-hard for memory.available. The kubelet evicts pods below this amount. */
+/**
+ * The default of --eviction-hard for memory.available. The kubelet evicts pods when less memory than this is
+ * available.
+ */
 export const EVICTION_HARD_BYTES = 100 * 2 ** 20;
 
 /** system-node-critical (pkg/apis/scheduling). */
@@ -24,9 +27,10 @@ const PROTECTED_ADJUSTMENT = -997;
 const BEST_EFFORT_ADJUSTMENT = 1_000;
 
 /**
- * Returns the pods in the kubelet's eviction order: first those that exceed their request, then by ascending
- * priority, then by how far they exceed their request. The QoS class plays no direct part. Critical pods are
- * never evicted, and ties keep their input order.
+ * Returns the pods in the kubelet's eviction order. Pods that use more memory than they request come first.
+ * Within each group, pods are sorted by ascending priority, and then by how far their usage exceeds their
+ * request, largest first. Ties keep their input order, and the QoS class plays no direct part. Critical pods
+ * are left out, because they are never evicted.
  */
 export function evictionOrder<User extends MemoryUser>(users: readonly User[]): User[] {
   return users
@@ -65,7 +69,7 @@ export function oomScoreAdjustment(
 ): number {
   if (priority >= NODE_CRITICAL_PRIORITY || qos === "Guaranteed") return PROTECTED_ADJUSTMENT;
   if (qos === "BestEffort") return BEST_EFFORT_ADJUSTMENT;
-  // A Burstable pod always scores between Guaranteed and BestEffort pods, whatever it requests.
+  // The adjustment of a Burstable pod is clamped to lie between those of Guaranteed and BestEffort pods.
   const adjustment = 1_000 - Math.floor((1_000 * requestBytes) / capacityBytes);
   return Math.min(BEST_EFFORT_ADJUSTMENT - 1, Math.max(1_000 + PROTECTED_ADJUSTMENT, adjustment));
 }

@@ -21,15 +21,16 @@ export interface QueueStep {
 }
 
 /**
- * ρ is tabulated against x at points t = ρ / (1 − ρ) that start at `FIRST` and grow by the factor `GROWTH`.
+ * The lookup table maps the mean number of requests in a queue to its utilisation ρ. Its points are spaced
+ * geometrically in t = ρ / (1 − ρ), which starts at `FIRST` and grows by the factor `GROWTH`.
  */
 const FIRST = 1e-3;
 const GROWTH = 1.04;
 const POINTS = 560;
 
 /**
- * The table of ρ against x for pods that process `servers` requests concurrently. All such pods share one
- * instance.
+ * A lookup table between the utilisation and the mean number of requests in a pod that processes `servers`
+ * requests concurrently. All pods with the same `servers` share one instance.
  */
 export class QueueCurve {
   readonly servers: number;
@@ -53,9 +54,9 @@ export class QueueCurve {
   }
 
   /**
-   * Simulates a step with `arrivals` new requests, in which at most `capacity` can be served. `inSystemMax`
-   * limits the requests in the pod and may be Infinity. Every request ends up served, refused or still in the
-   * system.
+   * Simulates one step in which `arrivals` new requests arrive and at most `capacity` requests can be served.
+   * `inSystemMax` is the most requests that the pod can hold, and may be Infinity. Afterwards, each request
+   * has been served, has been refused, or is still in the pod.
    */
   step(inSystem: number, arrivals: number, capacity: number, inSystemMax: number): QueueStep {
     const all = inSystem + arrivals;
@@ -66,8 +67,8 @@ export class QueueCurve {
         inSystem: Math.min(all, inSystemMax),
         utilisation: 0,
       };
-    // The implicit Euler method allows steps much longer than a request: x' + capacity × ρ(x') = x +
-    // arrivals.
+    // Use the implicit Euler method, which stays stable with steps much longer than a request. It solves x' +
+    // capacity × ρ(x') = x + arrivals, where x and x' are the requests in the pod before and after the step.
     const utilisation = this.#solve(all, capacity);
     // A full queue implies busy servers, so no request is refused while capacity is left.
     const served = Math.min(all, capacity, Math.max(capacity * utilisation, all - inSystemMax));
@@ -80,7 +81,10 @@ export class QueueCurve {
     };
   }
 
-  /** Solves L(ρ) + weight × ρ = sum for ρ by binary search. Both terms increase with ρ. */
+  /**
+   * Solves L(ρ) + weight × ρ = sum for the utilisation ρ, where L(ρ) is the mean number of requests in the
+   * queue. Both terms increase with ρ, so a binary search works.
+   */
   #solve(sum: number, weight: number): number {
     const utilisation = this.#utilisation;
     const inSystem = this.#inSystem;
@@ -116,18 +120,19 @@ export interface QueueState {
 /** The response time of requests that arrive at a queue, in the same unit as the service time. */
 export interface ResponseTime {
   readonly mean: number;
-  /** The backlog delay, which every request experiences. */
+  /** The time that every request waits for the queue's backlog to be served. */
   readonly backlogDelay: number;
   /** After the backlog delay, requests behave as in an M/M/c queue with this utilisation. */
   readonly utilisation: number;
-  /** The fraction of requests that take longer than the given limit. */
+  /** The fraction of requests that take longer than the `limit` that was passed to {@link responseTime}. */
   readonly late: number;
 }
 
 /**
- * `load` is the current ratio of arrivals to capacity, and exceeds 1 under overload. Queued requests beyond
- * what random fluctuation explains form a backlog that delays every request equally. The remaining time is
- * distributed as in M/M/c.
+ * Returns the response time of a request that finds `inSystem` requests in the pod. `load` is the current
+ * ratio of arrivals to capacity, and exceeds 1 under overload. Queued requests beyond what random fluctuation
+ * explains form a backlog, which delays every request equally. The rest of the response time is distributed
+ * as in an M/M/c queue.
  */
 export function responseTime(
   curve: QueueCurve,

@@ -21,7 +21,10 @@ export class Responses {
     this.#queue = queue;
   }
 
-  /** Whether this queue state would give bit-identical results for the same timeout. */
+  /**
+   * Whether this result can be reused for the given queue state, because recomputing it would give identical
+   * values.
+   */
   isValidFor({ curve, inSystem, load, serviceUs }: QueueState): boolean {
     const own = this.#queue;
     return (

@@ -15,11 +15,12 @@ export function waitingProbability(servers: number, utilisation: number): number
   return part <= 0 ? first : first + part * (erlangC(below + 1, utilisation) - first);
 }
 
-/** Uses the Erlang B recursion, which does not overflow. */
+/** Computes the Erlang C formula through the Erlang B recursion, which does not overflow. */
 function erlangC(servers: number, utilisation: number): number {
   const offered = servers * utilisation;
   let blocked = 1;
-  // Stop once the value underflows to 0, because an I/O-bound pod can have thousands of servers.
+  // Stop early once `blocked` underflows to 0. This saves time, because an I/O-bound pod can serve thousands
+  // of requests concurrently.
   for (let k = 1; k <= servers && blocked !== 0; k++) blocked = (offered * blocked) / (k + offered * blocked);
   return blocked / (1 - utilisation * (1 - blocked));
 }
@@ -33,8 +34,8 @@ export function meanInSystem(servers: number, utilisation: number): number {
 /**
  * Returns the fraction of requests that take longer than `time`, which is given in multiples of the mean
  * service time. The response time is the service time plus, for requests that queue, an exponential wait.
- * `waiting` costs one division per server, so callers that evaluate many times for one queue should pass it
- * in.
+ * `waiting` is the probability that a request queues. It is slow to compute for many servers, so pass it in
+ * when calling repeatedly for one queue.
  */
 export function slowerThan(
   time: number,
