@@ -20,12 +20,16 @@ export interface EvaluatedRuns {
   readonly undecided: readonly Undecided[];
 }
 
-/** An objective that is still undecided after this many replications stays undecided. */
+/**
+ * Replications are added only up to this total. An objective that is still undecided at that point is
+ * reported as undecided.
+ */
 const REPLICATIONS_MAX = 5_000;
 
 /**
- * Runs a scenario with one policy. With `until`, replications are added while a confidence interval contains an
- * objective's bound and its half-width is more than that fraction of its midpoint.
+ * Runs a scenario with one policy and evaluates its objectives. An objective is undecided if the confidence
+ * interval of its metric contains the objective's limit. If `until` is set, replications are added while an
+ * undecided objective has an interval whose half-width is more than `until` times its midpoint.
  */
 export async function runUntilDecided(
   compiled: ScenarioModel,
@@ -45,7 +49,7 @@ export async function runUntilDecided(
   }
 }
 
-/** Runs only the replications of `study` that `result` lacks. */
+/** Runs the replications of `study` that are not yet in `result`, and returns the combined result. */
 async function extended(
   result: ExperimentResult,
   study: ScenarioModel,
@@ -59,7 +63,10 @@ async function extended(
   return resultOf(study, [...result.outcomes, ...added], repeatCommand);
 }
 
-/** At most doubles the count, because the variance of a few runs is only a rough estimate. */
+/**
+ * Returns the total number of replications to aim for next, or 0 if no more are needed. The total at most
+ * doubles in one step, because the variance of a few runs is only a rough estimate.
+ */
 function replicationsNeeded(undecided: readonly Undecided[], until: number, replications: number): number {
   const wide = undecided.filter(({ low, high }) => high - low > until * Math.abs(high + low));
   if (wide.length === 0) return 0;
@@ -67,7 +74,10 @@ function replicationsNeeded(undecided: readonly Undecided[], until: number, repl
   return Math.min(needed, 2 * replications, REPLICATIONS_MAX);
 }
 
-/** The runner's options for one batch of a plan's simulations. */
+/**
+ * Returns the runner's options for one batch of a capacity plan's simulations. `label` names the batch in
+ * progress reports.
+ */
 export function batchOptions(execution: PlanExecution, label: string): ExperimentOptions {
   const { workers, workerHeapMiB, signal } = execution;
   const onProgress = execution.onSimulating?.(label);

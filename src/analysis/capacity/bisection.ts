@@ -5,7 +5,7 @@
  */
 import { assert } from "../../base/assert.js";
 
-/** Whether a count meets the objectives, with the measured values as text. */
+/** Whether a node count meets the objectives. `detail` gives the measured values as text. */
 export interface CountCheck {
   readonly met: boolean;
   readonly detail: string;
@@ -33,7 +33,10 @@ export interface CapacityResult<Check extends CountCheck = CountCheck> {
   readonly tooFew: (Evaluation & Check) | null;
   /** All evaluations, by ascending count. */
   readonly evaluations: readonly (Evaluation & Check)[];
-  /** Pairs in which a count meets the objectives (`kept`) but a larger one does not (`broken`). */
+  /**
+   * Cases in which more nodes were worse: the count `kept` meets the objectives, but the larger count
+   * `broken` does not.
+   */
   readonly nonMonotone: readonly { readonly kept: number; readonly broken: number }[];
 }
 
@@ -74,7 +77,8 @@ async function bisectAndProbe(min: number, max: number, passes: Passes): Promise
   if (kept === null) return null;
   for (;;) {
     const smallest = await bisect(min, kept, passes);
-    // Probe smaller counts. Each one that passes lowers the answer, so the loop terminates.
+    // Try two smaller counts, in case the results are not monotonic. If one passes, the bisection is repeated
+    // below it. The answer gets smaller each time, so the loop terminates.
     const smaller = await firstPassing(
       within(min, smallest - 1, [smallest - 2, middle(min, smallest)]),
       passes,
@@ -88,7 +92,10 @@ async function bisectAndProbe(min: number, max: number, passes: Passes): Promise
   }
 }
 
-/** Returns `min` if it passes. Otherwise returns a passing count up to `passing` whose predecessor fails. */
+/**
+ * Returns `min` if it passes. Otherwise bisects between `min` and `kept`, which is known to pass, and returns
+ * a count that passes while the count just below it fails.
+ */
 async function bisect(min: number, kept: number, passes: Passes): Promise<number> {
   if (await passes(min)) return min;
   let low = min;

@@ -5,7 +5,7 @@ import type { SummaryRow } from "../statistics/summary.js";
 export interface Undecided {
   readonly metric: string;
   readonly of: string;
-  /** The objective's bound. */
+  /** The objective's limit: its `atLeast` or `atMost` value. */
   readonly bound: number;
   /** The 95 % confidence interval of the mean, which contains the bound. */
   readonly low: number;
@@ -17,12 +17,12 @@ export interface Undecided {
   readonly replications: number;
 }
 
-/** A cap on the estimate. Anything larger is impractical anyway. */
+/** The upper limit for the estimated number of replications. More would be impractical to run anyway. */
 const REPLICATIONS_MAX = 1_000_000;
 
 /**
- * Returns the verdicts whose confidence interval contains the bound, so that the result could be due to
- * chance.
+ * Returns the objectives for which the confidence interval of the metric's mean contains the objective's
+ * limit. Whether such an objective was met or missed could be due to chance.
  */
 export function undecidedOf(verdicts: readonly Verdict[], summary: readonly SummaryRow[]): Undecided[] {
   return verdicts.flatMap(({ objective, policy, of }) => {

@@ -1,6 +1,7 @@
 /**
- * The total requests of the pods that must run, for rejecting node counts without a placement. If the demand
- * exceeds the capacity, no placement can succeed. The converse does not hold.
+ * The total resource requests of the pods that must run. It is used to reject node counts that are too small
+ * without scheduling any pod: if the requests exceed the nodes' total capacity, the pods cannot all fit.
+ * Enough total capacity, however, does not guarantee that they fit.
  */
 import type { Node } from "../../kube/api/objects.js";
 import { compileNode } from "../../policies/framework/node.js";
@@ -14,7 +15,10 @@ export class Demand {
   readonly #amounts: number[] = [];
   #pods = 0;
 
-  /** `mustRun` returns whether a pod needs a healthy node after any loss. */
+  /**
+   * `mustRun` returns whether a pod must be running on a healthy node after a failure. Only those pods are
+   * counted.
+   */
   constructor(cluster: PlacementCluster, mustRun: (pod: PlacedPod) => boolean) {
     this.#resources = cluster.cache.resources;
     for (const pod of cluster.pods) {
@@ -26,7 +30,10 @@ export class Demand {
     }
   }
 
-  /** Whether the demand exceeds the capacity, either without a loss or after one of the losses. */
+  /**
+   * Whether the pods need more than the nodes' total capacity, either with all nodes up or after one of the
+   * failures in `losses`.
+   */
   exceeds(nodes: readonly Node[], losses: readonly Loss[]): boolean {
     const compiled = nodes.map((node) => {
       const { name, labels } = node.metadata;

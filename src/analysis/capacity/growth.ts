@@ -58,21 +58,21 @@ function scaleResources(spec: PodSpec, factor: number): PodSpec {
   };
 }
 
-/** The length of the projection, in months. */
+/** Growth is projected at most this many months ahead. */
 const MONTHS_MAX = 120;
 
 export interface Growth {
   /** The number of consecutive months for which all pods fit. */
   readonly months: number;
-  /** True if the pods still fit at the end of the projection. */
+  /** True if the pods still fit after `MONTHS_MAX` months, where the projection stops. */
   readonly limited: boolean;
-  /** The result for the first month in which they do not fit. */
+  /** The scheduling result for the first month in which the pods do not fit. */
   readonly after: FitResult | undefined;
 }
 
 /**
- * Returns for how many months the node counts are enough, given a compound monthly growth `rate` (0.04 is 4
- * %).
+ * Returns the number of months for which the given node counts are enough, if the workloads grow by the
+ * fraction `rate` each month (compounded; 0.04 means 4 %).
  */
 export function monthsLeft(planCluster: PlanCluster, counts: Counts, rate: number): Growth {
   let factor = 1;

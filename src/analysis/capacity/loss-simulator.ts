@@ -1,4 +1,7 @@
-/** Simulates a scenario with given node counts and one loss, and saves each failing case as a scenario of its own. */
+/**
+ * Simulates a scenario with given node counts and at most one loss, which is a power failure of a node, rack,
+ * centre or site. Each case that fails is saved as a scenario file, so that the user can repeat it.
+ */
 
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { CAUSES } from "../../base/metrics/conditions.js";
@@ -21,21 +24,27 @@ import { strandedPods } from "./stranded.js";
 import type { Loss } from "./survivals.js";
 import { withCounts, withLoss, withScenario } from "./variant.js";
 
-/** The result of one simulation. */
+/** The result of simulating one set of node counts, with one power failure or with none. */
 export interface Proof {
   readonly counts: Counts;
   readonly lost: string | undefined;
   readonly met: boolean;
-  /** What placement predicted for `met`. */
+  /**
+   * The value of `met` that the plan expects: true for the recommended node counts, and false for a check
+   * with one node fewer.
+   */
   readonly expected: boolean;
   readonly replications: number;
   readonly detail: string;
   readonly left: readonly PendingPod[];
-  /** The constraint that keeps the pods of `left` Pending. */
+  /** The scheduling constraint that keeps the most pods Pending in the failing runs, as text. */
   readonly binding?: string;
   /** The command that repeats a failing replication. */
   readonly replay?: string;
-  /** The pool that has one node fewer than the answer. */
+  /**
+   * Set for a check with one node fewer than the recommended counts. It names the pool from which the node
+   * was removed.
+   */
   readonly pool?: string;
   /** The cause of the failure, if no number of nodes would fix it. */
   readonly hopeless?: string;
@@ -73,7 +82,8 @@ export class LossSimulator {
       loss === undefined ? "no loss" : `loss of ${loss.name}`,
     );
     const runs = result.replications;
-    // A lost pod that is never replaced is not Pending either, so the objectives alone could miss it.
+    // If a lost pod is never replaced, there is no Pending pod for it, so the objectives may be met although
+    // the workload is short of pods. Such pods are therefore checked separately.
     const mayWait = waiting(variant.spec.plan?.mayWait ?? []);
     const strandingRun = runs.find((run) => strandedPods(run, mayWait).size > 0);
     const stranded = strandingRun === undefined ? [] : [...strandedPods(strandingRun, mayWait)];
@@ -111,7 +121,8 @@ export class LossSimulator {
   }
 
   async #run(variant: Scenario, label: string): Promise<EvaluatedRuns> {
-    // The variant sets its own horizon, long enough for the loss to take effect.
+    // Ignore the `horizon` option here. The derived scenario sets its own run length, which is long enough
+    // for the pods of the failed nodes to be replaced.
     const { horizon, ...options } = this.#opened.options;
     const { study, objectives } = await compileAndValidate({
       ...withScenario(this.#opened, variant),
@@ -146,7 +157,10 @@ export class LossSimulator {
   }
 }
 
-/** Whether a workload's pods may stay Pending. The patterns match pod names, which start with the workload's name. */
+/**
+ * Returns a function that tells whether a workload's pods may stay Pending. The `mayWait` patterns match pod
+ * names, so they are tested against the workload's name with `-0` appended.
+ */
 function waiting(mayWait: readonly string[]): (workload: string) => boolean {
   const patterns = mayWait.map(namePattern);
   return (workload) =>
@@ -166,7 +180,10 @@ function hopelessText(runs: readonly Replication[]): string | undefined {
   return `${counted(tolerated.amount, "pod")} of ${tolerated.of} not replaced: ${CAUSES.tolerated}`;
 }
 
-/** Adds objectives that these workloads miss, so that running the counter-example shows the failure. */
+/**
+ * Adds a `fullCapacity` objective for each of these workloads, whose lost pods were never replaced. Running
+ * the saved scenario then reports a missed objective.
+ */
 function withCapacityObjectives(scenario: Scenario, workloads: readonly string[]): Scenario {
   const { spec } = scenario;
   const added = workloads.map((of) => ({ metric: "fullCapacity", of, atMost: spec.horizon }));

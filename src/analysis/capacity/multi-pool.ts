@@ -1,6 +1,7 @@
 /**
- * Sizes several pools at once. Simulating every combination of counts would take too long, so the search uses placement
- * alone (`plan.ts`), and simulation then checks only its answer and that answer's neighbours (`proof.ts`).
+ * Sizes several node pools at once. Simulating every combination of node counts would take too long. The
+ * search therefore only checks whether the scheduler can place all pods, without simulating time (`plan.ts`).
+ * Simulation then verifies the counts that were found, and tries them with one node fewer (`proof.ts`).
  */
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { loadPolicy } from "../../policies/load.js";
@@ -28,9 +29,12 @@ export interface MultiPoolReport extends PlanAnswers {
   readonly plan: StaticPlan;
   readonly proofs: readonly Proof[];
   readonly simulated: boolean;
-  /** Simulation showed that the answer holds, and that it fails with one node fewer in any pool. */
+  /**
+   * False if the verification by simulation reached its limit of simulations or of repeated searches without
+   * a conclusion. It is true if nothing was simulated.
+   */
   readonly settled: boolean;
-  /** Why no number of nodes is enough. */
+  /** Set if simulation found a failure that more nodes would not fix. The text gives the cause. */
   readonly hopeless?: string;
 }
 
@@ -42,7 +46,10 @@ export interface MultiPoolPlan {
   readonly terms: TopologyTerms | undefined;
 }
 
-/** Writes a counter-example to the results folder for each simulation that fails. */
+/**
+ * Finds the cheapest node counts for several pools. For each simulation that fails, a scenario that
+ * reproduces the failure is written to the results folder.
+ */
 export async function planMultiPool(
   opened: OpenedScenario<PlanOptions>,
   execution: PlanExecution,
@@ -101,9 +108,15 @@ export async function planMultiPool(
   };
 }
 
-/** How often the search is repeated after simulation has contradicted placement. */
+/**
+ * The maximum number of node-count candidates to verify. The search is repeated whenever simulation rejects
+ * the counts that it found.
+ */
 const ROUNDS_MAX = 6;
-/** Each repetition places this fraction more workload, as a reserve. */
+/**
+ * Each time the search is repeated, the workloads are scaled up by this further fraction (2 %, then 4 %, and
+ * so on) as a safety margin.
+ */
 const RESERVE = 0.02;
 
 async function searchAndProve(
@@ -133,12 +146,17 @@ async function searchAndProve(
 }
 
 const SURVIVAL_OF_SCOPE = { node: "anyNode", rack: "anyRack", centre: "anyCentre", site: "anySite" } as const;
-/** The estimate is only a hint beside another answer, so its search is kept short. */
+/**
+ * The maximum number of node-count combinations for the local search of `estimateAllPools`. It is low because
+ * the estimate is only shown as a hint next to a single-pool plan.
+ */
 const ESTIMATE_TRIES_MAX = 60;
 
 /**
- * For a scenario that powers off a named node, rack, centre or site and allows no Pending pod: the counts of all pools
- * that survive any one loss of that kind, by placement alone. Returns undefined for other scenarios.
+ * Estimates the node counts that all pools need to survive the loss of any one node, rack, centre or site.
+ * The scope is the widest one among the scenario's power failures. The estimate only schedules the pods and
+ * does not simulate. Returns undefined if the scenario has no such power failure, has no objective that
+ * forbids Pending pods, has an empty pool, or uses a policy file.
  */
 export async function estimateAllPools(
   opened: OpenedScenario,

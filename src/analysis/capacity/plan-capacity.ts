@@ -1,4 +1,7 @@
-/** The entry point of capacity planning: picks the search that answers the question, and writes `plan.json`. */
+/**
+ * The entry point of capacity planning. It chooses between the single-pool and the multi-pool search, and
+ * writes `plan.json`.
+ */
 
 import { join } from "node:path";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
@@ -48,7 +51,10 @@ function needsAllPools(options: PlanOptions, { spec }: Scenario): boolean {
   return isAsked || (spec.plan !== undefined && spec.plan.pool === undefined && options.pool === undefined);
 }
 
-/** Returns `file`, unless it is a snapshot: that is converted to a scenario below the results folder. */
+/**
+ * Returns the path of the scenario to plan for. If `file` is a cluster snapshot, it is first converted to a
+ * scenario inside the results folder. Otherwise `file` is returned unchanged.
+ */
 function scenarioFor(file: string, options: PlanOptions, { onWarning }: PlanExecution): string {
   const from = userFiles();
   if (file === "-" || from.list(file) !== undefined || from.readFile(file) === undefined) return file;

@@ -41,16 +41,22 @@ export interface PendingPod {
   /** `namespace/name` */
   readonly pod: string;
   readonly message: string;
-  /** The message as data. It is not written to plan.json. */
+  /** The rejection reasons of `message` in structured form. They are not written to plan.json. */
   readonly reasons?: PendingReasons | undefined;
 }
 
 type Refusal = Omit<PendingPod, "pod">;
 
-/** Whether all pods are scheduled, both without a loss and after each loss. */
+/**
+ * Whether all pods can be scheduled, both with all nodes up and after each node, rack, centre or site failure
+ * that the plan must survive.
+ */
 export interface FitResult {
   readonly fits: boolean;
-  /** The loss that left pods Pending; undefined if they do not fit even without a loss. */
+  /**
+   * The name of the failure (such as `rack north-r1`) that left pods Pending. It is undefined if all pods
+   * fit, or if pods are Pending even with all nodes up.
+   */
   readonly lost: string | undefined;
   /** The Pending pods, except those that are allowed to wait. */
   readonly left: readonly PendingPod[];
@@ -59,13 +65,13 @@ export interface FitResult {
 export interface PlanClusterOptions extends ClusterOptions {
   readonly survive: readonly Survival[];
   /**
-   * The pods that may stay Pending, as `namespace/name` with `*` as a wildcard. The pods of Jobs that have a
-   * duration always may.
+   * The pods that may stay Pending, as `namespace/name` patterns with `*` as a wildcard. In addition, a Job's
+   * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
    */
   readonly mayWait?: readonly string[];
   /**
-   * The number of nodes that are drained for maintenance at the time of the loss. The largest nodes of each
-   * centre are tried in turn.
+   * The number of nodes that are drained for maintenance when the failure happens. Each centre (zone) is
+   * checked in turn, with its surviving nodes that have the most CPU drained.
    */
   readonly drained?: number;
 }
@@ -82,7 +88,10 @@ export class PlanCluster {
   /** The objects by `Kind/namespace/name`. */
   readonly #byKey: ReadonlyMap<string, KubernetesObject>;
   #placements = 0;
-  /** Computed from the first placement, because the demand does not depend on the node counts. */
+  /**
+   * The total requests of the pods that must run. It is computed once, on the first call of `place`, because
+   * it does not depend on the node counts.
+   */
   #demand: Demand | undefined;
 
   /** `model` must be compiled with at least one node in each pool to be sized. */
@@ -106,7 +115,7 @@ export class PlanCluster {
     );
   }
 
-  /** The number of scheduling passes so far, for the whole cluster or after a loss. */
+  /** How many times pods have been scheduled so far. Each call of `place` or `lose` counts once. */
   get placements(): number {
     return this.#placements;
   }
@@ -172,7 +181,8 @@ export class PlanCluster {
   }
 
   /**
-   * A cheap check of whether the total requests exceed the total capacity, so that no placement can succeed.
+   * Whether the pods' total requests exceed the nodes' total capacity, so that the pods cannot all fit. This
+   * is much cheaper than scheduling them. It returns false until `place` has been called once.
    */
   lacksTotalCapacity(counts: Counts): boolean {
     return this.#demand?.exceeds(this.nodes(counts), this.losses(counts)) === true;
@@ -225,7 +235,11 @@ export class PlanCluster {
     return cluster;
   }
 
-  /** `first` names a loss to try before the others, such as the last one that failed. */
+  /**
+   * Checks whether all pods fit on these node counts, with all nodes up and after each failure that must be
+   * survived. `first` names a failure to check before the others, such as the last one that left pods
+   * Pending.
+   */
   answer(counts: Counts, first?: string): FitResult {
     const placed = this.place(counts);
     const now = this.left(placed);
@@ -242,8 +256,8 @@ export class PlanCluster {
   }
 
   /**
-   * Returns the sets of nodes to drain: the largest surviving nodes of each centre. Without maintenance, it
-   * returns one empty set.
+   * Returns one set of nodes to drain for each centre (zone): its nodes with the most CPU among those that
+   * survive the failure. If the `drained` option is 0, the result is a single empty set.
    */
   #drainSets({ nodes }: PlacementCluster, loss: Loss): string[][] {
     const { drained = 0 } = this.#options;
@@ -270,7 +284,8 @@ export class PlanCluster {
       ({ key, object, info, node }) =>
         node === undefined && !info.terminating && !this.#mayStayPending(key, object),
     );
-    // Pods of the same shape are rejected for the same reason, unless they have volumes.
+    // Pods with the same scheduling requirements (the same shape) are rejected for the same reason, so the
+    // reason is cached. Pods with volumes are not cached, because their claims differ.
     const known = new Map<number, Refusal>();
     return pods.map(({ key, object, info: { shape } }) => {
       const refusal = known.get(shape.id) ?? refusalOf(cluster, key, object);
@@ -289,9 +304,10 @@ export class PlanCluster {
 }
 
 /**
- * Returns why the pod is unschedulable. Filtering stops at a node's first rejection, so a full node can hide
- * a constraint that more capacity would not fix. If a copy of the pod without requests is unschedulable too,
- * its message is returned instead.
+ * Returns why the pod is unschedulable. The scheduler reports only the first filter that rejects each node,
+ * so "insufficient CPU" can hide a constraint that more capacity would not fix. The function therefore also
+ * tries a copy of the pod without resource requests. If the copy is unschedulable too, the copy's message is
+ * returned.
  */
 function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal {
   const attempt = ({ info }: PlacedPod): Refusal => {
@@ -301,7 +317,8 @@ function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal
       : { message: "" };
   };
   const refusal = attempt(cluster.pod(key));
-  // A copy of a pod with volumes would need its own claims.
+  // Skip the second attempt for a pod with volumes, because a copy of the pod would need its own volume
+  // claims.
   if (object.spec.volumes.length > 0) return refusal;
   const { resources, ...spec } = object.spec;
   const nothing = { requests: {}, limits: {} };

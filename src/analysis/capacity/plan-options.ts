@@ -1,4 +1,4 @@
-/** What `planCapacity` takes, and how it reports its progress. */
+/** The options of `planCapacity`, and the callbacks through which it reports progress. */
 
 import type { ScenarioModel } from "../../cluster/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
@@ -7,7 +7,7 @@ import type { ExperimentOptions, FailedScenarioRun } from "../runner/experiment.
 import type { Evaluation } from "./bisection.js";
 import type { Survival } from "./survivals.js";
 
-/** The names are those of the flags of `seatrial plan`. */
+/** The options of a capacity plan. They are named after the flags of `seatrial plan`. */
 export interface PlanOptions extends ScenarioOptions {
   /** The results folder. Default: `results/NAME-plan`. */
   readonly out?: string;
@@ -16,20 +16,34 @@ export interface PlanOptions extends ScenarioOptions {
   readonly min?: number;
   readonly max?: number;
   readonly survive?: readonly Survival[];
-  /** false: with several pools, answer by placement alone. Default: true. */
+  /**
+   * If false, a multi-pool plan only checks that the pods can be scheduled, and does not verify its node
+   * counts by simulation. Default: true.
+   */
   readonly simulate?: boolean;
-  /** Growth per month, as a fraction. */
+  /** The monthly growth of the workloads, as a fraction (0.04 means 4 %). */
   readonly growth?: number;
   /** Workloads for which to count how many more pods fit. */
   readonly fit?: readonly string[];
   readonly sizes?: boolean;
-  /** Workloads whose required affinity and spread rules are dropped for a comparison. */
+  /**
+   * For each of these workloads, the plan also reports the cost of the nodes that would be needed without its
+   * required pod affinity, anti-affinity and topology spread constraints.
+   */
   readonly withoutRules?: readonly string[];
-  /** Workloads whose next replica is priced. */
+  /**
+   * For each of these workloads, the plan also reports how many more replicas fit, and the node cost of the
+   * next replica after those.
+   */
   readonly replica?: readonly string[];
-  /** The number of nodes that are drained for maintenance when the loss happens. */
+  /**
+   * The number of nodes that are drained for maintenance when the node, rack, centre or site failure happens.
+   */
   readonly drained?: number;
-  /** Adds replications until an undecided objective's half-width is at most this fraction of its mean. */
+  /**
+   * If set, replications are added while the confidence interval of an objective's metric contains the
+   * objective's limit. They stop once the interval's half-width is at most this fraction of the mean.
+   */
   readonly until?: number;
 }
 
@@ -50,7 +64,10 @@ export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "work
 /** The search could not go on, because it was aborted or a run failed. */
 export class PlanStopped extends Error {
   override readonly name = "PlanStopped";
-  /** Holds the results of the node counts that were evaluated. */
+  /**
+   * The results folder, which holds the results of the node counts that were evaluated before the search
+   * stopped.
+   */
   readonly folder: string;
 
   constructor(folder: string) {

@@ -1,6 +1,7 @@
 /**
- * Plans by placement alone: the cheapest counts for several pools, the minimum of each pool by itself, and
- * what fails with one node fewer.
+ * Plans node counts by scheduling the pods, without simulating time. It finds the cheapest counts for several
+ * pools together, the minimum of each pool if the others stay unchanged, and the pods that would be Pending
+ * with one node fewer.
  */
 
 import { scaleWorkloads } from "./growth.js";
@@ -16,7 +17,7 @@ export interface PlanTask {
   readonly triesMax?: number;
 }
 
-/** The result with one node fewer than the answer in one pool. */
+/** The scheduling result if one pool has one node fewer than the plan recommends. */
 export interface OneLess {
   readonly pool: string;
   readonly counts: Counts;
@@ -35,14 +36,18 @@ export interface StaticPlan {
 }
 
 /**
- * Caches the placement result of each set of counts. A result from simulation overrides that of placement.
+ * Caches, for each set of node counts, whether all pods can be scheduled. A result that simulation has
+ * supplied through `correct` takes precedence over the computed one.
  */
 export class FitCache {
   readonly #withoutReserve: PlanCluster;
   #planCluster: PlanCluster;
   readonly #known = new Map<string, FitResult>();
   readonly #corrected = new Map<string, FitResult>();
-  /** The loss that failed most recently. It is tried first because it is the most likely to fail again. */
+  /**
+   * The name of the last failure (such as `rack north-r1`) that left pods Pending. It is checked first,
+   * because it is the most likely to do so again.
+   */
   #lastFailedLoss: string | undefined;
 
   constructor(planCluster: PlanCluster) {
@@ -51,9 +56,9 @@ export class FitCache {
   }
 
   /**
-   * Adds a fraction of extra workload (0.02 is 2 %) to all later placements. This allows for a simulated run
-   * fragmenting the free capacity differently from placement, which schedules all pods at once in queue
-   * order.
+   * Scales the workloads up by `fraction` (0.02 means 2 %) for all later checks, as a safety margin. The
+   * margin is needed because these checks schedule all pods at once in queue order, whereas a simulated run
+   * can fragment the free capacity differently.
    */
   reserve(fraction: number): void {
     this.#planCluster = this.#withoutReserve.with({
@@ -62,7 +67,10 @@ export class FitCache {
     this.#known.clear();
   }
 
-  /** The cluster that is placed, including any reserve. */
+  /**
+   * The cluster model that the checks use. Its workloads include the safety margin that `reserve` added, if
+   * any.
+   */
   get planCluster(): PlanCluster {
     return this.#planCluster;
   }
@@ -79,8 +87,8 @@ export class FitCache {
   }
 
   /**
-   * Like `of`, but without the details, so that most counts that are too small are rejected without a
-   * placement.
+   * Returns whether all pods fit. Unlike `of`, it does not need to list the Pending pods, so it can reject
+   * counts with too little total capacity without scheduling any pod.
    */
   fits(counts: Counts): boolean {
     const key = keyOf(counts);
@@ -109,7 +117,9 @@ export function planStatic({ pools, ratios, now, triesMax }: PlanTask, answers: 
   };
 }
 
-/** Returns the result with one node fewer, for each pool that is above its minimum. */
+/**
+ * For each pool that is above its minimum, returns the scheduling result with one node fewer in that pool.
+ */
 export function oneLessOf(
   counts: Counts | null,
   pools: readonly SearchPool[],
@@ -125,7 +135,10 @@ export function oneLessOf(
   });
 }
 
-/** Uses bisection, which assumes that more nodes are never worse. */
+/**
+ * Finds the minimum count of each pool while the other pools keep their current counts. It uses bisection,
+ * which assumes that more nodes are never worse.
+ */
 function aloneOf(
   pools: readonly SearchPool[],
   now: Counts,

@@ -20,8 +20,9 @@ export function currentCounts({ spec }: Scenario): Record<string, number> {
 }
 
 /**
- * Returns the pool named in the options, otherwise those of `spec.plan`, otherwise all. By default a pool may
- * double or gain ten nodes, whichever is more.
+ * Returns the node pools to size. That is the pool named in the options if there is one, otherwise the pools
+ * of `spec.plan`, and otherwise all pools. A pool's default maximum is twice its current count or ten nodes
+ * more, whichever is larger.
  */
 export function searchPools(
   { file, parsed }: OpenedScenario,

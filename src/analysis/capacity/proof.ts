@@ -1,20 +1,38 @@
-/** Checks a plan by simulation: its node counts, and one node fewer in each pool, under every loss it has to survive. */
+/**
+ * Verifies the node counts of a capacity plan by simulation. The counts are simulated without a failure, and
+ * with each rack, centre or site failure that the plan must survive. Single-node failures are simulated too,
+ * but only the first 3 if there are more than 12. The same checks are then repeated with one node fewer, to
+ * see whether a pool can shrink.
+ */
 
 import type { LossSimulator, Proof } from "./loss-simulator.js";
 import type { FitCache, PlanTask } from "./plan.js";
 import type { Counts, PlanCluster } from "./plan-cluster.js";
 import type { Loss } from "./survivals.js";
 
-/** After this many simulations the plan is reported as undecided. */
+/**
+ * Once this many simulations have run, no further pool is tried with one node fewer, and the result has
+ * `settled: false`.
+ */
 const SIMULATIONS_MAX = 60;
 
 export interface ProofResult {
-  /** undefined: simulation rejected the counts that placement accepted. */
+  /**
+   * The verified node counts, which may be smaller than the proposed ones. It is undefined if the proposed
+   * counts failed in simulation.
+   */
   readonly counts: Counts | undefined;
   readonly proofs: readonly Proof[];
-  /** Every pool was shown to fail with one node fewer. */
+  /**
+   * True if the verification reached a conclusion. Either it finished trying smaller pools in fewer than
+   * `SIMULATIONS_MAX` simulations, or it found a failure that more nodes would not fix. Pools that are at
+   * their minimum or tied to others by a ratio are not tried with fewer nodes.
+   */
   readonly settled: boolean;
-  /** The loss that no number of nodes survives, and why. */
+  /**
+   * Set if simulation found a failure that no number of nodes would survive. The text names the failure and
+   * the cause.
+   */
   readonly hopeless?: string;
 }
 
@@ -26,8 +44,10 @@ export interface ProofContext {
 }
 
 /**
- * Simulates the answer under every loss, then tries one node fewer in each pool. Smaller counts that pass become the
- * answer, until none does.
+ * Simulates the proposed node counts (`answer`) under the failures that `lossesToSimulate` selects. If they
+ * pass, it tries one node fewer in each pool, except pools that are at their minimum or tied to others by a
+ * ratio. Smaller counts that pass replace the proposed ones. This repeats until no pool can shrink or
+ * `SIMULATIONS_MAX` is reached.
  */
 export async function prove(
   answer: Counts,
@@ -59,7 +79,8 @@ export async function prove(
     if (miss === undefined) {
       counts = fewer;
       proofs = others;
-      // This pool shrank, so the others have to be tried again.
+      // This pool shrank, so the earlier results for the other pools are out of date. Start again with the
+      // first pool.
       failing.clear();
       index = 0;
     } else {
@@ -74,7 +95,11 @@ export async function prove(
   };
 }
 
-/** Simulates no loss and then each loss, until one fails. The loss named `first` is tried before all others. */
+/**
+ * Simulates the counts without a failure and then with each selected failure, and stops at the first
+ * simulation that does not pass. The failure named by `first` is simulated before everything else, if it is
+ * among those selected.
+ */
 async function simulateLosses(
   counts: Counts,
   planCluster: PlanCluster,
@@ -97,7 +122,10 @@ async function simulateLosses(
   return proofs;
 }
 
-/** With many nodes, only a few single-node losses are simulated; placement has checked them all. */
+/**
+ * If there are more than 12 single-node failures, only the first 3 are simulated. The scheduling check that
+ * precedes simulation (`plan.ts`) covers all of them.
+ */
 const [NODES_ALL, NODES_SAMPLED] = [12, 3];
 
 function lossesToSimulate(losses: readonly Loss[]): Loss[] {

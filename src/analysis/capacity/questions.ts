@@ -1,4 +1,7 @@
-/** The optional questions of a plan: growth, headroom, node sizes, and the cost of replicas and of placement rules. */
+/**
+ * Answers the optional questions of a capacity plan: how long the nodes last as workloads grow, how many more
+ * pods fit, which node size to use, and what extra replicas and placement constraints cost.
+ */
 
 import { BadInput } from "../input/bad-input.js";
 import { headroomFor, nextPodOf } from "../snapshot/headroom.js";
@@ -11,20 +14,32 @@ import { withoutRules } from "./rules.js";
 import type { SearchPool, SearchResult } from "./search.js";
 
 export interface PlanAnswers {
-  /** `alive` is the same projection with no loss. */
+  /**
+   * How many months of workload growth the current nodes can absorb. `alive` is the same projection without
+   * any node, rack, centre or site failure.
+   */
   readonly growth?: Growth & { readonly rate: number; readonly alive: Growth };
   readonly headroom?: readonly {
     readonly workload: string;
     readonly more: readonly { readonly lost: string | undefined; readonly more: number }[];
   }[];
-  /** How many nodes are needed if only pools of one name are used; null: no number is enough. */
+  /**
+   * For each pool name (`size`), the number of nodes needed if the cluster has only the pools with that name.
+   * `nodes` is null if none of the counts tried is enough.
+   */
   readonly sizes?: readonly { readonly size: string; readonly nodes: number | null }[];
   readonly replicas?: readonly ReplicaPrice[];
-  /** The lowest cost without a workload's required rules about other pods; null: no tried counts are enough. */
+  /**
+   * For each workload, the cost of the cheapest nodes if its required pod affinity, anti-affinity and
+   * topology spread constraints are dropped. `cost` is null if none of the counts tried is enough.
+   */
   readonly rules?: readonly { readonly workload: string; readonly cost: number | null }[];
 }
 
-/** Growth and headroom are about the current node counts; replicas and rules are about the cheapest ones. */
+/**
+ * Answers the questions that the options ask for. Growth and headroom are computed for the scenario's current
+ * node counts. The costs of replicas and of placement constraints are based on the cheapest node counts.
+ */
 export function answerQuestions(
   planCluster: PlanCluster,
   answers: FitCache,
@@ -50,7 +65,10 @@ function growthOf(planCluster: PlanCluster, now: Counts, rate: number): NonNulla
   };
 }
 
-/** What one more replica of each workload costs, on the cheapest nodes. */
+/**
+ * Returns, for each workload, how many more replicas fit on the cheapest node counts and what the next
+ * replica after those costs.
+ */
 function replicasOf(
   planCluster: PlanCluster,
   task: PlanTask,
@@ -65,7 +83,10 @@ function replicasOf(
   });
 }
 
-/** What the workloads' hard rules cost: the cheapest counts without them. */
+/**
+ * Returns, for each workload, the cost of the cheapest node counts if its required pod affinity,
+ * anti-affinity and topology spread constraints are dropped.
+ */
 function rulesOf(
   planCluster: PlanCluster,
   task: PlanTask,
@@ -83,7 +104,11 @@ function rulesOf(
   });
 }
 
-/** How many more pods fit now, and after each loss once the displaced pods are rescheduled. */
+/**
+ * Returns how many more pods of each workload fit on the current nodes. It counts them with all nodes up, and
+ * again after each rack, centre or site failure once the displaced pods are rescheduled. Single-node failures
+ * are left out.
+ */
 function headroomOf(
   planCluster: PlanCluster,
   now: Counts,
@@ -106,7 +131,10 @@ function headroomOf(
   });
 }
 
-/** The fewest nodes if only pools of one name are used, with the same count in every centre that has one. */
+/**
+ * For each pool name, returns the fewest nodes that are enough if the cluster has only the pools with that
+ * name. Every centre that has such a pool gets the same number of nodes.
+ */
 function sizesOf(
   answers: FitCache,
   pools: readonly SearchPool[],

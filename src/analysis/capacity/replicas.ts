@@ -11,10 +11,14 @@ import { cheapest } from "./search.js";
 
 export interface ReplicaPrice {
   readonly workload: string;
-  /** The number of extra replicas that fit on the cheapest nodes, even after every loss. */
+  /**
+   * The number of extra replicas that fit on the cheapest node counts, even after any one of the failures
+   * that the plan must survive.
+   */
   readonly free: number;
   /**
-   * The added cost of the next replica after those; null if it fits with none of the counts that were tried.
+   * The additional node cost of one more replica beyond the `free` ones. It is null if that replica fits with
+   * none of the node counts that were tried.
    */
   readonly next: number | null;
 }
@@ -44,8 +48,9 @@ export function priceOfReplica(
   const answers = new FitCache(planCluster.with({ objects }));
   const { pools, ratios } = task;
   const search = cheapest({ pools, ratios, isEnough: (tried) => answers.fits({ ...task.now, ...tried }) });
-  // A search that is not exhaustive can find cheaper nodes for more replicas. Those would also hold fewer, so
-  // the added cost is 0.
+  // The search is not always exhaustive, so it can find cheaper nodes for the larger workload than it found
+  // for the original one. Those nodes would also hold the original workload, so a negative difference is
+  // reported as 0.
   return { workload, free, next: search.counts === null ? null : Math.max(0, search.cost - cost) };
 }
 

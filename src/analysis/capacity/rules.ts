@@ -1,4 +1,7 @@
-/** Removes a workload's required constraints on other pods, so that a plan can show what they cost. */
+/**
+ * Removes a workload's required pod affinity, anti-affinity and topology spread constraints, so that a
+ * capacity plan can show how much they cost in nodes.
+ */
 import type { KubernetesObject, PodSpec } from "../../kube/api/objects.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 

@@ -17,8 +17,8 @@ export interface SearchPool {
 export interface SearchTask {
   readonly pools: readonly SearchPool[];
   /**
-   * Groups of pools that grow together, each by the given number of nodes per step. Other pools grow
-   * independently.
+   * Groups of pools whose sizes keep a fixed ratio. In a group `{ a: 2, b: 1 }`, pool `a` grows by two nodes
+   * for each node of pool `b`. Other pools grow independently.
    */
   readonly ratios?: readonly Readonly<Record<string, number>>[];
   /** Whether the counts are enough. It is called at most once for each combination. */
@@ -34,13 +34,19 @@ export interface SearchResult {
   /** True if every cheaper combination was ruled out, so that the result is optimal. */
   readonly proven: boolean;
   readonly tried: number;
-  /** Pairs in which counts are enough (`kept`) but larger counts are not (`broken`). */
+  /**
+   * Up to three cases in which more nodes were worse: the counts `kept` are enough, but the larger counts
+   * `broken` are not.
+   */
   readonly worseWithMore: readonly { readonly kept: string; readonly broken: string }[];
 }
 
 /** The largest number of combinations for which the exhaustive search is attempted. */
 const COMBINATIONS_MAX = 20_000;
-/** The exhaustive search gives way to the local search after this many checks. */
+/**
+ * The exhaustive search is abandoned after checking this many combinations, and the result is then not proven
+ * to be optimal.
+ */
 const EXACT_TRIES = 1_500;
 const TRIES_MAX = 160;
 
@@ -103,8 +109,8 @@ class Search {
   }
 
   /**
-   * Looks for a starting point if the maximum counts fail, because a smaller count in one pool may still
-   * pass.
+   * Looks for node counts that pass, as a starting point for the local search. It is used if the maximum
+   * counts fail, because fewer nodes in one pool may still pass.
    */
   #findStart(maxima: Point): Point | null {
     for (let eighths = 7; eighths >= 1; eighths--) {
@@ -118,13 +124,17 @@ class Search {
     return null;
   }
 
-  /** Descends from passing counts to a local minimum of the cost. */
+  /**
+   * Starts from node counts that pass, and reduces their cost until it reaches a local minimum or the limit
+   * on tries.
+   */
   #descend(start: Point): Point {
     const byPrice = this.#steps
       .map((_, index) => index)
       .sort((a, b) => this.#step(b).price - this.#step(a).price);
     let best = start;
-    // The order in which pools shrink decides which local minimum is found, so each pool goes first once.
+    // The order in which the pools are shrunk decides which local minimum is found, so the search is repeated
+    // with each pool as the first.
     for (let first = 0; first < byPrice.length && !this.#isBudgetSpent(); first++) {
       let point = start;
       for (let turn = 0; turn < byPrice.length; turn++) {
@@ -140,8 +150,8 @@ class Search {
   }
 
   /**
-   * Bisects one pool down to its minimum while the others stay fixed. This assumes that more nodes are never
-   * worse.
+   * Uses bisection to find the smallest passing count of one pool while the other pools stay fixed. This
+   * assumes that more nodes are never worse.
    */
   #shrink(point: Point, index: number): Point {
     let low = this.#step(index).min;

@@ -1,4 +1,7 @@
-/** Finds the smallest node count of one pool that meets the objectives, by simulating each count that bisection asks for. */
+/**
+ * Finds the smallest node count of one pool that meets the objectives. It bisects the range of counts, and
+ * simulates the scenario for each count that it tries.
+ */
 
 import { join } from "node:path";
 import { VERSION } from "../../base/version.js";
@@ -22,13 +25,18 @@ import type { Undecided } from "./certainty.js";
 import { bindingOfRuns } from "./pending.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 
-/** The verdict on one node count. */
+/** The result of simulating one node count. */
 interface CountVerdict extends CountCheck {
-  /** Set if more replications were run than the scenario asks for. */
+  /** The number of replications that were run. It is set only if that is more than the scenario asks for. */
   readonly replications?: number;
-  /** Objectives whose confidence interval contains the bound. */
+  /**
+   * The objectives whose result could be due to chance, because the metric's confidence interval contains the
+   * objective's limit.
+   */
   readonly undecided?: readonly Undecided[];
-  /** The constraint that keeps most of the Pending pods off the nodes. */
+  /**
+   * The scheduling constraint that keeps the most pods Pending. It is set only if an objective was missed.
+   */
   readonly binding?: BindingConstraint;
 }
 
@@ -56,7 +64,10 @@ interface Search {
   readonly execution: PlanExecution;
 }
 
-/** Writes the results of each evaluated count to `nodes-COUNT` below the results folder. */
+/**
+ * Finds the smallest node count of one pool that meets the objectives. The results of each evaluated count
+ * are written to `nodes-COUNT` inside the results folder.
+ */
 export async function planSinglePool(
   opened: OpenedScenario<PlanOptions>,
   execution: PlanExecution,
@@ -69,7 +80,8 @@ export async function planSinglePool(
       `${opened.file}: expected spec.objectives: plan looks for the fewest nodes that meet them`,
     ]);
   }
-  // The smallest pool has the fewest node names, so a reference to a missing node fails here, before any run.
+  // Validate the scenario at the minimum pool size first. If it names a node that exists only in a larger
+  // pool, the error is then reported before any run starts.
   await compileAndValidate(opened, [{ pool, count: min }]);
   const { name } = base.study.model;
   const folder = resultsFolder(opened.options, name, "-plan");

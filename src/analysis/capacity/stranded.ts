@@ -1,19 +1,23 @@
 /**
- * Finds the lost pods that were never replaced. They are neither Pending nor running, so the other metrics
- * miss them.
+ * Finds the pods that were lost in a failure and for which no replacement was ever created. There is no
+ * Pending pod for them, so an objective on Pending pods does not detect them.
  */
 import type { FailureRow, PodRow } from "../../base/metrics/replication.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 
-/** Whether the workload's controller replaces a lost pod. A StatefulSet's pods wait for their node instead. */
+/**
+ * Whether the workload is a Deployment or ReplicaSet, whose controller replaces the pods of a failed node. A
+ * StatefulSet, by contrast, waits for the node to return.
+ */
 function replacesLostPods(workload: string): boolean {
   const controller = workloadKindOfSubject(workload)?.controller;
   return controller === "Deployment" || controller === "ReplicaSet";
 }
 
 /**
- * Returns the number of such pods by workload (`deployment/shop/web`), as the maximum over all failures.
- * Workloads for which `mayWait` is true are skipped.
+ * Returns the number of lost pods without a replacement, keyed by workload (such as `deployment/shop/web`).
+ * If the run has several failures, the largest number is used. Workloads for which `mayWait` is true are
+ * skipped.
  */
 export function strandedPods(
   run: { readonly failures: readonly FailureRow[]; readonly pods: readonly PodRow[] },

@@ -1,8 +1,11 @@
-/** The losses that a capacity plan must survive. */
+/**
+ * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre or
+ * site.
+ */
 import type { Node } from "../../kube/api/objects.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
-/** Each stands for the loss of any one node, rack, centre or site. */
+/** What a plan can be required to survive: the failure of any one node, rack, centre or site. */
 export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite"] as const;
 export type Survival = (typeof SURVIVALS)[number];
 
@@ -19,8 +22,8 @@ const LABELS = { anyRack: LABEL_RACK, anyCentre: LABEL_ZONE, anySite: LABEL_REGI
 const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
 
 /**
- * Lists every single loss, largest scope first. A domain that contains all nodes is included, although its
- * loss cannot be survived.
+ * Lists one loss for each site, centre, rack or node, as selected by `survive` and in that order. A failure
+ * domain that contains all nodes is listed too, although the cluster cannot survive its loss.
  */
 export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): Loss[] {
   const kinds = [...SURVIVALS].reverse().filter((kind) => survive.includes(kind));

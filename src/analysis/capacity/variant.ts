@@ -1,6 +1,6 @@
 /**
- * Derives the scenarios that a plan simulates: with other node counts, and with one loss in place of the
- * scenario's failures.
+ * Derives the scenarios that a capacity plan simulates. They have different node counts, and a single power
+ * failure replaces the original scenario's failures.
  */
 import type { PlanInput, Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
@@ -43,14 +43,14 @@ export function machineOf(plan: PlanInput | undefined, pool: string) {
 }
 
 /**
- * The minimum run time after the loss. It covers 50 s until the node is unreachable, 300 s until the
- * eviction, and pod startup.
+ * The minimum simulated time after the power failure. It covers the 50 s until the node is marked
+ * unreachable, the 300 s until its pods are evicted, and the startup of the replacement pods.
  */
 const AFTER_US = 12 * 60_000_000;
 
 /**
- * Replaces the scenario's failures with one power loss, two minutes after the warm-up, or with none if `loss`
- * is undefined.
+ * Replaces the scenario's failures with one power failure that starts two minutes after the warm-up. If
+ * `loss` is undefined, the returned scenario has no failures.
  */
 export function withLoss(
   scenario: Scenario,

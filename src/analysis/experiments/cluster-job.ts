@@ -24,13 +24,16 @@ export interface ClusterJobOptions {
   readonly filesClaim?: string;
 }
 
-/** The command's exit codes for invalid input and for an internal error. */
+/**
+ * The exit codes of `seatrial` for invalid input (2) and for an internal error (3). The Job does not retry a
+ * shard that exits with one of them.
+ */
 const PERMANENT_EXIT_CODES = [2, 3];
 const PACKAGE = `seatrial@${VERSION}`;
 
 /**
- * Returns a Kubernetes Indexed Job or a Slurm array script in which each task runs one shard with `--resume`. `names` are
- * the files as the user wrote them.
+ * Returns the text of a Kubernetes Indexed Job or of a Slurm array script. Each task of the job runs one
+ * shard of the experiment with `--resume`. `names` are the experiment's files as the user gave them.
  */
 export async function clusterJob(names: readonly string[], options: ClusterJobOptions): Promise<string> {
   if (parseQuantity(options.memory) === undefined) {
@@ -42,7 +45,10 @@ export async function clusterJob(names: readonly string[], options: ClusterJobOp
     : kubernetesJob(experiment, options);
 }
 
-/** sbatch runs the script in the folder from which it was submitted, so the paths stay valid. */
+/**
+ * Returns the Slurm array script. It uses the file paths as the user gave them, because sbatch runs the
+ * script in the folder from which it was submitted.
+ */
 function slurmScript(
   names: readonly string[],
   { head, source }: Experiment,

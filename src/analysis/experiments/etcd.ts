@@ -1,4 +1,7 @@
-/** An EtcdStudy: variants of an etcd cluster with its clients, without Kubernetes and therefore without policies. */
+/**
+ * Runs an EtcdStudy as an experiment. Its variants simulate only an etcd cluster and its clients, so there
+ * are no scheduling policies to compare.
+ */
 import { present } from "../../base/assert.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";

@@ -1,4 +1,7 @@
-/** Runs an experiment of any kind with a journal, and writes its results. */
+/**
+ * Runs an experiment of any kind and writes its results. Finished runs are recorded in a journal file, so
+ * that an interrupted experiment can be resumed.
+ */
 import { join } from "node:path";
 import { BadInput } from "../input/bad-input.js";
 import { resultsFolder } from "../input/open-scenario.js";
@@ -29,24 +32,34 @@ export interface ExecuteOptions extends RunnerOptions {
 /** The outcome of an experiment: its results, its failed runs and the files that were written. */
 export interface Execution<Details> {
   readonly head: ExperimentHead;
-  /** Absent if no tables were made: for a study that was stopped, and for a shard that only stores its runs. */
+  /**
+   * The summarised results. They are absent for a study that was stopped early, and for a shard that only
+   * stores its runs for a later merge.
+   */
   readonly details?: Details;
   readonly verdicts: readonly VariantVerdict[];
   /** Warnings from the runs. */
   readonly warnings: readonly string[];
   readonly failed: readonly RunError[];
   readonly runs: { readonly planned: number; readonly completed: number; readonly skipped: number };
-  /** Where the files were written. This is a sub-folder of `mainFolder` if they would have replaced fuller results. */
+  /**
+   * The folder to which the files were written. It is a sub-folder of `mainFolder` if writing there would
+   * have replaced more complete results.
+   */
   readonly folder: string;
   readonly mainFolder: string;
   readonly files: readonly string[];
   /** One line for each file that could not be written. */
   readonly writeErrors: readonly string[];
-  /** Whether the journal holds runs that `resume` would keep. */
+  /** Whether the experiment is unfinished and its journal holds runs that the `resume` option would reuse. */
   readonly canResume: boolean;
 }
 
-/** Failed runs are listed in the result. Throws {@link BadInput} if the folder cannot be created or resumed. */
+/**
+ * Runs the experiment and writes its results. A run that fails is listed in the returned value and does not
+ * throw. Throws {@link BadInput} if the results folder cannot be created, or if `resume` finds runs from
+ * different inputs there.
+ */
 export async function executeExperiment<Details, Setup, Result>(
   experiment: Experiment<Details, Setup, Result>,
   { out, resume = false, ...options }: ExecuteOptions,
@@ -67,7 +80,8 @@ export async function executeExperiment<Details, Setup, Result>(
   let isJournalled: boolean;
   try {
     const run = () => runPlan(plan, { ...options, ...(journal !== undefined && { journal }) });
-    // A plan that depends on earlier results runs in several rounds, which should reuse the same workers.
+    // With `shardByVariant`, later runs depend on earlier results, so the runs happen in several rounds. Keep
+    // the worker threads alive between the rounds.
     outcomes = await (plan.shardByVariant === true ? keepingWorkers(run) : run());
   } finally {
     isJournalled = file?.isWritable === true;
@@ -85,7 +99,10 @@ export async function executeExperiment<Details, Setup, Result>(
   return execution;
 }
 
-/** Evaluates the runs and writes the results into `folder`, unless they are partial and would replace complete ones. */
+/**
+ * Evaluates the runs and writes the results into `folder`. Partial results that would replace complete ones
+ * go into the sub-folder `stopped` instead. An unfinished study or shard writes nothing.
+ */
 export function finishExperiment<Details, Setup, Result>(
   { kind, head, setup }: Pick<Experiment<Details, Setup, Result>, "kind" | "head" | "setup">,
   outcomes: readonly RunOutcome<Result>[],
@@ -117,7 +134,8 @@ export function finishExperiment<Details, Setup, Result>(
     const { files, writeErrors } = writeCollectingErrors(target, () => write(target));
     return { folder: target, files, writeErrors };
   };
-  // `merge` and `resume` read these results back, so they are written only when every run has ended.
+  // The results of a study or a shard are read back by `merge` and `--resume`, so they are written only if no
+  // run was skipped.
   const isReadBack = kind.tables !== undefined || head.shard !== undefined;
   if (isReadBack && runs.skipped > 0) return unwritten;
   if (kind.tables === undefined && head.shard !== undefined) {
@@ -136,7 +154,10 @@ export function finishExperiment<Details, Setup, Result>(
   };
 }
 
-/** The runs of this same experiment, if it has already finished in the folder and they can be read back. */
+/**
+ * If the same experiment has already finished in `folder`, returns its stored runs as a read-only journal.
+ * Returns undefined if it has not, or if the runs cannot be read back.
+ */
 function finishedRuns<Details, Setup, Result>(
   folder: string,
   head: ExperimentHead,
@@ -162,7 +183,8 @@ function openJournal<Details, Setup, Result>(
     onUnwritable: (reason) =>
       onWarning?.(`warning: this experiment cannot be resumed if it stops: ${reason}`),
   });
-  // Version 0.1 journalled a study in the format of its result tables.
+  // Seatrial 0.1 stored the finished runs of an unfinished study as result tables. Read those too, so that
+  // such a study can still be resumed.
   const inTables = keepsRuns ? kind.tables?.read(journalFolder(folder), head).runs : undefined;
   for (const run of inTables ?? []) journal.ended.push(run);
   return journal;

@@ -1,17 +1,27 @@
-/** Compares the heads that identify experiments, so that runs from different inputs are never mixed. */
+/**
+ * Compares experiment heads, so that runs from different inputs are never mixed. A head identifies an
+ * experiment by its Seatrial version, name, input file hashes and options.
+ */
 import type { Shard } from "../runner/runs.js";
 import type { ExperimentHead } from "./kind.js";
 
 export const VERSION_DIFFERENCE = "the version of Seatrial";
 
-/** Adds the shard before `inputs`, which is its position in the manifest. */
+/**
+ * Returns the head with a `shard` field such as "2/8". The field is inserted before `inputs`, to keep the
+ * order of the keys in manifest.json.
+ */
 export function withShard(head: ExperimentHead, shard: Shard | undefined): ExperimentHead {
   if (shard === undefined) return head;
   const { inputs, ...start } = head;
   return { ...start, shard: `${shard.index + 1}/${shard.count}`, inputs };
 }
 
-/** Names what differs between a stored head and the given one: files, options, or else fields. Empty if they are equal. */
+/**
+ * Lists the differences between the stored identity (head) of an experiment and the given one. It names a
+ * different Seatrial version, and the input files and options that changed. If no file or option changed, it
+ * names the other fields that differ. The list is empty if the heads are equal.
+ */
 export function headDifferences(stored: unknown, head: ExperimentHead): string[] {
   const other = (stored ?? {}) as Partial<ExperimentHead>;
   const hashes = ({ inputs }: Partial<ExperimentHead>): object =>
@@ -21,7 +31,8 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
     ...differingKeys(other.inputs?.overrides ?? {}, head.inputs.overrides).map((option) => `--${option}`),
     ...(other.shard === head.shard ? [] : ["--shard"]),
   ];
-  // A changed file or option also changes the fields that are derived from it, which would only be noise.
+  // A changed file or option also changes the fields that are derived from it. Those fields are therefore
+  // listed only if no file or option changed.
   const fields = differingKeys(other, head).filter((key) => key !== "seatrial");
   const derived = fields.length > 1 ? fields.filter((key) => key !== "inputs") : fields;
   return [

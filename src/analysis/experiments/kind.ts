@@ -1,6 +1,8 @@
 /**
- * What a kind of experiment must provide. A kind lists its variants for the runner and turns the runs into tables.
- * Workers, progress, cancellation, resuming, shards and merging are in execute.ts and merge.ts, and are the same for all kinds.
+ * The interface that each kind of experiment (a scenario, a study, an etcd study or a comparison of layouts)
+ * implements. A kind lists its variants for the runner and turns the finished runs into tables. Worker
+ * threads, progress, cancellation, resuming, shards and merging are the same for all kinds; see execute.ts
+ * and merge.ts.
  */
 import type { ExperimentInputs } from "../results/csv.js";
 import type { Verdict } from "../runner/objectives.js";
@@ -8,7 +10,10 @@ import type { RunPlan } from "../runner/runner.js";
 import type { EndedRun, FailedRun, RunOutcome } from "../runner/runs.js";
 import type { SimulationKind } from "../runner/task.js";
 
-/** Identifies an experiment. Runs can be resumed or merged only if the heads are equal. It is stored as JSON. */
+/**
+ * Identifies an experiment and its inputs. Stored runs can be resumed or merged only if their head equals the
+ * current one. The head is stored as JSON.
+ */
 export interface ExperimentHead {
   /** The version of Seatrial. */
   readonly seatrial: string;
@@ -23,7 +28,10 @@ export interface ExperimentHead {
 export interface Experiment<Details = unknown, Setup = unknown, Result = unknown> {
   readonly kind: ExperimentKind<Details, Setup, Result>;
   readonly head: ExperimentHead;
-  /** What the kind needs besides the runs to write the results. It is plain data, because each shard stores it for `merge`. */
+  /**
+   * The data, other than the runs, that is needed to write the results. It must be plain data, because each
+   * shard stores it for `seatrial merge`.
+   */
   readonly setup: Setup;
   readonly plan: RunPlan<SimulationKind, Result>;
   readonly source: ExperimentSource;
@@ -34,7 +42,10 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
    * journal.
    */
   readonly isSingleReplication?: boolean;
-  /** The sub-folder to use if the default results folder holds complete results of several replications. */
+  /**
+   * A sub-folder of the default results folder. It is used instead of that folder if the folder already holds
+   * complete results of several replications, so that they are not overwritten.
+   */
   readonly sideFolder?: string;
 }
 
@@ -49,12 +60,16 @@ export interface ExperimentSource {
 
 /** `Result` is what is kept of each run, and `Details` is what the caller gets for display. */
 export interface ExperimentKind<Details = unknown, Setup = unknown, Result = unknown> {
-  /** Summarises the runs, which are in table order. */
+  /**
+   * Summarises the runs. They are sorted as in the result tables: by variant, then policy, then replication.
+   */
   evaluate(setup: Setup, outcomes: readonly RunOutcome<Result>[], head: ExperimentHead): Evaluation<Details>;
   describeFailure(setup: Setup, run: FailedRun, head: ExperimentHead): RunError;
   /**
-   * Present if the kind's tables hold everything about every run. The tables of a shard are then merged directly, and
-   * results stay on disk while the experiment runs, because there can be millions. Partial tables are never written.
+   * Present if the result tables of this kind of experiment contain all the data of every run, as those of a
+   * study do. Shards are then merged by reading their tables back. While such an experiment runs, its results
+   * stay on disk and not in memory, because there can be millions of runs. The tables are not written if any
+   * run was skipped.
    */
   readonly tables?: {
     read(folder: string, head: ExperimentHead): { readonly setup: Setup; readonly runs: EndedRun<Result>[] };
@@ -66,7 +81,10 @@ export interface Evaluation<Details> {
   readonly verdicts: readonly VariantVerdict[];
   /** Warnings from the runs. */
   readonly warnings: readonly string[];
-  /** Writes the result files and returns their names. Throws `UnwrittenFilesError` after the last file. */
+  /**
+   * Writes the result files and returns their names. If some cannot be written, it still tries the rest and
+   * then throws `UnwrittenFilesError`.
+   */
   write(folder: string): readonly string[];
 }
 

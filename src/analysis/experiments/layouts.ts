@@ -1,6 +1,7 @@
 /**
- * Compares scenarios that differ in their layout. Each failure of each layout is a variant of its own. One more variant
- * for each layout measures the latency of an etcd write while nothing has failed.
+ * Compares layouts, which are scenarios that arrange a cluster differently across centres and sites. Each
+ * failure of each layout is simulated separately, as one variant of the experiment. Each layout has one more
+ * variant, which measures the latency of an etcd write without any failure.
  */
 import { basename } from "node:path";
 import { present } from "../../base/assert.js";
@@ -110,7 +111,8 @@ export async function openLayoutsExperiment(
         command: ["npx", "seatrial", "compare", ...opened.map(({ parsed }) => basename(parsed.file))]
           .map(quoted)
           .join(" "),
-        // Paths are relative to each layout's folder, so the layout's name keeps them apart.
+        // Each path is relative to its layout's folder, so two layouts can have the same path. The layout's
+        // name is appended to tell them apart.
         files: inputs.flatMap(({ files: read }, index) =>
           read.map(({ file, sha256 }) => ({ file: `${file} of ${layouts[index]?.header.name}`, sha256 })),
         ),

@@ -25,11 +25,14 @@ const KINDS: Readonly<Record<ExperimentHead["kind"], ExperimentKind<ExperimentDe
 
 interface FinishedShard extends Shard {
   readonly folder: string;
-  /** The head of the whole experiment. */
+  /** The identity of the whole experiment: the shard's head without its `shard` field. */
   readonly head: ExperimentHead;
 }
 
-/** Each of `folders` is a shard or contains shards. Throws {@link BadInput} unless they are all the shards of one experiment. */
+/**
+ * Merges the shards and writes the combined results. Each of `folders` is a shard's folder or contains such
+ * folders. Throws {@link BadInput} if a shard is missing, duplicated or from a different experiment.
+ */
 export function mergeShards(
   folders: readonly string[],
   options: { readonly out?: string } = {},
@@ -40,7 +43,8 @@ export function mergeShards(
   checkShards(shards, first);
   const { head } = first;
   const kind = KINDS[head.kind];
-  // Tables are a stable format, but the records of `runs.bin` are internal to one version.
+  // Result tables have a stable format, so any version can merge them. The format of `runs.bin` is internal,
+  // so only the version of Seatrial that wrote it can.
   if (kind.tables === undefined && head.seatrial !== VERSION) {
     throw new BadInput([
       `${first.folder}: expected a shard of Seatrial ${VERSION}; merge it with version ${head.seatrial}`,

@@ -17,7 +17,10 @@ export type ExperimentDetails = ScenarioDetails | StudyDetails | EtcdDetails | L
 export interface OpenExperimentOptions extends ExperimentInputOptions {
   /** Whether a scenario runs under all of its policies (the default) or the first one. `policy` overrides this. */
   readonly defaultPolicies?: "first" | "all";
-  /** Called before a scenario is compiled, so that workers can start early. */
+  /**
+   * Called with the expected number of runs before the scenario is compiled, so that worker threads can start
+   * early.
+   */
   readonly expectRuns?: ExpectRuns;
 }
 
@@ -41,7 +44,7 @@ export async function openFile(
   { defaultPolicies = "all", expectRuns, ...options }: OpenExperimentOptions,
 ): Promise<Experiment<ExperimentDetails>> {
   const from = userFiles();
-  // The standard input can be read only once, so it must be a scenario.
+  // The standard input can be read only once, so its kind is not inspected. It is assumed to be a Scenario.
   const kind = file === "-" ? "Scenario" : kindOfFile(scenarioFile(file, from), from);
   if (kind === "EtcdStudy") {
     const unsupported = ["policy", "nodes", "events", "warmUp", "traces", "check"] as const;

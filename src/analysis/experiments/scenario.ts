@@ -1,4 +1,7 @@
-/** One scenario under one or more policies: what `run` and `compare` do with a Scenario, or with one variant of a Study. */
+/**
+ * The experiment that runs one scenario under one or more scheduling policies. `seatrial run` and `seatrial
+ * compare` use it for a Scenario file, and for a single variant of a Study.
+ */
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model.js";
 import type { ReportInput } from "../../report/report-input.js";

@@ -1,6 +1,8 @@
 /**
- * The results folder of a finished shard. It holds manifest.json and `runs.bin`, which has the journal's record format:
- * first what `merge` needs to write the results, then every run. A shard of a study holds its tables instead of `runs.bin`.
+ * Reads and writes the results folder of a finished shard. The folder holds manifest.json and `runs.bin`,
+ * which has the same record format as the journal. The first record holds the setup that `merge` needs to
+ * write the results, and each further record is one run. A shard of a Study holds result tables instead of
+ * `runs.bin`.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -43,7 +45,10 @@ export function writeShard<Result>(
   return writeTables(folder, [], manifest, [{ file: RUNS_FILE, chunks: records() }]);
 }
 
-/** The head of the finished shard or study in the folder, or undefined if it holds neither. */
+/**
+ * Reads the experiment's identity (its head) from manifest.json. Returns undefined unless the folder holds a
+ * finished shard or a finished study.
+ */
 export function finishedHead(folder: string): ExperimentHead | undefined {
   const file = join(folder, "manifest.json");
   if (!existsSync(file)) return undefined;

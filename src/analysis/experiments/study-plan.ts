@@ -20,15 +20,20 @@ export interface StudyPlan {
   readonly policies: readonly string[];
   readonly primary: MetricName;
   readonly also: readonly MetricName[];
-  /** For each variant and policy. With `until`, this is the maximum. */
+  /** The number of replications for each variant and policy. If `until` is set, this is the maximum. */
   readonly replications: number;
   readonly until?: StoppingRule;
-  /** The column of timeseries.csv from which the warm-up is determined. */
+  /**
+   * The column of timeseries.csv to which the MSER-5 rule is applied to determine the length of the warm-up.
+   */
   readonly mser5?: string;
   readonly objectives?: readonly Objective[];
 }
 
-/** A variant has enough replications when the half-width of the primary metric's interval is at most this under every policy. */
+/**
+ * Decides when a variant has enough replications. It has enough once the confidence interval of the primary
+ * metric has a half-width of at most `halfWidth` under every policy.
+ */
 export interface StoppingRule {
   readonly halfWidth: number;
   /** With `mean`, the half-width is a fraction of the mean. With `metric`, it is in the metric's unit. */
@@ -70,15 +75,19 @@ export function replicationsWanted(
     if (byPolicy.some((values) => values.includes(undefined))) return count;
     const ratio = Math.max(...byPolicy.map((values) => widthRatio(values, until)));
     if (ratio <= 1) return count;
-    // An interval shrinks with the square root of the count. The count at most doubles, because an early estimate of
-    // the variance is rough.
+    // The width of a confidence interval is inversely proportional to the square root of the number of
+    // replications. The number at most doubles in one step, because an early estimate of the variance is
+    // rough.
     const next = Number.isFinite(ratio) ? Math.ceil(count * Math.min(2, ratio * ratio)) : 2 * count;
     count = Math.min(replications, Math.max(count + 1, next));
   }
   return count;
 }
 
-/** The interval's width divided by the wanted width. It is infinite if there is no interval. */
+/**
+ * Returns the width of the confidence interval of the mean, divided by the target width. The result is
+ * infinite if there is no interval, for example because a value is censored.
+ */
 function widthRatio(values: readonly (Observation | null | undefined)[], until: StoppingRule): number {
   const observed = values.flatMap((value) => (value == null ? [] : [value]));
   const interval = observed.some(({ censored }) => censored)

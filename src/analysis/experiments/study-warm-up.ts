@@ -1,13 +1,16 @@
-/** Finds the warm-up of a study's variants with MSER-5, from a few pilot runs that are not part of the results. */
+/**
+ * Determines the warm-up period of a study's variants with MSER-5, a rule that finds where the initial
+ * transient of a time series ends. It uses a few pilot runs, which are not part of the results.
+ */
 import { present } from "../../base/assert.js";
 import { type OpenedStudy, unknownName } from "../input/open-study.js";
 import { type RunnerOptions, runPlan } from "../runner/runner.js";
 import { planRuns, resultsOf } from "../runner/runs.js";
 import { mser5 } from "../statistics/mser.js";
 
-/** Pilot runs of each policy. */
+/** The number of pilot runs for each variant and policy. */
 const PILOT_RUNS = 5;
-/** MSER-5 needs two batches of five values. */
+/** The shortest time series that the MSER-5 warm-up rule can analyse: two batches of five values. */
 const SERIES_LENGTH_MIN = 10;
 
 /** Returns each variant's warm-up in µs: the longest over its policies. The result is empty if the runs were stopped. */
@@ -55,7 +58,10 @@ export async function findWarmUps(
   return new Map(warmUpsUs);
 }
 
-/** Adds the series in the given order, because a floating-point sum depends on the order. */
+/**
+ * Adds the time series element by element. They are added in the given order, because a floating-point sum
+ * depends on the order.
+ */
 function sumSeries([first = [], ...others]: readonly (readonly number[])[]): readonly number[] {
   return others.reduce((sum, series) => sum.map((value, index) => value + (series[index] ?? 0)), first);
 }

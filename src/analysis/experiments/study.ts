@@ -1,4 +1,7 @@
-/** A Study: the variants of a base scenario, each under every policy. */
+/**
+ * Runs a Study as an experiment. A study is a parameter sweep: each variant of a base scenario runs under
+ * each policy.
+ */
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
@@ -98,7 +101,7 @@ export async function openStudyExperiment(
 ): Promise<Experiment<StudyDetails, Setup, StudyRun>> {
   const opened = await openStudyFile(file, options);
   const { study, plan, files, compiledVariant, warnings } = opened;
-  // Every shard that has any runs has at least one for each policy.
+  // The size of the shard is not known yet, so announce a low estimate of one run for each policy.
   expectRuns?.(plan.policies.length);
   const { seed, replications, horizon, warmUp, traces } = options;
   const given = {
@@ -126,7 +129,10 @@ export async function openStudyExperiment(
 
 function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> {
   const { plan, study, compiledVariant } = opened;
-  /** The warm-up of each variant, known from MSER-5 or from the moment the variant is compiled. */
+  /**
+   * The warm-up of each variant. It comes from the MSER-5 pilot runs if the study uses them, and otherwise
+   * from the compiled variant.
+   */
   const warmUpsUs = new Map<number, number>();
   const warmUpUs = (variant: number): number => warmUpsUs.get(variant) ?? 0;
   const scenarioOf = (variant: number): ScenarioModel => {
@@ -134,7 +140,8 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
     if (!warmUpsUs.has(variant)) warmUpsUs.set(variant, scenario.model.warmUpUs);
     return { ...scenario, model: { ...scenario.model, warmUpUs: warmUpUs(variant) } };
   };
-  // Results are on disk, and the stopping rule asks for the same values in every round.
+  // Cache each run's value of the primary metric. The results are on disk, and the rule that decides on more
+  // replications reads the same values in every round.
   const primaryValues = new WeakMap<EndedRun<StudyRun>, Observation | null>();
   const primaryValue = (run: EndedRun<StudyRun> | undefined): Observation | null | undefined => {
     if (run?.status !== "done") return run === undefined ? undefined : null;

@@ -23,7 +23,11 @@ export interface InitializedScenario extends ImportedScenario {
   readonly services: number;
 }
 
-/** Overwrites nothing. `nodes` is 0 in the result if the input has its own Node objects. */
+/**
+ * Generates a scenario for the manifests in `paths` and writes it to `options.out`. It throws instead of
+ * overwriting an existing file. `nodes` in the result counts generated nodes, so it is 0 if the input has its
+ * own Node objects.
+ */
 export async function initScenario(
   paths: readonly string[],
   options: InitOptions,

@@ -8,7 +8,10 @@ export function nameOfPath(path: string): string {
   return scenarioName(basename(resolve(path)), "imported");
 }
 
-/** Names that manifest folders have in many projects, and that therefore say nothing about this one. */
+/**
+ * Folder and file names that many projects use for their manifests. They do not identify a project, so they
+ * are not used as a scenario's name.
+ */
 const GENERIC = /^(?:\.|-|k8s|kubernetes|manifests?|deploy(?:ment)?s?|release|yaml|base|config)$/i;
 
 /** The name of the first input file or folder, or of its nearest parent if that name is generic. */

@@ -27,8 +27,8 @@ export interface OpenbImportOptions extends ImportTarget {
 }
 
 /**
- * The default time between arrivals, as in the shipped scenario. It is short, but longer than a scheduling
- * cycle.
+ * The default time between two pod arrivals, the same as in the openb scenario that ships with Seatrial. It
+ * is short, but longer than a scheduling cycle.
  */
 const SPACING = 100 * MILLISECOND;
 

@@ -5,7 +5,10 @@ import { Readable } from "node:stream";
 import { createGunzip, gunzipSync } from "node:zlib";
 import { decodeText } from "../../base/units/text.js";
 
-/** Chunks of this size are short-lived, so the garbage collector frees them cheaply. */
+/**
+ * The size of a read or write chunk, in bytes. Chunks this small are short-lived, so the garbage collector
+ * frees them cheaply.
+ */
 export const CHUNK_LENGTH = 1 << 16;
 
 /** The first bytes of a gzip file. */
@@ -20,7 +23,10 @@ export function decompressedText(file: string): string | undefined {
   }
 }
 
-/** Opens the file only once, because it may be a pipe. */
+/**
+ * Yields the file's content in chunks, decompressed if it is a gzip file. The file is opened only once,
+ * because it may be a pipe.
+ */
 export async function* decompressedChunks(file: string): AsyncGenerator<Uint8Array, void, undefined> {
   const source = createReadStream(file, { highWaterMark: CHUNK_LENGTH });
   const chunks: AsyncIterator<Uint8Array> = source[Symbol.asyncIterator]();

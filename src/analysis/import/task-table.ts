@@ -9,13 +9,16 @@ import { CHUNK_LENGTH } from "./streams.js";
 
 export const TASKS_FILE = "tasks.csv";
 
-/** Which tasks to keep, and the machine that the trace's relative sizes refer to. */
+/**
+ * Selects the tasks to keep. It also gives the size of one machine, because some traces state a task's
+ * requests as a fraction of a machine.
+ */
 export interface TaskSelection {
-  /** In millicores. */
+  /** The CPU of one machine, in millicores. */
   readonly cpu: number;
-  /** In MiB. */
+  /** The memory of one machine, in MiB. */
   readonly memory: number;
-  /** Leaves out tasks that arrive earlier. */
+  /** Tasks that arrive before this time of the trace are left out. */
   readonly from?: Micros;
   /** Keeps only tasks that arrive within this time after `from`. */
   readonly span?: Micros;
@@ -33,7 +36,10 @@ export class TaskTable {
   readonly #untilSeconds: number;
   readonly #fraction: number;
   #seen = 0;
-  /** Unwritten lines are kept as bytes; as strings they would live long enough to burden the garbage collector. */
+  /**
+   * Buffers the lines that have not been written yet. They are kept as bytes, because as strings they would
+   * live long enough to burden the garbage collector.
+   */
   readonly #bytes = Buffer.allocUnsafe(CHUNK_LENGTH);
   #length = 0;
   #isKept = false;
@@ -70,13 +76,16 @@ export class TaskTable {
     this.#write(taskLine({ ...task, atSeconds }));
   }
 
-  /** The mean demand while tasks arrive, in machines: of CPU or of memory, whichever is higher. */
+  /**
+   * Returns the average number of machines that the tasks need, up to the last task's arrival. It is computed
+   * for CPU and for memory, and the larger value is returned.
+   */
   meanMachines(): number {
     const { cpu, memory } = this.#demand;
     return Math.max(cpu.mean(this.lastSeconds), memory.mean(this.lastSeconds));
   }
 
-  /** Gives the finished table its final name. */
+  /** Flushes the table and renames it from `tasks.csv.partial` to `tasks.csv`. */
   keep(): void {
     this.#flush();
     renameSync(this.#partial, join(this.#folder, TASKS_FILE));
@@ -100,7 +109,10 @@ export class TaskTable {
   }
 }
 
-/** Sums the demand of tasks in machine-seconds. A task without an end counts from its arrival on. */
+/**
+ * Sums the tasks' demand for one resource, in machine-seconds. A task that never ends counts from its arrival
+ * to the end of the period that is averaged.
+ */
 class TraceDemand {
   #finiteMachineSeconds = 0;
   #endlessMachines = 0;

@@ -19,11 +19,14 @@ import { decompressedChunks } from "./streams.js";
 import { TASKS_FILE, type TaskSelection, TaskTable } from "./task-table.js";
 import type { ImportTarget } from "./write-scenario.js";
 
-/** The names are those of the flags of `seatrial import FORMAT`. */
+/** The options of a trace import. They are named after the flags of `seatrial import FORMAT`. */
 export interface TraceImportOptions extends ImportTarget, TaskSelection {
   /** The table of machine or task types, for the formats that have one. */
   readonly types?: string;
-  /** The number of machines. Default: enough for a mean demand of 70 %. */
+  /**
+   * The number of machines. By default it is chosen so that the tasks request about 70 % of the capacity on
+   * average.
+   */
   readonly nodes?: number;
   readonly skipBadRows?: boolean;
 }

@@ -38,7 +38,8 @@ function typeFieldsOf(file: string, from: FileSource): { readonly kind?: unknown
 /** Throws if the file is of another kind that Seatrial reads, and names the command that takes it. */
 export function refuseOtherKind(file: string, from: FileSource, wanted: "Scenario" | "EtcdStudy"): void {
   const { kind, isOurs } = typeFieldsOf(file, from);
-  // A misspelled kind is left to the reader of the wanted kind, which reports its position.
+  // Do not report a missing `kind` here. The parser for the wanted kind reports a missing or misspelled kind
+  // with its position in the file.
   if (kind === wanted || typeof kind !== "string") return;
   const command = COMMANDS.get(kind);
   if (command !== undefined) {
@@ -58,7 +59,10 @@ const COMMANDS: ReadonlyMap<string, string> = new Map([
   ["EtcdStudy", "etcd"],
 ]);
 
-/** The Seatrial kind that a text declares at its top level. It does not parse the text, so it suits large files. */
+/**
+ * Returns the top-level `kind` of a YAML text if it is Scenario, Study or EtcdStudy. It uses a regular
+ * expression instead of parsing, so it is fast on large files.
+ */
 export function declaredKind(text: string): string | undefined {
   return /^kind: *["']?(Scenario|Study|EtcdStudy)\b/m.exec(text)?.[1];
 }

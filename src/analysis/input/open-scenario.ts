@@ -24,7 +24,10 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   /** The file as the user named it. */
   readonly file: string;
   readonly parsed: ScenarioFile;
-  /** The question in the file's first comment, or "" if there is none. */
+  /**
+   * The question that the scenario is meant to answer, taken from the file's first comment. It is "" if there
+   * is none.
+   */
   readonly question: string;
   readonly policies: readonly ChosenPolicy[];
   readonly options: Options;
@@ -37,7 +40,10 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly variantOf?: { readonly file: string; readonly variant: number };
 }
 
-/** A scenario that has passed validation. `study` is its model, named as in {@link CompiledScenario}. */
+/**
+ * A scenario that has passed validation. Despite its name, `study` is the compiled scenario; the field has
+ * the same name in {@link CompiledScenario}.
+ */
 export interface ValidatedScenario {
   readonly study: ScenarioModel;
   readonly objectives: CompiledScenario["objectives"];
@@ -47,8 +53,9 @@ export interface ValidatedScenario {
 }
 
 /**
- * Reads the scenario and selects its policies: those in `options`, or else all of them or the first. Throws
- * {@link BadInput} with every validation error.
+ * Reads the scenario and selects the policies to run. `options.policy` names them if it is set. Otherwise
+ * `which` selects all of the scenario's policies or only the first. Throws {@link BadInput} with the
+ * validation errors.
  */
 export async function openScenario<Options extends ScenarioOptions>(
   file: string,
@@ -60,7 +67,8 @@ export async function openScenario<Options extends ScenarioOptions>(
   refuseOtherKind(path, from, "Scenario");
   const { scenario } = parseScenario(path, from);
   if (scenario === undefined) {
-    // Loads it again with its manifests, so that their errors are reported at the same time.
+    // The scenario is invalid. Load it again together with its manifests, so that errors in the manifests are
+    // reported at the same time.
     stopOnErrors(loadScenario(path, from).problems);
     throw new BadInput([`${file}: expected a scenario`]);
   }
@@ -146,7 +154,10 @@ function overridesOf(options: ScenarioOptions) {
   };
 }
 
-/** Reports an error for the flag `option` if the topology has no such `centre/pool`. */
+/**
+ * Reports an error if the topology has no node pool named `pool` (as `centre/pool`). `option` is the
+ * command-line flag that the error names.
+ */
 export function checkPool(parsed: ScenarioFile, pool: string, option: string, problems: Problems): void {
   const pools = (parsed.scenario.spec.topology?.sites ?? []).flatMap((site) =>
     site.centres.flatMap((centre) => (centre.nodePools ?? []).map(({ name }) => `${centre.name}/${name}`)),

@@ -21,9 +21,15 @@ export interface SnapshotFiles {
   readonly config?: string;
   readonly add?: readonly string[];
   readonly strict?: boolean;
-  /** For a scenario: start with its pods placed rather than Pending. */
+  /**
+   * Applies if the input is a scenario. If true, the analysis starts with the scenario's pods already
+   * scheduled instead of Pending.
+   */
   readonly settled?: boolean;
-  /** For a scenario: take the cluster at this time of its first run. */
+  /**
+   * Applies if the input is a scenario. Its first replication is simulated up to this time, and the cluster's
+   * state then is used as the snapshot.
+   */
   readonly at?: Micros;
 }
 
@@ -61,7 +67,10 @@ export function openSnapshot(
   return { snapshot: prioritized, added, profiles };
 }
 
-/** If pods have claims but there is no volume object at all, the snapshot was probably taken without them. */
+/**
+ * Warns if an unscheduled pod has volume claims but the input has no storage objects at all. The snapshot was
+ * then probably taken without them.
+ */
 function warnOfMissingVolumes(objects: readonly KubernetesObject[], file: string, problems: Problems): void {
   if (objects.some(({ kind }) => VOLUME_KINDS.includes(kind))) return;
   const claiming = objects.find(
@@ -99,7 +108,10 @@ function readProfiles(
   return readSchedulerConfiguration(document.data, place, builtInNames, problems, options)?.profiles ?? [];
 }
 
-/** Pods from a cluster carry their priority; a hand-written pod may name only its PriorityClass. */
+/**
+ * Resolves the priority of pods that have none from their PriorityClass, as the admission controller does.
+ * Pods exported from a cluster already have a priority, but hand-written pods may not.
+ */
 function withPriorities(read: ReadObjects, file: string, problems: Problems): ReadObjects {
   const classes = new PriorityClasses(read.objects);
   const raw = new Map(read.raw);

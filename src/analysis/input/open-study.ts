@@ -51,7 +51,8 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
       const found = new Problems();
       const model = compileVariant(study, variant, policies, own, from, found);
       stopOnErrors(found);
-      // The variant compiled during validation, so a file has changed since then.
+      // This variant compiled successfully during validation. If it fails now, an input file must have
+      // changed since then.
       if (model === undefined) throw new BadInput([`${written}: a file was changed while the study ran`]);
       last = { variant, model };
       return model;
@@ -63,7 +64,8 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
 }
 
 /**
- * Collects every error that can be found without running the study. `first` is its first variant, compiled.
+ * Collects the errors that can be found without running the study. `first` in the result is the study's first
+ * variant in compiled form.
  */
 export async function checkStudy(
   file: string,
@@ -105,7 +107,8 @@ export async function openVariant(
   const varied = variantScenario(study, settings, problems);
   stopOnErrors(problems);
   if (varied === undefined) throw new BadInput([`${written}: expected a valid variant`]);
-  // A name of its own keeps its results apart from those of the study and of the base.
+  // Give the variant its own name, so that its results folder differs from those of the study and of the base
+  // scenario.
   const metadata = { name: `${study.written.metadata.name}-variant-${variant}` };
   const parsed = { ...varied, scenario: { ...varied.scenario, metadata } };
   const chosen = options.policy?.map((name) => {
@@ -145,7 +148,7 @@ async function readStudy(file: string, from: FileSource): Promise<ReadStudy> {
   const own = policyNames(base);
   const policies: ChosenPolicy[] = [];
   for (const [index, name] of (written.spec.policies ?? own).entries()) {
-    // A path is relative to the study.
+    // The path of a policy file is relative to the study's file.
     const isPath = !own.includes(name) && extname(name) !== "";
     const found = new Problems();
     const [policy] = await choosePolicies([isPath ? pathBeside(file, name) : name], base, from, found);
@@ -156,7 +159,8 @@ async function readStudy(file: string, from: FileSource): Promise<ReadStudy> {
       addProblem(place, [], { message: "expected each policy once", value: policy.name }, problems);
     } else policies.push(policy);
   }
-  // The study is returned despite errors, so that those of its variants can be reported at the same time.
+  // The study is returned even if its policies have errors, so that the caller can also report the errors of
+  // its variants.
   return { problems, study, policies };
 }
 
@@ -224,7 +228,10 @@ function planOf(
   };
 }
 
-/** Parses a percentage of the mean, a duration, or a number in the metric's unit. */
+/**
+ * Parses the target half-width of the confidence interval. It can be a percentage of the mean, a duration, or
+ * a number in the metric's unit.
+ */
 function parseStoppingRule(written: string | number): StoppingRule {
   if (typeof written === "number") return { halfWidth: written, unit: "metric" };
   if (written.endsWith("%")) return { halfWidth: Number(written.slice(0, -1)) / 100, unit: "mean" };
@@ -235,7 +242,9 @@ function parseStoppingRule(written: string | number): StoppingRule {
 const NAMES_SHOWN = 12;
 
 /**
- * Lists the known names. If there are too many, it lists those of the same metric, or else only the metrics.
+ * Formats the known names (such as `metric of subject`) for an error message. If there are more than
+ * `NAMES_SHOWN`, it lists only those with the same metric as `name`. If none has that metric, it lists the
+ * distinct metrics.
  */
 function listSimilarNames(name: string, known: readonly string[]): string {
   const metricOf = (one: string): string => one.split(" of ")[0] ?? one;

@@ -13,7 +13,10 @@ export interface ScenarioOptions {
   readonly traces?: string;
   /** Checks every invariant after every event. */
   readonly check?: boolean;
-  /** Uses the scheduler's reference scan instead of its fast paths. */
+  /**
+   * Makes the scheduler use its unoptimised reference implementation, which checks the nodes one by one,
+   * instead of its fast paths.
+   */
   readonly referenceScan?: boolean;
 }
 
@@ -26,6 +29,9 @@ export interface ExperimentInputOptions extends ScenarioOptions {
   readonly events?: number;
   /** Runs only this variant of a study. */
   readonly variant?: number;
-  /** When layouts are compared, evaluates each scenario's objectives under each of its failures. */
+  /**
+   * Applies when several scenarios are compared as layouts. If true, each scenario's objectives are evaluated
+   * under each of its failures.
+   */
   readonly objectives?: boolean;
 }
