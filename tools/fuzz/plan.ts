@@ -19,8 +19,9 @@ export interface FuzzPlan {
   /** In time order. */
   readonly faults: readonly Fault[];
   /**
-   * At this time all faults are healed and all members started. Clients continue until they have issued at
-   * least `operationsLeast` operations.
+   * The end of the fault phase. At this time the active faults are reverted and the members that are down are
+   * restarted. The clients continue until the cluster has recovered and they have issued at least
+   * `operationsLeast` operations.
    */
   readonly faultsEndUs: Micros;
   readonly operationsLeast: number;
@@ -81,12 +82,15 @@ interface TemporaryFault extends FaultBase {
 }
 
 /**
- * A fault or administrator action. The end of a kill or power-off has no effect if the member is already
- * running again.
+ * A fault or an administrator's action. When a kill or power-off ends, the member is restarted unless it is
+ * already running.
  */
 export type Fault =
   | (TemporaryFault & { readonly type: "kill"; readonly member: MemberSelector })
-  /** With `isMidWrite`, each member's power failure waits up to a second for an unsynced write. */
+  /**
+   * Powers the members off. With `isMidWrite`, the fault waits up to a second for each member to have an
+   * unsynced write.
+   */
   | (TemporaryFault & {
       readonly type: "power-off";
       readonly members: readonly MemberSelector[];
@@ -122,7 +126,10 @@ export type Fault =
       readonly member: MemberSelector;
       readonly fsyncUs: Variate;
     })
-  /** Adds the member and starts it `startAfterUs` after the response. */
+  /**
+   * Adds the member to the cluster, and starts its process `startAfterUs` after the add request has been
+   * answered.
+   */
   | (FaultBase & {
       readonly type: "add";
       readonly member: MemberNumber;
@@ -148,7 +155,8 @@ export type Fault =
       readonly intervalUs: Micros;
     })
   /**
-   * Sends large puts until the quota is exceeded. After `forUs` the space is freed and the alarm disarmed.
+   * Sends large puts until etcd's storage quota is exceeded. After `forUs`, the space is freed and the
+   * NOSPACE alarm is disarmed.
    */
   | (TemporaryFault & { readonly type: "fill" })
   /**

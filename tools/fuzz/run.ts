@@ -39,7 +39,7 @@ export interface FuzzRunResult {
   readonly lastedUs: Micros;
   /** The time from the end of the fault phase until the cluster had recovered. */
   readonly healedAfterUs: Micros;
-  /** The number of histories on which the linearizability search ran out of steps. */
+  /** 1 if the linearizability search ran out of steps before reaching a verdict, and otherwise 0. */
   readonly undecided: number;
 }
 
@@ -47,7 +47,10 @@ const POLL_US: Micros = 500 * MILLISECOND;
 /** How long to wait for requests in flight after the clients stop. */
 const DRAIN_US: Micros = 4 * SECOND;
 
-/** The same plan always gives the same result. An error during the run is returned as a finding. */
+/**
+ * Executes a fuzz plan. The same plan always gives the same result. An error thrown during the run is caught
+ * and returned as `finding`.
+ */
 export function executePlan(plan: FuzzPlan): FuzzRunResult {
   const fuzzRun = new FuzzRun(plan);
   let finding: Finding | undefined;
@@ -211,7 +214,10 @@ class FuzzRun {
     }
   }
 
-  /** Returns the host's client process, of which there is one per host. */
+  /**
+   * Returns the client process of the host, creating it on first use. All clients on a host share one
+   * process.
+   */
   #hostOf(host: HostId): ClientHost {
     let client = this.#hosts[host];
     if (client === undefined) {
@@ -230,7 +236,10 @@ class FuzzRun {
     }
   }
 
-  /** Writes through each current voter until every one has succeeded. */
+  /**
+   * Sends a put to each current voter and retries until it succeeds. This shows that the cluster has
+   * recovered.
+   */
   *#writeThroughVoters(): Script {
     while (!this.#areClientsStopped) {
       const next = this.#voters.find((member) => !this.#writableVoters.has(member));

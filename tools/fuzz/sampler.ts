@@ -1,6 +1,6 @@
 /**
- * Makes random choices from one sequential stream. Plans are generated in a fixed order, so they are
- * reproducible.
+ * Makes random choices from one sequential random stream. The same seed and the same order of calls give the
+ * same choices.
  */
 import { assert } from "../../src/base/assert.js";
 import type { RandomStream } from "../../src/engine/random.js";

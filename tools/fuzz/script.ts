@@ -1,4 +1,7 @@
-/** Runs administrator procedures written as generators. Each step waits for its response. */
+/**
+ * Runs an etcd administrator's procedures, such as adding a member. A procedure is a generator that yields
+ * requests and pauses, and resumes when each has completed.
+ */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { CallResult, ClientHost } from "../../src/etcd/clients/client.js";
@@ -16,11 +19,17 @@ export type Step =
   | { readonly type: "request"; readonly member: MemberNumber; readonly request: Request }
   | { readonly type: "pause"; readonly forUs: Micros };
 
-/** After an "request" step the generator receives the outcome, or undefined if there was no response. */
+/**
+ * A procedure of the administrator. After a "request" step it receives the outcome, or undefined if there was
+ * no response.
+ */
 export type Script = Generator<Step, void, Outcome | undefined>;
 
 const TIMEOUT_US: Micros = 4_000_000;
-/** The leader's own timeout for a leadership transfer is longer than TIMEOUT_US. */
+/**
+ * The client timeout for a leadership transfer. It is longer than `TIMEOUT_US`, so that the leader's own
+ * timeout for the transfer expires first.
+ */
 const TRANSFER_TIMEOUT_US: Micros = 15_000_000;
 
 export class Administrator {
@@ -60,7 +69,9 @@ export class Administrator {
     });
   }
 
-  /** Records requests that change keys, because they belong in the history. */
+  /**
+   * Adds a put or delete to the history that the consistency checks read. Other requests are not recorded.
+   */
   #record(member: MemberNumber, request: Request): OperationRecord | undefined {
     const op: ClientOperation | undefined =
       request.type === "put" ? "put" : request.type === "deleteRange" ? "delete" : undefined;

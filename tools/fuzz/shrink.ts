@@ -14,7 +14,10 @@ export interface Shrunk {
   readonly tries: number;
 }
 
-/** `stillFails` returns whether a candidate fails in the way of interest. It must be true for `plan`. */
+/**
+ * Returns a smaller plan that still fails. `stillFails` tells whether a candidate plan shows the same
+ * failure, and must be true for `plan`.
+ */
 export function shrink(plan: FuzzPlan, stillFails: (plan: FuzzPlan) => boolean, maxTries = 600): Shrunk {
   let best = plan;
   let tries = 0;
@@ -101,7 +104,10 @@ function withFault(plan: FuzzPlan, at: number, fault: Fault): FuzzPlan {
   return { ...plan, faults: plan.faults.map((one, i) => (i === at ? fault : one)) };
 }
 
-/** Tries etcd's default settings, constant latencies and round fault times. */
+/**
+ * Tries to simplify the plan with etcd's default settings, constant latencies and fault times rounded to
+ * whole seconds.
+ */
 function simplify(best: Best, accept: Accept): void {
   const { heartbeatUs, electionUs, preVote, checkQuorum, snapshotCount, quotaBytes } = ETCD_MODEL_DEFAULTS;
   const { strictReconfigCheck } = ETCD_MODEL_DEFAULTS;
@@ -134,7 +140,10 @@ function removeMembers(best: Best, accept: Accept): void {
     accept(withoutMember(best(), member));
 }
 
-/** Removes a member and its host, renumbers those after them, and drops the faults that involved them. */
+/**
+ * Returns the plan without the member and its host, or undefined if no initial voter would remain. Later
+ * members and hosts are renumbered, and faults that involved the removed ones are dropped.
+ */
 function withoutMember(plan: FuzzPlan, removed: MemberNumber): FuzzPlan | undefined {
   const { model } = plan;
   const host = model.members[removed]?.host;
@@ -166,8 +175,8 @@ function withoutMember(plan: FuzzPlan, removed: MemberNumber): FuzzPlan | undefi
 }
 
 /**
- * Returns the fault renumbered for the plan without the member, or an empty list if it depended on that
- * member.
+ * Adjusts a fault's member and host numbers after a member has been removed from the plan. Returns an empty
+ * list if the fault depended on that member or its host.
  */
 function renumbered(
   fault: Fault,

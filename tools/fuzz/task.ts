@@ -57,7 +57,8 @@ export function runBatch({ bug }: FuzzOptions, { from, to }: FuzzBatch): FuzzRes
       counts: run.counts,
       findings: run.finding === undefined ? [] : [{ ...run.finding, seed }],
       operations: run.operations,
-      // A failed run may have ended before it reached the minimum number of operations.
+      // Leave failed runs out of the minimum, because they may have ended before issuing the required number
+      // of operations.
       operationsFewest: run.finding === undefined ? run.operations : Number.POSITIVE_INFINITY,
       events: run.events,
       simulatedUs: run.lastedUs,

@@ -1,12 +1,13 @@
 /**
- * Generates src/kube/read/api-rules/fields.ts, the fields of Kubernetes' built-in kinds.
+ * Generates src/kube/read/api-rules/fields.ts, the table of the fields of Kubernetes' built-in kinds against
+ * which manifests are validated.
  *
  *   kubectl get --raw /openapi/v2 > openapi.json
  *   node tools/generators/kubernetes-fields.mjs openapi.json internal.go
  *
  * internal.go is applyconfigurations/internal/internal.go of a newer k8s.io/client-go, so that fields of
- * later versions are accepted. Fields that the API server writes (managedFields, and status except on a Node)
- * are not checked.
+ * later versions are accepted. The table allows any content in managedFields, and in the status of every kind
+ * except Node.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { parse } from "yaml";
@@ -42,7 +43,7 @@ if (newerFile === undefined) throw new Error("usage: kubernetes-fields.mjs OPENA
 const { definitions } = JSON.parse(readFileSync(openapiFile, "utf8"));
 const newer = new Map(newerTypes().map(({ name, map }) => [name, map?.fields ?? []]));
 
-/** The fields of each type as `name:type`, by the type's full name. */
+/** Maps the full name of each API type to its fields, each formatted as `name:type`. */
 const types = new Map();
 const kinds = Object.entries(KINDS).flatMap(([group, names]) =>
   names.split(" ").map((name) => `${group}.v1.${name}`),
@@ -81,7 +82,10 @@ function visit(name) {
   return shortName(name);
 }
 
-/** True for fields that only the API server writes. */
+/**
+ * Whether the cluster writes the field rather than the user, so that its content is not validated. A Node's
+ * status is validated.
+ */
 function isServerOwned(type, field) {
   return field === "managedFields" || (field === "status" && !type.endsWith(".Node"));
 }
@@ -112,8 +116,8 @@ function newerTypeOf({ scalar, namedType, list, map }) {
 }
 
 /**
- * Strips the package from a type name. Types of autoscaling/v1 keep their version, because v2 has the same
- * names.
+ * Strips the package from a type name. Types of autoscaling/v1 get the prefix "V1", because autoscaling/v2
+ * has types with the same names.
  */
 function shortName(name) {
   const short = name.slice(name.lastIndexOf(".") + 1);

@@ -1,14 +1,14 @@
 /**
- * Generates a small synthetic trace in openb's format, so that a scenario can run without the real files. Its
- * sizes resemble a GPU cluster (mostly single-GPU and fractional-GPU pods, few large ones). It contains no
- * row of the real trace.
+ * Generates a small synthetic trace in the format of Alibaba's "openb" GPU cluster trace, so that a scenario
+ * can run without the real files. Its node and pod sizes resemble a GPU cluster, with mostly single-GPU and
+ * fractional-GPU pods and a few large ones. It contains no row of the real trace.
  */
 import type { RandomStream, RandomStreams } from "../../src/engine/random.js";
 
 export interface OpenbSampleSize {
   readonly nodes: number;
   readonly pods: number;
-  /** Time from the first creation to the last, in seconds. */
+  /** The length in seconds of the period in which the pods are created. */
   readonly spanSeconds: number;
 }
 

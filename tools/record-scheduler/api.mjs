@@ -1,6 +1,9 @@
 /** Builds the API paths of Kubernetes objects and trims API responses for recording. */
 
-/** The kinds in creation order. Objects are deleted in reverse order. */
+/**
+ * The kinds of object that the recorder handles, as [kind, API path, plural, namespaced]. They are listed in
+ * creation order and deleted in reverse order.
+ */
 export const KINDS = [
   ["Node", "/api/v1", "nodes", false],
   ["StorageClass", "/apis/storage.k8s.io/v1", "storageclasses", false],
@@ -52,8 +55,8 @@ const NOISE = new Set([
 ]);
 
 /**
- * Returns a copy without the fields that the scheduler ignores. UIDs are replaced by short IDs that are
- * stable within a case.
+ * Returns a copy of the object without the fields that the scheduler ignores. Each UID is replaced by a short
+ * ID, and `uids` keeps that mapping for one test case.
  */
 export function shortened(object, uids) {
   const hasCapacity = object.kind === "PersistentVolume" || object.kind === "CSIStorageCapacity";

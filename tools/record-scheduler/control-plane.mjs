@@ -17,7 +17,10 @@ const TOKEN = "recorder";
 /** How long a process may take to become ready. */
 const READY_TIMEOUT_MS = 90_000;
 
-/** Admission plugins that would modify a case's objects or require objects that the cases do not create. */
+/**
+ * Admission plugins that are disabled, because they would modify the generated objects or require objects
+ * that the test cases do not create.
+ */
 const NO_ADMISSION =
   "ServiceAccount,TaintNodesByCondition,StorageObjectInUseProtection,Priority,RuntimeClass,DefaultTolerationSeconds";
 
@@ -110,8 +113,8 @@ export class ControlPlane {
   }
 
   /**
-   * Restarts the scheduler with this KubeSchedulerConfiguration. Returns a growing array of its log lines,
-   * which contain the scores of each node and the events that requeued each pod.
+   * Restarts the scheduler with this KubeSchedulerConfiguration. Returns an array to which its log lines are
+   * appended as they arrive. The log shows the scores of each node and the events that requeued each pod.
    */
   async schedule(configuration) {
     await this.#end("kube-scheduler");
@@ -134,8 +137,8 @@ export class ControlPlane {
   }
 
   /**
-   * Resolves with the response body. If the server rejects the request, the error has its message and the
-   * HTTP status as `code`.
+   * Sends a request to the API server and resolves with the response body. If the server rejects the request,
+   * the error contains the server's message, and its `code` is the HTTP status.
    */
   call(method, path, body, type = "application/json") {
     const data = body === undefined ? undefined : JSON.stringify(body);
@@ -219,8 +222,8 @@ export function sleep(ms) {
 }
 
 /**
- * Polls until the result is neither undefined nor false, and resolves with it. Errors are retried until the
- * timeout.
+ * Calls `poll` until it returns something other than undefined or false, and resolves with that value. If
+ * `poll` throws, it is retried. Rejects after the timeout.
  */
 export async function until(what, poll, timeoutMs = READY_TIMEOUT_MS, pauseMs = 100) {
   let last;

@@ -1,6 +1,7 @@
 /**
- * The families of recorded cases. Each has a scheduler configuration and a generator for the objects of a
- * small random cluster and a list of steps. A step is either a pod to schedule or a change to objects.
+ * The families of test cases that can be recorded. A family covers one area of the scheduler, such as
+ * preemption or volumes. It has a scheduler configuration and a generator of cases. A case is a small random
+ * cluster and a list of steps, each of which submits a pod or changes an object.
  */
 import { ownersCase } from "./owners.mjs";
 import {
@@ -35,7 +36,10 @@ function anyPod(random, name, more = {}) {
   return withResources(random, pod(random, name, { namespace, labels, spec }));
 }
 
-/** Covers all scheduling constraints of a pod except volumes. */
+/**
+ * Generates a case whose pods have random resource requests, tolerations, node selectors, affinity and
+ * topology spread constraints, but no volumes.
+ */
 function podsCase(random) {
   if (random.withProbability(0.04)) return { objects: [], steps: [{ pod: anyPod(random, "p0") }] };
   const nodes = random.times(2, 6, (i) => node(random, i));
@@ -49,7 +53,10 @@ function podsCase(random) {
   return { objects: [...nodes, ...running], steps };
 }
 
-/** Covers full nodes, mixed priorities, PodDisruptionBudgets and victims with a long grace period. */
+/**
+ * Generates a preemption case with full nodes, mixed priorities, PodDisruptionBudgets and victims with a long
+ * grace period.
+ */
 function preemptionCase(random) {
   const nodes = random.times(2, 5, (i) => node(random, i, { taints: 0.05 }));
   const some = (name, priorities) => {

@@ -4,8 +4,8 @@
  *
  *   npm run record:scheduler -- FAMILY… [--cases 20] [--seed 1] [--out FOLDER]
  *
- * It writes FOLDER/FAMILY.json.gz. `npm run conformance -- FOLDER` compares the simulator with the
- * recordings.
+ * A FAMILY is a kind of test case from families.mjs, such as `preemption`. Its recording is written to
+ * FOLDER/FAMILY.json.gz. `npm run conformance -- FOLDER` then compares the simulator with the recordings.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -63,7 +63,10 @@ async function makeNamespaces() {
   }
 }
 
-/** Rewrites the file after each case, so that an interrupted recording is still valid. */
+/**
+ * Records the test cases of one family. The file is rewritten after each case, so that an interrupted
+ * recording is still valid.
+ */
 async function record(name, { configuration, make }) {
   const recorder = new Recorder(plane, await plane.schedule(configuration));
   const { items } = await plane.call("GET", "/api/v1/namespaces");

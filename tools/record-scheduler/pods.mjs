@@ -17,7 +17,7 @@ const TAINTS = [
   { key: "drain", value: "now", effect: "NoExecute" },
 ];
 
-/** `taints` is the probability of each taint. */
+/** Generates a random node. `taints` is the probability with which it gets each taint in `TAINTS`. */
 export function node(random, index, { zones = true, taints = 0.1 } = {}) {
   const name = `n${index + 1}`;
   const labels = { "kubernetes.io/hostname": name };
@@ -65,7 +65,9 @@ export function pod(
   };
 }
 
-/** Randomly makes a bound pod completed, terminating or resized in place. */
+/**
+ * Takes a bound pod and returns it unchanged or, at random, as completed, terminating or resized in place.
+ */
 export function anyPhase(random, placed) {
   const { spec, status } = placed;
   if (random.withProbability(0.1))

@@ -102,7 +102,10 @@ export function queueCase(random) {
   return { objects: [...nodes, ...running], steps: [...pods, ...events] };
 }
 
-/** Like `queueCase`, for pods with volumes. */
+/**
+ * Generates pods with volumes followed by node and pod events, to record which events requeue the pods that
+ * are unschedulable.
+ */
 export function volumeQueueCase(random) {
   const { objects, steps } = volumeCase(random);
   const nodes = objects.filter(({ kind }) => kind === "Node");

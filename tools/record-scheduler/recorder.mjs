@@ -1,4 +1,4 @@
-/** Runs cases on a real control plane and records the scheduler's decision for each pod. */
+/** Runs generated test cases on a real control plane and records kube-scheduler's decision for each pod. */
 import { availableParallelism, loadavg } from "node:os";
 import { KINDS, keyOf, pathOf, shortened } from "./api.mjs";
 import { sleep, until } from "./control-plane.mjs";
@@ -33,8 +33,9 @@ export class Recorder {
   }
 
   /**
-   * Runs a case and returns `{ steps }`. Each step has the objects that changed before it and the outcome for
-   * its pod. The case ends early at the first pod that is not decided in a single attempt.
+   * Runs a test case and returns `{ steps }`. Each recorded step holds the objects that changed before it,
+   * and the outcome of its pod or event. The case ends early if a pod's decision times out or takes more than
+   * one scheduling attempt.
    */
   async run({ objects, steps }) {
     await this.#clear();
@@ -61,7 +62,8 @@ export class Recorder {
       const { decided, object } = outcome;
       const submitted = { kind: "Pod", ...object, status: {} };
       recorded.push({ ...changes, pod: shortened(submitted, uids), ...decided });
-      // A preemptor keeps its nomination while its victims terminate, so it is not removed.
+      // Delete an unschedulable pod, so that the scheduler does not retry it. Keep it if the step asks for
+      // that, or if it has preempted other pods and is waiting on its nominated node.
       if (decided.node === undefined && decided.nominated === undefined && !keepPending)
         await this.#remove([pod]);
     }
@@ -69,8 +71,8 @@ export class Recorder {
   }
 
   /**
-   * Returns the changes since the last call: `set` has the new or changed objects, and `gone` the keys of
-   * deleted ones.
+   * Returns the API objects that changed since the last call. `set` holds the new or changed objects, and
+   * `gone` the keys of the deleted ones.
    */
   async #changes(known, uids) {
     await pause(WATCH_DELAY_MS);
@@ -84,7 +86,8 @@ export class Recorder {
       before = versionsOf(seen);
       await pause(BINDING_DELAY_MS);
     }
-    // Sort in the order in which the scheduler observed the objects, which breaks ties between victims.
+    // Sort by resourceVersion, which is the order in which the scheduler observed the objects. That order
+    // breaks ties between preemption victims.
     seen.sort((a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion));
     for (const { kind, metadata } of seen) {
       const isTerminating = kind === "Pod" && metadata.deletionTimestamp !== undefined;
@@ -135,8 +138,9 @@ export class Recorder {
     if (ended === undefined) return undefined;
     const { object, condition } = ended;
     const { nodeName } = object.spec;
-    // After a failed write, the next attempt finds partly bound claims, a state that the recording cannot
-    // describe.
+    // Discard the pod if the scheduler hit an error or needed several attempts. After a failed API write, the
+    // next attempt may start with some PersistentVolumeClaims already bound, and the recording does not
+    // capture that state.
     const tries = this.#log
       .slice(this.#read)
       .filter((line) => line.includes(`"Attempting to schedule pod" pod="${key}"`));
@@ -165,9 +169,10 @@ export class Recorder {
   }
 
   /**
-   * Makes one API write and returns `{ before, after, waiting }`. `before` and `after` are the object's
-   * states. `waiting` gives, for each unschedulable pod, the plugins that last rejected it and the events
-   * that requeued it. It is empty if the API server rejects the write.
+   * Creates, deletes or patches one object and returns `{ before, after, waiting }`. `before` and `after` are
+   * the object's states. For each unschedulable pod, `waiting` holds the plugins that last rejected it and
+   * whether each resulting cluster event requeued it. `waiting` is empty if the object to create is rejected
+   * or the object to patch does not exist.
    */
   async #applyEvent(event, uids) {
     const object = event.create ?? event.remove ?? event.patch;
@@ -209,7 +214,8 @@ export class Recorder {
         line,
       );
       if (refused !== null) refusedBy.set(refused[1], Object.keys(JSON.parse(refused[2])).sort());
-      // A new attempt takes the pod out of the unschedulable pool, unless that attempt fails too.
+      // A new scheduling attempt clears the pod's rejection. If that attempt fails too, a later log line sets
+      // it again.
       const tried = /"Attempting to schedule pod" pod="(.*?)"/.exec(line);
       if (tried !== null) refusedBy.delete(tried[1]);
     }
@@ -217,8 +223,9 @@ export class Recorder {
   }
 
   /**
-   * Returns the pods on the node that have newly started terminating. Other nodes are ignored, because a pod
-   * that lost its nomination may be preempting there.
+   * Returns the preemption victims, which are the pods on the node that have started terminating since the
+   * last check. Other nodes are ignored, because an earlier preemptor that lost its nomination may be
+   * preempting pods there.
    */
   async #victims(nodeName) {
     const { items } = await this.#plane.call("GET", "/api/v1/pods");
@@ -242,8 +249,8 @@ export class Recorder {
   }
 
   /**
-   * Returns the weighted score of each node and plugin in the pod's last attempt. Undefined if only one node
-   * was feasible, because scoring is then skipped.
+   * Reads from the log the weighted score that each plugin gave each node for the pod. Returns undefined if
+   * only one node was feasible, because the scheduler then skips scoring.
    */
   #scoresOf(key) {
     const scores = {};
@@ -293,7 +300,10 @@ export class Recorder {
     }
   }
 
-  /** Returns false if the API server rejects the object. Such an object says nothing about the scheduler. */
+  /**
+   * Creates the object. Returns false if it already exists or the API server rejects it as invalid. The
+   * generators can produce such objects, which are then skipped.
+   */
   async #create(object, query = "") {
     const { status, isTerminating = false, ...rest } = object;
     const { name } = object.metadata;
@@ -334,7 +344,7 @@ export class Recorder {
   }
 }
 
-/** Sleeps up to twice as long when the machine's load exceeds its number of cores. */
+/** Sleeps for `ms`, or up to twice as long if the machine's load average exceeds its number of cores. */
 function pause(ms) {
   const load = loadavg()[0] / availableParallelism();
   return sleep(ms * Math.min(2, Math.max(1, load)));

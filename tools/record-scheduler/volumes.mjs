@@ -207,8 +207,8 @@ const GCE = "pd.csi.storage.gke.io";
 const GCE_ZONE = "topology.gke.io/zone";
 
 /**
- * Covers in-tree volumes and an in-tree storage class that are migrated to CSI drivers with low attach
- * limits.
+ * Generates a case with in-tree volumes and an in-tree storage class that are migrated to CSI drivers. The
+ * drivers have low attach limits.
  */
 export function migratedCase(random) {
   const nodes = random.times(2, 4, (i) => {

@@ -1,10 +1,14 @@
 /**
- * `npm run conformance -- PATH…` replays the recorded decisions in the given files and folders.
- * kube-scheduler recordings are replayed step by step from the recorded state, and again with the simulator's
- * own choices. Recordings of a running kube-scheduler are replayed as `seatrial explain` would evaluate each
- * pod. Autoscaler recordings are replayed pass by pass.
+ * `npm run conformance -- PATH…` compares the simulator with recorded decisions of the real kube-scheduler
+ * and autoscalers.
  *
- * Exit codes: 0 every decision matches, 1 a decision differs, 2 a file or folder cannot be read.
+ * A recording of the scheduler's plugins is replayed twice. The "stepwise" replay starts each decision from
+ * the recorded cluster state, and the "own choices" replay continues from the simulator's own decisions. A
+ * recording of a running kube-scheduler is replayed as `seatrial explain` would evaluate each pod. An
+ * autoscaler recording is replayed one iteration at a time.
+ *
+ * The exit code is 0 if every decision matches, 1 if a decision differs, and 2 if a file or folder cannot be
+ * read.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -33,14 +37,19 @@ Compares the simulator with recorded decisions of the real components. Each PATH
 
 ${REFERENCE_SCAN} runs every plugin on every node instead of using the scheduler's fast paths.`;
 
-/** How many differences are printed for each family and mode. */
+/** The maximum number of differences that are printed for each row of a results table. */
 const SHOWN = 5;
 
-/** The tables in print order. A table without files is omitted. */
+/**
+ * The kinds of replay. Each is printed as one results table, in this order, unless no recording needed it.
+ */
 const TABLES = ["stepwise", "own choices", "running scheduler", ...AUTOSCALERS] as const;
 type Table = (typeof TABLES)[number];
 
-/** One replay mode of a file. */
+/**
+ * One way of replaying one recording. `table` names the kind of replay, and `family` is the recording's test
+ * category.
+ */
 interface Replay {
   readonly table: Table;
   readonly family: string;
@@ -49,8 +58,8 @@ interface Replay {
 }
 
 /**
- * Returns the replays that apply to a file. `referenceScan` makes the scheduler evaluate every node
- * individually. Throws {@link UnreadableRecording}.
+ * Returns the replays that apply to a recording. With `referenceScan`, the scheduler evaluates every node
+ * individually instead of using its fast paths. Throws {@link UnreadableRecording} if the file is invalid.
  */
 function replaysOf(bytes: Uint8Array, referenceScan: boolean): readonly Replay[] {
   const data = readObject(bytes);
@@ -70,7 +79,10 @@ function replaysOf(bytes: Uint8Array, referenceScan: boolean): readonly Replay[]
   ];
 }
 
-/** The totals of one mode and family. */
+/**
+ * One row of a results table: the totals of one kind of replay (such as stepwise) over all recordings in the
+ * same test category (their `family` field).
+ */
 interface Tally {
   files: number;
   steps: number;

@@ -1,4 +1,7 @@
-/** Format 1 of recorded Cluster Autoscaler decisions. Each file describes one cluster. */
+/**
+ * The file format (version 1) of recorded decisions of the real Cluster Autoscaler. Each file describes one
+ * cluster.
+ */
 
 /** A Kubernetes object as JSON. */
 export type Json = Readonly<Record<string, unknown>>;
@@ -31,7 +34,7 @@ export interface RecordedScaleUp {
     readonly pods: readonly string[];
     readonly similar?: readonly string[];
   }[];
-  /** For each expander, the groups that it ranks as equally good. */
+  /** For each expander, the node groups that tie for its best choice. */
   readonly best?: Readonly<Record<string, readonly string[]>>;
   readonly chosen?: string;
   readonly scaleUps: readonly { readonly nodeGroup: string; readonly from: number; readonly to: number }[];
@@ -59,7 +62,9 @@ export interface ScaleUpRecording extends RecordedCluster {
   readonly scaleUp: RecordedScaleUp;
 }
 
-/** One iteration of the autoscaler, `at` seconds after the first. */
+/**
+ * The scale-down decisions of one iteration of the autoscaler's loop, `at` seconds after the first iteration.
+ */
 export interface RecordedScaleDown {
   readonly at: number;
   readonly candidates: readonly string[];

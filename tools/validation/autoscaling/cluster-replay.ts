@@ -1,4 +1,7 @@
-/** Replays recorded decisions of the Cluster Autoscaler and compares every field. */
+/**
+ * Replays recorded decisions of the real Cluster Autoscaler on the simulated one, and compares the results
+ * field by field.
+ */
 
 import { present } from "../../../src/base/assert.js";
 import {
@@ -60,7 +63,8 @@ function replayScaleUp(recording: ScaleUpRecording, compare: Compare): void {
     pending: readAll<Pod>(pending, "Pod").map((pod) => cluster.pod(pod)),
     factsOf: cluster.factsOf,
     options: settings,
-    // The real autoscaler breaks ties randomly. The recording picks the bytewise smallest name.
+    // The real autoscaler breaks ties between node groups randomly. The recordings use the alphabetically
+    // first name (in byte order) instead, so do the same.
     pick: (best) =>
       present(
         best.reduce((a, b) => (b.group.name < a.group.name ? b : a)),
@@ -193,7 +197,10 @@ function compareScaleDown(
   );
 }
 
-/** The simulated filters follow v1.34, but the recorded TaintToleration message does not name the taint. */
+/**
+ * Removes the taint from a TaintToleration rejection message. The simulated filters name the taint, as
+ * Kubernetes v1.34 does, but the recorded messages do not.
+ */
 function withoutTaintName(reason: string): string {
   return reason.replace(/^node\(s\) had untolerated taint \{.*\}$/, "node(s) had untolerated taint(s)");
 }
@@ -204,7 +211,10 @@ function keyOf({ metadata }: Json): string {
   return `${String(namespace)}/${String(name)}`;
 }
 
-/** Returns the owners of the pending pods, which exist although a scale-up recording does not list them. */
+/**
+ * Returns the owners of the pending pods as namespace/name. A scale-up recording does not list these owners,
+ * so they are assumed to exist.
+ */
 function ownersOf(pods: readonly Json[]): string[] {
   return readAll<Pod>(pods, "Pod").flatMap(({ metadata }) =>
     metadata.ownerReferences.map(({ name }) => `${metadata.namespace}/${name}`),

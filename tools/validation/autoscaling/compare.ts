@@ -1,4 +1,5 @@
 /**
- * Called for each compared value with the reconcile pass, the field, and the simulated and recorded values.
+ * Receives one pair of values to compare. `pass` is the index of the autoscaler's iteration in the recording,
+ * and `ours` is the simulated value of the field.
  */
 export type Compare = (pass: number, field: string, ours: unknown, recorded: unknown) => void;

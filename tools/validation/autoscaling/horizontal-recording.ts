@@ -1,11 +1,12 @@
 /**
- * Format 1 of recorded reconcile passes of the HorizontalPodAutoscaler controller. Each file is one timeline.
+ * The file format (version 1) of recordings of the real HorizontalPodAutoscaler controller. Each file holds
+ * the successive reconciliations of one HPA.
  */
 import type { PodPhase } from "../../../src/kube/api/objects.js";
 
 export interface RecordedPod {
   readonly phase: PodPhase;
-  /** In milliseconds, like all times in a recording. */
+  /** The pod's start time in milliseconds, the unit of all timestamps in a recording. */
   readonly start?: number;
   readonly ready?: boolean;
   readonly readyAt?: number;

@@ -1,6 +1,6 @@
 /**
- * Replays the reconcile passes of a HorizontalPodAutoscaler. Each pass uses the recorded inputs, and the
- * simulated controller keeps its own state between passes.
+ * Replays the recorded reconciliations of a HorizontalPodAutoscaler on the simulated controller. Each
+ * reconciliation gets the recorded inputs, while the simulated controller keeps its own state between them.
  */
 
 import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
@@ -32,7 +32,10 @@ import type {
 const MS_US = 1_000;
 const SECOND_US = 1_000_000;
 
-/** Throws {@link UnreadableRecording} if a recorded spec is invalid. */
+/**
+ * Replays the recording and passes each simulated and recorded value to `compare`. Throws {@link
+ * UnreadableRecording} if a recorded HPA spec is invalid.
+ */
 export function replayHorizontal(recording: HorizontalRecording, compare: Compare): void {
   const flags = flagsOf(recording);
   const requests = recording.podTemplates.map(requestsOf);
@@ -89,7 +92,10 @@ function requestsOf({ containers, podCpu, podMemory }: RecordedTemplate): PodReq
   };
 }
 
-/** Converts millicores and bytes to milli-units. */
+/**
+ * Returns the amounts in thousandths of their unit. CPU is already in millicores, and memory is converted
+ * from bytes.
+ */
 function amounts(cpu: number | undefined, memory: number | undefined): Record<string, number> {
   return {
     ...(cpu === undefined ? {} : { cpu }),
@@ -134,8 +140,9 @@ function metricsOf(step: RecordedPass): MetricsApi {
 }
 
 /**
- * Returns the usage in milli-units, "unknown" if a container does not report the resource, or undefined if
- * the container does not exist.
+ * Returns a pod's usage of the resource in thousandths of its unit, for one container or summed over all.
+ * Returns "unknown" if a container does not report the resource, and undefined if the named container does
+ * not exist.
  */
 function usageOf(
   containers: NonNullable<RecordedPass["usage"]>[string],
@@ -155,7 +162,10 @@ function usageOf(
   return sum;
 }
 
-/** Compares all fields except human-readable messages and status.currentMetrics. */
+/**
+ * Compares one simulated reconciliation with the recorded one. Human-readable messages and
+ * status.currentMetrics are not compared.
+ */
 function comparePass(
   pass: HorizontalPass,
   { out }: RecordedPass,

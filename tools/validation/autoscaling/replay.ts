@@ -12,15 +12,18 @@ export const AUTOSCALERS = ["HorizontalPodAutoscaler", "Cluster Autoscaler"] as 
 export interface AutoscalingReplay {
   readonly table: (typeof AUTOSCALERS)[number];
   readonly family: string;
-  /** The number of recorded passes. */
+  /** The number of autoscaler iterations in the recording. */
   readonly steps: number;
-  /** Throws {@link UnreadableRecording} if part of the file is invalid. */
+  /**
+   * Replays the recording and returns the differences. Throws {@link UnreadableRecording} if part of the file
+   * is invalid.
+   */
   run(): Differences;
 }
 
 /**
- * Returns undefined if the data is not an autoscaler recording. Throws {@link UnreadableRecording} if it is a
- * malformed one.
+ * Prepares the replay of an HPA or Cluster Autoscaler recording. Returns undefined if the data is neither,
+ * and throws {@link UnreadableRecording} if the recording is malformed.
  */
 export function autoscalingReplayOf(data: Json): AutoscalingReplay | undefined {
   if (data.hpaSpec !== undefined) {
@@ -54,7 +57,7 @@ export function autoscalingReplayOf(data: Json): AutoscalingReplay | undefined {
   return undefined;
 }
 
-/** The fields that each kind of decision needs in addition to the cluster. */
+/** The fields that a scale-up or scale-down recording must have, besides its node groups, nodes and pods. */
 const CLUSTER_FIELDS = new Map<unknown, { objects: readonly string[]; lists: readonly string[] }>([
   ["scale-up", { objects: ["options", "scaleUp"], lists: ["pending"] }],
   ["scale-down", { objects: ["options"], lists: ["podDisruptionBudgets", "replicaSets", "scaleDown"] }],
@@ -89,7 +92,8 @@ function replay(name: string, run: (compare: Compare) => void): Differences {
   const differences = new Differences();
   run((pass, field, ours, recorded) => {
     differences.at(pass, name);
-    // Pass the field as the plugin name, so that differences are counted per field.
+    // `Differences` counts by scheduler plugin. Pass the field name as the plugin, so that it counts by
+    // field.
     differences.same(field, ours, recorded, "", field);
   });
   return differences;

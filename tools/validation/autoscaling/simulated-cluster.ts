@@ -33,7 +33,7 @@ const DAEMON_SET = "kube-system/agent";
 export class SimulatedCluster {
   readonly simulation: ClusterSimulation;
   readonly groups: readonly NodeGroup[];
-  /** The machine of each node, indexed by node ID. */
+  /** The properties and capacity of each node, indexed by node ID. */
   readonly machines: readonly NodeTemplate[];
   readonly ready: readonly boolean[];
   readonly annotations: readonly Readonly<Record<string, string>>[];
@@ -62,7 +62,10 @@ export class SimulatedCluster {
     this.simulation = new ClusterSimulation(this.#cache, filters, read.keys());
   }
 
-  /** Compiles a pod. Pods with the same namespace, labels and spec share a shape. */
+  /**
+   * Converts a Pod to the scheduler's representation. Pods with the same namespace, labels and spec share one
+   * compiled `PodShape`.
+   */
   pod(pod: Pod): PodInfo {
     const { namespace, name, labels } = pod.metadata;
     const { nodeName: _bound, ...spec } = pod.spec;
@@ -106,7 +109,10 @@ export class SimulatedCluster {
     };
   }
 
-  /** Only ReplicaSet and DaemonSet owners are looked up. Other kinds are assumed to exist. */
+  /**
+   * Describes a pod's owner, including whether it exists. Only ReplicaSets and DaemonSets are looked up, and
+   * owners of other kinds are assumed to exist.
+   */
   #ownerOf({ kind, name, uid }: { kind: string; name: string; uid: string }, namespace: string): PodOwner {
     const isAssumed = kind !== "ReplicaSet" && kind !== "DaemonSet";
     return { kind, uid, exists: isAssumed || this.#owners.has(`${namespace}/${name}`) };
@@ -114,7 +120,8 @@ export class SimulatedCluster {
 }
 
 /**
- * The manifest reader keeps only a node's allocatable resources, but the autoscaler also needs its capacity.
+ * Combines a parsed Node with the capacity from its raw JSON. The autoscaler needs the capacity, but the
+ * manifest reader keeps only the allocatable resources.
  */
 function machineOf(node: Node, { status }: Json): Omit<NodeTemplate, "pods"> {
   const { metadata, taints, unschedulable, allocatable, images } = node;

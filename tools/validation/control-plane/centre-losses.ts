@@ -1,6 +1,6 @@
 /**
- * Quantities that describe how a highly available control plane loses a centre and recovers (family
- * `three-centres`).
+ * Extracts the timings that are compared for `three-centres` recordings. In these, one centre (data centre)
+ * of a highly available control plane is partitioned from the others and later reconnected.
  */
 import type { CentresRecording, CentresRun } from "./centres-run.js";
 import { zoneOf } from "./centres-run.js";
@@ -14,21 +14,22 @@ import { processOf } from "./script.js";
 const NO_EXECUTE = "unreachable:NoExecute";
 const LEADERS = ["kube-controller-manager", "kube-scheduler"] as const;
 /**
- * A new etcd leader is elected 10 to 19 ticks plus two round trips after the old leader's last heartbeat,
- * which was up to one tick before the partition. Writes resume within 0.4 s of the election.
+ * The expected time from the partition to a new etcd leader. The election takes 10 to 19 Raft ticks plus two
+ * round trips, counted from the old leader's last heartbeat, which was up to one tick before the partition.
+ * Writes then resume within 0.4 s (`WRITE_MS`).
  */
 const ELECTION_MS = [900, 2200] as const;
 const WRITE_MS = [0, 400] as const;
 /**
- * The recording machine ran two clusters of 60 nodes on two cores, so a burst of updates to 20 nodes took up
- * to 3 s.
+ * The time allowed for removing the endpoints of many nodes at once. The recording machine ran two clusters
+ * of 60 nodes on two cores, so a burst of updates for 20 nodes took up to 3 s.
  */
 const BURST_MS = 4000;
-/** The error in the observed time between two rows that watch latency can cause. */
+/** How much varying watch latency can distort the observed time between two events. */
 const WATCH_JITTER_MS = 50;
 /**
- * After the partition heals, the centre's watches resume within 17 s. Its nodes are Ready one status loop
- * later, or a minute later if the centre stays degraded.
+ * After the partition heals, the reconnected centre's watches resume within 17 s. Its nodes are Ready after
+ * the kubelets' next status update, or a minute later if the centre stays degraded (`DEGRADED_MS`).
  */
 const WATCH_RESUME_MS = 17_000;
 const DEGRADED_MS = 60_000 + WATCH_RESUME_MS;
@@ -129,7 +130,9 @@ export function centreLossQuantities(
 }
 
 /**
- * A scheduler tries to release its lease before it exits, and that request hangs for half the renew deadline.
+ * Returns the expected range of times from the partition until the isolated leader exits. kube-scheduler
+ * takes longer, because it first tries to release its Lease, and that request hangs for half the renew
+ * deadline.
  */
 function exitTimes(
   name: (typeof LEADERS)[number],
@@ -147,7 +150,10 @@ function exitsOf(during: readonly TimelineRow[], process: string): number[] {
     .map(({ ms }) => ms);
 }
 
-/** For pods on nodes that became Unknown, the delays until they were removed from the endpoints. */
+/**
+ * For each pod on a node that became Ready=Unknown, returns the delay until the pod stopped being a ready
+ * endpoint.
+ */
 function endpointsOut(during: readonly TimelineRow[], unknown: readonly TimelineRow[]): number[] {
   const unknownSince = new Map(unknown.map(({ ms, name }) => [name, ms]));
   return during.flatMap(({ ms, kind, name, what, detail }) => {

@@ -1,7 +1,7 @@
 /**
- * Reads, rebuilds and simulates a recording of a multi-centre control plane in which one centre was
- * temporarily partitioned (family `three-centres`). Times in the file are milliseconds since the start of the
- * partition.
+ * Reads a `three-centres` recording, rebuilds its cluster as a scenario and simulates it. In these recordings
+ * the control plane spans several centres, one of which is temporarily partitioned from the others. Times in
+ * the file are milliseconds since the start of the partition.
  */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
@@ -27,7 +27,7 @@ import { type InitialPod, ownedWorkloads } from "./workload-objects.js";
 
 /** The warm-up before the partition, during which leaders are elected and heartbeats reach a steady state. */
 const BEFORE_MS = 90_000;
-/** Leases are renewed every 10.0 to 10.4 s. */
+/** The kubelets' interval between node Lease renewals. Jitter makes it 10.0 to 10.4 s. */
 const RENEW_MS = 10_000;
 
 export interface NodeBefore {
@@ -42,7 +42,7 @@ export interface CentresRecording {
   readonly centres: readonly string[];
   /** The centre that was partitioned. */
   readonly lost: string;
-  /** The centre whose API server was watched. */
+  /** The centre whose API server the recording client watched. */
   readonly observer: string;
   readonly healMs: number;
   readonly endMs: number;
@@ -65,7 +65,10 @@ export interface CentresRecording {
   /** When new etcd leaders were elected, and when the first write succeeded in the observer's centre. */
   readonly newEtcdLeadersMs: readonly number[];
   readonly firstWriteMs: number | undefined;
-  /** When the first write succeeded that the lost centre began after the partition healed. */
+  /**
+   * When the partitioned centre could write again: the completion time of its first successful API write that
+   * started after the partition healed.
+   */
   readonly backMs: number | undefined;
   readonly timeline: readonly TimelineRow[];
 }
@@ -124,7 +127,10 @@ export function readCentres(data: unknown): CentresRecording {
   };
 }
 
-/** Only one full partition and its healing are simulated, so any other injected action is rejected. */
+/**
+ * Throws if the recording injects anything other than a partition and its healing, because nothing else is
+ * simulated.
+ */
 function rejectOtherActions(timeline: readonly TimelineRow[]): void {
   for (const { kind, what } of timeline) {
     if (kind === "inj" && !/cut off|healed/.test(what))
@@ -134,7 +140,7 @@ function rejectOtherActions(timeline: readonly TimelineRow[]): void {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns the write probes against a centre's API server. */
+/** Returns the recorded results of the test writes that were sent to a centre's API server. */
 function probesOf(file: Fields, centre: string): Fields {
   return fieldsOf(fieldsOf(fieldsOf(file.api, "api")[centre], `api.${centre}`).write, `api.${centre}.write`);
 }
@@ -224,7 +230,7 @@ function scenarioOf(recording: CentresRecording, seed: string): object {
   };
 }
 
-/** Centre names are upper case in the recordings, and zone and node names are lower case. */
+/** Converts a centre's name in the recordings (upper case) to its zone name (lower case). */
 export function zoneOf(centre: string): string {
   return centre.toLowerCase();
 }
@@ -244,8 +250,8 @@ function workloads({ nodes, tolerationSeconds }: CentresRecording): object[] {
 }
 
 /**
- * Returns the start times of the controller's monitor passes in simulated milliseconds, or undefined if
- * another controller manager took over.
+ * Infers when the node lifecycle controller started each of its periodic node health checks, in simulated
+ * milliseconds. Returns undefined if another controller manager took over during the recording.
  */
 function passScheduleOf(
   { timeline, endMs, nodes }: CentresRecording,
@@ -262,7 +268,7 @@ export interface CentresRun {
   readonly rows: readonly TimelineRow[];
   readonly newEtcdLeadersMs: readonly number[];
   readonly firstWriteMs: number | undefined;
-  /** When the lost centre could write again. */
+  /** When the partitioned centre could write to the API again. */
   readonly backMs: number | undefined;
 }
 
@@ -278,7 +284,8 @@ export function simulateCentres(
   for (const { name, lastRenewMs, lastStatusMs } of recording.nodes) {
     const node = ids.get(name);
     if (node === undefined || !name.startsWith(`${zoneOf(recording.lost)}-`)) continue;
-    // A renewal that was due before the partition was written, although its response was lost.
+    // If another Lease renewal was due before the partition, assume that it was stored and only its response
+    // was lost.
     const renewedMs = lastRenewMs + RENEW_MS < 0 ? lastRenewMs + RENEW_MS : lastRenewMs;
     cluster.leases.pinLease(node, { atUs: Math.round((BEFORE_MS + renewedMs) * MILLISECOND), silentUntilUs });
     const reportedUs = Math.round((BEFORE_MS + lastStatusMs) * MILLISECOND);

@@ -1,7 +1,10 @@
 /**
- * Compares a recording of node crashes with its simulations, using the tolerances in the recordings'
- * documentation. The phase of the monitor passes is taken from the recording, and everything else is random
- * for each seed.
+ * Compares a recording of node crashes in a real cluster with simulations of it, using the tolerances in the
+ * recordings' documentation.
+ *
+ * A "pass" here is one of the node lifecycle controller's periodic node health checks
+ * (--node-monitor-period). The simulations take the timing of these passes and the last heartbeats of the
+ * crashed nodes from the recording. Other timings are random for each seed.
  */
 import type { ElectionTimes } from "./flags.js";
 import type { Recording } from "./recording.js";
@@ -29,29 +32,43 @@ export interface ControllerSettings {
   readonly tolerationMs: number;
 }
 
-/** An EndpointSlice sync that needs a retry is delayed by this much, plus or minus {@link STEP_MS}. */
+/**
+ * An EndpointSlice sync that needs a retry is expected to be delayed by this much, plus or minus {@link
+ * STEP_MS}. Delays of at least `LATE_FROM_MS` count as retries.
+ */
 const LATE_MS = 1000;
 const LATE_FROM_MS = 700;
-/** The tolerance for a single step, which covers the noise of the recording machine. */
+/**
+ * The tolerance for the time between two consecutive events, such as a node becoming Unknown and being
+ * tainted. It covers the timing noise of the recording machine.
+ */
 const STEP_MS = 300;
 const MEDIAN_STEP_MS = 100;
 /**
- * When one pass marks many nodes, about twenty workers queue for the controller's API client in an order that
- * depends on machine noise. The median then has a tight tolerance and the other quantiles a looser one.
+ * The tolerance for the median delay when many nodes become Unknown at once. About twenty controller workers
+ * then queue for the API client, in an order that depends on timing noise. The other quantiles vary more, so
+ * they have a looser tolerance.
  */
 const MEDIAN_MS = 300;
 const OUTER_QUANTILES: readonly number[] = [0.1, 0.25, 0.75, 0.9];
 const OUTER_QUANTILES_MS = 500;
-/** When a whole centre recovers, the recordings allow 2 s for the removal of the NoSchedule taints. */
+/**
+ * If more than `TOGETHER_NODES` nodes recover within a second, the tolerance for removing their NoSchedule
+ * taints is `TOGETHER_MS`.
+ */
 const TOGETHER_NODES = 20;
 const TOGETHER_MS = 2000;
 /**
- * If a crashed node's grace period ends close to the start of a pass, either that pass or the next may detect
- * it. At least this fraction of the seeds must match the recording.
+ * The minimum fraction of the seeds in which a node must become Unknown at the recorded time. It is low,
+ * because a grace period that ends close to one of the controller's periodic health checks may be noticed by
+ * that check or the next.
  */
 const AGREEING_SEEDS = 0.1;
 const UNKNOWN_MS = 500;
-/** The fraction of the seeds that must show the recorded order of eviction stops and resumptions. */
+/**
+ * The minimum fraction of the seeds in which a zone's NoExecute tainting must pause and resume in the
+ * recorded order.
+ */
 const SAME_ORDER_SEEDS = 0.9;
 
 interface Runs {
@@ -98,8 +115,8 @@ export function compare(
 }
 
 /**
- * Compares the times at which nodes became Unknown. Nodes that crashed together are matched by rank instead
- * of by name, because a pass processes them sequentially in hash map order.
+ * Compares the times at which crashed nodes became Ready=Unknown. For nodes that crashed together, the sorted
+ * times are compared regardless of node names, because the real controller processes nodes in hash map order.
  */
 function unknownByCrash(measured: Stages, simulated: readonly Stages[]): Check {
   let worst = 0;
@@ -162,7 +179,10 @@ function unknownMean(measured: Stages, simulated: readonly Stages[]): Check {
   };
 }
 
-/** Compares the duration of one step that follows each crash. */
+/**
+ * Compares one delay that follows each crash, such as from Ready=Unknown to the NoSchedule taint. `of`
+ * extracts the delays of a crash.
+ */
 function steps(
   quantity: string,
   { measured, simulated, zones }: Runs,
@@ -180,7 +200,8 @@ function ranked(
   together: boolean,
   toleranceMs: number,
 ): Check | undefined {
-  // A rare event that was recorded only once cannot be compared.
+  // Skip the check if the event was never recorded, or was recorded once and occurs in fewer than half of the
+  // simulations.
   const rare = simulated.filter((values) => values.length > 0).length * 2 < simulated.length;
   if (measured.length === 0 || (measured.length === 1 && rare)) return undefined;
   const columns = { quantity, measured: spread(measured), simulated: spread(simulated.flat()) };
@@ -200,9 +221,10 @@ function ranked(
 }
 
 /**
- * A zone's first taint does not wait for a rate limiter token. It takes either 0.1 s or more than 1 s,
- * depending on whether the worker's 100 ms tick comes before or after marking the pods has used up the API
- * client's burst. The recorded value must therefore only lie within the simulated range.
+ * Checks the delay from a zone's first Unknown node to its first NoExecute taint, which the eviction rate
+ * limit does not hold back. The delay is either 0.1 s or more than 1 s. It depends on whether the taint
+ * worker, which runs every 100 ms, acts before marking pods NotReady has used up the API client's burst. The
+ * recorded delay therefore only has to lie within the simulated range.
  */
 function firstNoExecute(measured: Stages, simulated: readonly Stages[]): Check {
   const first = (stages: Stages, zone: string): number[] => {
@@ -242,7 +264,8 @@ function endpoints({ zones, measured, simulated }: Runs): Check[] {
   const lateOwn = late(recorded);
   const lateFound = late(found.flat());
   const fraction = lateFound.length / found.flat().length;
-  // No minimum applies if the recording has fewer than two retries, because a single one may be coincidence.
+  // Require a minimum fraction of retries only for single node crashes with at least two recorded retries. A
+  // single retry may be a coincidence.
   const min = zones || lateOwn.length < 2 ? 0 : Math.min(0.02, lateOwn.length / recorded.length / 2);
   const off = lateFound.length === 0 ? 0 : Math.abs(median(lateFound) - LATE_MS);
   checks.push({
@@ -309,12 +332,13 @@ function zoneChecks({ recording, measured, simulated, rules }: Runs): Check[] {
         .flatMap((crash) => since(startMs, [crash.noExecute]))
         .sort((a, b) => a - b);
     const recorded = taints(measured);
-    // Ignore taints after the end of the recording. Those within one pass of the end may be missing.
+    // Ignore simulated taints after the end of the recording. Taints within one node monitor period of the
+    // end may be missing from either side.
     const endMs = recording.endMs - startMs;
     const sure = recorded.filter((at) => at < endMs - passMs).length;
     const found = simulated.map(taints);
-    // Allow one taint more or fewer: the last token before evictions stop may or may not go to a node that
-    // recovers.
+    // Allow one taint more or fewer. The last taint before tainting stops may or may not go to a node that is
+    // about to recover.
     const counted = found.filter((times) => {
       const before = times.filter((at) => at <= endMs).length;
       return before >= sure - 1 && times.filter((at) => at < endMs - passMs).length <= recorded.length + 1;
@@ -353,8 +377,8 @@ function zoneChecks({ recording, measured, simulated, rules }: Runs): Check[] {
 }
 
 /**
- * Compares the gaps between taints that last about one token interval, at the normal and the secondary
- * eviction rate.
+ * Compares the regular gaps between a zone's NoExecute taints, which are about 1 / rate seconds long. It does
+ * so for the normal and the secondary node eviction rate.
  */
 function tokenGaps(
   zone: string,
@@ -388,8 +412,8 @@ function tokenGaps(
 }
 
 /**
- * Summarises the gaps between taints: `token` is about one interval at the normal rate, `slow` about one at
- * the secondary rate, and `stop` anything else.
+ * Summarises the gaps between NoExecute taints as text. A gap is called `token` if it fits the normal node
+ * eviction rate, `slow` if it fits the secondary rate, and `stop` otherwise.
  */
 function gapPattern(times: readonly number[], rules: ControllerSettings): string {
   const words: { word: string; count: number }[] = [];

@@ -1,14 +1,17 @@
 /**
- * Quantities that describe a control plane after its leaders are killed: when a standby takes over, what it
- * does first, and what happens to nodes that were already failing. Used for the family `failover` and for
- * zone failures that include a controller manager.
+ * Extracts the timings that are compared after the leading kube-controller-manager or kube-scheduler is
+ * killed. They show when a standby takes over, what it does first, and what happens to nodes that had already
+ * crashed. They are used for `failover` recordings, and for zone failures that include a controller manager.
  */
 import type { ControllerSettings } from "./compare.js";
 import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Recording, TimelineRow } from "./recording.js";
 
 const NO_EXECUTE = "unreachable:NoExecute";
-/** The tolerance for the median of eleven trials. It is widened for fewer trials. */
+/**
+ * The tolerance for the median takeover time when the leader was killed eleven times (`MEDIAN_OF`). It is
+ * widened for fewer kills.
+ */
 const MEDIAN_MS = 1500;
 const MEDIAN_OF = 11;
 const COMPONENTS = ["kube-controller-manager", "kube-scheduler"] as const;
@@ -75,7 +78,10 @@ export function trialsOf({ actions }: Recording, rows: readonly TimelineRow[], c
   });
 }
 
-/** The delay until the new leader binds the first bare pod that was created while there was no leader. */
+/**
+ * Returns the delay from the new scheduler's takeover to its first binding of a standalone pod that was
+ * created while there was no leader.
+ */
 function firstBound(rows: readonly TimelineRow[], killMs: number, leaderMs: number): number[] {
   const waiting = new Set(created(rows, killMs, leaderMs).filter((name) => !name.startsWith("web-")));
   const bound = rows.find((row) => row.ms >= leaderMs && row.what === "bound" && waiting.has(row.name));
@@ -103,8 +109,8 @@ function created(rows: readonly TimelineRow[], fromMs: number, toMs: number): st
 }
 
 /**
- * The delays until the new leader marks nodes Unknown that had crashed before the kill. It gives every node a
- * fresh grace period.
+ * For each node that had crashed before the leader was killed, returns the delay from the takeover until the
+ * node became Ready=Unknown. A new leader gives every node a fresh grace period.
  */
 function freshGrace(
   { crashes }: Recording,
@@ -119,7 +125,8 @@ function freshGrace(
 }
 
 /**
- * The new leader removes existing NoExecute taints and adds them again, which restarts the toleration timers.
+ * Measures how a new controller manager removes the existing NoExecute taints and adds them again, which
+ * restarts the pods' toleration timers.
  */
 function renewedTolerations(
   recording: Recording,
@@ -152,7 +159,8 @@ function renewedTolerations(
   const single = new Set(recording.crashes.map(({ ms }) => ms)).size === recording.crashes.length;
   return [
     { quantity: "new controller manager → NoExecute removed", values: off, tolerance: { ranks: 500 } },
-    // With several nodes, the taints are rate limited in a new order, so they are not compared.
+    // If several nodes crashed together, the rate limiter adds their taints again in a different order, so
+    // these times are not compared.
     { quantity: "... and added again", values: single ? again : [], tolerance: { ranks: 300 } },
     { quantity: "NoExecute again + toleration → pod deleted", values: deleted, tolerance: { ranks: 300 } },
   ];
@@ -164,7 +172,7 @@ export function nodeOf(detail: unknown): string {
     : String(detail);
 }
 
-/** The NoExecute taints of a failed zone during a controller manager failover. */
+/** Extracts the times of a failed zone's NoExecute taints before and after a controller manager failover. */
 export function taintQuantities(
   recording: Recording,
   rows: readonly TimelineRow[],
@@ -180,7 +188,8 @@ export function taintQuantities(
   const after = added.filter(({ ms }) => ms > leaderMs).map(({ ms }) => ms - leaderMs);
   const gaps = after.slice(1).map((ms, index) => ms - (after[index] ?? 0));
   return [
-    // Whether a taint is added before the zone counts as disrupted depends on the timing of the passes.
+    // The counts may differ. Whether a taint is added before the zone counts as disrupted depends on the
+    // timing of the controller's node health checks.
     {
       quantity: "NoExecute taints before the new leader",
       values: before,

@@ -1,4 +1,7 @@
-/** Maps each family of recordings to the function that extracts its quantities from a timeline. */
+/**
+ * Chooses which values to compare for each kind of recorded experiment. A recording names its kind in its
+ * `family` field.
+ */
 import type { Check, ControllerSettings } from "./compare.js";
 import { failoverQuantities, taintQuantities } from "./fail-overs.js";
 import { lostWorkloadQuantities } from "./lost-workloads.js";
@@ -32,8 +35,8 @@ const READERS: Readonly<Record<string, Reader>> = {
 };
 
 /**
- * A multiplier for the number of seeds. Leadership after an outage has several outcomes, and the rarest
- * occurs in one run out of ten.
+ * Multiplies the number of seeds for some kinds of recording. After an etcd outage, leader election has
+ * several possible outcomes, and the rarest occurs in only one run out of ten.
  */
 const SEED_FACTORS: Readonly<Record<string, number>> = { etcd: 4 };
 
@@ -52,8 +55,8 @@ export function compareScripted(recording: Recording, rules: ControllerSettings,
 }
 
 /**
- * Infers the first leader's monitor passes from nodes that became Unknown before any other action. Undefined
- * if there were none.
+ * Infers when the first controller manager ran its periodic node health checks. It uses the nodes that became
+ * Ready=Unknown before any injected action other than a node crash, and returns undefined if there were none.
  */
 function firstPassSchedule(recording: Recording, { periodMs }: ControllerSettings): PassSchedule | undefined {
   const untilMs = recording.actions[0]?.ms ?? Number.POSITIVE_INFINITY;

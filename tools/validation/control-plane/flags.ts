@@ -21,10 +21,13 @@ const ELECTION: Readonly<Record<string, string>> = {
   "leader-elect-retry-period": "retryPeriod",
 };
 
-/** Flags that do not affect any compared quantity. */
+/** Flags that are ignored, because they do not affect the compared results. */
 const IGNORED = ["v", "leader-elect"];
 
-/** Returns the fields of controlPlane.controllerManager. */
+/**
+ * Converts the recorded kube-controller-manager flags to the fields of `controlPlane.controllerManager` in a
+ * scenario.
+ */
 export function flagFields({ controllerManagerFlags }: Pick<Recording, "controllerManagerFlags">): object {
   const fields: Record<string, unknown> = {};
   const election: Record<string, string> = {};
@@ -38,7 +41,7 @@ export function flagFields({ controllerManagerFlags }: Pick<Recording, "controll
   return Object.keys(election).length === 0 ? fields : { ...fields, leaderElection: election };
 }
 
-/** Returns the fields of controlPlane.scheduler. */
+/** Converts the recorded kube-scheduler flags to the fields of `controlPlane.scheduler` in a scenario. */
 export function schedulerFields(flags: Flags): object {
   const leaderElection: Record<string, string> = {};
   const clientConnection: Record<string, number> = {};
@@ -56,20 +59,21 @@ export function schedulerFields(flags: Flags): object {
 }
 
 /**
- * Expected ranges in milliseconds. `takeOver` runs from a leader's failure until the next one leads, and
- * `exit` from a leader's loss of API access until it exits.
+ * The expected ranges of leader election times, in milliseconds. `takeOver` is the time from a leader's
+ * failure until a standby leads. `exit` is the time from a leader's loss of API access until it exits.
  */
 export interface ElectionTimes {
   readonly takeOver: readonly [number, number];
   readonly exit: readonly [number, number];
-  /** The timeout of a hanging request to release the lease. */
+  /** How long a request to release the Lease hangs if the API server is unreachable. */
   readonly release: number;
 }
 
 const DEFAULT_MS = { leaseDuration: 15_000, renewDeadline: 10_000, retryPeriod: 2000 };
 /**
- * The retry periods that a takeover can add. A candidate polls every 1 to 2.2 periods, and may need one poll
- * to see the last renewal and one to see that it has expired.
+ * The maximum time by which a takeover can exceed the lease duration, in retry periods. A standby polls the
+ * Lease every 1 to 2.2 retry periods. It may need one poll to see the last renewal and another to see that
+ * the Lease has expired.
  */
 const MAX_RETRY_PERIODS = 4.5;
 const NOISE_MS = 100;

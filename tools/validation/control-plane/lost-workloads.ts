@@ -1,5 +1,6 @@
 /**
- * Quantities that describe what happens to the pods of each workload kind on failed nodes (family `work`).
+ * Extracts the values that are compared for `work` recordings, which show what happens to the pods of each
+ * workload kind on failed nodes.
  */
 import type { ControllerSettings } from "./compare.js";
 import { podsOn } from "./not-ready.js";
@@ -7,7 +8,10 @@ import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Action, Recording, TimelineRow } from "./recording.js";
 
 const STEP_MS = 300;
-/** The pod garbage collector runs every 20 s and quarantines a deleted node for 40 s. */
+/**
+ * The pod garbage collector runs every 20 s, and this adds a margin of 0.5 s. It waits 40 s (`QUARANTINE_MS`)
+ * before it deletes the pods of a deleted node.
+ */
 const LOOP_MS = 20_500;
 const QUARANTINE_MS = 40_000;
 
@@ -117,7 +121,8 @@ function podOutcomes(rows: readonly TimelineRow[], node: string, crashMs: number
     );
     const end = own.findIndex(({ what }) => what === "gone");
     const lifecycle = end < 0 ? own : own.slice(0, end + 1);
-    // A terminating pod is not Ready, whether or not a separate row says so.
+    // Drop "notready" after "deleting". A terminating pod is not Ready, whether or not the timeline reports
+    // that separately.
     const words = lifecycle
       .map(({ what }) => what)
       .filter((what, nth, all) => what !== "notready" || !all.slice(0, nth).includes("deleting"));

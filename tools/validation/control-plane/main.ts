@@ -1,9 +1,10 @@
 /**
- * `npm run validate:control-plane -- [--seeds N] FILE-OR-FOLDER…` rebuilds the cluster of each recorded
- * timeline from the fields of its file, simulates it with many seeds, and prints the measured and simulated
- * values.
+ * `npm run validate:control-plane -- [--seeds N] FILE-OR-FOLDER…` compares the simulator with timelines
+ * recorded on a real control plane. For each file it rebuilds the recorded cluster, simulates it with many
+ * seeds, and prints the measured and simulated values.
  *
- * Exit codes: 0 everything is within tolerance, 1 a check failed, 2 a file cannot be compared.
+ * The exit code is 0 if everything is within tolerance, 1 if a check failed, and 2 if a file cannot be
+ * compared.
  */
 
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
@@ -29,8 +30,8 @@ import { simulateTimeline } from "./timeline.js";
 
 const SEEDS = 20;
 /**
- * If a check fails with the default seeds, the file is evaluated again with this many, which estimate the
- * medians better.
+ * If a check fails with the default number of seeds, the recording is simulated again with this many, to
+ * estimate the medians better.
  */
 const MORE_SEEDS = 100;
 const FAMILIES: readonly string[] = ["single", "zones"];
@@ -177,7 +178,7 @@ function main(args: readonly string[]): number {
 function recordingsIn(path: string): string[] {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
   const files = readdirSync(path).filter((name) => name.endsWith(".json"));
-  // An empty folder must not pass, so it is reported like an unreadable file.
+  // Return an empty folder itself, so that reading it fails. Otherwise it would pass without any checks.
   return files.length === 0 ? [path] : files.sort().map((name) => join(path, name));
 }
 

@@ -1,4 +1,7 @@
-/** Quantities for nodes whose kubelet reports NotReady (family `notready`). */
+/**
+ * Extracts the timings that are compared for `notready` recordings, in which a kubelet reports that its node
+ * is not ready.
+ */
 import type { ControllerSettings } from "./compare.js";
 import { nodeOf } from "./fail-overs.js";
 import type { NumericQuantity, TextQuantity } from "./quantities.js";

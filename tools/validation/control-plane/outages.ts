@@ -1,20 +1,26 @@
 /**
- * Quantities for a temporary outage of etcd, the API server or a leader while all nodes are healthy (family
- * `etcd`).
+ * Extracts the values that are compared for `etcd` recordings. In these, etcd, the API server, the controller
+ * manager or the scheduler is temporarily stopped while all nodes stay healthy.
  */
 import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Action, Recording, TimelineRow } from "./recording.js";
 import { processOf } from "./script.js";
 
-/** The tolerance that the recordings specify, because reconnection times depend on backoff. */
+/**
+ * The tolerance for times around an outage, from the recordings' documentation. It is wide, because
+ * reconnection times depend on backoff.
+ */
 const TIMES_MS = 3000;
 /**
- * It is random which of two leaders recovers first and whether a standby saw the last renewal, so few seeds
- * need to match.
+ * The fraction of the seeds that must reproduce the recorded order of exits and recoveries. It is low,
+ * because it is random whether the controller manager or the scheduler recovers first, and whether a standby
+ * saw the last Lease renewal.
  */
 const SOME_SEEDS = 0.01;
 const STEP_MS = 300;
-/** The recording machine delays single steps by up to this much (see the recordings' README). */
+/**
+ * Timing noise on the recording machine can delay an event by up to this much (see the recordings' README).
+ */
 const NOISE_MS = 100;
 
 const LEADERS = ["kube-controller-manager", "kube-scheduler"] as const;
@@ -84,7 +90,10 @@ export function outageQuantities(
   });
 }
 
-/** Times the probe pod. It can be bound once it exists and a scheduler is the leader. */
+/**
+ * Returns the creation and binding times of the test pod that a client tries to create during the outage. The
+ * binding is timed from when the pod exists and a scheduler is the leader.
+ */
 function podQuantities(
   name: string,
   pod: readonly TimelineRow[],
@@ -120,7 +129,10 @@ export function stopsOf({ actions, endMs }: Recording): Stop[] {
   }));
 }
 
-/** Returns the "created" and "bound" rows of the probe pod, which a client keeps trying to create. */
+/**
+ * Returns the "created" and "bound" events of the test pod that a client keeps trying to create during the
+ * outage.
+ */
 function podSteps(
   { actions }: Recording,
   during: readonly TimelineRow[],
@@ -133,7 +145,10 @@ function podSteps(
   return steps;
 }
 
-/** Summarises the changes to all objects except the probe pods. */
+/**
+ * Summarises the changes to nodes, taints, pods and endpoints during an outage, ignoring the test pods that
+ * the recording script created.
+ */
 function objectChanges({ actions }: Recording, during: readonly TimelineRow[]): string {
   const own = new Set(actions.filter(({ what }) => what === "pod-create-ok").map(({ name }) => name));
   const changes = during.filter(
@@ -143,7 +158,10 @@ function objectChanges({ actions }: Recording, during: readonly TimelineRow[]): 
   return [...new Set(changes.map(({ kind, what }) => `${kind} ${what}`))].slice(0, 3).join(", ");
 }
 
-/** Lists the rows in time order. Rows that are less than STEP_MS apart keep their given order. */
+/**
+ * Describes the events in time order. Events less than `STEP_MS` apart count as simultaneous and keep their
+ * given order.
+ */
 function orderOf(rows: readonly TimelineRow[]): string {
   const order: TimelineRow[] = [];
   for (const row of rows) {
@@ -156,7 +174,8 @@ function orderOf(rows: readonly TimelineRow[]): string {
 }
 
 /**
- * Lists the processes in order of exit. Exits within the machine's noise of each other are sorted by name.
+ * Lists the processes in the order in which they exited. Exits within `NOISE_MS` of each other count as
+ * simultaneous and are sorted by name.
  */
 function inOrder(exits: readonly TimelineRow[]): string[] {
   const groups: TimelineRow[][] = [];

@@ -1,6 +1,7 @@
 /**
- * Infers when the recorded node lifecycle controller started its monitor passes from the times at which nodes
- * became Unknown.
+ * The node lifecycle controller checks the health of all nodes once per --node-monitor-period, and one such
+ * check is called a pass. A recording does not show when the passes started, so this module infers that from
+ * the times at which nodes became Ready=Unknown.
  */
 import type { Recording } from "./recording.js";
 
@@ -8,30 +9,45 @@ type Timeline = Pick<Recording, "timeline" | "endMs">;
 
 export interface PassSchedule {
   /**
-   * The start of every pass in ascending order. Passes that marked no node are interpolated or extrapolated.
+   * The start time of each node health check (pass), in ascending order. The times of passes that marked no
+   * node Unknown are interpolated or extrapolated.
    */
   readonly startsMs: readonly number[];
-  /** The number of passes that were observed marking nodes. */
+  /** The number of node health checks that were observed directly, because they marked a node Unknown. */
   readonly seen: number;
 }
 
 /**
- * The delay from the start of a pass until the watching client sees an Unknown node: one request and one
- * watch event.
+ * The delay from the start of a node health check until the recording client sees a node become Unknown. It
+ * covers one API request and one watch event.
  */
 const OBSERVATION_DELAY_MS = 15;
-/** Nodes that become Unknown within this fraction of a period belong to the same pass. */
+/**
+ * Nodes that become Unknown within this fraction of the node monitor period are attributed to the same health
+ * check.
+ */
 const SAME_PASS = 0.6;
-/** The duration of an idle pass per node, taken from the recordings with 100 nodes. */
+/**
+ * The time per node that a health check takes when no node has changed, measured in the recordings with 100
+ * nodes.
+ */
 export const IDLE_PER_NODE_MS = 0.1;
-/** The recorded idle passes are longer by about this much. */
+/**
+ * The recorded intervals between node health checks are about this much longer than the period and
+ * `IDLE_PER_NODE_MS` explain.
+ */
 const DRIFT_MS = 5;
-/** A simulated pass is aligned with a recorded one only if they are within this fraction of a period. */
+/**
+ * A simulated node health check is moved to a recorded one only if they are at most this fraction of the node
+ * monitor period apart.
+ */
 const MAX_SHIFT = 0.4;
 
 /**
- * Passes are separated by `periodMs` plus their own duration, so a whole number of passes lies between two
- * observed ones. The time spent marking delays the next pass, and the remaining time is divided equally.
+ * Infers the start time of every node health check (pass). A pass starts `periodMs` after the previous one
+ * has finished, and only the passes that marked a node Unknown are visible. Between two visible passes, the
+ * time that the first spent marking nodes and pods is subtracted, and the rest is divided into equal
+ * intervals.
  */
 export function inferPassSchedule(recording: Timeline, periodMs: number, nodes: number): PassSchedule {
   const seen = markingPasses(recording, periodMs);
@@ -43,7 +59,8 @@ export function inferPassSchedule(recording: Timeline, periodMs: number, nodes: 
     const next = seen[i + 1]?.startMs;
     const toNext = (next ?? recording.endMs) - startMs;
     const passes = Math.max(1, Math.round((toNext - markingMs) / (lengthMs + DRIFT_MS)));
-    // No pass can be shorter than an idle one.
+    // Limit the time attributed to marking nodes and pods, so that no interval between passes is shorter than
+    // `lengthMs`.
     const marking = Math.max(0, Math.min(markingMs, toNext - passes * lengthMs));
     const idleFrom = startMs + marking;
     const step = next === undefined ? lengthMs : (toNext - marking) / passes;
@@ -52,7 +69,10 @@ export function inferPassSchedule(recording: Timeline, periodMs: number, nodes: 
   return { startsMs, seen: seen.length };
 }
 
-/** Returns the start of the recorded pass nearest to `naturalMs`, or `naturalMs` itself if none is close. */
+/**
+ * Returns the start of the recorded node health check nearest to `naturalMs`, the time at which the
+ * simulation would start one. Returns `naturalMs` if no recorded check is close.
+ */
 export function alignedStartMs(schedule: PassSchedule, naturalMs: number, periodMs: number): number {
   let nearest = Number.POSITIVE_INFINITY;
   for (const at of schedule.startsMs) {
@@ -61,7 +81,10 @@ export function alignedStartMs(schedule: PassSchedule, naturalMs: number, period
   return Math.abs(nearest - naturalMs) <= MAX_SHIFT * periodMs ? nearest : naturalMs;
 }
 
-/** Returns the passes that marked a node, with their start and the time until the last pod was marked. */
+/**
+ * Returns the node health checks that marked a node Unknown. Each has its start time and the time that it
+ * took until the last pod was marked NotReady.
+ */
 function markingPasses(recording: Timeline, periodMs: number): { startMs: number; markingMs: number }[] {
   const passes: { startMs: number; markingMs: number }[] = [];
   for (const { ms, kind, what } of recording.timeline) {

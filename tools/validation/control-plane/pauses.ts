@@ -1,13 +1,15 @@
 /**
- * Quantities for a paused leader that resumes after a standby has taken over, so that two leaders react to
- * pod deletions (family `pauseact`).
+ * Extracts the values that are compared for `pauseact` recordings. In these, a paused controller manager
+ * resumes after a standby has taken over, so both briefly react to pod deletions.
  */
 
 import { outageQuantities, stopsOf } from "./outages.js";
 import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Recording, TimelineRow } from "./recording.js";
 
-/** Replacements and deletions of surplus pods occur within this time after a deletion. */
+/**
+ * After a pod is deleted, pod creations and deletions within this time count as the controllers' reaction.
+ */
 const REACTION_MS = 400;
 
 export function pauseQuantities(
@@ -58,7 +60,7 @@ export function pauseQuantities(
   ];
 }
 
-/** Whether this is the injected forced deletion rather than a controller's reaction to it. */
+/** Whether the event is a forced deletion by the recording script, rather than a deletion by a controller. */
 function isForced({ detail }: TimelineRow): boolean {
   return typeof detail === "object" && detail !== null && "grace" in detail && detail.grace === 0;
 }

@@ -1,36 +1,49 @@
 /**
- * Quantities extracted from a timeline, with the tolerances that a simulation must meet. The same function
- * extracts them from the recorded and the simulated rows.
+ * Compares a recording with its simulations. A "quantity" is a named set of values taken from a timeline,
+ * such as the delays until pods are deleted, with the tolerance that the simulations must meet. The same
+ * function extracts the quantities from the recorded and the simulated timelines.
  */
 import type { Check } from "./compare.js";
 import { median, ranksApart, spread } from "./samples.js";
 
-/** Every condition that is set must hold. Times are in milliseconds. */
+/**
+ * How closely the simulated values must match the recorded ones. Every condition that is set must hold. Times
+ * are in milliseconds.
+ */
 export interface Tolerance {
   /** The maximum distance from each recorded value to the nearest simulated value. */
   readonly near?: number;
   /** The maximum difference between the medians. */
   readonly median?: number;
-  /** The maximum difference at any rank, using the median over the seeds. */
+  /**
+   * The maximum difference between each recorded value and the same quantile of the simulated values (the
+   * median of that quantile over the seeds).
+   */
   readonly ranks?: number;
   /** The range that must contain every recorded and simulated value. */
   readonly between?: readonly [number, number];
-  /** The maximum difference in the number of values. It must hold for 90% of the seeds. */
+  /**
+   * The maximum difference between the recorded and the simulated number of values. At least 90 % of the
+   * seeds must be within it.
+   */
   readonly count?: number;
   /** The maximum difference between the medians, as a fraction of the recorded median. */
   readonly relative?: number;
 }
 
 export interface NumericQuantity {
-  /** Unique within a recording. */
+  /** The name of the quantity, which must be unique within a recording. */
   readonly quantity: string;
   readonly values: readonly number[];
   readonly tolerance: Tolerance;
-  /** Set if the values are not durations. */
+  /** Set if the values are plain numbers rather than durations, so that they are not printed as seconds. */
   readonly plain?: true;
 }
 
-/** A textual outcome, which must equal the recorded one in at least the fraction `seeds` of the seeds. */
+/**
+ * An outcome described as text. `seeds` is the minimum fraction of the simulations that must give the same
+ * text as the recording.
+ */
 export interface TextQuantity {
   readonly quantity: string;
   readonly outcome: string;
@@ -39,7 +52,10 @@ export interface TextQuantity {
 
 const SAME_COUNT_SEEDS = 0.9;
 
-/** Returns one check for each recorded quantity. `simulated` holds the quantities of each seed. */
+/**
+ * Compares each recorded quantity with the simulated ones and returns the checks. `simulated` holds one list
+ * of quantities per seed.
+ */
 export function compareQuantities(
   measured: readonly (NumericQuantity | TextQuantity)[],
   simulated: readonly (readonly (NumericQuantity | TextQuantity)[])[],

@@ -25,7 +25,9 @@ export const MACHINE = {
   fsync: { logNormal: { median: "500us", p99: "5ms" } },
 };
 
-/** The same machine when it was nearly idle and replaced pods within 9 to 34 ms. */
+/**
+ * The latencies of the recording machine when it was nearly idle. It then replaced a pod within 9 to 34 ms.
+ */
 const IDLE_MACHINE = {
   request: { gamma: { shape: 6, scale: "1ms" } },
   sync: { logNormal: { median: "2ms", p99: "10ms" } },
@@ -33,8 +35,8 @@ const IDLE_MACHINE = {
 const IDLE_LOAD = 0.5;
 
 /**
- * How many requests the machine handles concurrently before they slow each other down, fitted to the zone
- * recordings.
+ * How many API requests the recording machine handles concurrently before they slow each other down. It is
+ * fitted to the recordings of zone failures.
  */
 export const MACHINE_PARALLEL_REQUESTS = 6;
 
@@ -43,7 +45,10 @@ export interface Rebuilt {
   readonly policy: PolicyModel;
 }
 
-/** Throws {@link UnusableRecording} if the recording uses something that is not modelled. */
+/**
+ * Builds the simulation model of a recorded cluster. Throws {@link UnusableRecording} if the recording uses
+ * something that is not modelled.
+ */
 export function rebuild(recording: Recording, seed: string): Rebuilt {
   const { model, policy } = compileRecorded(scenarioOf(recording, seed));
   return { model: { ...model, failures: failuresOf(recording, model) }, policy };
@@ -114,8 +119,8 @@ function scenarioOf(recording: Recording, seed: string): object {
 }
 
 /**
- * All instances ran on one machine. The model gives each its own zone, 10 µs from the others, so that a
- * failure can target just one.
+ * Returns one zone for each instance of a control plane component. In the recording, all instances ran on one
+ * machine. The model puts them in separate zones, 10 µs apart, so that a failure can target just one.
  */
 function instancesIn(zones: readonly string[], count: number): readonly string[] {
   if (count > zones.length)
@@ -158,7 +163,7 @@ function workloadObjects(recording: Recording): object[] {
   const { timeline, crashes, actions, replicas, tolerationSeconds } = recording;
   const [first] = [...crashes, ...actions].sort((a, b) => a.ms - b.ms);
   const pods = initialPods(timeline, first?.ms ?? Number.POSITIVE_INFINITY, boundTo);
-  // Deployments that are scaled later start with one pod.
+  // Collect the Deployments that the recording scales later (action "to"). They start with one pod.
   const scaled = new Set(actions.filter(({ what }) => what === "to").map(({ name }) => name));
   return ownedWorkloads(pods, { replicas, tolerationSeconds, others: [...scaled] });
 }
@@ -170,7 +175,8 @@ function boundTo(detail: unknown): string {
 }
 
 /**
- * A fake kubelet that restarts is modelled as a power failure, and one that continues as a network partition.
+ * Converts the recorded node crashes to failures in the model. A crash after which the kubelet resumes
+ * without restarting becomes a network partition, and any other crash becomes a power failure.
  */
 function failuresOf(recording: Recording, model: Model): FailureModel[] {
   const ids = new Map(model.topology.nodes.map((node) => [node.name, node.id]));
@@ -192,7 +198,7 @@ function failuresOf(recording: Recording, model: Model): FailureModel[] {
   });
 }
 
-/** The duration of the recording plus a margin for its last steps. */
+/** Returns how long to simulate: the duration of the recording plus one second. */
 export function horizonUs(recording: Recording): number {
   return Math.ceil(recording.endMs * MILLISECOND) + SECOND;
 }

@@ -3,7 +3,10 @@
  * changes. Times are milliseconds from the start of the recording.
  */
 
-/** One row `[ms, kind, name, what, detail]`, as logged by a watching client. */
+/**
+ * One event of the timeline, as logged by the recording client. The file stores it as the row `[ms, kind,
+ * name, what, detail]`.
+ */
 export interface TimelineRow {
   readonly ms: number;
   readonly kind: string;
@@ -22,7 +25,10 @@ export interface Crash {
 export interface Recovery {
   readonly ms: number;
   readonly node: string;
-  /** With `restart` the kubelet starts again, and with `partition-heal` its existing loops continue. */
+  /**
+   * How the node recovered. With `restart` its kubelet starts again. With `partition-heal` the kubelet kept
+   * running and can reach the API server again.
+   */
   readonly mode: "restart" | "partition-heal";
 }
 
@@ -71,10 +77,13 @@ export class UnusableRecording extends Error {
   override readonly name = "UnusableRecording";
 }
 
-/** Rows that the recording script logged as observations rather than actions. */
+/**
+ * Timeline entries that have the kind "inj" (injected) but only mark the recording script's progress. They
+ * are not actions.
+ */
 const OBSERVED = ["up", "ready", "t0", "rolled", "done"];
 
-/** Throws {@link UnusableRecording} if the recording is invalid. */
+/** Parses the JSON text of a recording. Throws {@link UnusableRecording} if it is invalid. */
 export function readRecording(text: string): Recording {
   const data = jsonOf(text);
   const file = fieldsOf(data, "the file");

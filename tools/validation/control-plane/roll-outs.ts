@@ -1,8 +1,14 @@
-/** Quantities for rolling updates and scaling (family `roll`). */
+/**
+ * Extracts the values that are compared for `roll` recordings, which contain rolling updates and scaling of
+ * Deployments.
+ */
 import type { NumericQuantity, TextQuantity } from "./quantities.js";
 import type { Recording, TimelineRow } from "./recording.js";
 
-/** Changes within this time count as immediate. Later ones had to wait for the first new pods. */
+/**
+ * Pod creations and deletions within this time of the start of a rollout count as immediate. Later ones had
+ * to wait for the first new pods to become Ready.
+ */
 const FIRST_WAVE_MS = 1500;
 const PODS = 3;
 const DURATION = 0.2;
@@ -56,7 +62,10 @@ export function rolloutQuantities(
   });
 }
 
-/** The pods per second after the API client's burst is used up. */
+/**
+ * Returns the rate at which pods are created or deleted, per second, after the controller's API client has
+ * used up its burst.
+ */
 function rates(name: string, moments: readonly number[]): NumericQuantity[] {
   const [from, to] = [moments[BURST], moments.at(-1)];
   if (from === undefined || to === undefined || from === to) return [];
@@ -71,7 +80,10 @@ function rates(name: string, moments: readonly number[]): NumericQuantity[] {
   ];
 }
 
-/** The maximum number of pods and the minimum number of Ready pods, excluding terminating ones. */
+/**
+ * Returns the maximum number of pods and the minimum number of Ready pods during a rollout. Terminating pods
+ * are not counted.
+ */
 function bounds(
   { replicas }: Recording,
   rows: readonly TimelineRow[],
@@ -99,7 +111,8 @@ function bounds(
     most = Math.max(most, total);
     fewest = Math.min(fewest, ready);
   }
-  // The creation of new pods may run a few requests ahead of the deletion of old ones.
+  // Allow a difference of a few pods, because the creation of new pods may run a few API requests ahead of
+  // the deletion of old ones.
   const near = { tolerance: { near: PODS } };
   return [
     { ...counted("maximum pods, excluding terminating", most), ...near },

@@ -4,7 +4,10 @@ export function sorted(values: readonly number[]): number[] {
   return [...values].sort((a, b) => a - b);
 }
 
-/** Interpolates linearly between ranks. Returns NaN for an empty sample. */
+/**
+ * Returns a quantile of sorted values, interpolating linearly between neighbours. Returns NaN for an empty
+ * sample.
+ */
 export function quantileOf(ascending: readonly number[], fraction: number): number {
   const at = fraction * (ascending.length - 1);
   const low = ascending[Math.floor(at)] ?? Number.NaN;
@@ -20,12 +23,16 @@ export function meanOf(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** Compares at the rank of every measured value instead of at chosen quantiles. */
+/**
+ * Tells {@link ranksApart} to compare at the quantile of every measured value instead of at a list of chosen
+ * quantiles.
+ */
 export const EVERY_RANK = "every rank";
 
 /**
- * Returns the largest difference between a measured quantile and the median of that quantile over the
- * simulations. Returns Infinity if most simulations have no values.
+ * Measures how far the simulations are from the measured values. For each quantile in `ranks`, it compares
+ * the measured quantile with the median of that quantile over the simulations, and returns the largest
+ * difference. Returns Infinity if most simulations have no values.
  */
 export function ranksApart(
   measured: readonly number[],

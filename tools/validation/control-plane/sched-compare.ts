@@ -6,9 +6,12 @@ import type { Check } from "./compare.js";
 import { median, spread } from "./samples.js";
 import { type CreatedAndBound, SCHEDULER_BURST, SCHEDULER_QPS, type SchedStages } from "./sched-stages.js";
 
-/** The tolerance for a single step, which covers the noise of the recording machine. */
+/**
+ * The tolerance for the time between two consecutive events, such as a pod's creation and its binding. It
+ * covers the timing noise of the recording machine.
+ */
 const STEP_MS = 100;
-/** A duration that depends on the machine must lie within the simulated range plus this margin. */
+/** A wider tolerance for durations that depend on the speed of the recording machine. */
 const RANGE_MS = 300;
 const RELATIVE_TOLERANCE = 0.1;
 /** The burst of a controller's API client, after which its rate limit applies. */
@@ -184,7 +187,11 @@ function preemptionChecks(
   ];
 }
 
-/** A stall must last as long as the API client needs to send the binds queued before it. */
+/**
+ * Checks the stalls, in which the scheduler stops after an unschedulable pod until it has patched that pod's
+ * status. A stall must last about as long as the rate-limited API client needs for the bind requests queued
+ * before the patch, and about as long as recorded.
+ */
 function stallChecks({ stalls: measured }: SchedStages, simulated: readonly SchedStages[]): Check[] {
   const text = ({ length, queuedBinds }: { length: number; queuedBinds: number }): string =>
     `${(length / 1000).toFixed(2)} s behind ${queuedBinds}`;
@@ -340,14 +347,14 @@ function rate(
     measured: own.toFixed(1),
     simulated: found.toFixed(1),
     off: `${(100 * off).toFixed(1)} %`,
-    // Both have too few events to compute a rate.
+    // The check also passes if both the recording and the simulations have too few events to compute a rate.
     pass: off <= RELATIVE_TOLERANCE || (Number.isNaN(own) && Number.isNaN(found)),
   };
 }
 
 /**
- * Pods within the API client's burst must be bound right after creation, or no later than on the busy
- * recording machine.
+ * Checks that the first `burst` pods are bound without rate limiting. The last of them must be bound within
+ * `RANGE_MS` of its creation, or no later than in the recording.
  */
 function atOnce(
   quantity: string,

@@ -1,6 +1,7 @@
 /**
- * Reads recordings of scheduler timing (families `sched` and `backoff`): the scripted actions and the
- * observed changes. Times are milliseconds from the start of the recording.
+ * Reads the `sched` and `backoff` recordings, which measure the timing of a real kube-scheduler. They contain
+ * the actions of the recording script and the observed changes. Times are milliseconds from the start of the
+ * recording.
  */
 import {
   fieldsOf,
@@ -12,13 +13,15 @@ import {
   UnusableRecording,
 } from "./recording.js";
 
-/** Bare pods that were created together. */
+/** A batch of standalone pods (without a controller) that were created together. */
 export interface Burst {
   readonly name: string;
   readonly startMs: number;
   /** When the watching client saw each pod created, in ascending order. */
   readonly createdMs: readonly number[];
-  /** When it saw each pod bound, in ascending order. Empty if the file does not record this. */
+  /**
+   * When the watching client saw each pod bound, in ascending order. Empty if the file does not record this.
+   */
   readonly boundMs: readonly number[];
   readonly deletedMs: number | undefined;
 }
@@ -39,7 +42,10 @@ export interface JoiningNode {
   readonly removedMs: number | undefined;
 }
 
-/** A bare pod that appears in the timeline. */
+/**
+ * A standalone pod that the recording script created. It is gated, too big for the initial nodes, or of low
+ * or high priority.
+ */
 export interface ScriptedPod {
   readonly name: string;
   readonly kind: "gated" | "big" | "low" | "high";
@@ -47,16 +53,16 @@ export interface ScriptedPod {
 }
 
 /**
- * A backlog that a new leader finds, with a few unschedulable pods among many others. `unschedulable` gives
- * the position of each in the leader's attempts.
+ * The pending pods that a newly elected scheduler finds, a few of which are unschedulable. For each of those,
+ * `unschedulable` gives its position in the sequence of scheduling attempts.
  */
 export interface Backlog {
   readonly pods: number;
   readonly leadMs: number;
   readonly unschedulable: readonly { readonly name: string; readonly attempt: number }[];
   /**
-   * The last attempt before each stall and the first one after it, in milliseconds since the scheduler became
-   * leader.
+   * The periods in which the scheduler made no attempts after an unschedulable pod. Each runs from that pod's
+   * attempt to the next attempt, in milliseconds since the scheduler became leader.
    */
   readonly stalls: readonly { readonly name: string; readonly fromMs: number; readonly toMs: number }[];
   readonly attemptsMs: readonly number[];
@@ -119,7 +125,7 @@ export function readSchedRecording(data: unknown): SchedRecording {
   };
 }
 
-/** Only the log verbosity flag is allowed, because it does not affect the results. */
+/** Throws on any scheduler flag except the log verbosity, because other flags are not modelled here. */
 function rejectFlags(flags: ReadonlyMap<string, string>): void {
   for (const flag of flags.keys()) {
     if (flag !== "v") throw new UnusableRecording(`scheduler flag --${flag} is not modelled`);
@@ -127,8 +133,8 @@ function rejectFlags(flags: ReadonlyMap<string, string>): void {
 }
 
 /**
- * Returns the big pods that were pending when the node joined, which are those created since the previous
- * untainted node joined.
+ * Returns the pods that were waiting for the node when it joined. These are the pods too big for the initial
+ * nodes that were created since the previous untainted node joined.
  */
 export function waitingFor({ pods, nodes }: SchedRecording, node: JoiningNode): ScriptedPod[] {
   const earlier = nodes.filter(({ taints, addedMs }) => taints.length === 0 && addedMs < node.addedMs);
@@ -178,7 +184,10 @@ function deploymentOf(
   };
 }
 
-/** Returns the bare pods in the timeline, which omits the pods of bursts and of the Deployment. */
+/**
+ * Returns the standalone pods that the recording script created one by one. The timeline does not list the
+ * pods of bursts or of the Deployment.
+ */
 function podsOf(timeline: readonly TimelineRow[]): ScriptedPod[] {
   const up = injected(timeline, "cluster", "up")?.ms ?? 0;
   return timeline.flatMap((row): ScriptedPod[] => {
@@ -196,8 +205,8 @@ function kindOf(name: string): ScriptedPod["kind"] | undefined {
 }
 
 /**
- * Returns the nodes that do not belong to a zone. A node's join time is that of the script's "add" row if
- * there is one, and otherwise when it was first seen.
+ * Returns the nodes that join during the recording, which are those not named after a zone. The join time is
+ * that of the script's "add" action if there is one, and otherwise the time at which the node was first seen.
  */
 function nodesOf(timeline: readonly TimelineRow[], zones: ReadonlyMap<string, number>): JoiningNode[] {
   return timeline.flatMap((row): JoiningNode[] => {

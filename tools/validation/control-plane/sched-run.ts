@@ -17,7 +17,7 @@ import { type JoiningNode, type SchedRecording, waitingFor } from "./sched-recor
 import { watchRows } from "./watcher.js";
 
 const ZONE_CPU = 8;
-/** Too large for the nodes of the zones. */
+/** The CPU request of a "big" pod, which exceeds the `ZONE_CPU` cores of each initial node. */
 const BIG_CPU = 9;
 const LOW_CPU = 9;
 const PREEMPTED_NODES = "pre-";
@@ -99,7 +99,10 @@ function scenarioOf(recording: SchedRecording, seed: string): object {
   };
 }
 
-/** A preemptor needs an entire node that is full of low-priority pods. */
+/**
+ * Returns the CPU request of a high-priority pod. It needs a whole node, so that it must preempt all the
+ * low-priority pods there.
+ */
 function highCpu({ pods, nodes }: SchedRecording): number {
   const low = pods.filter(({ kind }) => kind === "low").length;
   const full = nodes.filter(({ name }) => name.startsWith(PREEMPTED_NODES)).length;
@@ -107,15 +110,18 @@ function highCpu({ pods, nodes }: SchedRecording): number {
 }
 
 /**
- * A node has exactly enough CPU for the big pods that wait for it, or for one preemptor. Other nodes have the
- * default size.
+ * Returns the CPU cores of a node that joins during the recording. The node exactly fits one preemptor, or
+ * the large pods that are waiting for it. If no pod is waiting, it has the default size.
  */
 function cpuOf(recording: SchedRecording, node: JoiningNode): number {
   if (node.name.startsWith(PREEMPTED_NODES)) return highCpu(recording);
   return Math.max(ZONE_CPU, BIG_CPU * waitingFor(recording, node).length);
 }
 
-/** Pod templates, defined as Deployments with no replicas. Only `dep` is scaled. */
+/**
+ * Returns the pod templates for the scripted pods, defined as Deployments with no replicas. Only the
+ * Deployment `dep` is scaled up.
+ */
 function templates(recording: SchedRecording): object[] {
   const graceSeconds = Math.ceil(recording.terminationMs / 1000);
   const lowGraceSeconds = Math.ceil(recording.victimsEndMs / 1000);
@@ -130,8 +136,9 @@ function templates(recording: SchedRecording): object[] {
 }
 
 /**
- * Returns the pending pods that the new leader finds. The real scheduler takes them in hash map order, so the
- * unschedulable pods are placed at their recorded positions.
+ * Returns the pods that are pending when the scheduler becomes leader. The real scheduler takes them in
+ * unpredictable hash map order, so each unschedulable pod is put at the position that it had in the
+ * recording.
  */
 function backlogPods({ backlog, terminationMs }: SchedRecording): object[] {
   if (backlog === undefined) return [];
@@ -200,7 +207,8 @@ export function simulateSched(
     cluster.sim.run(Math.round(step.ms * MILLISECOND));
     step.run(user);
   }
-  // A stall at the end of the recording may take slightly longer in the simulation.
+  // Run past the end of the recording, because the scheduler's last steps may take slightly longer in the
+  // simulation.
   cluster.sim.run(Math.round(recording.endMs * MILLISECOND) + MARGIN_US);
   return { rows, attempts, attemptsMs: byPod(attempts) };
 }
@@ -289,7 +297,9 @@ class User {
     for (const pod of this.#livePods()) if (pod.name.startsWith(prefix)) this.#delete(pod);
   }
 
-  /** The model cannot remove a node, so it deletes the node's pods and taints it instead. */
+  /**
+   * Emulates the removal of a node: taints it so that no pod can be scheduled there, and removes its pods.
+   */
   empty(name: string): void {
     const id = this.#cluster.core.model.topology.nodes.find((node) => node.name === name)?.id;
     if (id === undefined) return;

@@ -13,11 +13,13 @@ export interface CreatedAndBound {
   readonly bound: readonly number[];
 }
 
-/** A node joined that fits some pending pods. Delays are in milliseconds. */
+/**
+ * The timings after a node joined that has free capacity for some pending pods. Delays are in milliseconds.
+ */
 export interface NodeAdded {
   /** From the node's creation until its not-ready taint was removed. */
   readonly untaintedAfter: number | undefined;
-  /** From the removal of the taint until each pod was bound. */
+  /** The delay from the removal of the node's not-ready taint until each waiting pod was bound. */
   readonly boundAfter: readonly number[];
   readonly podsWaiting: number;
   readonly attemptsByPod: readonly number[];
@@ -26,7 +28,10 @@ export interface NodeAdded {
 /** The retries of an unschedulable pod while nodes join that it cannot use. */
 export interface Retries {
   readonly attempts: number;
-  /** From each node's creation, and from each removal of a not-ready taint, to the next attempt. */
+  /**
+   * The delay from each node event (its creation, or the removal of its not-ready taint) to the pod's next
+   * scheduling attempt.
+   */
   readonly attemptAfter: readonly number[];
 }
 
@@ -43,7 +48,10 @@ export interface Preemptions {
 
 export interface Stall {
   readonly length: number;
-  /** The binds of earlier decisions that were still waiting for the API client's rate limiter. */
+  /**
+   * The number of bind requests from earlier decisions that were waiting for the API client's rate limiter
+   * when the stall began.
+   */
   readonly queuedBinds: number;
 }
 
@@ -59,7 +67,10 @@ export interface SchedStages {
 
 type Attempts = ReadonlyMap<string, readonly number[]>;
 
-/** Bursts and the Deployment come from their own lists in the file, and the rest from the timeline. */
+/**
+ * Extracts the scheduler's timings from a recording. The times of bursts of pods and of the Deployment have
+ * their own lists in the file, and most others come from the timeline.
+ */
 export function recordedStages(recording: SchedRecording): SchedStages {
   const { bursts, deployment, timeline, attemptsMs, backlog } = recording;
   return {
@@ -109,7 +120,7 @@ function momentsOf(rows: readonly TimelineRow[], prefix: string, what: string): 
     .sort((a, b) => a - b);
 }
 
-/** Returns the untainted nodes for which big pods were waiting. */
+/** Returns the untainted nodes that joined while pods too large for the existing nodes were pending. */
 function fittingNodes(recording: SchedRecording): JoiningNode[] {
   return recording.nodes.filter((node) => node.taints.length === 0 && waitingFor(recording, node).length > 0);
 }
@@ -146,7 +157,8 @@ function retriesOf(
     firstOf(rows, name, "-not-ready:NoSchedule"),
   ]);
   const attemptAfter = events.flatMap((ms) => {
-    // The scheduler's watch may be slightly ahead of the watch that recorded the event.
+    // Accept an attempt slightly before the event, because the scheduler's watch may be ahead of the
+    // recording client's watch.
     const next = ms === undefined ? undefined : times.find((at) => at >= ms - WATCHES_APART_MS);
     return ms === undefined ? [] : [Math.max(0, (next ?? Number.POSITIVE_INFINITY) - ms)];
   });
@@ -201,7 +213,10 @@ function nodeOf(rows: readonly TimelineRow[], pod: string): unknown {
   return rows.find(({ name, what }) => name === pod && what === "bound")?.detail;
 }
 
-/** A stall lasts from an unschedulable pod's attempt until the next attempt of any pod. */
+/**
+ * Returns the simulated duration of each recorded scheduler stall. A stall lasts from an unschedulable pod's
+ * scheduling attempt until the next attempt for any pod.
+ */
 function stallsOf({ backlog }: SchedRecording, run: SchedRun): Stall[] {
   if (backlog === undefined) return [];
   return backlog.stalls.flatMap(({ name }): Stall[] => {
@@ -214,7 +229,8 @@ function stallsOf({ backlog }: SchedRecording, run: SchedRun): Stall[] {
 }
 
 /**
- * Estimates the queued requests. Each decision uses one rate limiter token, for its bind or its status patch.
+ * Estimates how many API requests are waiting for the scheduler's rate limiter. Each decision sends one
+ * request, either a bind or a status patch.
  */
 function queuedAfter(decisions: number, msSinceLead: number): number {
   const tokens = SCHEDULER_BURST + (SCHEDULER_QPS * msSinceLead) / 1000;

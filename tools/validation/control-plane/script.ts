@@ -27,14 +27,19 @@ import { everyRow } from "./watcher.js";
 /** The delay on the recording machine from sending a request until the watching client sees the change. */
 const OBSERVATION_DELAY_MS = 20;
 /**
- * The client that creates a probe pod during an outage starts this long before the outage ends, and retries
- * at this interval.
+ * A client tries to create a test pod during each outage. It starts `TRIES_BEFORE_MS` before the outage ends
+ * and retries every `TRIES_APART_MS`.
  */
 const TRIES_BEFORE_MS = 5000;
 const TRIES_APART_MS = 300;
-/** The client keeps retrying for this long after the recorded attempt succeeded. */
+/**
+ * The simulated client keeps trying to create the test pod for up to this long after the time at which the
+ * real client succeeded.
+ */
 const TRIES_UNTIL_MS = 60_000;
-/** The last steps of the recording may take slightly longer in the simulation. */
+/**
+ * The simulation runs this much longer than the recording, because its last steps may take slightly longer.
+ */
 const MARGIN_MS = 10_000;
 
 interface Step {
@@ -43,8 +48,8 @@ interface Step {
 }
 
 /**
- * Simulates one replication with all injected actions and returns its rows in time order. `schedule` gives
- * the recorded controller's monitor passes, if they are known.
+ * Simulates the recording once, with its injected actions, and returns the resulting timeline. `schedule`
+ * gives the times of the recorded controller's node health checks, if they are known.
  */
 export function simulateScript(
   recording: Recording,
@@ -160,7 +165,10 @@ class Script {
     }
   }
 
-  /** Kills the process. Unless a later action restarts it, a leader is restarted as its supervisor would. */
+  /**
+   * Kills the process. If it is a controller manager or scheduler and no later action restarts it, it is
+   * restarted automatically, as a supervisor would do.
+   */
   #kill({ ms, name }: Action): void {
     const started = this.#recording.actions.some(
       (action) => action.ms > ms && action.name === name && action.what === "back",
@@ -218,7 +226,9 @@ class Script {
     if (pod !== undefined) this.#client.submit({ type: "deletePod", pod: pod.id, gracePeriodUs: 0 });
   }
 
-  /** The time of the client's first attempt, which precedes the end of the outage. */
+  /**
+   * Returns the time of the client's first attempt to create the test pod, which is before the outage ends.
+   */
   #firstTryMs({ ms, detail }: Action): number {
     const start = fieldsOf(detail, "pod-create-ok").start;
     const back = this.#recording.actions.find(
@@ -246,7 +256,10 @@ class Script {
     return steps;
   }
 
-  /** Returns steps for bare pods that appear in the timeline without an action of their own. */
+  /**
+   * Returns steps that create the standalone pods that appear in the timeline but have no recorded action of
+   * their own.
+   */
   #barePods(): Step[] {
     const { timeline, actions } = this.#recording;
     const from = actions[0]?.ms ?? Number.POSITIVE_INFINITY;

@@ -1,7 +1,13 @@
-/** Extracts the stages that followed each node crash from a recorded or simulated timeline. */
+/**
+ * Extracts from a recorded or simulated timeline when each consequence of a node crash occurred, such as
+ * taints, pod deletions and replacements.
+ */
 import type { Crash, Recording, TimelineRow } from "./recording.js";
 
-/** Times in milliseconds. A stage is undefined if it was not reached during the recording. */
+/**
+ * When a pod on a crashed node became NotReady, left the endpoints and began terminating, in milliseconds. A
+ * time is undefined if that did not happen during the recording.
+ */
 export interface PodStages {
   readonly notReady: number | undefined;
   readonly endpointOut: number | undefined;
@@ -97,7 +103,8 @@ function nodeOf(detail: unknown): string {
 }
 
 /**
- * ReplicaSet pods have no stable identity, so the n-th pod created is taken to replace the n-th pod deleted.
+ * Pairs deleted pods with their replacements. ReplicaSet pods have no stable identity, so the n-th pod
+ * created is taken to replace the n-th pod deleted.
  */
 function replacementsOf(
   recording: Recording,

@@ -10,11 +10,15 @@ import type { Recording, TimelineRow } from "./recording.js";
 import { watchRows } from "./watcher.js";
 
 /**
- * The uncertainty of the inferred pass start times, caused by noise between a pass and its first watch event.
+ * The uncertainty of the inferred start times of the controller's node health checks. Each simulation shifts
+ * them by a random amount of up to this much.
  */
 const PHASE_KNOWN_TO_MS = 100;
 
-/** Simulates one replication of the rebuilt cluster. The rows include the initial objects. */
+/**
+ * Simulates the rebuilt cluster once and returns its timeline, which includes the creation of the initial
+ * objects.
+ */
 export function simulateTimeline(
   recording: Recording,
   { model, policy }: Rebuilt,
@@ -55,7 +59,7 @@ export function pinPasses(cluster: Cluster, recorded: PassSchedule, shiftMs: num
   let pinned = false;
   cluster.controllerManager.nodeLifecycle.adjustPassStart = (naturalUs) => {
     if (pinned) return Math.round(alignedStartMs(schedule, naturalUs / MILLISECOND, periodMs) * MILLISECOND);
-    // Delay the first pass until the next recorded one.
+    // Delay the first simulated node health check until the next recorded one.
     pinned = true;
     const naturalMs = naturalUs / MILLISECOND;
     return Math.round((schedule.startsMs.find((at) => at >= naturalMs) ?? naturalMs) * MILLISECOND);

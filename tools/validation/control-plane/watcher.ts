@@ -1,4 +1,4 @@
-/** A watching client for a simulated cluster that logs the same rows as the one in the recordings. */
+/** Watches a simulated cluster and logs its API changes in the timeline format of the recordings. */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
@@ -7,7 +7,10 @@ import type { ApiChange } from "../../../src/cluster/store/writes.js";
 import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.js";
 import type { TimelineRow } from "./recording.js";
 
-/** Logs every change when it is stored, regardless of outages and watch latency. */
+/**
+ * Returns a timeline that logs each API change at the time it is stored, without watch latency or outages.
+ * The array grows during the run.
+ */
 export function everyRow(cluster: Cluster): readonly TimelineRow[] {
   const watcher = new Watcher(cluster);
   for (const change of cluster.store.changes) watcher.observe(change);
@@ -27,7 +30,7 @@ export function watchRows(cluster: Cluster, centre = 0): readonly TimelineRow[] 
   return watcher.rows;
 }
 
-/** Converts API changes to rows by comparing them with the previously observed state. */
+/** Converts API changes to timeline rows by comparing them with the previously observed state. */
 class Watcher {
   readonly rows: TimelineRow[] = [];
   readonly #cluster: Cluster;
