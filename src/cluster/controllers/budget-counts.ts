@@ -8,11 +8,11 @@ import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { isTerminating } from "./pods.js";
 
-/** Bit flags for how a pod is counted. */
+/** Bit flags that record whether a pod is counted as existing and as healthy. */
 const EXISTS = 1;
 const HEALTHY = 2;
 
-/** A budget with the counts of the existing pods that it selects. */
+/** A PodDisruptionBudget with the counts of the existing pods that it selects. */
 export interface CountedBudget extends NamespacedSelector {
   readonly record: PodDisruptionBudgetRecord;
   /** The number of pods that are Ready and not terminating. */
@@ -33,7 +33,10 @@ export class BudgetCounts {
   /** The number of store changes processed so far. */
   #processed = 0;
 
-  /** The store must already contain all its budgets. */
+  /**
+   * The store must already contain all PodDisruptionBudgets, because budgets that are added later are not
+   * tracked.
+   */
   constructor(store: ClusterStore) {
     this.#store = store;
     this.#budgets = store.podDisruptionBudgets.map((record) => ({

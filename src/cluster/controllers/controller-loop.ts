@@ -1,6 +1,6 @@
 /**
- * The parts that every workload controller has: a work queue, a rate-limited client in the leader's centre,
- * an Event recorder and expectations.
+ * The parts that the workload controllers have in common: a work queue, a rate-limited API client in the
+ * leader's centre, an Event recorder, and the expectations that track pending pod creations and deletions.
  */
 
 import { SECOND } from "../../base/units/time.js";
@@ -32,7 +32,10 @@ export class ControllerLoop {
     this.expectations = new Expectations(() => core.sim.now);
   }
 
-  /** Starts the controller with empty state for a new leader in `centre`, and queues all ids below `keys`. */
+  /**
+   * Starts the controller with empty state for a new leader in `centre`. `keys` is the number of objects that
+   * the controller manages, and all of them are queued for a sync.
+   */
   start(centre: number, keys: number): void {
     this.stop();
     this.#centre = centre;
@@ -49,8 +52,8 @@ export class ControllerLoop {
   }
 
   /**
-   * Requeues the owner for the time at which the next of its Ready pods becomes available
-   * (FindMinNextPodAvailabilityCheck).
+   * Queues another sync of the owner for the time at which the next of its Ready pods will have been Ready
+   * for `minReadySeconds` (FindMinNextPodAvailabilityCheck).
    */
   requeueWhenAvailable(owner: number, pods: Iterable<PodRecord>, minReadySeconds: number): void {
     if (minReadySeconds === 0) return;

@@ -1,9 +1,10 @@
 /**
- * kube-controller-manager: the process that holds the lease runs the controllers.
+ * Models kube-controller-manager. The process that holds the leader election lease runs the controllers.
  *
- * A process that was paused and lost its lease keeps working beside its successor after it resumes (measured: for 10 s,
- * each deleted pod got two replacements). Each process that works at the same time as another therefore has its own
- * controllers, clients, queues and timers.
+ * A process that was paused and lost its lease keeps working for a while after it resumes, at the same time
+ * as the new leader. On a real cluster this lasted 10 s, during which each deleted pod got two replacements.
+ * To reproduce this, each concurrently working process has its own controllers, API clients, queues and
+ * timers.
  */
 
 import { present } from "../../base/assert.js";
@@ -19,10 +20,11 @@ import { type ControllerSet, createControllerSet, type SharedParts } from "./con
 const NAME = "kube-controller-manager";
 
 /**
- * An event has only a subject and a detail, and controllers use both. The number of processes is not known in
- * advance, so they cannot have their own kinds of event either. Instead, each process owns a range of
- * subjects of this size, which is larger than any pod or node id. The first process owns the range from 0 and
- * needs no translation.
+ * A simulation event must identify the controller-manager process that scheduled it. An event carries only
+ * two numbers, a subject and a detail, and the controllers need both. Separate event kinds are not an option
+ * either, because the number of processes is not known in advance. The process is therefore encoded in the
+ * subject, as `process index × SUBJECTS_PER_PROCESS + subject`. This constant is larger than any pod or node
+ * id.
  */
 const SUBJECTS_PER_PROCESS = 2 ** 40;
 
@@ -37,7 +39,7 @@ interface Process {
 }
 
 export class ControllerManager implements LeaderCallbacks {
-  /** Each handler passes its event to the process that scheduled it. */
+  /** Each handler passes its simulation event to the controller-manager process that scheduled the event. */
   readonly handlers: Handlers<ControllerEvent>;
   readonly #core: ClusterCore;
   readonly #shared: SharedParts;
@@ -66,7 +68,10 @@ export class ControllerManager implements LeaderCallbacks {
     return this.#leader?.centre ?? -1;
   }
 
-  /** The node lifecycle controller of the first process, which is the only one unless a paused leader loses its lease. */
+  /**
+   * The node lifecycle controller of the first controller-manager process. A second process is simulated only
+   * if a paused leader loses its lease.
+   */
   get nodeLifecycle(): NodeLifecycle {
     return this.#process(0).set.nodeLifecycle;
   }
@@ -81,7 +86,8 @@ export class ControllerManager implements LeaderCallbacks {
     if (this.#leader !== undefined) for (const controller of this.#sharedControllers) controller?.stop();
     worker.centre = centre;
     this.#leader = worker;
-    // The informers start only now, with a full list (CreateControllerContext, called in OnStartedLeading).
+    // As in Kubernetes, the informers start only when the process becomes leader, and begin with a full list
+    // (CreateControllerContext, called in OnStartedLeading).
     this.#core.api.clientStarted(NAME, centre);
     for (const controller of worker.set.controllers) controller.start(centre);
   }
@@ -163,7 +169,10 @@ export class ControllerManager implements LeaderCallbacks {
   }
 }
 
-/** Wraps the API so that every client opened through it is added to `clients`, and can be paused with its process. */
+/**
+ * Wraps the API so that each client created through the wrapper is added to `clients`. This allows all
+ * clients of a controller-manager process to be paused together.
+ */
 function collectingClients(api: Api, clients: ApiClient[]): Api {
   return {
     client: (name, where, qps, burst) => {
@@ -183,7 +192,10 @@ function collectingClients(api: Api, clients: ApiClient[]): Api {
   };
 }
 
-/** A clock that moves the subject of each event into the range of one process. */
+/**
+ * A wrapper of the simulation clock for one controller-manager process. It adds the process's offset to the
+ * subject of each scheduled event, so that the event can be routed back to that process.
+ */
 class ProcessClock implements Clock {
   readonly #sim: Clock;
   readonly #firstSubject: number;

@@ -14,14 +14,20 @@ import { ReplicaSetController } from "./replica-set.js";
 import { StatefulSetController } from "./stateful-set.js";
 import { WorkQueues } from "./work-queue.js";
 
-/** What all processes share. A shared controller exists once, and works only for the most recent leader. */
+/**
+ * The parts that all kube-controller-manager processes share. A shared controller has only one instance,
+ * which runs on behalf of the most recent leader.
+ */
 export interface SharedParts {
   readonly leases: NodeLeases;
   /** The shared attach-detach controller. */
   readonly volumes: Controller;
   /** Shared controllers that are undefined unless the scenario needs them. */
   readonly optional: readonly (Controller | undefined)[];
-  /** Whether the node lifecycle controller runs unoptimised, visiting every node in every pass. */
+  /**
+   * Selects the unoptimised reference implementation of the node lifecycle controller for tests. It visits
+   * all nodes in each periodic health check.
+   */
   readonly isReference: boolean;
 }
 
@@ -33,7 +39,8 @@ export function createControllerSet(core: ClusterCore, shared: SharedParts, grac
   const nodeLifecycle = new NodeLifecycle(core, shared.leases, shared.isReference, gracePeriodUs);
   const eviction = new TaintEviction(core);
   const podGc = new PodGc(core);
-  // In an ideal control plane, nodes send no heartbeats and never fail.
+  // With an `ideal` control plane, nodes send no heartbeats and never fail, so the controllers that handle
+  // node failures are left out.
   const nodeControllers =
     core.model.controlPlane.mode === "ideal"
       ? []

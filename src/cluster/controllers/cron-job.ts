@@ -47,7 +47,10 @@ export class CronJobController implements Controller {
 
   readonly handlers = { "cron-job": (index: number, generation: number) => this.due(index, generation) };
 
-  /** Syncs a CronJob whose next run is due. */
+  /**
+   * Syncs a CronJob whose next run is due. A timer from an earlier `generation`, that is, from a previous
+   * leader, is ignored.
+   */
   due(index: number, generation: number): void {
     if (generation === this.#generation) this.#sync(index);
   }

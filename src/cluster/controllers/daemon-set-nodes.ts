@@ -21,8 +21,9 @@ import type { PodSlots } from "./pod-slots.js";
 import { isTerminating } from "./pods.js";
 
 /**
- * The node state of one DaemonSet during one leader's term. A caller that changes a node's eligibility must
- * `touch` the node's slot.
+ * Tracks which nodes lack a pod of one DaemonSet, have a surplus pod, or need an update. An instance lasts
+ * for one leader's term. When a node's eligibility changes, the caller must call `PodSlots.touch` for the
+ * node so that it is evaluated again.
  */
 export class DaemonSetNodes {
   readonly #store: ClusterStore;
@@ -31,13 +32,13 @@ export class DaemonSetNodes {
   readonly #eligibility: (node: number) => DaemonEligibility;
   readonly #byNode = new Marks<"wanted" | "missing" | "surplus">();
   /**
-   * The update marks of each node, keyed by the id of its oldest pod, because a rolling update takes nodes in
-   * that order.
+   * The rolling update state of each node. A node is keyed by the id of its oldest pod, because a rolling
+   * update processes the nodes in that order.
    */
   readonly #byAge = new Marks<UpdateMark>();
-  /** The id of the oldest pod on each node. */
+  /** The id of the DaemonSet's oldest pod on each node. */
   readonly #oldest = new Map<number, number>();
-  /** The revision for which the marks were computed. */
+  /** The DaemonSet revision for which the node states in `#byNode` and `#byAge` were computed. */
   #revision: number;
 
   constructor(

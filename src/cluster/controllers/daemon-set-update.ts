@@ -12,23 +12,29 @@ import type { DaemonSetRecord, PodRecord } from "../store/records.js";
 import type { Marks } from "./marks.js";
 import { isAvailable, isTerminating } from "./pods.js";
 
-/** The state of a node's pods during a rolling update. */
+/**
+ * A label for the state of a node's DaemonSet pods during a rolling update. A node can have several of these
+ * marks at once.
+ */
 export type UpdateMark =
-  /** The node has an old pod and no new one. The old pod is available (`oldUp`) or not (`oldDown`). */
+  /**
+   * The node has a pod of an old revision and none of the new revision. The old pod is available (`oldUp`) or
+   * not (`oldDown`).
+   */
   | "oldUp"
   | "oldDown"
-  /** The node counts as unavailable in an update without a surge. */
+  /** The node counts against `maxUnavailable` in an update that does not use `maxSurge`. */
   | "down"
   /**
-   * The old pod is available, or the new pod if there is no old one. This mark and the following ones apply
-   * to updates with a surge.
+   * The node's old pod is available, or it has only a new pod and that pod is available. This mark and the
+   * following ones are used in updates with `maxSurge`.
    */
   | "serving"
   /** The node has an extra pod, which counts against `maxSurge` until the new pod is available. */
   | "surging"
   /**
-   * The old pod is deleted now (`deleteNow`). Or the node should not run a pod at all, and its old pod is
-   * deleted once enough others are available (`misplaced`).
+   * `deleteNow` means that the node's old pod is to be deleted immediately. `misplaced` means that the node
+   * should not run a pod at all, and its old pod is deleted once enough other nodes have an available pod.
    */
   | "deleteNow"
   | "misplaced"
@@ -51,8 +57,9 @@ export function maySurge({ onDelete, maxSurge }: DaemonSetRecord): boolean {
 }
 
 /**
- * Returns the marks of one node. `pods` are all its pods in order of creation, including terminating ones.
- * `run` says whether the node should have a pod.
+ * Returns the rolling update state of one node as a list of {@link UpdateMark} labels. `pods` are the
+ * DaemonSet's pods on the node in order of creation, including terminating ones. `run` says whether the node
+ * should have a pod.
  */
 export function updateMarksOf(
   set: DaemonSetRecord,
@@ -75,9 +82,10 @@ export function updateMarksOf(
 }
 
 /**
- * Returns the rolling update step of a sync in which every node has the pods that it should have. Nodes are
- * taken in the order of their ids in `nodes`, and `podsOf` returns the pods for such an id. `wanted` is the
- * number of nodes that should have a pod, and `limit` caps both deletions and creations.
+ * Returns the pods to delete and to create in the next step of a rolling update. It is called only when no
+ * node has a missing or surplus pod. `nodes` holds the update state of each node under an id, and lower ids
+ * are updated first. `podsOf` returns the node's pods for such an id. `wanted` is the number of nodes that
+ * should have a pod, and `limit` caps both deletions and creations.
  */
 export function updateStep(
   set: DaemonSetRecord,
@@ -86,7 +94,10 @@ export function updateStep(
   { wanted, limit }: { readonly wanted: number; readonly limit: number },
 ): UpdateStep {
   const count = (mark: UpdateMark): number => nodes.with(mark).size;
-  /** Returns the old pods of all nodes marked `all`, and of up to `more` nodes marked `some`. */
+  /**
+   * Returns the old pods of the nodes that have the mark `all`, followed by those of up to `more` nodes that
+   * have the mark `some`. At most `limit` pods are returned.
+   */
   const oldPods = (all: UpdateMark, some: UpdateMark, more: number): PodRecord[] => {
     const first = nodes.with(all).lowest(limit);
     return [...first, ...nodes.with(some).lowest(Math.min(more, limit - first.length))].map((id) =>
@@ -100,17 +111,18 @@ export function updateStep(
       create: oldPods("surgeNow", "surgeCandidate", surge - count("surging")).map(({ onlyNode }) => onlyNode),
     };
   }
-  // The API server rejects a DaemonSet whose maxSurge and maxUnavailable are both 0. If one gets here anyway,
-  // it updates one node at a time.
+  // The API server rejects a DaemonSet whose maxSurge and maxUnavailable are both 0. If such a DaemonSet gets
+  // here anyway, it is updated one node at a time.
   const unavailable = Math.max(1, resolveIntOrPercent(set.maxUnavailable, wanted, "up"));
-  // Delete all unavailable old pods, and as many available ones as keep the number of unavailable nodes
-  // within the limit.
+  // Delete the old pods that are already unavailable. Also delete available old pods, as long as the number
+  // of unavailable nodes stays within maxUnavailable.
   return { remove: oldPods("oldDown", "oldUp", unavailable - count("down")), create: [] };
 }
 
 /**
- * Returns the surplus pods on a node of a surging DaemonSet: any beyond one old and one new pod, and an old
- * pod that is no longer needed.
+ * Returns the surplus pods on one node for a DaemonSet that uses `maxSurge`. A node may have one old and one
+ * new pod, so any further pods are surplus. If the node has both, the old pod is surplus too when it is not
+ * Ready or the new pod is available.
  */
 export function surplusOfSurge(set: DaemonSetRecord, pods: readonly PodRecord[], now: Micros): PodRecord[] {
   const livePods = pods.filter((pod) => !isTerminating(pod) && !isTerminal(pod));

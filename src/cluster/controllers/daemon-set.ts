@@ -23,10 +23,13 @@ export class DaemonSetController implements Controller {
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #statuses = new Map<number, string>();
-  /** Cached eligibility by DaemonSet, then node. An entry is cleared when the node's taints change. */
+  /**
+   * Caches whether a node may run a DaemonSet's pod, indexed by DaemonSet id and then by node id. An entry is
+   * recomputed when the node is added or removed, or its taints change.
+   */
   readonly #eligible: (DaemonEligibility | undefined)[][] = [];
   readonly #affinity: (NodePredicate | undefined)[] = [];
-  /** Indexed by DaemonSet id. */
+  /** The pods of each DaemonSet grouped by node, indexed by DaemonSet id. */
   readonly #slots: readonly PodSlots[];
   #nodes: readonly DaemonSetNodes[] = [];
 

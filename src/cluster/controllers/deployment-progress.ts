@@ -14,7 +14,10 @@ export interface RolloutCounts {
   readonly available: number;
 }
 
-/** The reason of the Progressing condition, and the time from which the deadline counts. */
+/**
+ * The reason of a Deployment's Progressing condition, and the time from which `progressDeadlineSeconds`
+ * counts.
+ */
 export interface RolloutProgress {
   readonly reason: "ReplicaSetUpdated" | "NewReplicaSetAvailable" | "ProgressDeadlineExceeded";
   /** The condition's `lastUpdateTime`. */
@@ -23,9 +26,9 @@ export interface RolloutProgress {
 }
 
 /**
- * Returns the condition after a sync. `before` is undefined for a new Deployment and for one that has just
- * got a new ReplicaSet. Once a rollout is complete, the deadline no longer applies, whatever happens to its
- * pods.
+ * Returns the Progressing condition after a sync. `before` is undefined for a new Deployment and for one that
+ * has just got a new ReplicaSet. Once a rollout is complete, the progress deadline no longer applies, even if
+ * pods become unavailable later.
  */
 export function progressAfter(
   before: RolloutProgress | undefined,
@@ -50,7 +53,10 @@ export function progressAfter(
     : withCounts(before, counts);
 }
 
-/** Copies field by field, because V8 is slow to spread an object that was itself built by a spread. */
+/**
+ * Returns a copy with new counts. It copies field by field, because V8 is slow to spread (`...`) an object
+ * that was itself built by a spread.
+ */
 function withCounts({ reason, sinceUs }: RolloutProgress, counts: RolloutCounts): RolloutProgress {
   return { reason, sinceUs, counts };
 }

@@ -50,9 +50,9 @@ export function newReplicaSetSize(deployment: DeploymentRecord, current: number,
 }
 
 /**
- * Scales down the old ReplicaSets in a rolling update (reconcileOldReplicaSets), first by their unhealthy
- * pods and then as far as availability allows. Returns "stale" if a status lags behind its spec, in which
- * case the sync has to be retried.
+ * Returns the new sizes of the old ReplicaSets in a rolling update (reconcileOldReplicaSets). Their unhealthy
+ * replicas are removed first, and then as many healthy ones as maxUnavailable allows. Returns "stale" if a
+ * ReplicaSet's status lags behind its spec, in which case the sync has to be retried.
  */
 export function shrinkOld(
   deployment: DeploymentRecord,
@@ -88,9 +88,10 @@ export function shrinkOld(
 }
 
 /**
- * Returns the new sizes after the Deployment's `replicas` changed (`scale` in sync.go). A single active
- * ReplicaSet gets all replicas. If the rollout is complete, the old ones are scaled to zero. Otherwise all
- * are scaled proportionally.
+ * Returns the new ReplicaSet sizes after the Deployment's `replicas` changed (`scale` in sync.go). If only
+ * one ReplicaSet is active, it gets all replicas. If the newest ReplicaSet is already fully available, the
+ * old ones are scaled to zero. Otherwise, in a rolling update, the active ReplicaSets are scaled
+ * proportionally.
  */
 export function scaledSizes(
   deployment: DeploymentRecord,
@@ -123,7 +124,8 @@ function isSaturated(deployment: DeploymentRecord, newest: ReplicaSetRecord): bo
 function proportionalSizes(deployment: DeploymentRecord, active: readonly ReplicaSetRecord[]): Resize[] {
   const allowed = deployment.replicas > 0 ? deployment.replicas + rollingLimits(deployment).surge : 0;
   const toAdd = allowed - totalReplicas(active);
-  // The largest comes first. Among equals, the newer one grows first and the older one shrinks first.
+  // The largest ReplicaSet comes first. Among ReplicaSets of equal size, the newer one grows first and the
+  // older one shrinks first.
   const ordered = [...active].sort(
     (a, b) => b.replicas - a.replicas || (toAdd > 0 ? b.revision - a.revision : a.revision - b.revision),
   );

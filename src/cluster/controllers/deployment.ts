@@ -109,7 +109,8 @@ export class DeploymentController implements Controller {
 
   /**
    * Returns whether a Recreate rollout may create new pods, which requires that the old ReplicaSets are
-   * scaled to zero and their pods are gone. If not, it takes the next step and calls `done`.
+   * scaled to zero and their pods are gone. If it returns false, it has taken over the sync: it scales down
+   * any old ReplicaSet that still has replicas, and then calls `done`.
    */
   #mayRecreate(deployment: DeploymentRecord, old: readonly ReplicaSetRecord[], done: Done): boolean {
     const active = old.filter(({ replicas }) => replicas > 0);
@@ -211,8 +212,9 @@ export class DeploymentController implements Controller {
   }
 
   /**
-   * Reports a failed rollout in the results. The first revision does not count as a rollout, because whatever
-   * blocks its pods is reported for those pods.
+   * Reports a rollout that has exceeded its progress deadline in the results. A Deployment's first revision
+   * does not count as a rollout, because the reason why its pods do not start is already reported for those
+   * pods.
    */
   #reportProgress(
     { id, workload, revision, progressDeadlineUs }: DeploymentRecord,
@@ -237,8 +239,9 @@ export class DeploymentController implements Controller {
 }
 
 /**
- * How a sync treats the Progressing condition: `keep` it for a paused or scaling Deployment, `begin` again
- * for a new ReplicaSet, or `measure` progress.
+ * How a sync treats the Progressing condition. `keep` leaves it unchanged, for a Deployment that is paused or
+ * being scaled. `begin` resets it for a new ReplicaSet. `measure` updates it from the progress of the
+ * rollout.
  */
 type ProgressMode = "keep" | "begin" | "measure";
 

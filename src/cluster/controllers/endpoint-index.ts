@@ -18,7 +18,10 @@ interface Endpoints {
   readonly ready: number[];
   /** The ids of the pods that are terminating but still Ready. */
   readonly serving: Set<number>;
-  /** Two sums of hashes over all pairs of pod and condition. Equal sums are taken to mean equal endpoints. */
+  /**
+   * A fingerprint of the Service's endpoints. `low` and `high` are sums of two different hashes of each pod
+   * and its condition. If both sums are unchanged, the endpoints are assumed to be unchanged.
+   */
   low: number;
   high: number;
 }
@@ -28,7 +31,7 @@ export class EndpointIndex {
   /** The condition of each pod, by pod id. */
   readonly #conditions: number[] = [];
 
-  /** The index follows the latest state of the store, which stands for the controller's lister. */
+  /** The index follows the latest state of the store, which stands in for the controller's informer cache. */
   constructor(store: ClusterStore) {
     for (const pod of store.livePods) this.#update(pod);
     store.listen((change) => {
@@ -37,8 +40,9 @@ export class EndpointIndex {
   }
 
   /**
-   * Returns the pods that proxies route to, in ascending order. These are the ready pods or, if there are
-   * none, the terminating pods that still serve. The array changes with the store, so copy it to keep it.
+   * Returns the ids of the pods that kube-proxy routes to, in ascending order. These are the ready pods or,
+   * if there are none, the terminating pods that still serve. The returned array may be modified when the
+   * store changes, so a caller that keeps it must copy it.
    */
   ready(service: number): readonly number[] {
     const { ready, serving } = this.#endpoints(service);

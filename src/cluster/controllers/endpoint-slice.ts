@@ -73,8 +73,8 @@ export class EndpointSliceController implements Controller {
       if (ok) this.#written.set(id, conditions);
       done(ok);
     };
-    // If only the conditions of unready endpoints changed, the write is still sent, but nothing in the model
-    // reads it.
+    // If the set of ready endpoints is unchanged, the real controller still writes the EndpointSlice. Nothing
+    // in the model reads the other conditions, so a no-op request is sent in its place.
     if (readyChanged) {
       this.#loop.client.submit({ type: "endpoints", service: id, pods: ready.slice() }, (outcome) =>
         onResponse(outcome === "ok"),
@@ -83,8 +83,8 @@ export class EndpointSliceController implements Controller {
   }
 
   /**
-   * Randomly defers a sync, as happens when the controller finds its own cache of slices stale (measured: one
-   * sync in ten, by 1 s).
+   * Randomly defers a sync, and returns whether it did. The real controller defers a sync when it finds that
+   * its cache of EndpointSlices is stale. On a real cluster, one sync in ten was deferred by 1 s.
    */
   #maybeDefer(id: number): boolean {
     if (this.#deferred.delete(id)) return false;

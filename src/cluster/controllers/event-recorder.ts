@@ -1,6 +1,7 @@
 /**
- * Records a controller's Events. They change nothing in the model, but they are sent one at a time through
- * the controller's client and so use up its rate limit (measured: this slows down real rollouts).
+ * Records a controller's Kubernetes Events. They change nothing in the model, but they are sent one at a time
+ * through the controller's API client and so use up its rate limit. Measurements on a real cluster show that
+ * this slows down rollouts.
  */
 import type { ApiClient } from "../core.js";
 

@@ -1,12 +1,15 @@
 /**
- * The pod sets that a Job's sync needs. They are updated on each pod change, because finished pods remain in
- * the API and would make every scan slower.
+ * Keeps the sets of active, terminating and Ready pods that a Job's sync needs. The sets are updated on each
+ * pod change instead of by scanning the Job's pods, because finished pods remain in the API and would make
+ * each scan slower.
  */
 import { isTerminal } from "../../kube/api/pods.js";
 import type { JobRecord, PodRecord } from "../store/records.js";
 import { isActive, isTerminating, setMembership } from "./pods.js";
 
-/** The pods of one Job. The owner must call `update` for each pod change when it is applied. */
+/**
+ * The pods of one Job. The Job controller must call `update` whenever one of the pods changes in the store.
+ */
 export class JobPods {
   readonly #job: JobRecord;
   readonly #active = new Set<PodRecord>();
@@ -15,7 +18,10 @@ export class JobPods {
   readonly #newlyEnded = new Set<PodRecord>();
   /** The number of pods that work on each completion index. */
   readonly #working: number[] = [];
-  /** Every index below `#pendingFrom` either has a pod working on it or is in `#done`. */
+  /**
+   * The completion index at which the search for pending indexes starts. Each lower index either has a pod
+   * working on it or is in `#done`.
+   */
   #pendingFrom = 0;
   #done: ReadonlySet<number>;
 
@@ -57,7 +63,8 @@ export class JobPods {
   pendingIndexes(count: number): number[] {
     const { indexed, doneIndexes, completions } = this.#job;
     if (!indexed) return [];
-    // Only an etcd restore can undo completed indexes, and it replaces the set object.
+    // Only an etcd restore can undo completed indexes. It replaces the `doneIndexes` object, so the search
+    // starts again from index 0 when that object has changed.
     if (doneIndexes !== this.#done) this.#pendingFrom = 0;
     this.#done = doneIndexes;
     const pending: number[] = [];
@@ -79,7 +86,7 @@ export class JobPods {
     );
     setMembership(this.#ready, pod, pod.ready);
     setMembership(this.#newlyEnded, pod, !removed && isTerminal(pod));
-    // A pod from a snapshot may have an invalid index.
+    // A pod that was imported from a cluster snapshot may have no valid completion index.
     if (!indexed || !Number.isInteger(ordinal) || ordinal < 0) return;
     const delta = activeDelta + (replaceFailedOnly ? terminatingDelta : 0);
     this.#working[ordinal] = (this.#working[ordinal] ?? 0) + delta;

@@ -34,7 +34,7 @@ interface JobState {
   /** The number of failures since the last success. */
   failures: number;
   lastFailureUs: Micros;
-  /** A batched sync is scheduled. */
+  /** True while a delayed sync is scheduled, which will handle all pod events that arrive until then. */
   waiting: boolean;
   /**
    * The outcome that the Job gets once its last pods are gone (the FailureTarget and SuccessCriteriaMet
@@ -96,7 +96,10 @@ export class JobController implements Controller {
     }
   }
 
-  /** Batches pod events into one sync, whose delay starts with the first event. */
+  /**
+   * Schedules one delayed sync for a batch of pod events. The delay starts with the first event, and later
+   * events do not extend it.
+   */
   #addBatched(id: number): void {
     const state = this.#stateOf(id);
     if (state.waiting) return;
@@ -131,8 +134,8 @@ export class JobController implements Controller {
   }
 
   /**
-   * Returns whether the active deadline has passed. It counts from the first sync in which the Job is not
-   * suspended (pastActiveDeadline).
+   * Returns whether the Job has exceeded `activeDeadlineSeconds`, and otherwise queues a sync for the
+   * deadline. The time counts from the first sync in which the Job is not suspended (pastActiveDeadline).
    */
   #isOverdue({ id, suspended, activeDeadlineUs, startedUs }: JobRecord): boolean {
     if (suspended || startedUs < 0 || activeDeadlineUs === Number.POSITIVE_INFINITY) return false;
@@ -241,8 +244,8 @@ function hasEnded(job: JobRecord, pod: PodRecord): boolean {
 }
 
 /**
- * Returns the end time from which the back-off counts. For a pod that is no longer Ready, this is when its
- * readiness last changed.
+ * Returns the time at which a pod is considered to have ended, from which the Job's failure back-off counts.
+ * For a pod that is no longer Ready, this is the time at which its readiness last changed.
  */
 function endedAt(pod: PodRecord): Micros {
   if (!pod.ready && pod.readyChangedUs >= 0) return pod.readyChangedUs;

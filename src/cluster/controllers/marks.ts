@@ -1,6 +1,6 @@
 /**
- * An index from marks (such as "missing") to the ids that carry them, with which a controller can find
- * ordinals or nodes in a given state without scanning them all.
+ * An index from state labels, called marks, to the ids that have them. It lets a controller find, for
+ * example, the StatefulSet ordinals or the nodes that are marked "missing" a pod without scanning them all.
  */
 import { countBelow } from "../../base/units/lists.js";
 
@@ -38,7 +38,7 @@ export class SortedIds {
   }
 }
 
-/** Stores the marks of each id, and the ids that have each mark. */
+/** Stores the state labels (marks) of each id, and the sorted set of ids that have each mark. */
 export class Marks<Mark extends string> {
   readonly #byId = new Map<number, readonly Mark[]>();
   readonly #byMark = new Map<Mark, SortedIds>();

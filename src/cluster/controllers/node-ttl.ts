@@ -1,8 +1,8 @@
 /**
  * The TTL controller (pkg/controller/ttl), which annotates each new Node with how long kubelets may cache
- * Secrets. Nothing in the model reads the annotation. It matters because the write conflicts with the node
- * lifecycle controller's patch of the new Node, which is then retried. Most new nodes therefore lose their
- * not-ready taint only after 0.1 to 0.3 s (measured).
+ * Secrets. Nothing in the model reads the annotation. The controller is modelled because its write conflicts
+ * with the node lifecycle controller's patch of the new Node, which then has to be retried. As measured on a
+ * real cluster, most new nodes therefore lose their not-ready taint only after 0.1 to 0.3 s.
  */
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { ApiChange } from "../store/writes.js";

@@ -1,12 +1,12 @@
 /**
- * Tracks pods that are Ready but not yet available (`minReadySeconds`). They are the only pods whose state
- * changes for a controller without a watch event.
+ * Tracks pods that are Ready but not yet available, because `minReadySeconds` has not passed. These pods need
+ * tracking because they become available without any watch event.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";
 import { isAvailable, setMembership } from "./pods.js";
 
-/** The not yet available pods of one owner. */
+/** The pods of one workload that are Ready but have not yet been Ready for `minReadySeconds`. */
 export class NotYetAvailablePods {
   readonly #pods = new Set<PodRecord>();
   readonly #minReadySeconds: number;

@@ -1,6 +1,6 @@
 /**
- * Applies the rules for PodDisruptionBudgets to the store. No controller maintains their status. It is computed on demand
- * for preemption, the eviction API and the node autoscalers.
+ * Evaluates the PodDisruptionBudgets in the store. The disruption controller is not simulated. Instead, a
+ * budget's status is computed on demand for preemption, the Eviction API and the node autoscalers.
  */
 import { type BudgetStatus, budgetStatus } from "../../kube/rules/disruption-budgets.js";
 import { evictionVerdict, isEvictedByDrain } from "../../kube/rules/eviction.js";
@@ -37,7 +37,10 @@ export function isDrained({ phase, template, owner }: PodRecord): boolean {
   return isEvictedByDrain({ phase, annotations, ownedByDaemonSet: owner.kind === "DaemonSet" });
 }
 
-/** Returns the Ready pods that would block a drain now, because a budget of theirs allows no disruption. */
+/**
+ * Returns the Ready pods that would block a node drain now, because a PodDisruptionBudget that selects them
+ * allows no disruption.
+ */
 export function podsBlockedByBudgets(store: ClusterStore): PodRecord[] {
   const { budgetCounts } = store;
   const exhausted = new Set(

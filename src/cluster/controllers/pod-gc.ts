@@ -16,7 +16,10 @@ import type { ApiChange, ApiWrite } from "../store/writes.js";
 
 /** The default of kube-controller-manager's --terminated-pod-gc-threshold. */
 const TERMINATED_MAX = 12_500;
-/** The quarantineTime of orphaned pods, counted from the first round that finds the Node missing. */
+/**
+ * How long a Node must have been missing before its pods are deleted (quarantineTime). It counts from the
+ * first garbage collection round that finds the Node missing.
+ */
 const QUARANTINE_US = 40 * SECOND;
 
 export class PodGc implements Controller {
@@ -24,15 +27,18 @@ export class PodGc implements Controller {
   readonly #core: ClusterCore;
   readonly #client: ApiClient;
   /**
-   * Pods with a request in flight. They are removed on any response, so that the next round retries a
-   * failure.
+   * The ids of the pods whose deletion is in progress. An id leaves the set when the deletion succeeds or
+   * fails, so that the next garbage collection round can retry a failed one.
    */
   readonly #pending = new Set<number>();
   /** Terminated pods that still exist. */
   readonly #ended = new Set<PodRecord>();
-  /** For each deleted Node, when a round first found it missing. */
+  /** For each deleted Node, the time at which the garbage collector first found it missing. */
   readonly #missingSinceUs = new Map<number, Micros>();
-  /** The nodes that a round has to check. Reset to undefined when a Node changes. */
+  /**
+   * Caches the nodes that the garbage collector has to check, mainly deleted and out-of-service ones. It is
+   * reset to undefined when a Node is removed or its taints change.
+   */
   #nodesToCheck: readonly NodeRecord[] | undefined;
   #centre = -1;
   #generation = 0;
@@ -69,7 +75,7 @@ export class PodGc implements Controller {
     this.#client.reset();
   }
 
-  /** The collector acts only in its periodic rounds. */
+  /** The garbage collector runs only on its timer, so it ignores changes to API objects. */
   onChange(_: ApiChange): void {}
 
   #round(): void {

@@ -21,9 +21,9 @@ interface Ranked {
 }
 
 /**
- * Returns the `count` pods that a ReplicaSet deletes. Pods that share a node with `related` pods go earlier.
- * These are the active pods of the same Deployment, or none if the ReplicaSet has no owner
- * (getReplicaSetsWithSameController).
+ * Returns the `count` pods that a ReplicaSet deletes when it scales down. Pods on nodes with many `related`
+ * pods are preferred. `related` holds the active pods of the same Deployment, and is empty if the ReplicaSet
+ * has no owner (getReplicaSetsWithSameController).
  */
 export function replicaSetSurplus(
   core: ClusterCore,
@@ -47,8 +47,8 @@ export function replicaSetSurplus(
 }
 
 /**
- * Returns the `count` pods that a Job deletes, which are the youngest among the least advanced
- * (activePodsForRemoval).
+ * Returns the `count` pods that a Job deletes when it has too many (activePodsForRemoval). Unscheduled,
+ * Pending and unready pods go first, and among otherwise equal pods the newest goes first.
  */
 export function jobSurplus(core: ClusterCore, pods: readonly PodRecord[], count: number): PodRecord[] {
   return first(
@@ -93,8 +93,9 @@ function byState(a: Ranked, b: Ranked): number {
 }
 
 /**
- * Newer pods come first, but ages are compared by their base-2 logarithm (LogarithmicScaleDown). If different
- * Ready times have the same logarithm, the UIDs decide, and restarts and creation time are ignored.
+ * Orders newer pods first. As in Kubernetes (LogarithmicScaleDown), ages are compared by their base-2
+ * logarithm, so similar ages count as equal. If two pods became Ready at different but similar times, their
+ * UIDs decide, and restarts and creation time are ignored.
  */
 function byAge(a: Ranked, b: Ranked, now: Micros): number {
   if (a.ready === 1 && a.readyUs !== b.readyUs) {

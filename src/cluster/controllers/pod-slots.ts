@@ -1,7 +1,7 @@
 /**
- * Indexes the pods of a StatefulSet or DaemonSet by slot, which is the ordinal or the node. It also keeps the
- * counts for the status and the slots that have changed. All are updated on each pod change, so that a sync
- * has to examine only the changed slots.
+ * Indexes the pods of a StatefulSet or DaemonSet by slot. A slot is an ordinal for a StatefulSet and a node
+ * for a DaemonSet. The index also keeps the pod counts for the status, and records which slots have changed.
+ * It is updated on each pod change, so that a sync has to examine only the changed slots.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../store/records.js";
@@ -9,7 +9,9 @@ import type { ClusterStore } from "../store/store.js";
 import { NotYetAvailablePods } from "./not-yet-available-pods.js";
 import { isTerminating, setMembership } from "./pods.js";
 
-/** The slots of one StatefulSet or DaemonSet. */
+/**
+ * The pods of one StatefulSet by ordinal, or of one DaemonSet by node. The ordinal or node is called a slot.
+ */
 export class PodSlots {
   readonly #bySlot = new Map<number, readonly PodRecord[]>();
   readonly #ready = new Set<PodRecord>();
@@ -21,8 +23,8 @@ export class PodSlots {
   #changed = new Set<number>();
 
   /**
-   * Returns the slots of each workload of this kind, by id. They are kept in sync with the store from then
-   * on.
+   * Creates a pod index for each StatefulSet or each DaemonSet in the store, and returns the indexes by
+   * workload id. They are kept up to date with the store from then on.
    */
   static track(store: ClusterStore, kind: "StatefulSet" | "DaemonSet"): readonly PodSlots[] {
     const sets = kind === "StatefulSet" ? store.statefulSets : store.daemonSets;
@@ -41,7 +43,10 @@ export class PodSlots {
     for (const pod of pods) this.#update(pod);
   }
 
-  /** Returns the pods in the slot in order of creation, including terminating ones. */
+  /**
+   * Returns the pods with this ordinal (StatefulSet) or on this node (DaemonSet) in order of creation,
+   * including terminating ones.
+   */
   on(slot: number): readonly PodRecord[] {
     return this.#bySlot.get(slot) ?? [];
   }
@@ -66,17 +71,20 @@ export class PodSlots {
     return this.#notYetAvailable.at(now);
   }
 
-  /** Marks the slot as changed. */
+  /** Marks an ordinal or node as changed, so that the next sync examines it. */
   touch(slot: number): void {
     this.#changed.add(slot);
   }
 
-  /** Marks every slot that has had a pod as changed. */
+  /** Marks each ordinal or node that has ever had a pod as changed, so that the next sync examines it. */
   touchAll(): void {
     for (const slot of this.#bySlot.keys()) this.touch(slot);
   }
 
-  /** Returns the slots in which a pod was added, removed, changed or became available since the last call. */
+  /**
+   * Returns the ordinals or nodes that were marked as changed since the last call, for example because a pod
+   * was added, removed or updated, or became available.
+   */
   takeChanged(now: Micros): Iterable<number> {
     this.#notYetAvailable.at(now);
     const changed = this.#changed;

@@ -8,7 +8,10 @@ import type { ClusterStore } from "../store/store.js";
 import { NotYetAvailablePods } from "./not-yet-available-pods.js";
 import { isActive } from "./pods.js";
 
-/** How a pod is counted. Inactive pods are not counted at all. */
+/**
+ * The state in which a pod is counted for its ReplicaSet. Inactive pods, which are terminating or terminated,
+ * are not counted at all.
+ */
 const INACTIVE = 0;
 const ACTIVE = 1;
 const READY = 2;
@@ -20,7 +23,10 @@ export class ReplicaCounts {
   readonly #newest: number[] = [];
   /** How each pod is currently counted, by pod id. */
   readonly #counted: number[] = [];
-  /** Has entries only for ReplicaSets with `minReadySeconds`. */
+  /**
+   * The pods that are Ready but not yet available, by ReplicaSet id. Only ReplicaSets that set
+   * `minReadySeconds` have an entry.
+   */
   readonly #notYetAvailable = new Map<number, NotYetAvailablePods>();
   readonly #store: ClusterStore;
 
@@ -33,9 +39,9 @@ export class ReplicaCounts {
   }
 
   /**
-   * Returns the status of a ReplicaSet that needs no action, because it has the desired number of active pods
-   * or is waiting for its expectations (`isWaiting`). Returns undefined if pods have to be created or
-   * deleted.
+   * Returns the status of a ReplicaSet that needs no action, or undefined if pods have to be created or
+   * deleted. No action is needed if the ReplicaSet has the desired number of active pods, or if the
+   * controller is still waiting to observe its earlier creations and deletions (`isWaiting`).
    */
   settledStatus(
     { id, replicas }: ReplicaSetRecord,

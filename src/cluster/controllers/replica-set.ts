@@ -68,8 +68,9 @@ export class ReplicaSetController implements Controller {
   }
 
   /**
-   * Returns whether another leader, running at the same time as this one, has created a pod that is not in
-   * this controller's cache yet.
+   * Returns whether the ReplicaSet has a pod that this controller's watch has not delivered yet and that the
+   * controller did not create itself. This happens when a former leader is still running at the same time as
+   * the new one.
    */
   #isCacheStale(id: number): boolean {
     return this.#counts.newestPod(id) > this.#lastObservedPod && this.#loop.expectations.satisfied(id);

@@ -1,6 +1,7 @@
 /**
- * Decides what a StatefulSet does next (updateStatefulSet). Each ordinal has marks that describe its state,
- * and they are recomputed only where a pod has changed.
+ * Decides which pods a StatefulSet creates or deletes next (updateStatefulSet). The state of each ordinal is
+ * cached as a set of labels, called marks, such as "missing" or "unhealthy". An ordinal's marks are
+ * recomputed only when its pod or the StatefulSet's revision has changed.
  */
 
 import { present } from "../../base/assert.js";
@@ -27,9 +28,9 @@ type Mark =
   | "present"
   /** The ordinal has a pod that is not terminating. */
   | "notTerminating"
-  /** The non-terminating pod has succeeded or failed. */
+  /** The ordinal's pod has succeeded or failed, and is not being deleted. */
   | "ended"
-  /** The non-terminating pod has another revision than the StatefulSet. */
+  /** The ordinal's pod has an outdated revision, and is not being deleted. */
   | "old"
   /** The ordinal has a pod that is terminating, or is not Running and Ready. */
   | "unhealthy"
@@ -41,9 +42,12 @@ export class StatefulSetOrdinals {
   readonly #set: StatefulSetRecord;
   readonly #slots: PodSlots;
   readonly #marks = new Marks<Mark>();
-  /** The revision for which the marks were computed. */
+  /** The StatefulSet revision for which the states in `#marks` were computed. */
   #revision: number;
-  /** All ordinals below this one have marks, even if they never had a pod. */
+  /**
+   * The state of each ordinal below this number is tracked in `#marks`, even if the ordinal has never had a
+   * pod.
+   */
   #end = 0;
 
   constructor(set: StatefulSetRecord, slots: PodSlots) {
@@ -107,15 +111,16 @@ export class StatefulSetOrdinals {
     const [highest] = marks.with("present").highest(1, replicas);
     if (highest === undefined) return undefined;
     if (!marks.has(highest, "notTerminating")) return WAIT;
-    // The controller waits for an unavailable pod, unless it is the first unhealthy one.
+    // As in Kubernetes, a surplus pod that is unavailable is deleted only if it is the unhealthy surplus pod
+    // with the lowest ordinal. Otherwise the controller waits.
     const firstUnhealthy =
       marks.has(highest, "unhealthy") && marks.with("unhealthy").highest(1, replicas, highest).length === 0;
     return !marks.has(highest, "down") || firstUnhealthy ? this.#deletion([highest]) : WAIT;
   }
 
   /**
-   * Performs a rolling update from the highest ordinal down to the partition, one pod at a time, also for
-   * Parallel StatefulSets.
+   * Returns the next action of a rolling update, which goes from the highest ordinal down to the partition.
+   * Unless `maxUnavailable` is set, it replaces one pod at a time, even in a Parallel StatefulSet.
    */
   #update(): Action | undefined {
     const { onDelete, maxUnavailable, partition = 0, replicas } = this.#set;

@@ -1,8 +1,11 @@
 /**
  * The StatefulSet controller (pkg/controller/statefulset). It keeps one pod per ordinal, and creates no
- * replacement until the previous pod is gone from the API. If a pod is lost before a rolling update has
- * reached its ordinal, it is recreated from the old template only if it is below the partition or the
- * strategy has no `rollingUpdate` settings (newVersionedStatefulSetPod).
+ * replacement until the previous pod is gone from the API.
+ *
+ * A pod that is lost during a rolling update is normally recreated with the new revision, even if the update
+ * has not reached its ordinal yet. It keeps the old revision if its ordinal is below the partition. If the
+ * strategy has no `rollingUpdate` settings, `status.currentReplicas` takes the place of the partition
+ * (newVersionedStatefulSetPod).
  */
 import { present } from "../../base/assert.js";
 import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.js";
@@ -20,7 +23,7 @@ export class StatefulSetController implements Controller {
   readonly #core: ClusterCore;
   readonly #loop: ControllerLoop;
   readonly #statuses = new Map<number, string>();
-  /** Indexed by StatefulSet id. */
+  /** The pods of each StatefulSet grouped by ordinal, indexed by StatefulSet id. */
   readonly #slots: readonly PodSlots[];
   readonly #ordinals: readonly StatefulSetOrdinals[];
 

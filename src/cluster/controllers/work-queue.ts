@@ -1,8 +1,8 @@
 /**
- * client-go's rate-limited work queue. A key is queued at most once, is processed by one worker at a time,
- * and is requeued with back-off if its sync fails. A controller has a fixed number of workers. Each holds its
- * key until all its requests have completed, including the time spent in the client's rate limiter. {@link
- * WorkQueues} handles the simulation events of all queues.
+ * Models client-go's rate-limited work queue. A key is queued at most once, is processed by one worker at a
+ * time, and is requeued with back-off if its sync fails. A controller has a fixed number of workers. A worker
+ * stays busy until the API requests of its sync have completed, which includes the time spent in the client's
+ * rate limiter. {@link WorkQueues} handles the simulation events of all queues.
  */
 import { assert, fail } from "../../base/assert.js";
 import { dropFirst } from "../../base/units/lists.js";
@@ -13,7 +13,10 @@ import type { ClusterCore } from "../core.js";
 /** The back-off of workqueue.DefaultControllerRateLimiter: 5 ms, doubling up to 1000 s. */
 const BACKOFF_BASE_US = 5 * MILLISECOND;
 const BACKOFF_MAX_US = 1_000 * SECOND;
-/** An event's detail is `epoch × KEYS_END + key`. */
+/**
+ * A simulation event carries the queue's epoch and the key in one number, `epoch × KEYS_END + key`. All keys
+ * are below this value.
+ */
 const KEYS_END = 0x1_0000_0000;
 
 /** The default number of workers (--concurrent-deployment-syncs and similar flags). */
@@ -26,8 +29,8 @@ const WORKERS = 5;
 export type Sync = (key: number, done: (ok: boolean) => void) => void;
 
 /**
- * The queues of all controllers and their event handlers. An event's subject is the queue, and its detail
- * holds the epoch and the key.
+ * Holds the work queues of one controller-manager process and handles their simulation events. An event
+ * carries two numbers: the id of the queue, and a `detail` that encodes the queue's epoch and the key.
  */
 export class WorkQueues {
   readonly #core: ClusterCore;
@@ -78,7 +81,7 @@ export class WorkQueue {
   readonly #backoffBaseUs: Micros;
   readonly #workers: number;
   #keys = new IdMap<KeyState>();
-  /** The time at which each delayed key is added. */
+  /** For each key that was passed to `addAfter`, the time at which it will be added to the queue. */
   readonly #delayed = new Map<number, Micros>();
   /** Keys that are due and wait for a worker, in FIFO order. */
   readonly #ready: number[] = [];
@@ -214,8 +217,8 @@ export class WorkQueue {
 }
 
 /**
- * Extracts the key from the low 32 bits. With `%`, V8 would represent the key as a double, here and in every
- * record that stores it.
+ * Extracts the work queue key from the low 32 bits of an event's detail. It uses `| 0` instead of `%`,
+ * because V8 would represent the result of `%` as a double, here and in every record that stores the key.
  */
 function keyOf(detail: number): number {
   return detail | 0;

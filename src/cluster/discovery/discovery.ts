@@ -14,14 +14,23 @@ import { cachedFraction, resolvableAfterUs } from "./rules/dns-cache.js";
 import { hasVariables } from "./rules/environment.js";
 import type { CallModel, DiscoveryModel, FoundBy } from "./rules/model.js";
 
-/** The caller name for requests from the nodes themselves, which NetworkPolicies never block. */
+/**
+ * The caller name for requests that come from a node itself instead of a pod. NetworkPolicies never block
+ * these requests.
+ */
 const NODE = "node";
-/** The number of steps in which the node-local DNS caches expire. */
+/**
+ * During a DNS outage, the entries of the node-local DNS caches expire gradually. The simulation approximates
+ * this in this many steps.
+ */
 const STEPS = 10;
 
 interface Call extends CallModel {
   readonly callee: number;
-  /** The cached success probability by the caller's centre. Cleared when a dependency changes. */
+  /**
+   * The cached probability that this call succeeds, indexed by the caller's centre. It is cleared when a
+   * Service that the call depends on changes.
+   */
   readonly successRates: number[];
 }
 
@@ -57,8 +66,8 @@ export class Discovery {
   /** The id of the CoreDNS Service, or -1 if the manifests have none. */
   readonly #dnsService: number;
   /**
-   * For each Service created during the run, its creation time and (`#resolvableUs`) the time from which its
-   * name resolves.
+   * For each Service that is created during the run, `#createdUs` holds its creation time and `#resolvableUs`
+   * the time from which its DNS name resolves.
    */
   readonly #createdUs = new Map<number, Micros>();
   readonly #resolvableUs = new Map<number, Micros>();
@@ -69,8 +78,8 @@ export class Discovery {
   /** For each Service, the Services that depend on it directly or indirectly. */
   readonly #dependants: readonly ReadonlySet<number>[];
   /**
-   * For each centre, since when its nodes have been unable to reach any DNS server, or -1 if they can reach
-   * one.
+   * For each centre, the time since which its nodes have been unable to reach any DNS server, or -1 if they
+   * can reach one. It is tracked only with NodeLocal DNSCache.
    */
   readonly #dnsDownSinceUs: Micros[];
   /**
@@ -80,7 +89,10 @@ export class Discovery {
   #isDnsDown = true;
   readonly #listeners: ((service: number) => void)[] = [];
   readonly #allCalls: readonly Call[];
-  /** Like {@link Call.successRates}, for calls whose outcome depends on the caller's node. */
+  /**
+   * The cached success probabilities of calls to Services with `internalTrafficPolicy: Local`, keyed by
+   * calling workload, called Service and node.
+   */
   readonly #successRatesByNode = new Map<string, number>();
 
   /** Must be called after the initial objects are in the store. */
@@ -167,7 +179,10 @@ export class Discovery {
     );
   }
 
-  /** Discards the cached probabilities that depend on the Service, or all of them if no Service is given. */
+  /**
+   * Discards the cached success probabilities of the calls that depend on the Service, or of all calls if no
+   * Service is given.
+   */
   invalidate(service = ALL): void {
     const isDnsAffected = this.#isAffected(this.#dnsService, service);
     for (const { calls, rates } of this.#dependencies.values()) {
@@ -199,8 +214,8 @@ export class Discovery {
   }
 
   /**
-   * True while some centre cannot reach DNS. Its node-local caches expire, so success rates change without
-   * any other event.
+   * True while the node-local DNS caches of some centre cannot reach CoreDNS. Their entries expire over time,
+   * so the success rates of calls can change without any other event.
    */
   get isChanging(): boolean {
     return this.#dnsDownSinceUs.some((sinceUs) => sinceUs >= 0);
@@ -231,8 +246,8 @@ export class Discovery {
   }
 
   /**
-   * Reports the start or end of a DNS outage. The time before the first server has started does not count as
-   * one.
+   * Reports the start or end of a cluster-wide DNS outage in the results. The time before the first CoreDNS
+   * pod has started does not count as an outage.
    */
   #reportOutage(isDown: boolean): void {
     if (isDown === this.#isDnsDown) return;
@@ -313,7 +328,9 @@ export class Discovery {
   }
 
   #hasVariables({ callee }: Call, pod: PodRecord): boolean {
-    // Validation rejects scenarios that read the variables of headless Services or of other namespaces.
+    // A container gets Service environment variables only for Services in its own namespace that are not
+    // headless. Scenario validation rejects any other call that relies on these variables, so both conditions
+    // are known to hold here.
     return hasVariables({
       serviceCreatedUs: this.#createdUs.get(callee) ?? -1,
       containerStartedUs: this.#started.startedUs(pod),
@@ -329,7 +346,8 @@ export class Discovery {
     if (this.#dnsService < 0) return 1;
     const { nodeLocal, cacheUs, lookups } = this.#model.dns;
     const sinceUs = this.#dnsDownSinceUs[centre] ?? -1;
-    // A node-local cache retries until some server responds, and usually has the name cached already.
+    // NodeLocal DNSCache retries until some CoreDNS pod responds, so with it lookups fail only when no pod is
+    // reachable. Even then, the names that are still cached resolve.
     const lookupRate = !nodeLocal
       ? this.#successRates.successRateAt(this.#dnsService, centre, from)
       : sinceUs < 0
@@ -382,5 +400,5 @@ export class Discovery {
 }
 
 const NONE: ReadonlySet<number> = new Set();
-/** The event subject that stands for all Services. */
+/** The value that stands for all Services where a Service id is expected. */
 const ALL = -1;

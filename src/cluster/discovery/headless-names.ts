@@ -8,7 +8,10 @@ import type { ClusterCore } from "../core.js";
 import type { ObservedEndpoints } from "../traffic/endpoints.js";
 import { CACHE_US, staleFraction } from "./rules/dns-cache.js";
 
-/** The number of steps in which a change reaches the clients. */
+/**
+ * Clients see a change of endpoints gradually, as their cached DNS records expire. The simulation
+ * approximates this in this many steps.
+ */
 const STEPS = 20;
 /** A Service and a centre are packed into one key: service × this value + centre. */
 const CENTRES_END = 1000;
@@ -23,8 +26,8 @@ export class HeadlessNames {
   readonly #nodeLocal: boolean;
   readonly #cacheUs: Micros;
   /**
-   * The versions of the endpoint list by Service and centre, oldest first. A version is dropped once no
-   * client has it cached.
+   * The successive endpoint lists of each headless Service in each centre, oldest first. An old list is
+   * dropped once no client has it in its DNS cache.
    */
   readonly #versions = new Map<number, Version[]>();
   readonly #listeners: ((service: number, centre: number) => void)[] = [];
@@ -34,14 +37,18 @@ export class HeadlessNames {
     const { nodeLocal = false, cacheUs = CACHE_US } = core.model.discovery?.dns ?? {};
     this.#nodeLocal = nodeLocal;
     this.#cacheUs = cacheUs;
-    // CoreDNS watches EndpointSlices just as kube-proxy does, so the proxies' view is reused.
+    // CoreDNS watches EndpointSlices just as kube-proxy does, so the endpoints that kube-proxy has observed
+    // are used for DNS too.
     proxies.onChange((service, centre) => {
       if (core.store.service(service).headless)
         this.#changed(service, centre, proxies.endpoints(service, centre));
     });
   }
 
-  /** Must be called before the run starts, after the proxies have loaded the initial endpoints. */
+  /**
+   * Records the initial endpoints. Must be called before the run starts, after kube-proxy's view (`proxies`)
+   * has been initialised.
+   */
   start(proxies: ObservedEndpoints): void {
     const { store, model } = this.#core;
     for (const { id, headless } of store.services) {
@@ -54,7 +61,10 @@ export class HeadlessNames {
     }
   }
 
-  /** `listener` is called at each step in which more clients in a centre get the latest addresses. */
+  /**
+   * `listener` is called with a Service and a centre each time more of the centre's clients have resolved the
+   * Service's latest pod addresses.
+   */
   onChange(listener: (service: number, centre: number) => void): void {
     this.#listeners.push(listener);
   }
@@ -102,7 +112,10 @@ export class HeadlessNames {
     if (!isStepScheduled) this.#advance(key);
   }
 
-  /** Drops the expired versions, and schedules another step if some clients are still stale. */
+  /**
+   * Drops the endpoint lists that have expired from all DNS caches, and schedules another step if some
+   * clients still use an old list.
+   */
   #advance(key: number): void {
     const { sim } = this.#core;
     const maxAgeUs = (this.#nodeLocal ? 2 : 1) * this.#cacheUs;

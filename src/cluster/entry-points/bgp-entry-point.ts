@@ -23,16 +23,19 @@ export class BgpEntryPoint implements EntryPoint {
   readonly #model: BgpEntryPointModel;
   readonly #context: EntryPointContext;
   /**
-   * For each centre and host, the index of the view that tracks whether the centre's routers have a route to
-   * the host.
+   * For each centre and host, an index into `context.views`. That entry records whether the centre's routers
+   * currently have a route to the host.
    */
   readonly #routes: readonly (readonly number[])[];
   /** For each centre and host, the path length. Only the shortest routes are used. */
   readonly #pathLengths: readonly (readonly number[])[];
   readonly #lossCauses: LossCause[];
-  /** When each view's route was last withdrawn. */
+  /** The time at which each route was last withdrawn, keyed by the route's index from `#routes`. */
   readonly #withdrawnUs = new Map<number, Micros>();
-  /** For each view, when its session last ended with an error, and the error wait time that followed. */
+  /**
+   * The time at which each route's BGP session last ended with an error, and the error wait time that
+   * followed. It is keyed by the route's index from `#routes`.
+   */
   readonly #errors = new Map<number, { readonly atUs: Micros; readonly waitMs: number }>();
 
   constructor(model: BgpEntryPointModel, context: EntryPointContext) {

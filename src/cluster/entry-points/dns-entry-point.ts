@@ -1,7 +1,7 @@
 /**
- * DNS failover: a name that resolves to the nearest centre that passes its health checks. Resolvers cache the
- * record and their copies expire at different times, so after a change users move evenly over one TTL. That
- * movement is simulated in steps.
+ * Models DNS failover, in which a name resolves to the nearest centre that passes its health checks.
+ * Resolvers cache the record, and their copies expire at different times. After the record changes, users
+ * therefore move to the new centre at a constant rate over one TTL. That movement is simulated in steps.
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
@@ -11,7 +11,7 @@ import { checkDetectionMs, checkRecoveryMs } from "./rules/host-failures.js";
 import type { DnsEntryPointModel } from "./rules/model.js";
 import { checkTimingOf } from "./vrrp-entry-point.js";
 
-/** The number of steps per TTL. */
+/** The number of steps in which users move to a changed DNS record during one TTL. */
 const STEPS = 50;
 /** Stands in for a centre id when the name does not resolve. */
 const NOWHERE = -1;
@@ -22,12 +22,12 @@ interface UserGroup {
   /** The centre to which the name currently resolves. */
   answer: number;
   /**
-   * When the record last changed, and (`sinceUs`) when the failure or recovery that caused the change
-   * occurred.
+   * `answerUs` is the time at which the DNS record last changed. `sinceUs` is the time of the failure or
+   * recovery that caused the change.
    */
   answerUs: Micros;
   sinceUs: Micros;
-  /** For each centre, the fraction of resolvers that have it cached. */
+  /** For each centre, the fraction of resolvers whose cached DNS record points to that centre. */
   cached: ReadonlyMap<number, number>;
   /** The number of steps until all resolvers have the current record. */
   stepsLeft: number;
@@ -36,7 +36,10 @@ interface UserGroup {
 export class DnsEntryPoint implements EntryPoint {
   readonly #model: DnsEntryPointModel;
   readonly #context: EntryPointContext;
-  /** The index of each centre's health check view. */
+  /**
+   * For each centre, an index into `context.views`. That entry records whether the health checks currently
+   * consider the centre healthy.
+   */
   readonly #checks: ReadonlyMap<number, number>;
   readonly #users: readonly UserGroup[];
   readonly #step: () => void;
@@ -131,7 +134,7 @@ export class DnsEntryPoint implements EntryPoint {
       const answer = isServerUp ? best : NOWHERE;
       if (answer === users.answer) continue;
       Object.assign(users, { answer, answerUs: core.sim.now, sinceUs, stepsLeft: STEPS });
-      // Resolvers without a cached record query continuously, so they get the new one immediately.
+      // Resolvers that have no cached record keep querying, so they get the new record immediately.
       users.cached = movedTo(users.cached, answer, (from) =>
         from === NOWHERE || this.#model.ttlUs === 0 ? 1 : 0,
       );
@@ -146,7 +149,10 @@ export class DnsEntryPoint implements EntryPoint {
   }
 }
 
-/** Moves the fraction `part(from)` of the resolvers that have another centre cached to `answer`. */
+/**
+ * Returns the resolvers' cached DNS answers after some of them have expired. Of the resolvers that point to
+ * another centre `from`, the fraction `part(from)` switches to the centre `answer`.
+ */
 function movedTo(
   cached: ReadonlyMap<number, number>,
   answer: number,

@@ -16,7 +16,10 @@ import {
   type PassiveHealth,
 } from "./rules/passive.js";
 
-/** The server id that stands for all nodes together. */
+/**
+ * A server id that stands for all upstream nodes of an external nginx, which are modelled as being ejected
+ * together.
+ */
 const NODES = -1;
 
 export class Ejections {
@@ -28,12 +31,16 @@ export class Ejections {
   readonly #failsAfterMs: (entry: number, pod: PodRecord) => number;
   /** The number of nodes in nginx's upstream group. */
   readonly #nodeCount: number;
-  /** View indices by Service, entry centre and server. Each view is created when its server first fails. */
+  /**
+   * Indices into `context.views`, keyed by Service, entry centre and upstream server. Each entry records
+   * whether the proxy still uses the server, and is created when the server first fails.
+   */
   readonly #views = new Map<string, number>();
 
   /**
-   * `failsAfterMs` returns how long a request from an entry centre takes to fail at a pod. Infinity means
-   * that it succeeds, or that the user gives up before the proxy notices.
+   * `failsAfterMs` returns how long it takes until a request fails that enters the cluster at the centre
+   * `entry` and is sent to `pod`. Infinity means that the request succeeds, or that the user gives up before
+   * the proxy notices a failure.
    */
   constructor(
     model: IngressModel | NginxModel,
@@ -52,7 +59,10 @@ export class Ejections {
     this.#nodeCount = nodes.filter(({ centre }) => centres.includes(centre)).length;
   }
 
-  /** Returns the pods that still receive the requests entering at a centre. */
+  /**
+   * Returns those of `pods` that the proxy has not ejected, for requests that enter the cluster at the centre
+   * `entry`.
+   */
   activePods(service: number, entry: number, pods: readonly number[]): readonly number[] {
     const { store } = this.#context.core;
     const rate = this.#ratePerProxy(service);

@@ -34,15 +34,19 @@ export class EntryPointChain {
   readonly #machines: Machines;
   readonly #hosts: readonly EntryPointHost[];
   readonly #killed = new Set<EntryPointHost>();
-  /** The killed hosts whose process shut down gracefully. */
+  /** The hosts in `#killed` whose process shut down gracefully instead of crashing. */
   readonly #stopped = new Set<EntryPointHost>();
   readonly #listeners: (() => void)[] = [];
   /**
-   * While the views are being updated, collects the path changes by entry point index, so that they can be
-   * applied afterwards.
+   * Collects the routing changes that entry points report while their observed states are being updated,
+   * keyed by position in the chain. The changes are applied after the update. At other times this is
+   * undefined.
    */
   #pendingChanges: Map<number, PathChange> | undefined;
-  /** Caches the result of `entriesOf` by home centre. Cleared on every change. */
+  /**
+   * Caches the result of `entriesOf` by the users' centre. It is cleared whenever the network or an entry
+   * point changes.
+   */
   readonly #entries = new Map<number, readonly CentreFraction[]>();
   readonly #descriptions = new Map<EntryPoint, string>();
   readonly retryPolicy: RetryPolicy;
@@ -84,8 +88,9 @@ export class EntryPointChain {
   };
 
   /**
-   * Returns where the users of `home` enter. If the fractions sum to less than 1, the remainder fails before
-   * reaching the cluster.
+   * Returns the centres at which requests from users in the centre `home` enter the cluster, each with its
+   * fraction of the requests. If the fractions sum to less than 1, the remaining requests fail before they
+   * reach the cluster.
    */
   entriesOf(home: number): readonly CentreFraction[] {
     let entries = this.#entries.get(home);
@@ -107,7 +112,10 @@ export class EntryPointChain {
     this.#refreshBefore(this.#entryPoints.length);
   }
 
-  /** A machine has finished booting. Paths without health checks work again immediately. */
+  /**
+   * Called when a machine has gone down or finished booting. The listeners are notified at once, because an
+   * entry point without health checks reports no change itself.
+   */
   #onBooted(): void {
     this.#refreshBefore(this.#entryPoints.length);
     for (const listener of this.#listeners) listener();
@@ -170,8 +178,8 @@ export class EntryPointChain {
     const model = this.#models[position];
     if (model?.kind !== "ingress" && model?.kind !== "nginx") return NO_RETRY;
     const onTimeout = model.connectTimeoutUs < CLIENT_TIMEOUT_US;
-    // nginx tries each upstream server once, which is more attempts than any user waits for, so the limit is
-    // ignored.
+    // An external nginx tries each upstream server once. That is more attempts than any user waits for, so
+    // the number of tries is modelled as unlimited.
     const next = { onRefusal: true, onTimeout, tries: model.kind === "nginx" ? Infinity : model.tries };
     if (model.passive === undefined) return next;
     const { store } = this.#core;
@@ -221,13 +229,16 @@ export class EntryPointChain {
     return this.#stopped.has(host) ? "stopped" : "killed";
   }
 
-  /** Returns where requests end up that reach the entry point at index `position` in `centre`. */
+  /**
+   * Follows the requests that reach the entry point at index `position` in `centre` through the rest of the
+   * chain. Returns the fraction that enters the cluster at each centre.
+   */
   #route(position: number, centre: number): readonly CentreFraction[] {
     const entryPoint = this.#entryPoints[position];
     if (entryPoint === undefined)
       return this.#core.network.isCentrePowered(centre) ? [{ centre, fraction: 1 }] : [];
-    // All clients use the outermost entry point's address. An inner one is bypassed in centres where it is
-    // not present.
+    // All clients must go through the outermost entry point. An inner entry point is skipped in centres where
+    // it is not deployed.
     if (position > 0 && !entryPoint.handles(centre)) return this.#route(position + 1, centre);
     const sums = new Map<number, number>();
     const withinCapacity = this.#withinCapacity(position);
@@ -269,8 +280,8 @@ export class EntryPointChain {
   }
 
   /**
-   * Refreshes the entry points before `position`. Each one checks those behind it, so the innermost goes
-   * first.
+   * Refreshes the entry points that come before `position` in the chain. The innermost is refreshed first,
+   * because the health checks of an entry point depend on those behind it.
    */
   #refreshBefore(position: number): void {
     this.#entries.clear();

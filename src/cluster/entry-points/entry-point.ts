@@ -13,7 +13,10 @@ export interface CentreFraction {
 
 /** How a proxy in front of the pods retries a failed request. */
 export interface RetryPolicy {
-  /** Whether the proxy tries another pod after a refused connection, and (`onTimeout`) after a timeout. */
+  /**
+   * Whether the proxy tries another pod after a refused connection (`onRefusal`) and after a timeout
+   * (`onTimeout`).
+   */
   readonly onRefusal: boolean;
   readonly onTimeout: boolean;
   /** The maximum number of pods that one request is sent to. */
@@ -32,7 +35,7 @@ export interface EntryPoint {
   forward(centre: number): readonly CentreFraction[];
   /** Called when the network, a host or an inner entry point may have changed. */
   refresh(): void;
-  /** A description of its observed state, for the event log. */
+  /** A description of the entry point's current routing for the event log, such as "3 nodes in use". */
   readonly description: string;
 }
 
@@ -50,8 +53,8 @@ export interface EntryPointContext {
   /** Whether any request from this centre gets through the inner entry points. */
   hasBackendFrom(centre: number): boolean;
   /**
-   * Returns random numbers keyed by `subject` and the current time, so that all observers of one event get
-   * the same sequence.
+   * Returns a source of random numbers that depend only on `subject` and the current time. Callers that react
+   * to the same failure with the same subject therefore get the same numbers.
    */
   randomFor(subject: string): RandomSource;
   /** Reports that the entry point has changed how it routes requests. */
@@ -59,16 +62,17 @@ export interface EntryPointContext {
 }
 
 /**
- * Whether clients in `centre` can reach `other`. If `centre` is down, its users connect from outside and need
- * only `other` to be up.
+ * Whether clients in `centre` can reach the centre `other`. If `centre` has lost power, its users are assumed
+ * to connect from outside, and need only `other` to have power.
  */
 export function reaches({ network }: ClusterCore, centre: number, other: number): boolean {
   return network.isCentrePowered(centre) ? network.connected(centre, other) : network.isCentrePowered(other);
 }
 
 /**
- * Computes the fraction of requests per centre. `centres` has one entry for each target that is really
- * reachable, and `targetCount` is the number of targets in use, including dead ones.
+ * Computes the fraction of requests that reaches each centre when requests are spread evenly over
+ * `targetCount` backends, some of which may be dead. `centres` lists the centre of each backend that is
+ * actually reachable.
  */
 export function fractionsByCentre(
   centres: readonly number[],

@@ -11,7 +11,10 @@ export class Machines {
   readonly #core: ClusterCore;
   readonly #views: DelayedViews;
   readonly #changed: () => void;
-  /** View indices by machine name. Each view is created when its machine first loses power. */
+  /**
+   * Indices into `#views`, by machine name. Each entry records whether the machine has finished booting, and
+   * is created when the machine first loses power.
+   */
   readonly #boots = new Map<string, number>();
 
   /** The nodes that have lost power at least once. */

@@ -12,7 +12,10 @@ import { checkTimingOf } from "./vrrp-entry-point.js";
 
 interface CentreNodes {
   readonly ids: readonly number[];
-  /** The number of nodes in rotation, and (`upInRotation`) how many of those are really up. */
+  /**
+   * `inRotation` is the number of nodes to which the load balancer sends requests, and `upInRotation` is how
+   * many of them are actually up.
+   */
   inRotation: number;
   upInRotation: number;
 }
@@ -22,9 +25,15 @@ export class NodeBalancer implements EntryPoint {
   readonly #context: EntryPointContext;
   readonly #redispatches: boolean;
   readonly #nodes: readonly CentreNodes[];
-  /** View indices by node. Each view is created when its node first fails. */
+  /**
+   * Indices into `context.views`, by node id. Each entry records whether the load balancer considers the node
+   * healthy, and is created when the node first fails.
+   */
   readonly #nodeViews = new Map<number, number>();
-  /** The indices of the views that track the links from the load balancer's centres to the nodes' centres. */
+  /**
+   * Indices into `context.views`, by pair of centres. Each entry records whether the load balancer in one
+   * centre considers the nodes of the other centre reachable.
+   */
   readonly #linkViews = new Map<number, number>();
 
   /** With `redispatches`, a request to a dead node is retried on another one. */
@@ -94,7 +103,8 @@ export class NodeBalancer implements EntryPoint {
   }
 
   /**
-   * Returns the centre of the host that handles requests arriving at `centre`, or -1 if that host is down.
+   * Returns the centre of the load balancer host that handles requests arriving at `centre`, or -1 if no
+   * suitable host is up.
    */
   #hostCentreFor(centre: number): number {
     if (this.#model.kind === "nodePort") return centre;
@@ -105,8 +115,8 @@ export class NodeBalancer implements EntryPoint {
   }
 
   #centresFrom(hostCentre: number): readonly number[] {
-    // As the outermost entry point, a NodePort list covers all its centres. Behind another one, it uses only
-    // the nodes of the centre where the request arrived.
+    // If a list of NodePort addresses is the outermost entry point, clients use the nodes of all listed
+    // centres. Behind another entry point, only the nodes of the centre where the request arrived are used.
     const isList = this.#model.kind !== "nodePort" || this.#context.isOutermost;
     return (isList ? this.#model.centres : undefined) ?? [hostCentre];
   }
@@ -138,7 +148,8 @@ export class NodeBalancer implements EntryPoint {
   #addNode(node: number, nodes: CentreNodes): number {
     const { views } = this.#context;
     const index: number = views.add((sinceUs) => {
-      // The view has just been updated, so it matches the node's real state.
+      // This callback runs when the health checks have just noticed a change, so the observed state equals
+      // the node's real state.
       const delta = views.isObservedUp(index) ? 1 : -1;
       nodes.inRotation += delta;
       if (delta > 0) nodes.upInRotation++;
@@ -148,7 +159,10 @@ export class NodeBalancer implements EntryPoint {
     return index;
   }
 
-  /** Returns how long health checks take to notice the change. Only load balancers have them. */
+  /**
+   * Returns how long health checks take to notice that a node or link went down or came up. Returns Infinity
+   * for nginx and NodePort lists, which have no active health checks.
+   */
   #delayUs(subject: string, isUp: boolean): Micros {
     if (this.#model.kind !== "balancer") return Number.POSITIVE_INFINITY;
     const check = checkTimingOf(this.#model.check);

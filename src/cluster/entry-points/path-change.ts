@@ -3,9 +3,12 @@ import type { Milestone, UserStage } from "../../base/metrics/recovery-breakdown
 import type { Micros } from "../../base/units/time.js";
 
 export interface PathChange {
-  /** When the real change occurred that the entry point has now observed. */
+  /** The time of the failure or recovery that the entry point has now detected. */
   readonly sinceUs: Micros;
-  /** The stages of the change, in absolute time. */
+  /**
+   * The stages through which the change passed, such as health checks and DNS, each with the simulation time
+   * at which it ended.
+   */
   readonly milestones: readonly Milestone<UserStage>[];
   /** For an ingress controller, the Service whose endpoints changed. */
   readonly service?: number;

@@ -21,7 +21,10 @@ export interface PolicyPod {
   readonly namedPorts: readonly { readonly name: string; readonly port: number }[];
 }
 
-/** "outside" stands for clients outside the cluster, which no selector matches. */
+/**
+ * One end of a connection. "outside" stands for clients outside the cluster, which no pod or namespace
+ * selector matches.
+ */
 export type PolicyPeer = PolicyPod | "outside";
 
 export interface TargetPort {
@@ -60,7 +63,10 @@ function selects({ metadata, podSelector }: NetworkPolicy, pod: PolicyPod): bool
   return metadata.namespace === pod.namespace && matches(podSelector, pod.labels);
 }
 
-/** `peer` is the other end of the connection, and `target` is the pod that owns the port. */
+/**
+ * Returns whether one ingress or egress rule allows the connection. `peer` is the end that the rule's `from`
+ * or `to` must match, and `target` is the pod that owns the port.
+ */
 function allows(
   { peers, ports }: NetworkPolicyRule,
   policy: NetworkPolicy,

@@ -1,6 +1,7 @@
 /**
- * Principles of the Kubernetes network model (docs/concepts/network.md). Validation reports those that a scenario gives
- * up, and ../network-invariants.ts checks those that depend on the state of a run.
+ * The rules of the Kubernetes network model (docs/concepts/network.md). Validation reports the rules that a
+ * scenario's configuration breaks, and ../network-invariants.ts checks the rules that depend on the state of
+ * a run.
  */
 
 export const PRINCIPLES = {

@@ -10,8 +10,9 @@ const NEGATIVE_US = 30 * SECOND;
 const NODE_NEGATIVE_US = 5 * SECOND;
 
 /**
- * Returns the time from a Service's creation until its name resolves for clients that looked it up earlier.
- * `server` and `node` are random numbers.
+ * Returns the time from a Service's creation until its name resolves for clients that looked it up earlier
+ * and got NXDOMAIN. `server` and `node` are random numbers that determine how long CoreDNS and the node-local
+ * cache still keep that answer.
  */
 export function resolvableAfterUs(nodeLocal: boolean, server: number, node: number): Micros {
   return Math.round(NEGATIVE_US * server + (nodeLocal ? NODE_NEGATIVE_US * node : 0));

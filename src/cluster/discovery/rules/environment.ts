@@ -10,13 +10,18 @@ export interface VariableFacts {
 }
 
 /**
- * A container has variables only for Services that existed when it started (kubelet, getServiceEnvVarMap).
+ * Returns whether a container has the environment variables for a Service. The kubelet sets them only for
+ * Services that are in the same namespace, have a cluster IP, and existed when the container started
+ * (getServiceEnvVarMap).
  */
 export function hasVariables(facts: VariableFacts): boolean {
   return facts.sameNamespace && !facts.headless && facts.serviceCreatedUs < facts.containerStartedUs;
 }
 
-/** Returns the name of the Service's host variable, such as `SHOP_CHECKOUT_SERVICE_HOST`. */
+/**
+ * Returns the name of the environment variable that holds the Service's cluster IP, such as
+ * `SHOP_CHECKOUT_SERVICE_HOST`.
+ */
 export function hostVariable(service: string): string {
   return `${service.toUpperCase().replaceAll("-", "_")}_SERVICE_HOST`;
 }

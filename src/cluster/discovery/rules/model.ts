@@ -9,7 +9,7 @@ export type FoundBy = "dns" | "environment" | "address";
 
 /** A call that a workload's pods make to a Service for a fraction (`share`) of their requests. */
 export interface CallModel {
-  /** `<kind>/<namespace>/<name>`, in lower case. */
+  /** The calling workload, as `<kind>/<namespace>/<name>` in lower case. */
   readonly from: string;
   readonly namespace: string;
   readonly service: string;
@@ -32,7 +32,7 @@ export interface ClusterDnsModel {
   readonly lookups: number;
 }
 
-/** A flow that NetworkPolicies block during a period. */
+/** Traffic from one workload to another that NetworkPolicies block during a period of the run. */
 export interface DeniedFlow {
   /** The calling workload, or "" for external users. */
   readonly from: string;

@@ -1,6 +1,5 @@
 /**
- * Models a backend server as seen from the network, and the outcome of a request sent to it. Times are in ms
- * on one clock.
+ * Models a backend server as seen from the network, and the outcome of a request sent to it. Times are in ms.
  */
 
 /**
@@ -14,7 +13,7 @@
  */
 export type Condition = "well" | "killed" | "stopped" | "silent" | "hanging" | "erring";
 
-/** A server's transition into a condition. */
+/** A change of a backend server's state. The server is in `condition` from the time `fromMs` on. */
 export interface ConditionChange {
   readonly fromMs: number;
   readonly condition: Condition;
@@ -55,8 +54,8 @@ export function answerOf(history: readonly ConditionChange[], atMs: number, serv
 }
 
 /**
- * Returns when the server closes a connection that has been idle since `sinceMs`, or Infinity if it never
- * does.
+ * Returns the time at which the server closes a connection that has been idle since `sinceMs`, or Infinity if
+ * it never does. The connection is closed when the server's process is killed or stopped.
  */
 export function idleClosedMs(history: readonly ConditionChange[], sinceMs: number): number {
   for (const { fromMs, condition } of history) {

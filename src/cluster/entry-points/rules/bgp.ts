@@ -1,6 +1,7 @@
 /**
- * Computes when BIRD's BGP sessions to the hosts of an anycast address end and recover. Measurements are in
- * docs/validation/entry-points.md. Times are in ms, and random numbers are uniform in [0, 1).
+ * Computes how long the BIRD routing daemon takes to close and to re-establish a BGP session with a host that
+ * announces an anycast address. Measurements are in docs/validation/entry-points.md. Times are in ms, and
+ * random numbers are uniform in [0, 1).
  */
 import { type HostFailureMode, type RandomSource, refuses } from "./host-failures.js";
 
@@ -12,8 +13,9 @@ export function jittered(ms: number, random: number): number {
 export const DEFAULT_HOLD_MS = 240_000;
 
 /**
- * Returns the time from a link failure until the hold timer expires: the hold time minus the age of the last
- * keepalive. Keepalives are sent every third of the hold time.
+ * Returns the time from a link failure until the BGP hold timer expires, which is the hold time minus the age
+ * of the last keepalive. Keepalives are sent every third of the hold time. `timer`, `keepalive` and `age` are
+ * random numbers.
  */
 export function holdExpiresMs(holdMs: number, timer: number, keepalive: number, age: number): number {
   return jittered(holdMs, timer) - age * jittered(holdMs / 3, keepalive);
@@ -33,9 +35,9 @@ export interface RouterActivity {
 }
 
 /**
- * Returns the time from the hold timer's expiry until the session is closed and its route withdrawn. The main
- * loop runs scheduled events, then timers, and then sleeps (io_loop, sysdep/unix/io.c), so an event scheduled
- * by a timer waits for the next wake-up.
+ * Returns the time from the expiry of the BGP hold timer until BIRD closes the session and withdraws its
+ * route. The timer only schedules the closing. BIRD's main loop runs scheduled events, then timers, and then
+ * sleeps (io_loop, sysdep/unix/io.c), so the closing waits until the loop next wakes up.
  */
 export function closingMs(
   { holdMs, otherSessions, scansMs = SCANS_MS }: RouterActivity,
@@ -58,8 +60,9 @@ export function bfdExpiresMs(intervalMs: number, multiplier: number, packet: num
 }
 
 /**
- * After an error, a peer neither opens nor accepts connections for this long (`error wait time`). It then
- * waits CONNECT_DELAY_MS before its first attempt and after each refusal (`connect delay time`).
+ * After a BGP session error, a peer neither opens nor accepts connections for this long (BIRD's `error wait
+ * time`). It then waits CONNECT_DELAY_MS before its first attempt and after each refusal (`connect delay
+ * time`).
  */
 const ERROR_WAIT_MS = 60_000;
 const CONNECT_DELAY_MS = 5000;
@@ -71,8 +74,8 @@ const ERROR_FORGOTTEN_MS = 300_000;
 const ERROR_WAIT_MAX_MS = 300_000;
 
 /**
- * Returns the wait after an error. `beforeMs` is the wait after the previous error, or undefined if there was
- * none, and `sinceMs` is the time since that error.
+ * Returns how long a BGP peer waits after a session error before it reconnects. `beforeMs` is the wait after
+ * the previous error, or undefined if there was none, and `sinceMs` is the time since that error.
  */
 export function errorWaitMs(beforeMs: number | undefined, sinceMs: number): number {
   if (beforeMs === undefined || sinceMs >= ERROR_FORGOTTEN_MS) return ERROR_WAIT_MS;
@@ -88,7 +91,10 @@ export interface FailedPeer {
   readonly waitMs?: number;
 }
 
-/** Returns when the session is re-established, assuming that the network has recovered by then. */
+/**
+ * Returns the time at which the BGP session between two peers is re-established, assuming that the network
+ * has recovered by then.
+ */
 export function reconnectMs(one: FailedPeer, other: FailedPeer, random: RandomSource): number {
   const acceptMs = [one, other].map(acceptsFromMs);
   const bothMs = Math.max(...acceptMs);
@@ -130,7 +136,10 @@ export function routeWithdrawalMs(
   return Math.max(0, holdExpiresMs(holdMs, random(), random(), random())) + closingMs(settings, random);
 }
 
-/** How long Linux probes for a missing neighbour, once a second, before it reports "no route to host". */
+/**
+ * How long Linux sends ARP requests for an unreachable neighbour, once a second, before it reports "no route
+ * to host".
+ */
 const NO_ROUTE_MS = 3000;
 const PROBE_MS = 1000;
 
@@ -145,7 +154,8 @@ export function routeRecoveryMs(
   random: RandomSource,
   waitMs: number = ERROR_WAIT_MS,
 ): number {
-  // A process that exited left no error state on the router, and a restarted process has none of its own.
+  // The delay before a connection attempt. If only the host's BGP process exited, this is the whole recovery
+  // time, because neither the router nor the restarted process has an error wait to observe.
   const delayMs = () => jittered(CONNECT_DELAY_MS, random());
   if (refuses(mode)) return delayMs();
   const peer = () => ({ lostMs: -lostMs, wait: random(), waitMs });
@@ -162,8 +172,9 @@ export function routeRecoveryMs(
 }
 
 /**
- * Returns when a peer that has been retrying gets through. At the time of recovery, it is either between two
- * attempts or in the middle of one.
+ * Returns the time from the network's recovery until a BGP peer that has been retrying connects. The random
+ * number `phase` determines whether the peer is between two attempts or in the middle of one when the network
+ * recovers.
  */
 function connectedAfterMs(delayMs: number, phase: number): number {
   const atMs = phase * (delayMs + NO_ROUTE_MS);

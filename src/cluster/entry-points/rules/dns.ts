@@ -4,17 +4,19 @@
  */
 
 /**
- * Resolvers count in whole seconds. unbound still serves a record during the second in which its TTL ends,
- * whereas dnsmasq stops when that second begins.
+ * The extra time for which each resolver serves an expired record. Resolvers count TTLs in whole seconds.
+ * unbound still serves a record during the second in which its TTL ends, whereas dnsmasq stops when that
+ * second begins.
  */
 const LAST_SECOND_MS = { unbound: 1000, dnsmasq: 0 } as const;
 
 export type CachingResolver = keyof typeof LAST_SECOND_MS;
 
 /**
- * Returns how long a record is served after it was fetched. `second`, in [0, 1), is how much of the
- * resolver's current second had elapsed. It is 0 if the name was queried as soon as the previous record
- * expired. NXDOMAIN is cached in the same way, with the zone's negative TTL.
+ * Returns how long a resolver serves a record after fetching it. Resolvers count in whole seconds, and
+ * `second`, in [0, 1), is how much of the current second had elapsed at the fetch. It is 0 if the name was
+ * queried as soon as the previous record expired. NXDOMAIN is cached in the same way, with the zone's
+ * negative TTL.
  */
 export function recordCachedMs(ttlMs: number, second: number, resolver: CachingResolver = "unbound"): number {
   return ttlMs - 1000 * second + LAST_SECOND_MS[resolver];
@@ -64,9 +66,10 @@ export interface Lookup {
 }
 
 /**
- * Simulates one lookup. glibc does not remember dead servers, so each lookup starts at the first server, or
- * with `rotate` at the next one (`turn` counts lookups). The wait for a silent server is `timeout` for the
- * first one, and `timeout` × 2^n divided by the number of servers for index n.
+ * Simulates one DNS lookup by glibc. glibc does not remember dead name servers, so each lookup starts at the
+ * first server. With `rotate`, successive lookups start at successive servers, and `turn` is the number of
+ * the lookup. glibc waits `timeout` for a silent first server, and `timeout` × 2^n / (number of servers) for
+ * the server at index n.
  */
 export function lookUp(
   options: ResolverOptions,

@@ -17,8 +17,9 @@ export function fillBuckets<Hop>(hops: readonly Hop[], count: number): Hop[] {
 }
 
 /**
- * Returns the buckets after the next hops have changed. The buckets of a removed hop go to the hops with the
- * fewest. A new hop takes over only buckets that have been `idle` for the group's idle timer.
+ * Reassigns the hash buckets of a resilient next-hop group after its next hops have changed. The buckets of a
+ * removed hop go to the hops that have the fewest buckets. A new hop takes over a bucket only if `idle`
+ * reports that the bucket has had no traffic for the group's idle timer.
  */
 export function rebalance<Hop>(
   buckets: readonly Hop[],

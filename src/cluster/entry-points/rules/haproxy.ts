@@ -21,14 +21,14 @@ export interface HaproxySettings {
   readonly serverTimeoutMs: number;
   readonly retries: number;
   /**
-   * `option redispatch`: switch to another server every this many tries. -1 switches only for the last retry,
-   * and 0 never does.
+   * `option redispatch`. A positive value n makes every n-th retry go to another server. With -1 only the
+   * last retry does, and with 0 none does.
    */
   readonly redispatch: number;
   /** `retry-on all-retryable-errors`: missing responses and 5xx responses are retried too. */
   readonly retryAnswers: boolean;
   readonly slowStartMs: number;
-  /** `on-marked-down shutdown-sessions`. */
+  /** `on-marked-down shutdown-sessions`: a server's open connections are closed when it is marked down. */
   readonly shutsSessions: boolean;
   /**
    * `observe` with `on-error mark-down`: this many consecutive bad responses mark a server down. 0 disables
@@ -104,9 +104,15 @@ export interface HaproxyEnvironment {
   history(server: number): readonly ConditionChange[];
   /** Returns the next server in rotation other than `except`, or undefined if none is up. */
   pick(atMs: number, except?: number): number | undefined;
-  /** Returns when the server is next marked down after `afterMs`, or Infinity if never. */
+  /**
+   * Returns the time at which HAProxy next marks the server down after `afterMs`, or Infinity if it never
+   * does.
+   */
   markedDownMs(server: number, afterMs: number): number;
-  /** Called with each response, to implement `observe`. */
+  /**
+   * Called with each response, so that the caller can model HAProxy's passive health checks (the `observe`
+   * option).
+   */
   answered(server: number, atMs: number, good: boolean): void;
 }
 

@@ -28,8 +28,9 @@ export interface HealthCheckTiming {
 }
 
 /**
- * Returns the detection time for checks that start at fixed intervals, even while the previous one is
- * pending. The last of the required failures must complete.
+ * Returns the time from a host's failure until health checks mark it down. The checks start at fixed
+ * intervals, even while the previous one is pending. The host is marked down when `failures` consecutive
+ * checks have been refused or have timed out.
  */
 export function checkDetectionMs(
   { everyMs, timeoutMs, failures }: HealthCheckTiming,

@@ -8,11 +8,11 @@ import type { PassiveHealth } from "./passive.js";
 /** A machine or process that runs an entry point. Each host can fail independently. */
 export interface EntryPointHost {
   /**
-   * `<entry point>-<centre>-<ordinal from 0>` or `<entry point>-<node>`. If the entry point has no location,
-   * this is its own name.
+   * The host's name, `<entry point>-<centre>-<ordinal from 0>` or `<entry point>-<node>`. If the entry point
+   * is not located in any centre, its host has the entry point's name.
    */
   readonly name: string;
-  /** -1 if the host is outside all centres. */
+  /** The id of the host's centre, or -1 if the host is outside all centres. */
   readonly centre: number;
   /** The cluster node that it runs on, or -1 for a dedicated machine. */
   readonly node: number;
@@ -52,7 +52,10 @@ export interface VrrpEntryPointModel extends EntryPointBase {
   readonly advertUs: Micros;
   /** Whether the first host takes the address back after it has restarted. */
   readonly preempt: boolean;
-  /** A track script that gives up the address when no backend behind the host responds. */
+  /**
+   * A keepalived track script, which makes a host give up the virtual IP address when no backend behind it
+   * responds.
+   */
   readonly check?: HealthCheck;
 }
 
@@ -89,8 +92,8 @@ export interface NginxModel extends EntryPointBase {
   /** The centres whose nodes it uses. If undefined, each host uses the nodes of its own centre. */
   readonly centres?: readonly number[];
   /**
-   * How long it waits for an unresponsive node before trying the next. If the user gives up first, no failure
-   * is counted.
+   * How long nginx waits for an unresponsive node before trying the next. If the user gives up first, nginx
+   * does not count a failure for the node.
    */
   readonly connectTimeoutUs: Micros;
   readonly passive: PassiveHealth;
@@ -108,7 +111,7 @@ export interface IngressModel extends EntryPointBase {
   /** The namespace and name of the controller's Service. */
   readonly namespace: string;
   readonly service: string;
-  /** How long it waits for an unresponsive pod before trying the next. */
+  /** How long the ingress controller waits for an unresponsive pod before trying the next. */
   readonly connectTimeoutUs: Micros;
   /** The maximum number of pods that one request is sent to. */
   readonly tries: number;

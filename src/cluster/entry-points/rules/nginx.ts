@@ -66,8 +66,8 @@ export function pickPeer(
   }
   if (best === undefined) return undefined;
   best.credit -= total;
-  // Only one request probes a server whose fail timeout has passed. Its result decides whether the server is
-  // used again.
+  // Only one request probes a server whose fail timeout has passed. The result of that request decides
+  // whether the server is used again.
   if (nowS - best.checkedS > failTimeoutS) best.checkedS = nowS;
   return best;
 }
@@ -80,7 +80,10 @@ export function recordFailure({ maxFails }: NginxSettings, peer: NginxPeer, nowS
   if (maxFails > 0) peer.weight = Math.max(0, peer.weight - Math.floor(1 / maxFails));
 }
 
-/** A response resets the failure count if the last failure came before the last probe. */
+/**
+ * Records a response from an upstream server. The server's failure count is reset if its last failure came
+ * before the last probe, which is the first request after `fail_timeout`.
+ */
 export function recordResponse(peer: NginxPeer): void {
   if (peer.failedS < peer.checkedS) peer.fails = 0;
 }

@@ -12,18 +12,24 @@ export type Convergence =
       readonly kind: "bgp";
       readonly holdMs: number;
       /**
-       * How long both peers wait after an error. They then retry every `retryMs` until the other side
-       * responds.
+       * How long both BGP peers wait after a session has failed. They then try to connect every `retryMs`
+       * until the other side responds.
        */
       readonly errorWaitMs: number;
       readonly retryMs: number;
     }
-  /** Once the failure is detected, peers that are connected to both sides relay the packets. */
+  /**
+   * Nodes form a mesh and exchange heartbeats. Once a link failure is detected, nodes that are connected to
+   * both sides relay the packets.
+   */
   | { readonly kind: "mesh"; readonly heartbeatMs: number; readonly missed: number };
 
 /** One mode of carrying packets between nodes, such as VXLAN or native routing. */
 export interface PathMode {
-  /** The encapsulation overhead per packet, by which the pod MTU is smaller than the network's. */
+  /**
+   * The encapsulation overhead per packet. The pod MTU is smaller than the MTU of the underlying network by
+   * this amount.
+   */
   readonly overheadBytes: number;
   /** The one-way latency added between two nodes. */
   readonly hopUs: number;
@@ -37,7 +43,8 @@ export type Ipam =
   /** Each node gets its own range from the cluster CIDR. */
   | { readonly kind: "podCIDR" }
   /**
-   * Nodes claim blocks on demand, and borrow single addresses from other nodes' blocks when no block is free.
+   * Nodes claim blocks of addresses on demand, as in Calico. When no block is free, a node borrows single
+   * addresses from other nodes' blocks.
    */
   | { readonly kind: "blocks"; readonly prefix: number; readonly blocksPerNodeMax: number }
   /** All nodes allocate from one shared range. */
