@@ -9,51 +9,81 @@
 
 export const EVENT_NAMES = [
   // API servers and watches
-  /** The event's detail is the request's index in the table of pending API requests. */
+  /**
+   * A client's rate limiter lets a request go out. The event's detail is its index in the table of pending
+   * requests.
+   */
   "api-send",
-  /** The event's detail is the request's index in the table of pending API requests. */
+  /**
+   * An API server has handled a request and passes it on to etcd. The event's detail is its index in the
+   * table of pending requests.
+   */
   "api-propose",
-  /** The event's detail is the request's index in the table of pending API requests. */
+  /**
+   * A client receives the outcome of a request. The event's detail is its index in the table of pending
+   * requests.
+   */
   "api-result",
   "api-sweep",
-  /** The subject is the API server, and the detail is the timer's generation. */
+  /**
+   * An API server has finished starting. The event's subject is the server, and its detail is the timer's
+   * generation.
+   */
   "api-started",
   /**
    * A paused API server has not answered an HTTP/2 ping in time. The event's subject is the server, and its
    * detail is the number of times that the server has been paused.
    */
   "api-ping-timeout",
-  /** The subject is the API server. */
+  /** Checks whether an API server is still overloaded. The event's subject is the server. */
   "api-overload-check",
   /**
    * An API server's etcd client reconnects. The event's subject is the server, and its detail is the resource
    * type that the client serves (etcd-clients.ts).
    */
   "api-dial",
-  /** The subject is the centre. */
+  /** The clients in a centre fail over to another API server. The event's subject is the centre. */
   "api-attach",
   /**
    * The event's subject is the watching component, and its detail identifies the interruption of the watch
    * that now ends.
    */
   "watch-resumed",
-  /** The subject is the centre, and the detail is the last revision to deliver to its watchers. */
+  /**
+   * Delivers watch events. The event's subject is a centre, and its detail is the last revision to deliver to
+   * the watchers there.
+   */
   "watch-deliver",
-  /** The subject is the etcd member. */
+  /**
+   * An etcd member may have been without a leader for so long that requests to it fail. The event's subject
+   * is the member.
+   */
   "etcd-no-leader",
   // Leader election
-  /** The subject is the candidate, and the detail is the timer's generation. */
+  /**
+   * A controller manager tries to acquire or renew its lease. The event's subject is the candidate's index,
+   * and its detail is the timer's generation.
+   */
   "controller-elector-tick",
-  /** The subject is the candidate, and the detail is the timer's generation. */
+  /**
+   * A controller manager process restarts. The event's subject is the candidate's index, and its detail is
+   * the timer's generation.
+   */
   "controller-elector-restart",
-  /** The subject is the candidate, and the detail is the timer's generation. */
+  /**
+   * A scheduler tries to acquire or renew its lease. The event's subject is the candidate's index, and its
+   * detail is the timer's generation.
+   */
   "scheduler-elector-tick",
-  /** The subject is the candidate, and the detail is the timer's generation. */
+  /**
+   * A scheduler process restarts. The event's subject is the candidate's index, and its detail is the timer's
+   * generation.
+   */
   "scheduler-elector-restart",
   // Scheduler
-  /** The detail is the timer's generation. */
+  /** A scheduling cycle begins. The event's detail is the timer's generation. */
   "scheduler-cycle",
-  /** The detail is the timer's generation. */
+  /** A scheduling cycle ends. The event's detail is the timer's generation. */
   "scheduler-decided",
   /**
    * The event's subject says what to flush: the back-off queues (0), the unschedulable pool (1) or the pods
@@ -61,41 +91,76 @@ export const EVENT_NAMES = [
    */
   "scheduler-flush",
   // Kubelets
-  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
+  /**
+   * A stage of a pod's start-up or restart ends. The event's subject is the pod, and its detail is the
+   * timer's generation.
+   */
   "kubelet-stage",
-  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
+  /**
+   * A terminating pod's containers have exited. The event's subject is the pod, and its detail is the timer's
+   * generation.
+   */
   "kubelet-terminated",
-  /** The subject is the node, and the detail is the timer's generation. */
+  /**
+   * A kubelet posts its node's status. The event's subject is the node, and its detail is the timer's
+   * generation.
+   */
   "kubelet-status",
-  /** The subject is the node, and the detail is the timer's generation. */
+  /** A kubelet starts. The event's subject is the node, and its detail is the timer's generation. */
   "kubelet-boot",
-  /** The subject is the node, and the detail is the timer's generation. */
+  /**
+   * A phase of a graceful node shutdown ends. The event's subject is the node, and its detail is the timer's
+   * generation.
+   */
   "kubelet-shutdown",
-  /** The subject is the pod, and the detail is the node. */
+  /**
+   * A kubelet compares its status of a pod with the API. The event's subject is the pod, and its detail is
+   * the node.
+   */
   "kubelet-compare",
-  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
+  /**
+   * A pod's application starts to respond. The event's subject is the pod, and its detail is the timer's
+   * generation.
+   */
   "pod-listening",
-  /** The event's subject is the pod, and its detail is the timer generation of the kubelet's pod worker. */
+  /**
+   * A pod's containers finish their work and exit. The event's subject is the pod, and its detail is the
+   * timer's generation.
+   */
   "pod-completed",
   // Controller manager
-  /** The detail is the timer's generation. */
+  /**
+   * The node lifecycle controller begins to check the nodes. The event's detail is the timer's generation.
+   */
   "monitor-pass",
-  /** The subject is the node, and the detail is the generation of the controller. */
+  /**
+   * Retries setting a node's Ready condition to Unknown. The event's subject is the node, and its detail is
+   * the timer's generation.
+   */
   "monitor-mark",
-  /** The detail is the timer's generation. */
+  /**
+   * The node lifecycle controller has finished scanning the nodes. The event's detail is the timer's
+   * generation.
+   */
   "monitor-pass-end",
-  /** The detail is the timer's generation. */
+  /** The worker that applies NoExecute taints wakes up. The event's detail is the timer's generation. */
   "eviction-worker",
-  /** The subject is the node, and the detail is the timer's generation. */
+  /**
+   * A node with outdated taints is due to report its status. The event's subject is the node, and its detail
+   * is the timer's generation.
+   */
   "node-reported",
   /**
    * Retries a patch of a node's taints. The event's subject is the index of the pending patch, and its detail
    * is the generation of the `TaintPatcher`.
    */
   "taint-retry",
-  /** The subject is the pod, and the detail is the sequence number of the eviction. */
+  /**
+   * A pod's taint-based eviction is due or is retried. The event's subject is the pod, and its detail is the
+   * sequence number of the eviction.
+   */
   "toleration-end",
-  /** The detail is the timer's generation. */
+  /** The pod garbage collector runs. The event's detail is the timer's generation. */
   "pod-gc",
   /**
    * The event's subject is the work queue. Its detail packs the queue's generation (epoch) and the key of an
@@ -107,14 +172,17 @@ export const EVENT_NAMES = [
    * object as epoch × 2³² + key.
    */
   "controller-timer",
-  /** The subject is the volume. */
+  /** An attach or detach operation finishes. The event's subject is the volume. */
   "volume-moved",
-  /** The subject is the volume. */
+  /** A force detach may be due. The event's subject is the volume. */
   "volume-check",
-  /** The subject is the volume, and the detail is the pod. */
+  /**
+   * A node reports that a volume is unmounted. The event's subject is the volume, and its detail is the pod
+   * that used it.
+   */
   "volume-unmounted",
   // Services and users
-  /** The subject is the centre. */
+  /** A kube-proxy sync begins or ends. The event's subject is the centre. */
   "proxy-sync",
   /**
    * The event's subject is the home centre of the users who fail over, and its detail is the timer's
@@ -122,10 +190,10 @@ export const EVENT_NAMES = [
    */
   "entry-failover",
   "entry-point-view",
-  /** The subject is the index of the entry point. */
+  /** A DNS entry point updates its state. The event's subject is the index of the entry point. */
   "entry-point-dns",
   "route-view",
-  /** The subject is the service. */
+  /** A Service is created during the run. The event's subject is the Service. */
   "service-created",
   /** The event's subject packs the ids of a headless Service and a centre as service × 1000 + centre. */
   "headless-step",
@@ -163,14 +231,23 @@ export const EVENT_NAMES = [
   // Load and autoscalers
   "load-step",
   "metrics-scrape",
-  /** The subject is the index of the autoscaler, and the detail is the generation of the controller. */
+  /**
+   * A HorizontalPodAutoscaler is evaluated. The event's subject is its index, and its detail is the timer's
+   * generation.
+   */
   "horizontal-pass",
-  /** The subject is the index of the CronJob, and the detail is the generation of the controller. */
+  /**
+   * A CronJob's next run is due. The event's subject is the CronJob's index, and its detail is the timer's
+   * generation.
+   */
   "cron-job",
   "node-autoscaler",
-  /** The subject is the node, and the detail is the time at which it was requested. */
+  /**
+   * The cloud provider delivers a machine. The event's subject is the node, and its detail is the time at
+   * which it was requested.
+   */
   "node-delivered",
-  /** The subject is the node. */
+  /** The node autoscaler continues to remove a node. The event's subject is the node. */
   "node-removal",
   "descheduler",
 ] as const;

@@ -10,9 +10,9 @@ import type { Model, PolicyModel, RunOptions } from "./model.js";
 import { modelForPolicy } from "./under-policy.js";
 
 /**
- * Simulates one replication of a model under one policy, up to the horizon. `registry` must hold every plugin that the
- * policy names; the default is the built-in plugins. Throws an AssertionError for a bug in Seatrial, and a LivelockError
- * or StepLimitError if the run does not end.
+ * Simulates one replication of a model under one policy, up to the model's end time. `registry` must hold
+ * every plugin that the policy names, and defaults to the built-in plugins. Throws an AssertionError if
+ * Seatrial has a bug, and a LivelockError or StepLimitError if the run does not end.
  */
 export function simulate(
   model: Model,

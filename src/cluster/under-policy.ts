@@ -1,6 +1,6 @@
 /**
- * Derives the model that one policy of a comparison runs. A policy can leave out autoscalers, isolation rules
- * or workloads.
+ * Derives the model that is simulated for one policy of a comparison. A policy can leave out autoscalers, the
+ * descheduler, isolation rules or workloads.
  */
 
 import { subjectOf } from "../kube/rules/workload-kinds.js";
@@ -10,7 +10,9 @@ import { arrivingWorkload } from "./isolation/rules/workloads.js";
 import type { Model, PolicyModel } from "./model.js";
 
 /**
- * `without` names autoscalers (cluster/autoscaling/rules/model.ts), and workloads as `kind/namespace/name`.
+ * Returns the model without the parts that the policy's `without` list names. An entry is `horizontal` or
+ * `nodes` for an autoscaler, `descheduler`, `isolation`, `isolation/<rule>`, or a workload as
+ * `kind/namespace/name`.
  */
 export function modelForPolicy(all: Model, { without = [] }: PolicyModel): Model {
   if (without.length === 0) return all;
@@ -27,7 +29,10 @@ export function modelForPolicy(all: Model, { without = [] }: PolicyModel): Model
   };
 }
 
-/** Disables the autoscalers but keeps their settings, which still define node costs and workload sizes. */
+/**
+ * Disables the omitted autoscalers but keeps their settings, which still define node costs and workload
+ * sizes.
+ */
 function autoscalingWithout(
   { horizontal, nodes, ...others }: AutoscalingModel,
   omitted: ReadonlySet<string>,
@@ -43,7 +48,10 @@ function autoscalingWithout(
   };
 }
 
-/** Stops enforcing the isolation rules that are left out. The audit still checks them. */
+/**
+ * Stops enforcing the isolation rules that the policy leaves out. Violations of these rules are still
+ * reported.
+ */
 function withoutRules(model: Model, omitted: ReadonlySet<string>): Model {
   const { rules = [], plain } = model.isolation ?? {};
   const kept = rules.filter(({ name }) => !omitted.has("isolation") && !omitted.has(`isolation/${name}`));

@@ -305,7 +305,8 @@ export class Scheduler {
     const view = this.#leaderView;
     this.#client.submit({ type: "bindPod", pod: record.id, node }, (outcome) => {
       if (outcome === "ok") return;
-      // The assumed pod is forgotten and retried, unless it was removed or bound meanwhile.
+      // The bind failed. Remove the assumed pod from the cache unless it has been bound meanwhile, and retry
+      // it if it still exists.
       if (record.node < 0) view.unplace(pod, (assumed) => assumed === node);
       if (record.removed) view.queue.delete(record.id);
       else if (record.node < 0) view.queue.failed(waiting, this.#core.sim.now);
@@ -319,8 +320,8 @@ export class Scheduler {
     const { nominator, queue } = this.#leaderView;
     observer.unschedulable(record, decision.message, decision.filterMessage);
     if (waiting.subQueue === "gone") {
-      // The pod was deleted, or bound by an earlier attempt, during this attempt. It is not nominated and
-      // preempts nothing.
+      // During this attempt, the pod was deleted or an earlier bind succeeded. It therefore gets no nominated
+      // node and preempts nothing.
       this.#next();
       return;
     }
@@ -353,9 +354,10 @@ export class Scheduler {
   }
 
   /**
-   * Clears lower-priority nominations on the node and evicts the victims asynchronously, each with a
-   * DisruptionTarget condition and a delete. All victims but one are evicted in parallel, and then the last
-   * one, whose removal requeues the preemptor (prepareCandidateAsync in preemption.go).
+   * Nominates the node for the preemptor, clears the nominations of lower-priority pods there, and evicts the
+   * victims asynchronously. Each eviction sets the DisruptionTarget condition and then deletes the pod. As in
+   * prepareCandidateAsync in preemption.go, all victims but one are evicted in parallel. The last one
+   * follows, and its removal requeues the preemptor.
    */
   #preempt(waiting: WaitingPod, node: number, victims: readonly PodInfo[]): void {
     const { store } = this.#core;

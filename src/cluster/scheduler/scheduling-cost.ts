@@ -1,12 +1,12 @@
 /**
- * The time that one scheduling attempt takes in the scheduler's loop, including its part of the API work.
- * `cycleUs` is the cost of a pod that is scheduled and bound, and `cyclePerNodeUs` is the cost of filtering
- * and scoring one node. All other costs are multiples of these two.
+ * Estimates the time that one scheduling attempt takes in the scheduler's loop, including the scheduler's own
+ * work on API requests. `cycleUs` is the cost of a pod that is scheduled and bound, and `cyclePerNodeUs` is
+ * the cost of filtering and scoring one node. All other costs are multiples of these two.
  *
- * The factors are fitted to the thresholds of kube-scheduler's performance tests
- * (test/integration/scheduler_perf) with 5,000 nodes, of which 10 % are scored. In pods per second, the
- * thresholds are: basic 680, preemption 570, node affinity 220, required spreading 460, preferred spreading
- * 340, pod anti-affinity 60 and pod affinity 35.
+ * The factors are fitted to the minimum throughputs that kube-scheduler's performance tests require
+ * (test/integration/scheduler_perf) with 5,000 nodes, of which 10 % are scored. In pods per second, these are
+ * 680 for basic pods, 570 with preemption, 220 with node affinity, 460 with required and 340 with preferred
+ * topology spreading, 60 with pod anti-affinity, and 35 with pod affinity.
  */
 import type { Decision, PodShape } from "../../policies/framework/types.js";
 import type { SchedulerModel } from "../model.js";
@@ -16,8 +16,8 @@ const UNSCHEDULABLE_FACTOR = 0.2;
 /** The cost of a node that a filter rejects, relative to a scored node. */
 const REJECTED_NODE_FACTOR = 0.1;
 /**
- * PreFilter and PreScore examine every node in the cluster. These are their costs per node, relative to a
- * scored node.
+ * For pods with these constraints, PreFilter and PreScore examine every node in the cluster. The values are
+ * the extra cost per node, as multiples of the cost of scoring one node.
  */
 const PER_NODE_FACTORS = {
   nodeAffinity: 0.62,

@@ -2,11 +2,11 @@
  * kube-scheduler's queue (pkg/scheduler/backend/queue), which holds active, backing-off, unschedulable and
  * gated pods.
  *
- * Active pods are ordered by priority, then by the time of their arrival or last failed attempt. A rejected
- * pod stays in the unschedulable pool until an event occurs that one of the rejecting plugins has registered
- * for. It then backs off for the rest of 1 s × 2^(rejections − 1), up to 10 s. While the active queue is
- * empty, pods are popped from the back-off queue early (SchedulerPopFromBackoffQ), except those that back off
- * after an error.
+ * By default, active pods are ordered by priority, then by the time of their arrival or last failed attempt.
+ * A rejected pod stays in the unschedulable pool until an event occurs that one of the rejecting plugins has
+ * registered for, or until a timeout. It then waits for the rest of its back-off, which by default starts at
+ * 1 s and doubles with each rejection, up to 10 s. While the active queue is empty, pods are popped from the
+ * back-off queue early (SchedulerPopFromBackoffQ), except those that back off after an error.
  */
 import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -35,12 +35,15 @@ export type SubQueue =
 export interface WaitingPod extends QueuedPod {
   readonly record: PodRecord;
   /**
-   * When the pod arrived or last failed to schedule. The active queue sorts by this time, and the back-off
-   * counts from it.
+   * The time at which the pod arrived or last failed to schedule. The active queue sorts by this time, and
+   * the pod's back-off is measured from it.
    */
   timestampUs: Micros;
   subQueue: SubQueue;
-  /** Incremented whenever the pod moves. Heap entries with an older stamp are stale. */
+  /**
+   * Incremented whenever the pod moves to another sub-queue. A heap entry with an older stamp is stale and is
+   * skipped.
+   */
   stamp: number;
   /** The number of attempts that found no node (UnschedulableCount). */
   rejections: number;
@@ -49,8 +52,8 @@ export interface WaitingPod extends QueuedPod {
   /** The plugins that rejected the pod in its last attempt. Empty if the attempt failed with an error. */
   rejectedBy: ReadonlySet<string>;
   /**
-   * The pod's preemption victims are being evicted, and it is not retried until that is done (PreEnqueue of
-   * DefaultPreemption).
+   * Whether the pod's preemption victims are being evicted. The pod is not retried until that is done
+   * (PreEnqueue of DefaultPreemption).
    */
   preempting: boolean;
   backoffUntilUs: Micros;
@@ -65,7 +68,10 @@ interface Entry {
 export interface QueueRules {
   /** Returns a negative number if `a` goes first (PrioritySort). */
   compare(a: QueuedPod, b: QueuedPod): number;
-  /** Whether the order changes as other pods are added to or removed from nodes. */
+  /**
+   * Whether the queue order can change as other pods are added to or removed from nodes. If so, the active
+   * queue is re-sorted before each pop.
+   */
   readonly moves?: boolean;
   /** Returns whether an event of this kind can help a pod that these plugins rejected. */
   listens(pod: PodInfo, rejectedBy: ReadonlySet<string>, kind: ClusterEvent): boolean;
@@ -96,7 +102,10 @@ export class SchedulingQueue {
     inFlight: 0,
     gone: 0,
   };
-  /** The events since the last pop. They are replayed if that pod is rejected. */
+  /**
+   * The cluster events since the last pod was popped. If that pod is rejected, they are checked to see
+   * whether it should be retried without waiting for another event.
+   */
   readonly #sincePop: QueueEvent[] = [];
   #nextSequence = 0;
 
@@ -190,8 +199,8 @@ export class SchedulingQueue {
   }
 
   /**
-   * Requeues an in-flight pod that found no node, taking into account the events since it was popped. If no
-   * plugin rejected it because there are no nodes, the attempt counts as an error.
+   * Requeues a popped pod that found no node, taking into account the cluster events since it was popped. If
+   * `plugins` is empty, which happens when there are no nodes, the attempt counts as an error.
    */
   rejected(pod: WaitingPod, plugins: ReadonlySet<string>, now: Micros): void {
     if (plugins.size === 0) {
@@ -231,13 +240,19 @@ export class SchedulingQueue {
     }
   }
 
-  /** Activates the pods whose back-off has ended. Called on every whole second. */
+  /**
+   * Moves the pods whose back-off has ended to the active queue. The scheduler calls it at each whole second
+   * while any pod backs off.
+   */
   flushBackoff(now: Micros): void {
     this.#flush(this.#backoff, "backoff", now);
     this.#flush(this.#errorBackoff, "errorBackoff", now);
   }
 
-  /** Requeues the pods that have been unschedulable for too long. Called every 30 s. */
+  /**
+   * Requeues the pods that have been unschedulable for longer than `unschedulableTimeoutUs`. The scheduler
+   * calls it periodically, by default every 30 s.
+   */
   flushUnschedulable(now: Micros): void {
     for (const group of [...this.#unschedulable.values()]) {
       for (const pod of [...group]) {
@@ -264,20 +279,21 @@ export class SchedulingQueue {
   }
 
   /**
-   * A back-off lasts until the end of the second in which it expires (isPodBackingoff in backoff_queue.go).
+   * Whether the pod is still backing off. With SchedulerPopFromBackoffQ, a back-off lasts until the end of
+   * the second in which it expires (isPodBackingoff in backoff_queue.go).
    */
   #isBackingOff(pod: WaitingPod, now: Micros): boolean {
     return pod.backoffUntilUs >= this.#window(now);
   }
 
-  /** Rounds down to a whole second if pods may be popped from the back-off queue (alignToWindow). */
+  /** Rounds a time down to a whole second if SchedulerPopFromBackoffQ is enabled (alignToWindow). */
   #window(at: Micros): Micros {
     return this.#limits.popFromBackoff ? Math.floor(at / SECOND) * SECOND : at;
   }
 
   #requeue(pod: WaitingPod, now: Micros): void {
     if (pod.preempting) {
-      // A preemptor stays in the unschedulable pool until its victims have been evicted.
+      // A preemptor stays in the unschedulable pool while its victims are being evicted.
       if (pod.subQueue !== "unschedulable") this.#toUnschedulable(pod);
       return;
     }
@@ -333,7 +349,10 @@ function isFresh({ pod, stamp }: Entry, subQueue: SubQueue): boolean {
   return pod.stamp === stamp && pod.subQueue === subQueue;
 }
 
-/** Returns the key shared by the pods of one profile that the same plugins rejected. */
+/**
+ * Returns the key of the pod's group in the unschedulable pool. Pods share a key if they use the same
+ * scheduler profile and were rejected by the same plugins.
+ */
 function groupOf({ pod, rejectedBy }: WaitingPod): string {
   return `${pod.shape.schedulerName}:${[...rejectedBy].sort().join(",")}`;
 }

@@ -4,7 +4,7 @@ import type { ApiChange, ChangeListener } from "./writes.js";
 export class ChangeLog {
   /** The changes in order. A change's revision is its index + 1. */
   readonly changes: ApiChange[] = [];
-  /** Called synchronously for each change, in order of registration. */
+  /** The listeners are called synchronously for each change, in the order in which they were registered. */
   readonly listeners: ChangeListener[] = [];
 
   append(change: ApiChange): void {

@@ -10,7 +10,7 @@ import type { ApiWrite } from "./writes.js";
 
 type Step =
   | { readonly atUs: Micros; readonly write: ApiWrite }
-  /** A rollback to the state after `backTo` steps. */
+  /** A rollback by an etcd restore, to the state after the first `backTo` entries of this history. */
   | { readonly atUs: Micros; readonly backTo: number; readonly poweredNodes: ReadonlySet<number> };
 
 export class StoreHistory {
@@ -21,14 +21,17 @@ export class StoreHistory {
     this.#model = model;
   }
 
-  /** Returns whether an actor in the scenario can roll the objects back. */
+  /**
+   * Returns whether the scenario has a manual action that can roll the API objects back, in which case the
+   * history must be kept.
+   */
   static isNeeded({ actors }: Model): boolean {
     return actors.some(({ steps }) =>
       steps.some(({ kind }) => kind === "forceNewCluster" || kind === "restore"),
     );
   }
 
-  /** The number of steps so far. */
+  /** The number of writes and rollbacks recorded so far. */
   get length(): number {
     return this.#steps.length;
   }
@@ -38,13 +41,14 @@ export class StoreHistory {
     this.#steps.push({ atUs, write });
   }
 
-  /** Returns the time of the step with this index, or undefined if it does not exist yet. */
+  /** Returns the time of the write or rollback with this index, or undefined if there is none yet. */
   atUs(step: number): Micros | undefined {
     return this.#steps[step]?.atUs;
   }
 
   /**
-   * Rolls the store back to its state after `length` steps. `poweredNodes` are the nodes that have power now.
+   * Rolls the store back to its state after the first `length` entries of the history. `poweredNodes` are the
+   * nodes that currently have power.
    */
   rollBack(store: ClusterStore, length: number, poweredNodes: ReadonlySet<number>, atUs: Micros): void {
     store.restore(this.#replay(length), poweredNodes, atUs);

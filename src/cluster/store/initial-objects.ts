@@ -1,7 +1,8 @@
 /**
- * Fills the store with the model's objects at time 0. Workloads need no change events, because controllers
- * list everything when they start. Pods go through the store's normal operations. The ReplicaSets and pods of
- * a snapshot are linked to their owners by owner reference, and the pods keep their nodes.
+ * Fills the store with the model's objects at time 0. Workloads are inserted directly, without watch events,
+ * because controllers list all objects when they start. Pods are created through the store's normal writes.
+ * If the objects are a snapshot of a real cluster, its ReplicaSets and pods are linked to their owners by
+ * owner reference, and the pods keep their nodes.
  */
 
 import { assert, present, unreachable } from "../../base/assert.js";
@@ -98,7 +99,8 @@ class InitialObjects {
   }
 
   #nodes(): void {
-    // A node without a pod CIDR has no container network and is not Ready.
+    // If the cluster's address range has too few pod CIDRs, the remaining nodes have no container network and
+    // are not Ready.
     const nodesWithCidr = this.#model.network.podAddresses?.nodes ?? Infinity;
     for (const { id, taints, unschedulable, joinsAtUs } of this.#model.topology.nodes) {
       const cordoned = unschedulable && taints.every(({ key }) => key !== UNSCHEDULABLE_TAINT.key);
@@ -106,7 +108,8 @@ class InitialObjects {
         id,
         exists: joinsAtUs === undefined,
         ready: joinsAtUs !== undefined ? "Unknown" : id < nodesWithCidr ? "True" : "False",
-        // The node lifecycle controller keeps this taint in sync with `spec.unschedulable`.
+        // A cordoned node starts with the unschedulable taint, which the node lifecycle controller would have
+        // added.
         taints: cordoned ? [...taints, UNSCHEDULABLE_TAINT] : taints,
         ownTaints: taints,
         unschedulable,
@@ -283,7 +286,10 @@ class InitialObjects {
     }
   }
 
-  /** Returns the pod's owner and the identity that follows from it. */
+  /**
+   * Returns the pod's owner, together with the fields that depend on it, such as its workload, revision and
+   * ordinal.
+   */
   #ownership(pod: Pod, node: number) {
     const { metadata } = pod;
     const named = { namespace: metadata.namespace, name: metadata.name };
@@ -340,7 +346,7 @@ class InitialObjects {
         replicas++;
         if (pod.ready) {
           readyReplicas++;
-          // The pod counts as available from the start.
+          // Backdate the time at which the pod became Ready, so that it counts as available from the start.
           pod.readyChangedUs = 0 - replicaSet.minReadySeconds * SECOND;
         }
       }
@@ -351,8 +357,8 @@ class InitialObjects {
   }
 
   /**
-   * Takes the counts from each Job's status if they are higher, because the status may include pods that no
-   * longer exist.
+   * Raises each Job's succeeded and failed counts to the values in its status, because the status may include
+   * pods that no longer exist.
    */
   #adoptJobCounts(objects: readonly KubernetesObject[]): void {
     for (const object of objects.flatMap((object) => managedBy("Job", object) ?? [])) {
@@ -416,7 +422,10 @@ function durationOf(metadata: ObjectMeta, template: PodTemplate): Micros {
   return (annotated === undefined ? undefined : parseDuration(annotated)) ?? Number.POSITIVE_INFINITY;
 }
 
-/** The largest int32 means that there is no deadline (util.HasProgressDeadline). */
+/**
+ * A `progressDeadlineSeconds` of the largest int32 means that there is no deadline
+ * (util.HasProgressDeadline).
+ */
 const NO_DEADLINE = 2_147_483_647;
 
 function deploymentRecord(object: ManagedBy<"Deployment">, id: number) {

@@ -63,8 +63,8 @@ export class NodeStorage {
   }
 
   /**
-   * Sets the Ready and MemoryPressure conditions. An undefined `memoryPressure` keeps its value, except that
-   * Unknown readiness clears it.
+   * Sets the Ready and MemoryPressure conditions. If `memoryPressure` is undefined, that condition keeps its
+   * value. If `ready` is Unknown, MemoryPressure is cleared in any case.
    */
   setConditions(id: number, ready: NodeReady, memoryPressure: boolean | undefined): ApplyOutcome {
     const node = this.#node(id);

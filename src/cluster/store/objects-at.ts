@@ -24,8 +24,8 @@ import { modelForPolicy } from "../under-policy.js";
 import type { NodeRecord, PodRecord, ReplicaSetRecord } from "./records.js";
 
 /**
- * Simulates one replication up to `atUs`. Returns the nodes, pods, ReplicaSets and volumes at that time, and
- * all other objects as they were applied.
+ * Simulates one replication up to `atUs`, and returns the API objects. Nodes, pods, ReplicaSets and volumes
+ * have their state at that time. All other objects are returned as they were at the start.
  */
 export function objectsAt(
   model: Model,
@@ -126,7 +126,7 @@ function ownersOf({ owner }: PodRecord, store: Cluster["store"]): OwnerReference
 
 /**
  * Formats a simulation time as RFC 3339, counting from 1 January 2000. Only the order of timestamps matters,
- * so every month has 28 days.
+ * so for simplicity every month is given 28 days.
  */
 function formatTimestamp(us: Micros): string {
   const seconds = Math.floor(us / SECOND);

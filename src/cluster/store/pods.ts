@@ -1,6 +1,6 @@
 /**
- * Pod objects in the store, from creation through binding and status updates to deletion. It accepts and
- * rejects writes as the API server does, and maintains the pod sets of owners and nodes.
+ * Stores Pod objects, from creation through binding and status updates to deletion. This module accepts and
+ * rejects writes as the API server does, and keeps track of the pods of each owner and each node.
  */
 
 import { NO_REASONS } from "../../base/metrics/pending-reasons.js";
@@ -43,8 +43,8 @@ export class PodStorage {
       for (const other of siblings) if (other.ordinal === spec.ordinal) return "conflict";
     }
     if (spec.owner.kind === "None") {
-      // The API server responds with AlreadyExists. Pods of controllers other than StatefulSet have generated
-      // names and cannot conflict.
+      // A pod without an owner conflicts with an existing one of the same name (AlreadyExists). Pods of
+      // ReplicaSets, DaemonSets and Jobs have generated names and need no such check.
       if (this.#barePods.has(`${spec.namespace}/${spec.name}`)) return "conflict";
     }
     if (this.admits?.(spec) === false) return "forbidden";
@@ -64,7 +64,10 @@ export class PodStorage {
     return pod;
   }
 
-  /** Removes the pod's scheduling gates. Pods that share a template also share its copy without gates. */
+  /**
+   * Removes the pod's scheduling gates by giving it a copy of its template without them. The copy is cached,
+   * so that pods with the same template keep sharing one.
+   */
   removeGates(id: number): ApplyOutcome {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";
@@ -112,7 +115,10 @@ export class PodStorage {
     return "ok";
   }
 
-  /** Updates the fields that are defined. A terminated pod keeps its phase and is never Ready. */
+  /**
+   * Updates the status fields that are set in the write. A pod that is Succeeded or Failed keeps its phase
+   * and is never Ready.
+   */
   setStatus(
     { pod: id, phase, ready, restarts }: Extract<ApiWrite, { type: "podStatus" }>,
     now: Micros,

@@ -33,16 +33,16 @@ export interface PodRecord {
   readonly namespace: string;
   readonly name: string;
   /**
-   * The name under which the pod appears in results and random streams, such as `deployment/shop/web` or
-   * `arrival/batch`.
+   * The name of the pod's workload, such as `deployment/shop/web` or `arrival/batch`. Results and random
+   * streams use this name.
    */
   readonly workload: string;
-  /** Changes only when scheduling gates are removed. */
+  /** The pod's labels, annotations and spec. They change only when the pod's scheduling gates are removed. */
   readonly template: PodTemplate;
   readonly owner: PodOwner;
   /**
-   * The StatefulSet ordinal, the DaemonSet pod's node, or the completion index of an indexed Job. For other
-   * pods, the sequence number within the owner.
+   * The pod's number within its owner. This is the ordinal for a StatefulSet, the node id for a DaemonSet,
+   * and the completion index for an indexed Job. For other pods it is a sequence number.
    */
   readonly ordinal: number;
   /** How many pods with this owner and ordinal were created before this one. */
@@ -101,11 +101,13 @@ export interface ServiceRecord {
   readonly id: number;
   readonly namespace: string;
   readonly name: string;
-  /** The compiled selector, or undefined if the endpoints are managed manually. */
+  /**
+   * The compiled label selector. It is undefined for an ExternalName Service and for one without a selector.
+   */
   readonly matches: ((labels: Labels) => boolean) | undefined;
   /** The pod ids of the ready endpoints in the Service's EndpointSlices, in ascending order. */
   readonly endpoints: readonly number[];
-  /** Undefined if traffic may go to any endpoint. */
+  /** The Service's traffic policies and zone preference; undefined if traffic may go to any endpoint. */
   readonly routing: ServiceRouting | undefined;
   /** A headless Service has no cluster IP, so clients connect to its pods directly. */
   readonly headless: boolean;
@@ -143,8 +145,8 @@ export interface ReplicaSetRecord {
   readonly minReadySeconds: number;
   readonly replicas: number;
   /**
-   * The Deployment's size when it last set `replicas` (the deployment.kubernetes.io/desired-replicas
-   * annotation), or -1.
+   * The Deployment's replica count at the time when it last scaled this ReplicaSet (the
+   * deployment.kubernetes.io/desired-replicas annotation), or -1.
    */
   readonly desiredReplicas: number;
   readonly status: ReplicaSetStatus;
@@ -162,7 +164,7 @@ export interface DeploymentRecord {
   readonly revision: number;
   readonly replicas: number;
   readonly recreate: boolean;
-  /** The controller resolves percentages against `replicas`. */
+  /** The Deployment controller resolves a percentage here or in `maxUnavailable` against `replicas`. */
   readonly maxSurge: IntOrPercent;
   readonly maxUnavailable: IntOrPercent;
   readonly minReadySeconds: number;
@@ -179,11 +181,14 @@ export interface DeploymentRecord {
 }
 
 /**
- * The status fields that determine the template of a pod that a rollout has not reached yet
- * (newVersionedStatefulSetPod).
+ * The status of a StatefulSet. It determines which revision a pod is recreated with if a rollout has not
+ * reached that pod yet (newVersionedStatefulSetPod).
  */
 export interface StatefulSetStatus {
-  /** The revision from before the rollout, until the rollout is complete. */
+  /**
+   * The revision that the pods had before the rollout. It changes to the new revision when the rollout is
+   * complete.
+   */
   readonly currentRevision: number;
   /** The number of pods of `currentRevision`. */
   readonly currentReplicas: number;
@@ -200,13 +205,14 @@ export interface StatefulSetRecord {
   readonly parallel: boolean;
   readonly onDelete: boolean;
   /**
-   * Only pods with this or a higher ordinal are updated. If undefined, all are, but see {@link
-   * StatefulSetStatus}.
+   * A rolling update replaces only the pods with this or a higher ordinal. If undefined, it replaces all
+   * pods, and {@link StatefulSetStatus} determines the revision of a pod that is recreated before the update
+   * reaches it.
    */
   readonly partition: number | undefined;
   /**
-   * How many pods a rolling update replaces at a time. Undefined without the feature gate, which means one at
-   * a time.
+   * How many pods a rolling update replaces at a time. It is undefined without the MaxUnavailableStatefulSet
+   * feature gate, and pods are then replaced one at a time.
    */
   readonly maxUnavailable: IntOrPercent | undefined;
   readonly minReadySeconds: number;
@@ -248,7 +254,7 @@ export interface JobRecord {
    * failed.
    */
   readonly onDisruption?: "Ignore" | "FailJob";
-  /** Set when a pod has matched a FailJob rule. */
+  /** Set when a failed pod has matched a FailJob rule of the Job's `podFailurePolicy`. */
   readonly failedByRule?: true;
   /** A suspended Job runs no pods. */
   readonly suspended: boolean;

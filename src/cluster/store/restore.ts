@@ -1,10 +1,11 @@
 /**
- * Rolls the API objects back to an earlier state, as an etcd restore does. Objects created since then
- * disappear, and deleted objects reappear, whatever the actual state of their containers. Real watchers
- * relist and find the differences, which are emitted here as changes.
+ * Rolls the API objects back to an earlier state, as an etcd restore does. Pods created since then disappear,
+ * and deleted pods reappear, whatever the actual state of their containers. Real watchers would relist and
+ * find these differences. Here, each difference is emitted as a watch event.
  *
- * A pod that reappears gets a new record, because a record covers one lifetime. If its node has power, the
- * kubelet starts it again. Otherwise it keeps its restored status until a controller corrects it.
+ * A pod that reappears gets a new record and id, because a removed record is never reused. If the pod's node
+ * has power, the kubelet starts the pod again. Otherwise the pod keeps its restored status until a controller
+ * corrects it.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -25,7 +26,9 @@ interface StoreParts {
   readonly pods: PodStorage;
 }
 
-/** `poweredNodes` are the nodes that have power now. */
+/**
+ * Rolls the store back to the objects in `before`. `poweredNodes` are the nodes that currently have power.
+ */
 export function restoreObjects(
   before: StoreTables,
   parts: StoreParts,
@@ -40,8 +43,8 @@ export function restoreObjects(
 }
 
 /**
- * Nodes that an autoscaler has added or removed since then are left unchanged, because the restore does not
- * affect their machines.
+ * Restores the conditions and taints of the nodes. Nodes that were added or removed after the backup are left
+ * unchanged, because the restore does not affect their machines.
  */
 function restoreNodes(before: StoreTables, { tables, log, nodes }: StoreParts): void {
   for (const node of tables.nodes) {
@@ -63,7 +66,7 @@ function restoreNodes(before: StoreTables, { tables, log, nodes }: StoreParts): 
   }
 }
 
-/** Returns the ids of the recreated pods, keyed by their old ids. */
+/** Restores the pods. Returns a map from the old id of each recreated pod to its new id. */
 function restorePods(
   before: StoreTables,
   { tables, log, pods }: StoreParts,
@@ -111,7 +114,8 @@ function canKeepRecord(pod: PodRecord, old: PodRecord): boolean {
 function restoreWorkloads(before: StoreTables, { tables, log }: StoreParts): void {
   for (const replicaSet of tables.replicaSets) {
     const old = before.replicaSets[replicaSet.id];
-    // A ReplicaSet created since then is dropped from its Deployment's list below, and has no pods.
+    // A ReplicaSet that was created after the backup is scaled to 0 here, and is dropped from its
+    // Deployment's list below.
     replicaSet.replicas = old?.replicas ?? 0;
     replicaSet.desiredReplicas = old?.desiredReplicas ?? 0;
     if (old !== undefined) replicaSet.status = old.status;
@@ -150,7 +154,9 @@ function restoreJobs(before: StoreTables, { tables, log }: StoreParts): void {
   }
 }
 
-/** `recreated` maps old pod ids to the ids of the recreated pods. */
+/**
+ * Restores the endpoints of the Services. `recreated` maps the old id of each recreated pod to its new id.
+ */
 function restoreEndpoints(
   before: StoreTables,
   { tables, services }: StoreParts,

@@ -42,7 +42,8 @@ export function findRecord<Found extends NamedRecord>(
   metadata: { readonly namespace: string; readonly name: string },
 ): Found | undefined {
   const subject = subjectOf({ kind, metadata });
-  // A Deployment's ReplicaSet carries the Deployment's subject, not its own.
+  // The `workload` field of a ReplicaSet that a Deployment owns names the Deployment, so such a ReplicaSet is
+  // matched by namespace and name alone.
   return records.find(
     ({ namespace, name, workload, deployment = -1 }) =>
       namespace === metadata.namespace && name === metadata.name && (workload === subject || deployment >= 0),

@@ -10,7 +10,10 @@ const matchesNothing = (): boolean => false;
 export class ServiceStorage {
   readonly #tables: StoreTables;
   readonly #log: ChangeLog;
-  /** Built when the first pod is created. No Services are added after that. */
+  /**
+   * An index of the Services' selectors. It is built when the first pod is created, and no Services are added
+   * to the store after that.
+   */
   #selectors: SelectorIndex | undefined;
 
   constructor(tables: StoreTables, log: ChangeLog) {

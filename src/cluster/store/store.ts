@@ -38,7 +38,10 @@ export class ClusterStore {
   readonly #workloads = new WorkloadStorage(this.#tables, this.#log);
   readonly #nodes = new NodeStorage(this.#tables, this.#log);
   readonly #pods = new PodStorage(this.#tables, this.#log, this.#services, this.#workloads);
-  /** The next pod number by owner, then slot. See {@link numberPod}. */
+  /**
+   * The next sequence number for the pods of each owner, by StatefulSet ordinal, Job index or node. See
+   * {@link numberPod}.
+   */
   readonly #podNumbers = new Map<string, number[]>();
   #budgetCounts: BudgetCounts | undefined;
 
@@ -60,7 +63,10 @@ export class ClusterStore {
     return this.changes.length;
   }
 
-  /** The pod counts of the {@link podDisruptionBudgets}. Do not read this before the store is filled. */
+  /**
+   * The pod counts of each PodDisruptionBudget. They are set up on first use, so do not read this before the
+   * initial objects are in the store.
+   */
   get budgetCounts(): BudgetCounts {
     this.#budgetCounts ??= new BudgetCounts(this);
     return this.#budgetCounts;
@@ -90,9 +96,10 @@ export class ClusterStore {
   }
 
   /**
-   * Returns the next sequence number, starting at 0, for a pod of this owner or of one of its slots (an
-   * ordinal or a node). Pod names and random numbers depend on it. The counter advances on each call, not on
-   * each creation, so that no two attempts use the same name.
+   * Returns the next sequence number for a pod of this owner, starting at 0. Each `slot` (a StatefulSet
+   * ordinal, a Job index or a DaemonSet's node) has its own sequence. Pod names and random numbers are
+   * derived from the number. The counter advances on every call, even if the pod is then not created, so that
+   * no two attempts get the same number.
    */
   numberPod({ kind, id }: PodController, slot = 0): number {
     const key = `${kind}/${id}`;

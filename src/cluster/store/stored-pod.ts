@@ -7,12 +7,13 @@ import type { PodRecord } from "./records.js";
 import type { NewPod } from "./writes.js";
 
 /**
- * Time fields are declared without an initialiser and assigned in the constructor. V8 chooses a field's
- * representation from its first value, and after 36 simulated minutes times no longer fit in a small integer.
- * With initialisers, all pods would then be migrated and all code that reads them recompiled, once per field.
+ * Time fields are assigned in the constructor instead of by initialisers, for performance. V8 chooses a
+ * field's representation from its first value, and after 36 simulated minutes a time in µs no longer fits in
+ * a small integer. With initialisers, V8 would then have to migrate all pod objects and recompile the code
+ * that reads them, once for each field.
  */
 export class StoredPod implements PodRecord {
-  // The fields that loops over pods read most often come first, for locality.
+  // The most frequently read fields come first, so that they are close together in memory.
   id: number;
   node = -1;
   phase: PodRecord["phase"] = "Pending";

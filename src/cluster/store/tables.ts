@@ -32,7 +32,7 @@ export class StoreTables {
 /** Returns the record with this id. Ids come from the store, so a missing record is a bug. */
 export function recordAt<Kind>(table: readonly Kind[], id: number, kind: string): Kind {
   const record = table[id];
-  // This avoids `assert`, so that the message is not built on the hot path of every binding.
+  // Throw directly instead of calling `assert`, so that this hot path builds the message only on failure.
   if (record === undefined) throw new AssertionError(`no ${kind} ${id} in the store`);
   return record;
 }

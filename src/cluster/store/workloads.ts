@@ -79,7 +79,10 @@ export class WorkloadStorage {
     return "ok";
   }
 
-  /** Makes the previous ReplicaSet the new one again (kubectl, rollback.go). */
+  /**
+   * Rolls a Deployment back to its previous revision, as `kubectl rollout undo` does (rollback.go). Fails
+   * with a conflict unless the Deployment is still at revision `from`.
+   */
   undoRollout(id: number, from: number): ApplyOutcome {
     const deployment = this.#deployment(id);
     const { revision, previousRevision } = deployment;
@@ -108,7 +111,8 @@ export class WorkloadStorage {
       name: `${name}-${revision}`,
       workload,
       deployment: deploymentId,
-      // Copied field by field, because a leading spread deoptimises readers (docs/internals/performance.md).
+      // The template is copied field by field, because an object literal that starts with a spread makes the
+      // code that reads it slower in V8 (docs/internals/performance.md).
       template: {
         labels: { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: String(revision) },
         annotations: template.annotations,
@@ -127,8 +131,8 @@ export class WorkloadStorage {
   }
 
   /**
-   * `desired` is the Deployment's size, which is stored as an annotation. If it is undefined, the annotation
-   * is unchanged.
+   * Scales a ReplicaSet. `desired` is the replica count of its Deployment, which is stored as the
+   * desired-replicas annotation. If `desired` is undefined, the annotation is unchanged.
    */
   scaleReplicaSet(id: number, replicas: number, desired: number | undefined): ApplyOutcome {
     const replicaSet = this.#replicaSet(id);

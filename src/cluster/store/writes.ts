@@ -24,7 +24,10 @@ export interface NewPod {
 export type ApiWrite =
   | { readonly type: "createPod"; readonly pod: NewPod }
   | { readonly type: "bindPod"; readonly pod: number; readonly node: number }
-  /** The scheduler's status patch, with the condition's message and the nominated node (-1 clears it). */
+  /**
+   * The scheduler's status patch for an unschedulable pod. It sets the message of the PodScheduled condition
+   * and the nominated node (-1 for none).
+   */
   | {
       readonly type: "podUnschedulable";
       readonly pod: number;
@@ -35,8 +38,8 @@ export type ApiWrite =
   /** A scripted change that removes all scheduling gates of a pod. */
   | { readonly type: "removeGates"; readonly pod: number }
   /**
-   * A kubelet registers its Node, which is Ready but has the not-ready:NoSchedule taint until the controller
-   * removes it.
+   * A kubelet registers its Node. The new Node is Ready, but has the not-ready:NoSchedule taint until the
+   * node lifecycle controller removes it.
    */
   | { readonly type: "createNode"; readonly node: number }
   /** Deletes the Node object of a machine that is off. */
@@ -67,8 +70,8 @@ export type ApiWrite =
       readonly restarts?: number;
     }
   /**
-   * Sets a Node's conditions. Unknown applies to all of them. Otherwise an undefined `memoryPressure` leaves
-   * that condition unchanged.
+   * Sets a Node's Ready and MemoryPressure conditions. If `ready` is Unknown, MemoryPressure is cleared.
+   * Otherwise, an undefined `memoryPressure` leaves that condition unchanged.
    */
   | {
       readonly type: "nodeReady";
@@ -95,7 +98,7 @@ export type ApiWrite =
       readonly type: "scaleReplicaSet";
       readonly replicaSet: number;
       readonly replicas: number;
-      /** The Deployment's size, which is stored as an annotation. */
+      /** The replica count of the owning Deployment, which is stored as the desired-replicas annotation. */
       readonly desired?: number;
     }
   | { readonly type: "replicaSetStatus"; readonly replicaSet: number; readonly status: ReplicaSetStatus }
@@ -112,8 +115,8 @@ export type ApiWrite =
   | { readonly type: "scale"; readonly kind: ScalableKind; readonly id: number; readonly replicas: number }
   | { readonly type: "newRevision"; readonly kind: ScalableKind; readonly id: number }
   /**
-   * A request that uses the client's rate limit and needs etcd, but changes nothing that watchers see, such
-   * as an Event or a status count.
+   * A request that counts against the client's rate limit and normally needs etcd, but changes nothing that
+   * simulated watchers see. Examples are a read and the creation of an Event.
    */
   | {
       readonly type: "noop";
@@ -158,7 +161,7 @@ export type ApiChange =
 export type ApplyOutcome = "ok" | "notFound" | "conflict" | "forbidden";
 
 /**
- * Called for every change at the moment it is applied, without the delay of a watch. Used for results, the
- * digest, invariants and indexes.
+ * A listener that is called for every change at the moment it is applied, without the delay of a watch. It is
+ * used for results, invariant checks and indexes.
  */
 export type ChangeListener = (change: ApiChange) => void;

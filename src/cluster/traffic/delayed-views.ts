@@ -1,7 +1,7 @@
 /**
- * Tracks what entry points and routers have observed about things that fail and recover. Each view follows
- * the real up or down state after a delay. If the real state changes back before the delay has passed, the
- * view never changes.
+ * Models the delay with which entry points and routers notice that something, such as a node or a link, has
+ * failed or recovered. A view is one observed up-or-down state, which follows the real state after a delay.
+ * If the real state changes back before the delay has passed, the view does not change at all.
  */
 import { assert } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -24,7 +24,10 @@ export class DelayedViews {
   readonly #core: ClusterCore;
   readonly #event: "entry-point-view" | "route-view";
   readonly #views: View[] = [];
-  /** The views scheduled for an update, by time. Entries may be stale, so `dueUs` is checked again. */
+  /**
+   * The views that are scheduled for an update, by the time of the update. An update may have been cancelled
+   * since, so `applyDue` checks each view's `dueUs` again.
+   */
   readonly #due = new Map<Micros, View[]>();
 
   /** The handler of `event` must call {@link applyDue}. */

@@ -1,7 +1,8 @@
 /**
- * Estimates network latency by Service and home centre, including links, hops, entry points, DNS lookups and
- * the calls that a pod makes before it responds. During the run it only accumulates how much each request
- * path is used. Latencies are sampled from those weights at the end.
+ * Estimates the network latency of requests, for each Service and each centre in which users are located
+ * (their home centre). The latency includes links, container network hops, entry points, DNS lookups, and the
+ * calls that a pod makes before it responds. During the run, this module only accumulates how much each
+ * request path is used. At the end, it samples latencies from the paths in proportion to that use.
  */
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -12,7 +13,10 @@ import type { Traffic } from "./traffic.js";
 /** The number of requests sampled for each Service and home centre. */
 const SAMPLES = 1000;
 
-/** The time integral of each path's fraction of successful requests, indexed by path key. */
+/**
+ * For each request path, the fraction of requests that succeeded over it, integrated over time. `#key`
+ * computes a path's index.
+ */
 type Sums = Float64Array;
 
 interface WeightedPath {
@@ -33,8 +37,9 @@ export class Latency {
   readonly #centres: number;
   readonly #times: PathTimes;
   /**
-   * `#entries` is keyed by Service, home centre and entry centre. `#pods` is keyed by Service, entry centre
-   * and the pod's centre.
+   * How much each path has been used. `#entries` is indexed by Service, the users' home centre and the centre
+   * at which they enter. `#pods` is indexed by Service, the centre at which a request enters and the centre
+   * of the pod that serves it.
    */
   readonly #entries: Sums;
   readonly #pods: Sums;

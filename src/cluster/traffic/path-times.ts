@@ -16,7 +16,7 @@ const STEPS = 1024;
 
 /**
  * Provides a separate sequence of random numbers for each sampled request. A number that cannot affect the
- * result is skipped without being computed.
+ * result is skipped without being computed, which keeps the later numbers of the sequence the same.
  */
 export class RequestRandom {
   readonly #stream: CounterBasedStream;
@@ -96,8 +96,8 @@ export class PathTimes {
 }
 
 /**
- * Each distribution is tabulated at 1024 quantiles, or one for a constant, because millions of samples are
- * needed. All runs of a study share the tables.
+ * Caches a table of quantiles for each delay distribution, because millions of samples are needed. A table
+ * has 1024 entries, or one for a constant. Runs that use the same distribution object share its table.
  */
 const quantileTables = new WeakMap<Variate, Float64Array>();
 

@@ -11,9 +11,9 @@ import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 
 interface EndpointView {
-  /** The pods in the current rules, as ascending ids. */
+  /** The ids of the pods in kube-proxy's current rules, in ascending order. */
   pods: readonly number[];
-  /** The pods in the latest watch event. */
+  /** The ids of the pods in the latest EndpointSlice update that kube-proxy has received. */
   seen: readonly number[];
 }
 
@@ -89,7 +89,7 @@ export class Proxies {
     else this.#beginSync(centre);
   }
 
-  /** Handles the end of a wait or of a sync. */
+  /** Handles the end of a sync, or of the wait for `minSyncPeriod` before the next one. */
   #onTimer(centre: number): void {
     const runner = this.#runner(centre);
     if (runner.state === "waiting") {

@@ -17,16 +17,19 @@ import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
 export const NO_RETRY: RetryPolicy = { onRefusal: false, onTimeout: false, tries: 1 };
 
 /**
- * A summary of a list of endpoints. It does not depend on the caller's centre, so it can be shared between
- * centres.
+ * Counts the pods of an endpoint list by their state and centre. The counts do not depend on where a request
+ * comes from, so they can be reused for all entry centres.
  */
 interface EndpointSummary {
   readonly pods: number;
-  /** By centre, the serving pods, each weighted by the success rate of its own calls. */
+  /**
+   * For each centre, the number of serving pods, with each pod weighted by the success rate of its calls to
+   * other Services.
+   */
   readonly answering: readonly number[];
   /**
-   * By centre, the number of serving pods, and (`refusing`) of pods that are not serving although their node
-   * is reachable.
+   * For each centre, `serving` is the number of serving pods. `refusing` is the number of pods that refuse
+   * connections, because their node is reachable but they are not serving.
    */
   readonly serving: readonly number[];
   readonly refusing: readonly number[];
@@ -99,7 +102,10 @@ export class RequestOutcomes {
     });
   }
 
-  /** Returns the mean success rate over the endpoints in the proxies' view, or 0 if there are none. */
+  /**
+   * Returns the success rate of requests to the Service that enter at centre `entry`. It is the mean over the
+   * endpoints that the centre's proxies know, or 0 if there are none.
+   */
   successRateFrom(
     service: number,
     entry: number,
@@ -119,8 +125,8 @@ export class RequestOutcomes {
   }
 
   /**
-   * `counted` caches the summaries of endpoint lists across centres, whose proxies usually have the same
-   * list.
+   * Implements {@link successRateFrom}. `counted` caches the summary of each endpoint list, because the
+   * proxies of all centres usually have the same list.
    */
   #successRateFrom(
     service: number,
@@ -146,7 +152,10 @@ export class RequestOutcomes {
     return cached.reduce((sum, { pods, fraction }) => sum + fraction * rateOf(pods), 0);
   }
 
-  /** Summarises the pods as seen by the workload `from`, or by external users. */
+  /**
+   * Counts the pods by their state and centre. `from` is the caller (a workload or the external users), which
+   * NetworkPolicies may block.
+   */
   #summarise(pods: readonly number[], from: string): EndpointSummary {
     const { store, model } = this.#core;
     const zeros = (): number[] => new Array<number>(model.topology.centres.length).fill(0);
@@ -154,7 +163,8 @@ export class RequestOutcomes {
     const { answering, serving, refusing } = counted;
     for (const id of pods) {
       const pod = store.pod(id);
-      // A NetworkPolicy drops packets, so the request gets no response.
+      // A NetworkPolicy that denies the request drops its packets, so the pod counts as neither serving nor
+      // refusing.
       if (this.discovery?.denies(from, pod.workload) === true) continue;
       const centre = this.#centreOfNode[pod.node] ?? -1;
       if (pod.node < 0 || !this.routes.reachesNode(pod.node)) counted.silent++;
@@ -197,7 +207,7 @@ export class RequestOutcomes {
       if (!network.isCentrePowered(entry)) return zeros;
       if (this.isStandby(entry)) return zeros.with(entry, 1);
       const pods = this.endpointsFor(service, entry, true);
-      // The proxies of all centres usually have the same endpoint list.
+      // Reuse the previous centre's result if its proxies have the same endpoint list, as they usually do.
       if (pods !== tried) serving = this.#servingByCentre(pods);
       tried = pods;
       return serving.map((fraction, centre) =>
@@ -206,7 +216,10 @@ export class RequestOutcomes {
     });
   }
 
-  /** Returns the fraction of the pods that are serving in each centre, ignoring the links between centres. */
+  /**
+   * Returns, for each centre, the fraction of `pods` that are in that centre and serving. Partitions between
+   * centres are ignored.
+   */
   #servingByCentre(pods: readonly number[]): readonly number[] {
     const { store, model } = this.#core;
     const fractions = model.topology.centres.map(() => 0);

@@ -1,8 +1,8 @@
 /**
- * Models user traffic as a fluid. Requests arrive at a constant rate and are spread evenly over the endpoints
- * that the entry centre's proxies consider ready. A request succeeds if its pod is really serving and
- * reachable. The success rate is therefore piecewise constant: it is recomputed only when an input changes,
- * and integrated exactly.
+ * Models user traffic as a continuous flow instead of individual requests. Requests arrive at a constant rate
+ * and are spread evenly over the endpoints that the entry centre's proxies consider ready. A request succeeds
+ * if its pod is really serving and reachable. The success rate is therefore constant between changes, so it
+ * is recomputed only when an input changes, and is integrated over time exactly.
  */
 import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -38,8 +38,8 @@ export type SuccessRateListener = (
 ) => void;
 
 /**
- * Models keep-alive connections as unlimited retries: connections to dead pods are soon replaced, and the
- * others stay with a live pod.
+ * Models keep-alive connections as unlimited retries. This fits because clients soon replace their
+ * connections to dead pods, and keep those to live pods.
  */
 export const KEEP_ALIVE: RetryPolicy = { onRefusal: true, onTimeout: true, tries: Infinity };
 
@@ -160,9 +160,9 @@ export class Traffic {
   }
 
   /**
-   * `listener` is called whenever the request paths of one or all Services may have changed, even if the
-   * success rate has not. It is not called separately for the Service's callers, whose own pods are
-   * unaffected.
+   * Sets the listener that is called whenever the request paths of one or all Services may have changed, even
+   * if the success rate has not. It is called only for the Service that changed, and not for the Services
+   * that call it.
    */
   onPathsChanged(listener: PathsListener): void {
     this.#pathsListener = listener;
@@ -180,7 +180,10 @@ export class Traffic {
     return this.#entries.entriesOf(home);
   }
 
-  /** How the innermost proxy retries requests that fail at a pod. */
+  /**
+   * The retry policy of the last proxy before the pods, which decides whether a request that fails at a pod
+   * is retried.
+   */
   get retryPolicy(): RetryPolicy {
     return this.#entries.retryPolicy;
   }
@@ -254,8 +257,8 @@ export class Traffic {
   }
 
   /**
-   * Recomputes a Service for one entry centre, or for all if `centre` is -1, and also the Services that
-   * depend on it.
+   * Recomputes a Service's success rate for one entry centre, or for all if `centre` is -1. Also recomputes
+   * the Services that depend on it.
    */
   #serviceChanged(service: number, centre: number, cause: SuccessRateCause): void {
     const { discovery } = this.outcomes;
@@ -271,8 +274,8 @@ export class Traffic {
   }
 
   /**
-   * Refreshes the DNS state, and returns whether success rates may have changed through DNS or the passage of
-   * time.
+   * Refreshes the state of cluster DNS. Returns true if that state has changed or if DNS caches are currently
+   * expiring, because either can change success rates.
    */
   #isChanging(): boolean {
     const hasDnsChanged = this.#started && this.outcomes.discovery?.refreshDns() === true;

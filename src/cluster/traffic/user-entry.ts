@@ -1,7 +1,7 @@
 /**
- * Determines where users enter when a scenario defines no entry points. If a centre loses power, its users
- * fail until health checks and DNS have moved them to the nearest powered centre, preferring the same site.
- * They move back with the same delay after it recovers.
+ * Determines the centre at which users enter when a scenario defines no entry points. If a centre loses
+ * power, its users' requests fail until health checks and DNS have moved the users to another powered centre,
+ * preferably in the same site. They move back after a similar delay when the centre has recovered.
  */
 import { assert } from "../../base/assert.js";
 import type { ClusterCore } from "../core.js";
@@ -9,9 +9,9 @@ import type { CentreFraction } from "../entry-points/entry-point.js";
 import { NO_RETRY } from "./request-outcomes.js";
 
 interface Entry {
-  /** The centre where the users currently enter. */
+  /** The centre at which the users of one home centre currently enter. */
   at: number;
-  /** The centre to which they are failing over, or -1. */
+  /** The centre to which these users are failing over, or -1 if no failover is in progress. */
   failoverTarget: number;
   generation: number;
 }
@@ -21,7 +21,7 @@ export class UserEntries {
   readonly #entries: readonly Entry[];
   /** For each home centre, all centres in order of preference. */
   readonly #preferences: readonly (readonly number[])[];
-  /** For each centre, the precomputed result that sends all requests there. */
+  /** For each centre, the value that `entriesOf` returns when all requests enter at that centre. */
   readonly #allToCentre: readonly (readonly CentreFraction[])[];
   readonly #listeners: (() => void)[] = [];
   readonly retryPolicy = NO_RETRY;
@@ -39,8 +39,8 @@ export class UserEntries {
   }
 
   /**
-   * Returns where the users of `home` enter. The result is empty while that centre is down, so their requests
-   * fail.
+   * Returns the centre at which the users of `home` enter. If that centre has no power, the result is empty
+   * and their requests fail.
    */
   entriesOf(home: number): readonly CentreFraction[] {
     const { at } = this.#entry(home);

@@ -1,9 +1,10 @@
 /**
  * The attach/detach controller (pkg/controller/volume/attachdetach) for block volumes, which attach to one
  * node at a time. A volume is detached when no pod on its node needs it and the node has reported it
- * unmounted. An unreachable node never reports that. A volume is therefore force-detached from a node that is
- * not Ready 6 minutes after its last pod began to terminate, or as soon as the pod is gone if the node has
- * the out-of-service taint.
+ * unmounted. An unreachable node never reports that, so there are two other ways to detach. If the node is
+ * not Ready, the volume is force-detached 6 minutes after its last pod began to terminate, unless
+ * `forceDetach` is off. If the node has the out-of-service taint, the volume is detached as soon as the pod
+ * is gone.
  */
 
 import { IndexedMap } from "../../base/units/indexed-map.js";
@@ -30,7 +31,10 @@ interface Attachment {
   /** The ids of the pods for which the volume is mounted (`status.volumesInUse` of its Node). */
   readonly mounted: Set<number>;
   operation: "attaching" | "detaching" | undefined;
-  /** Since when no pod on its node needs the volume, in the leader's view, or -1 if a pod needs it. */
+  /**
+   * The time at which the controller observed that no pod on the volume's node needs the volume any more, or
+   * -1 while a pod needs it.
+   */
   unneededSinceUs: Micros;
 }
 
@@ -52,7 +56,7 @@ export class AttachDetachController implements Controller {
 
   constructor(core: ClusterCore) {
     this.#core = core;
-    // In ideal mode, volumes need no attachment.
+    // In the `ideal` control-plane mode, volumes need no attachment.
     const { controlPlane, objects } = core.model;
     this.#attachable = new AttachableVolumes(controlPlane.mode === "ideal" ? [] : objects);
   }
@@ -114,7 +118,10 @@ export class AttachDetachController implements Controller {
     }
   }
 
-  /** Mounts the pod's volumes and returns true if all of them are attached to its node. */
+  /**
+   * If all of the pod's volumes are attached to its node, mounts them and returns true. Otherwise mounts
+   * nothing and returns false.
+   */
   mount(pod: PodRecord): boolean {
     const volumes = this.#volumesOf(pod);
     if (volumes.some(({ node, operation }) => node !== pod.node || operation !== undefined)) return false;
@@ -157,7 +164,10 @@ export class AttachDetachController implements Controller {
     }
   }
 
-  /** Does what the reconciler, which runs every 100 ms, would do next with the volume. */
+  /**
+   * Starts attaching or detaching the volume if that is needed. The real reconciler runs every 100 ms,
+   * whereas this one is called whenever something relevant changes.
+   */
   #reconcile(volume: Attachment): void {
     if (!this.#leading || volume.operation !== undefined) return;
     const activePods = [...volume.pods].filter((pod) => !isTerminating(pod));

@@ -1,4 +1,4 @@
-/** Creates the bare pods of the scenario's arrival streams during the run. */
+/** Creates the pods of the scenario's arrival streams during the run. These pods have no controller. */
 import { assert } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { type Arrival, generateArrivals } from "../../kube/traces/generators.js";
@@ -15,8 +15,8 @@ const RETRY_US: Micros = SECOND;
 /** The delay before a creation that a quota rejected is retried. The value is an assumption. */
 const REFUSED_RETRY_US: Micros = 10 * SECOND;
 /**
- * An event's detail is 2 × the index in the list, plus 1 for a retry. A retry does not schedule the next
- * arrival.
+ * An `arrival` event carries twice the pod's index in its stream, plus this bit if the event is a retry. A
+ * retry does not schedule the next arrival.
  */
 const RETRY_BIT = 1;
 
@@ -86,8 +86,8 @@ export class Arrivals {
 }
 
 /**
- * Treats a pod that outlasts the run as never finishing, because a heavy-tailed distribution can yield times
- * that the clock cannot represent.
+ * Returns the pod's run time, or Infinity if that is longer than the whole run. A heavy-tailed distribution
+ * could otherwise yield times that the simulation clock cannot represent.
  */
 function withinRun(durationUs: Micros | undefined, horizonUs: Micros): Micros {
   return durationUs === undefined || durationUs > horizonUs ? Number.POSITIVE_INFINITY : durationUs;

@@ -16,7 +16,10 @@ export class Rollouts {
   readonly #client: ApiClient;
   /** The API write of each rollout. */
   readonly #operations: readonly ApiWrite[];
-  /** The revision that each rollout creates, once known. It keeps a retry from creating a second revision. */
+  /**
+   * For each rollout, the revision that it creates, which is set at its first attempt. This keeps a retry
+   * from creating a second revision.
+   */
   readonly #targetRevisions: (number | undefined)[] = [];
 
   /** The initial objects must already be in the store. */

@@ -13,8 +13,8 @@ export function proxyUs(mode: "iptables" | "ipvs" | "nftables", services: number
 }
 
 /**
- * The container network's round-trip overhead between two nodes. Without a container network, plain routing
- * is assumed.
+ * The container network's round-trip overhead between two nodes. If the scenario specifies no container
+ * network, plain routing is assumed.
  */
 export function hopsUs(mode: PathMode | undefined): number {
   return 2 * (mode?.hopUs ?? 5);

@@ -1,6 +1,6 @@
 /**
- * Finds the principles of the Kubernetes network model that a configuration gives up, and the objects
- * responsible.
+ * Finds where a configuration departs from the principles of the Kubernetes network model, such as that every
+ * pod has its own IP address, and names the objects that are responsible.
  */
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
@@ -14,7 +14,10 @@ export interface NetworkChoices {
   readonly unrouted: readonly string[];
 }
 
-/** Returns one message per principle, without a final full stop, in the order of PRINCIPLES. */
+/**
+ * Returns one message for each principle that the configuration departs from, in the order of `PRINCIPLES`.
+ * The messages have no final full stop.
+ */
 export function principleExceptions({ objects, hasPolicies, unrouted }: NetworkChoices): string[] {
   const found = new Map<Principle, string[]>();
   const add = (principle: Principle, cause: string): unknown =>

@@ -31,7 +31,8 @@ export function ruleFor(routes: readonly RouteObject[], request: HttpRequest): M
 }
 
 /**
- * Returns the highest-precedence rule that matches the host and path but not the method, headers or query.
+ * Returns the highest-precedence rule that matches the request's host and path, but fails on its method,
+ * headers or query.
  */
 export function nearMissFor(routes: readonly RouteObject[], request: HttpRequest): MatchedRule | undefined {
   return rulesOnPath(routes, request).find(({ rule }) => !matchesConditions(rule, request));
@@ -50,7 +51,7 @@ function rulesOnPath(routes: readonly RouteObject[], { host, path }: HttpRequest
   );
   const ofHost = all.filter(({ rule }) => rule.host === nearest);
   // If one Ingress on this host uses regular expressions, ingress-nginx treats all Ingress paths on the host
-  // as such (buildLocation in template.go).
+  // as regular expressions (buildLocation in template.go).
   const isNginx = ({ route }: MatchedRule): boolean => route.kind === "Ingress";
   const byPattern = ofHost.some((one) => isNginx(one) && one.rule.match === "pattern");
   const readAs = (one: MatchedRule): RouteRule["match"] =>
@@ -154,8 +155,8 @@ export function backendFractions(
 }
 
 /**
- * An Ingress may refer to a port by its number, its name or its target port. An HTTPRoute must use the
- * number.
+ * Returns whether the Service has the port that a backend refers to. An Ingress may refer to a port by its
+ * number, its name or its target port. An HTTPRoute must use the number.
  */
 function hasPort({ kind }: RouteObject, { ports }: Service, port: RouteBackend["port"]): boolean {
   if (port === undefined) return true;
