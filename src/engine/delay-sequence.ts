@@ -8,7 +8,10 @@ import type { Variate } from "./variates.js";
  */
 const BATCH_SIZE = 32;
 
-/** The nth delay is the quantile, at the nth random number, of the distribution passed to that call. */
+/**
+ * Generates random delays. The nth call of `nextUs` uses the nth random number and the distribution passed to
+ * that call, so batching does not affect the results.
+ */
 export class DelaySequence {
   readonly #bitsOf: (nth: number) => number;
   readonly #batchUs = new Float64Array(BATCH_SIZE);

@@ -2,27 +2,34 @@
  * Fast sampling of delays in whole µs, which the simulation needs for every message and every disk write.
  *
  * A log-normal quantile is expensive to compute, but the quantile function is nearly straight over a short
- * interval. The table stores the chord of each interval and a bound on its error. If the value on the chord
- * is far enough from a rounding boundary, it rounds to the same integer as the exact value. Otherwise the
- * exact value is computed.
+ * interval. For each interval, the table stores a straight-line approximation (the chord) and a bound on its
+ * error. If the approximate value is far enough from a rounding boundary, it rounds to the same integer as
+ * the exact value. Otherwise the exact value is computed.
  */
 import type { Micros } from "../base/units/time.js";
 import { normalQuantile } from "./special-functions.js";
 import { quantile, sampleDelayUs, type Variate } from "./variates.js";
 
-/** The high bits of a random number select the interval, and these low bits give the position within it. */
+/**
+ * The high 8 bits of a 32-bit random number select an interval of the table. The low 24 bits give the
+ * position within that interval.
+ */
 const OFFSET_BITS = 24;
 const VALUES_PER_INTERVAL = 2 ** OFFSET_BITS;
 const INTERVALS = 2 ** (32 - OFFSET_BITS);
 /** An upper bound, with a wide margin, on the relative floating-point error of a quantile. */
 const ROUNDING = 1e-12;
 
-/** Returns the same delay as {@link sampleDelayUs} for every random number. */
+/**
+ * A lookup table for the delays of one distribution. It returns the same delay as {@link sampleDelayUs} for
+ * every random number.
+ */
 export class DelayTable {
   readonly variate: Variate;
   /**
-   * Three numbers per interval: the chord's start value, its slope, and how close to an integer a value on
-   * the chord must be to be trusted. A tolerance of 0 means that the chord is never used.
+   * The linear approximation (chord) of the quantile function, as three numbers per interval: the start
+   * value, the slope and a tolerance. An approximate value is used only if it is within the tolerance of an
+   * integer, so a tolerance of 0 turns the approximation off.
    */
   readonly #chords = new Float64Array(3 * INTERVALS);
 
@@ -42,7 +49,8 @@ export class DelayTable {
     this.variate = variate;
     if (variate.kind !== "logNormal") return;
     for (let interval = 1; interval < INTERVALS - 1; interval++) {
-      // exp(μ + σz) has an inflection point at z = −σ, so the interval that contains it gets no chord.
+      // The error bound requires a convex or concave curve. exp(μ + σz) has an inflection point at z = −σ, so
+      // the interval that contains it is not approximated.
       const isBelow = normalQuantile((interval + 1) / INTERVALS) < -variate.sigma;
       if (isBelow || normalQuantile(interval / INTERVALS) > -variate.sigma) this.#computeChord(interval);
     }
@@ -59,7 +67,10 @@ export class DelayTable {
       : sampleDelayUs(this.variate, bits);
   }
 
-  /** A convex or concave curve is never more than twice as far from its chord as it is at the midpoint. */
+  /**
+   * Stores the straight line (chord) that approximates the quantile function on one interval. Its error is at
+   * most twice the error at the midpoint, because the curve is convex or concave there.
+   */
   #computeChord(interval: number): void {
     const from = quantile(this.variate, interval / INTERVALS);
     const to = quantile(this.variate, (interval + 1) / INTERVALS);

@@ -29,7 +29,10 @@ export class EventHeap {
   // The keys, indexed by heap position.
   #time = new Float64Array(INITIAL_CAPACITY);
   #sequence = new Float64Array(INITIAL_CAPACITY);
-  /** Invariant: this is a permutation of all slots, and the free slots are at positions `#size` and above. */
+  /**
+   * The payload slot of the event at each heap position. Invariant: this is a permutation of all slots, and
+   * the free slots are at positions `#size` and above.
+   */
   #slot = ascending(INITIAL_CAPACITY);
   // The event payloads, indexed by slot.
   #kind = new Uint16Array(INITIAL_CAPACITY);
@@ -50,7 +53,7 @@ export class EventHeap {
 
   /**
    * Returns the time of the earliest event that is not `ignored`, or Infinity if there is none. The search
-   * visits only ignored events and their children, so its cost does not depend on the size of the heap.
+   * visits only ignored events and their children, so it is cheap when few events are ignored.
    */
   nextTimeExcept(ignored: IgnoredEvents): Micros {
     return this.#size === 0 ? Number.POSITIVE_INFINITY : this.#earliest(0, Number.POSITIVE_INFINITY, ignored);
@@ -79,7 +82,8 @@ export class EventHeap {
     while (hole > 0) {
       const parent = (hole - 1) >> 2;
       const parentTime = times[parent] as number;
-      // A new sequence number is either the highest so far or, if it is negative, the lowest.
+      // Equal times need no comparison of sequence numbers. A new one is the highest so far (`push`) or, if
+      // it is negative, the lowest (`pushFirst`).
       if (parentTime < time || (parentTime === time && sequence >= 0)) break;
       times[hole] = parentTime;
       sequences[hole] = sequences[parent] as number;

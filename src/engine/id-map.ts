@@ -1,6 +1,6 @@
 /**
- * A map keyed by dense ids from 0, backed by an array. With a million ids, a Map needs three times as much
- * memory and copies all of it whenever it doubles in size.
+ * A map whose keys are small consecutive ids from 0, backed by an array. With a million ids, a Map needs
+ * three times as much memory and copies all of it whenever it doubles in size.
  */
 export class IdMap<T extends NonNullable<unknown>> {
   readonly #values: (T | undefined)[] = [];

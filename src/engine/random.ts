@@ -1,8 +1,8 @@
 /**
- * The only source of randomness in a simulation. Every random number comes from a stream with an address
- * (purpose and entity), never from a shared sequence. `streams.stream("kubelet-start/web-3")` yields the same
- * numbers whatever else happens, so all policies in one replication see the same arrivals and failures
- * (common random numbers).
+ * The only source of randomness in a simulation. Every random number comes from a stream whose name (its
+ * address) gives the purpose and the entity, never from a shared sequence.
+ * `streams.stream("kubelet-start/web-3")` yields the same numbers whatever else happens, so all policies in
+ * one replication see the same arrivals and failures (common random numbers).
  */
 import seedrandom from "seedrandom";
 import { avalanche } from "./digest.js";
@@ -21,7 +21,8 @@ export class RandomStreams {
   readonly #counted = new Map<string, CounterBasedStream>();
 
   /**
-   * `root` is the seed and the replication number, for example `2026-a/3`. It must not include the policy.
+   * `root` is the seed and the replication number, for example `2026-a/3`. It must not include the scheduling
+   * policy, so that all policies get the same random numbers.
    */
   constructor(root: string) {
     this.#root = root;
@@ -34,8 +35,8 @@ export class RandomStreams {
 
   /**
    * Returns a stream whose nth number can be computed without the earlier ones. Use it for numbers that a
-   * fast path may skip. Each number is a hash of the counters and of two key words that alea derives from the
-   * address. Streams are cached by address, so repeated calls are cheap.
+   * fast path may skip. Each number is a hash of the counters and of a 64-bit key, which the Alea generator
+   * derives from the address. Streams are cached by address, so repeated calls are cheap.
    */
   counted(address: string): CounterBasedStream {
     let stream = this.#counted.get(address);
@@ -65,8 +66,9 @@ class AleaStream implements RandomStream {
 }
 
 /**
- * Hashes a name to an integer below 2^53, for use as the counter of an entity that has no number. Creation
- * order would differ between policies, but names do not.
+ * Hashes a name to an integer below 2^53. The result identifies an object that has no numeric id in a {@link
+ * CounterBasedStream}. Numbering objects in creation order would differ between scheduling policies, but
+ * their names do not.
  */
 export function entityNumber(name: string): number {
   let low = 0x811c9dc5;
@@ -92,8 +94,8 @@ export class CounterBasedStream {
   readonly #secondKey: number;
 
   /**
-   * The key is two 32-bit words. With a single word mixed into the counter, two addresses would share one
-   * sequence, shifted by the difference between their keys.
+   * The key is two 32-bit words. With only one word, which is XORed into the counter, any two streams would
+   * produce the same numbers in a different order.
    */
   constructor(key: number, secondKey: number) {
     this.#key = key | 0;
@@ -109,8 +111,8 @@ export class CounterBasedStream {
   }
 
   /**
-   * Returns the same random number as a signed 32-bit integer, which V8 can pass around without a heap
-   * allocation.
+   * Returns the random number of {@link uniform} as a signed 32-bit integer, which V8 can pass around without
+   * a heap allocation.
    */
   bits(a: number, b: number): number {
     let h = avalanche(this.#key ^ (a | 0));

@@ -34,8 +34,8 @@ export interface NestedSimulation {
   /** Time of the next event, or Infinity if none is scheduled. */
   readonly nextUs: Micros;
   /**
-   * Handles the events at `nextUs`, before any of the parent's events at that time. Afterwards `nextUs` is
-   * later.
+   * Handles the nested simulation's events at `nextUs`, before any of the parent's events at that time.
+   * Afterwards `nextUs` must have increased.
    */
   advance(): void;
 }

@@ -1,6 +1,6 @@
 /**
- * Storage for payloads that do not fit into an event's numbers, such as Raft messages and API requests. Each
- * payload has one owner.
+ * Storage for event payloads that are not numbers, such as Raft messages and API requests. The event carries
+ * a numeric handle, and a payload can be taken out only once.
  */
 import { assert } from "../base/assert.js";
 

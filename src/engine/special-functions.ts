@@ -156,7 +156,7 @@ function nonZero(value: number): number {
 /** Polynomial coefficients, highest power first. */
 type Coefficients = readonly [number, number, number, number, number, number, number, number];
 
-// Wichura's coefficients.
+// The coefficients of Wichura's algorithm AS 241, which `normalQuantile` implements.
 const CENTRE_TOP: Coefficients = [
   2509.0809287301227, 33430.57558358813, 67265.7709270087, 45921.95393154987, 13731.69376550946,
   1971.5909503065513, 133.14166789178438, 3.3871328727963665,
@@ -205,7 +205,10 @@ function normalTailQuantile(u: number): number {
   return q < 0 ? -tail : tail;
 }
 
-/** Horner's rule, unrolled because a loop or destructuring takes three times as long. */
+/**
+ * Evaluates a polynomial by Horner's rule. It is unrolled because a loop or destructuring takes three times
+ * as long.
+ */
 function polynomial(of: Coefficients, x: number): number {
   return (
     ((((((of[0] * x + of[1]) * x + of[2]) * x + of[3]) * x + of[4]) * x + of[5]) * x + of[6]) * x + of[7]

@@ -50,7 +50,10 @@ export function quantile(variate: Variate, u: number): number {
   }
 }
 
-/** Returns the quantile at a result of `CounterBasedStream.bits`, as a delay in whole µs of at least 0. */
+/**
+ * Converts a random number from `CounterBasedStream.bits` into a sample of the distribution, rounded to whole
+ * µs and at least 0.
+ */
 export function sampleDelayUs(variate: Variate, bits: number): number {
   const u = uniformOf(bits);
   if (variate.kind === "logNormal") return Math.round(logNormalQuantile(variate.mu, variate.sigma, u));
@@ -179,7 +182,10 @@ function boundedParetoQuantile(shape: number, min: number, max: number, u: numbe
   return Math.min(max, min * Math.exp(-Math.log1p(-u * cut) / shape));
 }
 
-/** E[X^k] = shape min^shape / (1 − (min/max)^shape) × ∫ x^(k−shape−1) dx over [min, max]. */
+/**
+ * Returns the kth moment of a bounded Pareto distribution: E[X^k] = shape min^shape / (1 − (min/max)^shape) ×
+ * ∫ x^(k−shape−1) dx over [min, max].
+ */
 function boundedParetoMoment(shape: number, min: number, max: number, k: number): number {
   const span = Math.log(max / min);
   const power = k - shape;

@@ -38,7 +38,10 @@ export interface NodeResourcesFitArgs {
 }
 
 export interface NodeResourcesBalancedAllocationArgs {
-  /** The plugin ignores the weights, but the order matters. */
+  /**
+   * The resources to balance. The plugin ignores their weights, but their order can affect floating-point
+   * rounding.
+   */
   readonly resources: readonly ResourceSpec[];
 }
 
@@ -57,13 +60,15 @@ export interface PodTopologySpreadArgs {
 }
 
 export interface InterPodAffinityArgs {
-  /** From 0 to 100. */
+  /**
+   * The score weight that a matching required affinity term of an existing pod contributes, from 0 to 100.
+   */
   readonly hardPodAffinityWeight: number;
   readonly ignorePreferredTermsOfExistingPods: boolean;
 }
 
 export interface DefaultPreemptionArgs {
-  /** From 0 to 100. */
+  /** The percentage of nodes (0 to 100) that preemption tries to find as candidates before it stops. */
   readonly minCandidateNodesPercentage: number;
   readonly minCandidateNodesAbsolute: number;
 }

@@ -5,7 +5,9 @@
 import type { SchedulerCache } from "../framework/cache.js";
 import type { PodInfo } from "../framework/types.js";
 
-/** Computes `freeFractionAfter` for each node. */
+/**
+ * Computes `freeFractionAfter` (view-helpers.ts) for each of `nodes` and writes the results to `fractions`.
+ */
 export function freeFractionsAfter(
   cache: SchedulerCache,
   pod: PodInfo,
@@ -31,7 +33,7 @@ export function freeFractionsAfter(
   divide(fractions, counts);
 }
 
-/** Computes `demandTimesFree` for each node. */
+/** Computes `demandTimesFree` (view-helpers.ts) for each of `nodes` and writes the results to `products`. */
 export function demandTimesFreeOn(
   cache: SchedulerCache,
   pod: PodInfo,

@@ -1,11 +1,14 @@
 /**
- * Finds the feasible nodes with the highest total score without scoring every node.
+ * Finds the feasible nodes with the highest total score without scoring every node. fast-scan.ts defines the
+ * terms that are used here.
  *
- * A node's total is the sum of three parts: the base score of its group (all score plugins that do not look
- * at resources), plus its resource score, minus a penalty for the pods on the node (for example, from
- * spreading over hostnames). The plugins compute the base scores on one representative per group. A
- * branch-and-bound search over each pool's usage tree then finds the best resource scores, and skips pools
- * whose upper bound is below the best total so far. Exception nodes are scored individually.
+ * A node's total score has three parts. The base score comes from the plugins that do not look at resources,
+ * and is computed on one representative node per node group. The resource score is added to it. A penalty for
+ * the pods on the node (for example, from spreading over hostnames) is subtracted.
+ *
+ * A branch-and-bound search over each pool's usage tree finds the best resource scores. It skips the pools
+ * whose upper bound is below the best total so far. Exception nodes, which differ from their group because of
+ * their pods or volumes, are scored individually.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { ClusterGroups } from "./cluster-groups.js";
@@ -23,21 +26,24 @@ import { searchTree, upperBoundOf } from "./tree-search.js";
 import { ListedTies, type Penalty, type PositionRange, type TiedNodes, Winners } from "./winners.js";
 
 /**
- * What the search needs from the profile's plugins. They only see the representatives and the exception
- * nodes.
+ * The calls that the best-node search makes to the profile's plugins. The plugins run only on one
+ * representative node per group and on the nodes that differ from their group (exception nodes).
  */
 export interface SearchPlugins extends SearchFilters {
-  /** Returns the weighted totals without the resource scores. */
+  /**
+   * Returns the weighted sum of the plugins' scores for each node in `feasible.nodes`, leaving out the CPU
+   * and memory scores.
+   */
   score(feasible: FeasibleNodes): Float64Array;
   /**
-   * Returns how much lower nodes score than their group's representative, apart from resources. Call it after
-   * {@link score}.
+   * Returns the score penalties: the points that individual nodes lose against their group's representative
+   * because of the pods on them. Call it after {@link score}.
    */
   penalty(): Penalty | undefined;
 }
 
 export interface SearchResult {
-  /** The nodes that have the best total. Valid until the next search. */
+  /** The nodes that have the best total score. Valid until the next search. */
   readonly ties: TiedNodes;
   /** How many of the evaluated nodes are feasible. */
   readonly feasible: number;
@@ -45,8 +51,8 @@ export interface SearchResult {
 }
 
 /**
- * If fewer than one node in this many is an exception or has a penalty, it is rare that all of the best nodes
- * are affected.
+ * The optimistic search (`#searchOptimistically`) is tried only if fewer than one node in this many is an
+ * exception node or may have a score penalty. It is then rare that all of the best nodes have to be dropped.
  */
 const OPTIMISTIC_SEARCH_RATIO = 3;
 
@@ -56,14 +62,17 @@ export class BestNodeSearch {
   readonly #pools: ResourcePools;
   /** The feasible nodes of the last {@link find}. */
   readonly finder: FeasibleNodeFinder;
-  /** By group: the base score, or -Infinity if the group has no feasible node. */
+  /**
+   * For each node group, the sum of its scores other than the CPU and memory scores, or -Infinity if the
+   * group has no feasible node.
+   */
   #baseScores = new Float64Array(0);
-  /** By pool: an upper bound on the totals of its nodes. */
+  /** For each pool, an upper bound on the total scores of its nodes. */
   #bounds = new Float64Array(0);
   readonly #winners = new Winners();
   readonly #listedTies: ListedTies;
   readonly #tieCache: TieCache;
-  /** Used for a scan window for which the tie cache has no answer. */
+  /** Scores the nodes of a scan window one by one when the tie cache has no result for the pod. */
   readonly #linearSearch = new LinearSearch();
   readonly #windowTies: ListedTies;
 
@@ -79,8 +88,9 @@ export class BestNodeSearch {
   }
 
   /**
-   * Returns the best nodes of the cluster, or of the scan window if one is requested. Returns "none" if no
-   * node is feasible, and undefined if the search does not apply (see {@link FeasibleNodeFinder.find}).
+   * Returns the feasible nodes with the best total score. If `windowRequest` is given, it considers only the
+   * nodes that kube-scheduler would visit under `percentageOfNodesToScore`. Returns "none" if no node is
+   * feasible, and undefined if the caller must use a linear scan (see {@link FeasibleNodeFinder.find}).
    */
   find(
     query: ResourceQuery,
@@ -95,7 +105,8 @@ export class BestNodeSearch {
     represented.mayOverrate =
       finder.window === undefined && nodes.length === represented.samples && !this.#tieCache.isCached(query);
     let ties: TiedNodes | undefined;
-    // This loop runs at most twice: first with approximate totals, then with exact ones.
+    // This loop runs at most twice. The first iteration may use approximate scores. If they cannot decide the
+    // winner, the second iteration uses exact ones.
     while (ties === undefined) {
       ties = this.#search(query, nodes, plugins.score(found), represented.samples, plugins.penalty());
       represented.mayOverrate = false;
@@ -108,8 +119,9 @@ export class BestNodeSearch {
   }
 
   /**
-   * The first `representativeCount` nodes stand for their groups, and the others are exception nodes. Returns
-   * undefined if the totals were approximate and exact ones are needed.
+   * Finds the best nodes, given the plugins' scores in `totals`. The first `representativeCount` entries of
+   * `nodes` each stand for a node group, and the rest are scored individually. Returns undefined if the
+   * scores were approximate and exact ones are needed.
    */
   #search(
     query: ResourceQuery,
@@ -138,8 +150,8 @@ export class BestNodeSearch {
     const cached = this.#tieCache.find(query, baseScores, exceptions);
     if (cached !== undefined) return cached;
     if (scanWindow?.isOfWholeGroups === true) {
-      // The number of ties is not known yet. Report the size of the window, which is the work that the tie
-      // cache would save.
+      // The number of tied nodes is not known yet. Record the length of the scan window instead, because that
+      // is how many node visits the tie cache would save.
       this.#tieCache.recordTies(query, scanWindow.length);
       return this.#searchWindow(scanWindow, query, baseScores, penalty);
     }
@@ -155,9 +167,12 @@ export class BestNodeSearch {
   }
 
   /**
-   * Searches as if there were no exceptions and no penalties, then drops the winners that turn out to be
-   * affected. This avoids a cache miss for each candidate. Returns false if too many nodes are affected to
-   * try, or if no winner is left.
+   * Tries a cheaper search that treats every node like the rest of its group. Afterwards it drops the best
+   * nodes that turn out to be exception nodes or to have a score penalty. Checking only the best nodes avoids
+   * a CPU cache miss for each candidate.
+   *
+   * Returns false if the caller must run the full search. That happens if too many nodes are exception nodes
+   * or may have a penalty, or if all of the best nodes were dropped.
    */
   #searchOptimistically(
     query: ResourceQuery,
@@ -212,7 +227,7 @@ export class BestNodeSearch {
     winners.setGroup(group, winners.best === best ? count : 0);
   }
 
-  /** Scores each feasible node of the scan window. */
+  /** Finds the best nodes in the scan window by scoring its feasible nodes one by one. */
   #searchWindow(
     { start, length }: PositionRange,
     query: ResourceQuery,

@@ -1,33 +1,39 @@
 /**
- * Counts the blocked nodes that a pod would otherwise fit on. A blocked node rejects a pod because of the
- * pods that already run on it, for example through anti-affinity over hostnames.
+ * Counts the blocked nodes that have enough free capacity for a pod. A node is blocked if it rejects the pod
+ * because of the pods that already run on it, for example through anti-affinity over hostnames.
  *
- * Every decision reports its number of feasible nodes, and visiting thousands of blocked nodes for each pod
- * would be slow. So each combination of node lists and resource request gets a set whose counts are updated
- * as pods come and go. Each node has one bit per set, so a change to a node updates only the sets that
- * contain it.
+ * Every scheduling decision reports its number of feasible nodes, and visiting thousands of blocked nodes for
+ * each pod would be slow. The plugins report blocked nodes as lists. Each combination of such lists and a
+ * resource request gets a `BlockedSet`, whose counts are updated as pods come and go. Each node has one bit
+ * per set, so a change to a node updates only the sets that contain it.
  */
 import type { NodeCounts, NodeWatcher } from "./node-counts.js";
 import type { NodeRows } from "./node-rows.js";
 import type { ResourceQuery } from "./resource-query.js";
 import type { NodeSet } from "./winners.js";
 
-/** The maximum number of sets. A further set replaces the oldest one. Each set costs one bit per node. */
+/**
+ * The maximum number of blocked-node sets. Beyond it, a new set replaces an old one. Each set costs one bit
+ * per node.
+ */
 export const MAX_SETS = 2048;
 /**
- * The maximum number of sets that share their first list. Each of them costs time whenever a node of that
- * list changes.
+ * The maximum number of blocked-node sets that have the same first node list. Each of these sets must be
+ * updated whenever a node of that list changes.
  */
 const MAX_SETS_PER_LIST = 256;
 
-/** The union of some node lists, for pods with the same resource query. */
+/**
+ * The nodes that are in any of the given lists of blocked nodes, with counts of how many have enough free
+ * capacity for `query`.
+ */
 export interface BlockedSet extends NodeSet, NodeWatcher {
   readonly id: number;
   readonly lists: readonly NodeCounts[];
   readonly query: ResourceQuery;
   /**
-   * By pool: how many nodes of the set have enough free capacity according to {@link NodeRows}. Missing
-   * entries at the end mean 0.
+   * For each pool, the number of nodes in this set that have enough free capacity according to {@link
+   * NodeRows}. Missing entries at the end mean 0.
    */
   readonly fittingCounts: number[];
 }
@@ -35,7 +41,7 @@ export interface BlockedSet extends NodeSet, NodeWatcher {
 export class BlockedNodes {
   readonly #rows: NodeRows;
   readonly #sets: BlockedSet[] = [];
-  /** Two entries per set: the CPU and the memory that its pods request. */
+  /** Two entries per blocked-node set: the CPU request and the memory request of the set's query. */
   readonly #requested: number[] = [];
   readonly #byFirstList = new Map<NodeCounts | undefined, BlockedSet[]>();
   #next = 0;
@@ -49,8 +55,8 @@ export class BlockedNodes {
   }
 
   /**
-   * Returns the set for these lists and this query, valid until the next call. Creating a set visits each of
-   * its nodes.
+   * Returns the set of the nodes in these lists for this resource query, valid until the next call. If the
+   * set does not exist yet, it is created, which visits each of its nodes.
    */
   of(lists: readonly NodeCounts[], query: ResourceQuery): BlockedSet {
     const existing = this.#byFirstList
@@ -60,8 +66,8 @@ export class BlockedNodes {
   }
 
   /**
-   * Updates the counts after a node's free capacity changed. `pool` is a pool index; the amounts are as in
-   * `FittingCounts.changed`.
+   * Updates the sets that contain the node after its free CPU or memory changed. `pool` is the index of the
+   * node's pool. A CPU amount of NaN means that the node accepts no more pods.
    */
   changed(
     node: number,
@@ -85,7 +91,7 @@ export class BlockedNodes {
     }
   }
 
-  /** Drops all sets. They are rebuilt on demand. */
+  /** Drops all sets of blocked nodes. They are rebuilt on demand. */
   reset(): void {
     for (const set of this.#sets) for (const list of set.lists) list.unwatch(set);
     this.#sets.length = 0;

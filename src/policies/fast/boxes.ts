@@ -5,8 +5,8 @@
 import { Axis, Branch, Entry, Fraction } from "./layout.js";
 
 /**
- * Writes the smallest box around `count` consecutive entries. An empty box gets a low corner so high that no
- * pod fits.
+ * Computes the smallest bounding box around `count` consecutive node entries and writes it to `boxes` at
+ * offset `at`. If `count` is 0, the box's minimum usage is set above 100 %, so that searches skip it.
  */
 export function enclose(
   boxes: Int32Array,
@@ -29,7 +29,10 @@ export function enclose(
   }
 }
 
-/** Widens the box to include a point. Returns false if the box already contained it. */
+/**
+ * Widens the bounding box at offset `at` to include a point (one node's resource usage). Returns false if the
+ * box already contained the point.
+ */
 export function extend(boxes: Int32Array, at: number, points: Int32Array, point: number): boolean {
   let isWider = false;
   for (let axis = 0; axis < Axis.Count; axis++) {
@@ -44,7 +47,10 @@ export function extend(boxes: Int32Array, at: number, points: Int32Array, point:
   return isWider;
 }
 
-/** Writes the smallest box around two other boxes. Returns false if the box did not change. */
+/**
+ * Sets the bounding box at offset `at` to the smallest box that contains the boxes at `first` and `second`.
+ * Returns false if it did not change.
+ */
 export function unite(boxes: Int32Array, at: number, first: number, second: number): boolean {
   let changes = 0;
   for (let low = 0, high = Branch.High; low < Axis.Count; low++, high++) {
@@ -64,17 +70,21 @@ export function unite(boxes: Int32Array, at: number, first: number, second: numb
 const smaller = (a: number, b: number): number => (b + ((a - b) & ((a - b) >> 31))) | 0;
 const larger = (a: number, b: number): number => (a - ((a - b) & ((a - b) >> 31))) | 0;
 
-/** Returns true if removing this point might shrink the box. The box must contain other points too. */
+/**
+ * Returns true if the point (one node's resource usage) lies on the border of the bounding box, so that
+ * removing it might shrink the box. The box must contain other points too.
+ */
 export function isOnBorder(boxes: Int32Array, at: number, points: Int32Array, point: number): boolean {
   for (let axis = 0; axis < Axis.Count; axis++) {
     const value = points[point + axis] as number;
-    // A side of length 0 cannot shrink.
+    // If the value equals both the minimum and the maximum, the box has no width on this axis and cannot
+    // shrink along it.
     if ((value === boxes[at + axis]) !== (value === boxes[at + Branch.High + axis])) return true;
   }
   return false;
 }
 
-/** Returns true if all nodes in the box have the same usage. */
+/** Returns true if all nodes in the bounding box have the same resource usage. */
 export function isPoint(boxes: Int32Array, at: number): boolean {
   for (let axis = 0; axis < Axis.Count; axis++)
     if (boxes[at + axis] !== boxes[at + Branch.High + axis]) return false;

@@ -8,34 +8,37 @@ import { searchTree } from "./tree-search.js";
 import type { Winners } from "./winners.js";
 
 /**
- * Up to this many of a pool's best nodes are listed, and the tied set holds the next best. A scan window may
- * contain none of the listed few.
+ * Up to this many of a pool's best-scoring nodes are stored individually (`listed`), and the nodes with the
+ * next best score are stored as a bitmap (`tied`). Caching only the few best nodes would not be enough,
+ * because a scan window may contain none of them.
  */
 const MAX_LISTED_PER_POOL = 64;
 /**
- * The length of the list for all pools together, which every decision reads in full. Changes may make it up
- * to twice as long.
+ * The limit on individually stored nodes (`listed`) for all pools together, because every scheduling decision
+ * reads all of them. Node changes may grow the list to twice this length before a pool is dropped from the
+ * cache.
  */
 const MAX_LISTED = 128;
 
 /**
- * One entry of the tie cache: the best nodes of each pool for one resource query, by resource score alone. A
- * pool has a tied set, which holds many nodes with one score, and a few listed nodes that score higher.
+ * One entry of the tie cache. It holds the nodes of each pool that have the best CPU and memory score for one
+ * resource query. For each pool it stores a tied set, which holds many nodes with the same score, and a list
+ * of the few nodes that score higher.
  */
 export class CachedTies {
   /**
-   * By pool: the score of the tied set. NaN means not cached, and -Infinity means that only the listed nodes
-   * have enough free capacity.
+   * For each pool, the score that its nodes in `tied` share. NaN means that the pool is not cached. -Infinity
+   * means that only the nodes in `listed` have enough free capacity.
    */
   readonly best: Float64Array;
-  /** The positions of the tied nodes. It is empty for a pool that is not cached. */
+  /** The tied nodes of the cached pools, as positions in the scheduler's node order. */
   readonly tied: PositionSet;
   /**
-   * Scores by node id. *Invariant:* for each cached pool, it holds exactly the nodes that score higher than
-   * the tied set.
+   * Maps node ids to resource scores. *Invariant:* for each cached pool, it holds exactly the nodes that
+   * score higher than the pool's nodes in `tied`.
    */
   readonly listed = new Map<number, number>();
-  /** The maximum number of nodes that a search lists per pool. */
+  /** The maximum number of nodes per pool that {@link search} puts into `listed`. */
   readonly #maxListedPerPool: number;
   readonly #pools: ResourcePools;
 
@@ -65,7 +68,7 @@ export class CachedTies {
     const score = query.score(pool.tree.capacity, changed, at);
     const newScore = score === Score.NoFit ? Number.NEGATIVE_INFINITY : score;
     if (!isTied && newScore < best) {
-      // This is by far the most common case.
+      // The node was not among the tied nodes and scores below them. This is by far the most common case.
       if (this.listed.size > 0) this.listed.delete(node);
       return;
     }
@@ -82,8 +85,9 @@ export class CachedTies {
   }
 
   /**
-   * Drops the cached pools whose total is `best` and that have few tied nodes left. Returns false if there is
-   * no such pool. `baseScores` is indexed by group.
+   * Drops a pool from the cache if its tied nodes have the total score `best` and only a few of them are
+   * left, so that the pool is searched again. Returns false if no pool was dropped. `baseScores` is indexed
+   * by node group.
    */
   dropNearlyEmpty(baseScores: Float64Array, best: number): boolean {
     let hasDropped = false;
@@ -98,8 +102,9 @@ export class CachedTies {
   }
 
   /**
-   * Searches the pool, lists its best nodes while they are few, and stores the next best as the tied set.
-   * Returns the score of the tied set.
+   * Fills the cache for one pool. Starting from the best score, it adds nodes to `listed` until the nodes
+   * with the next score would exceed the per-pool limit. Those nodes become the pool's tied set, and their
+   * score is returned.
    */
   search(query: ResourceQuery, pool: Pool, winners: Winners): number {
     let listed = 0;

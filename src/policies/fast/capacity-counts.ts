@@ -14,17 +14,21 @@ import { ShortageCounts } from "./shortage-counts.js";
 import { countFitting } from "./tree-search.js";
 
 /**
- * When a request is counted once and then tracked, leaves are split only down to about 1/16 of the tree.
- * Smaller leaves would slow down every later change.
+ * The first count of a new CPU and memory request splits the leaves of a usage tree only down to about 1/16
+ * of the tree's nodes. That count is then updated incrementally, and smaller leaves would only slow down
+ * later changes to the tree.
  */
 const COARSE_LEAVES = 16;
 
 /** Counts of the nodes that lack the free capacity for a pod. */
 export interface Shortages {
   nodes: number;
-  /** How many of them are too small for the pod even when empty. */
+  /** How many of these nodes would be too small for the pod even if they were empty. */
   tooSmall: number;
-  /** How many are short of pod slots, CPU and memory. A node may be counted in several of these. */
+  /**
+   * How many nodes are short of pod slots, of CPU and of memory. A node may be counted in several of these
+   * fields.
+   */
   pods: number;
   cpu: number;
   memory: number;
@@ -36,7 +40,7 @@ export class CapacityCounts {
   #fitting = new FittingCounts();
   readonly #cpuShortages = new ShortageCounts();
   readonly #memoryShortages = new ShortageCounts();
-  /** By pool: the result of the last {@link count}. */
+  /** For each pool, the number of nodes with enough free capacity, as of the last {@link count}. */
   readonly #fittingByPool: number[] = [];
 
   constructor(rows: NodeRows) {
@@ -44,7 +48,10 @@ export class CapacityCounts {
     this.blocked = new BlockedNodes(rows);
   }
 
-  /** Adds the number of nodes with enough free capacity to `counts`, by group. `pools` must be all pools. */
+  /**
+   * Counts the nodes that have enough free capacity for the query, and adds them to `counts`, which is
+   * indexed by node group. `pools` must be all pools.
+   */
   count(pools: readonly Pool[], query: ResourceQuery, counts: Int32Array): void {
     const request = this.#fitting.idOf(query.cpuMilli, query.memoryBytes);
     if (request === undefined) this.#countInTrees(pools, query);
@@ -70,7 +77,10 @@ export class CapacityCounts {
     return pool.size - (this.#fittingByPool[pool.index] as number);
   }
 
-  /** Returns the shortages in the `selected` pools; `pools` must be all pools. Valid after {@link count}. */
+  /**
+   * Counts the nodes in the `selected` pools that lack pod slots, CPU or memory for the query. `pools` must
+   * be all pools. Call {@link count} first.
+   */
   shortages(
     selected: readonly Pool[],
     pools: readonly Pool[],
@@ -96,8 +106,8 @@ export class CapacityCounts {
   }
 
   /**
-   * Writes the row of a node that is in this pool or in none (see {@link NodeRows.set}), and updates all
-   * counts. Without `used`, the node leaves the pool.
+   * Stores a node's new resource usage (see {@link NodeRows.set}) and updates all counts. The node must be in
+   * `pool` or in no pool. If `used` is omitted, the node is removed from the pool.
    */
   change(pool: Pool, node: number, used?: Float64Array, at = 0, isFull = false): void {
     const rows = this.#rows;

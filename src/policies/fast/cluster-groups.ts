@@ -36,7 +36,10 @@ export class ClusterGroups implements CacheObserver {
     this.cache = cache;
   }
 
-  /** Pods are counted from the first access on, so a profile without inter-pod rules does not pay for it. */
+  /**
+   * The pod counts per pod class. Counting starts at the first access, so a profile without inter-pod
+   * affinity or topology spread does not pay for it.
+   */
   get pods(): PodClasses {
     if (this.#pods === undefined) {
       this.#pods = new PodClasses(this.nodes);
@@ -45,15 +48,18 @@ export class ClusterGroups implements CacheObserver {
     return this.#pods;
   }
 
-  /** The cache of resource checks for linear scans, created on first use. */
+  /**
+   * The cache of which nodes have enough free capacity for a request. Linear scans use it, and it is created
+   * on first use.
+   */
   get room(): FitCache {
     this.#fitCache ??= new FitCache(this.cache);
     return this.#fitCache;
   }
 
   /**
-   * Makes the node groups distinguish these label keys from now on. Returns false if a key would give nearly
-   * every node its own group.
+   * Splits the node groups so that the nodes of a group have the same values for these label keys. Returns
+   * false if a key cannot be used because it would create too many small groups.
    */
   ask(keys: readonly string[]): boolean {
     const { generation } = this.nodes;

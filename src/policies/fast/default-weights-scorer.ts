@@ -1,7 +1,7 @@
 /**
  * A {@link FixedPointScorer} that is specialised for kube-scheduler's default weights. With LeastAllocated
- * and all weights 1, the upper bounds of boxes and nodes need no multiplications, which halves the
- * arithmetic. Nodes that pass the bounds are scored by the general code.
+ * and all weights 1, upper bounds on the resource score need no multiplications, which halves the arithmetic.
+ * Nodes whose bound is high enough are then scored exactly by the base class.
  */
 
 import { FixedPointScorer, fractionOf } from "./fixed-point-scorer.js";
@@ -20,13 +20,13 @@ export function createScorer(query: ResourceQuery, rows: NodeRows): FixedPointSc
 }
 
 /**
- * Requires LeastAllocated, all weights equal to 1, and both score plugins counting exactly the pod's
- * requests.
+ * This scorer is correct only for LeastAllocated with all weights equal to 1. NodeResourcesFit and
+ * NodeResourcesBalancedAllocation must also both use the pod's actual requests, not default values.
  */
 class DefaultWeightsScorer extends FixedPointScorer {
   /**
-   * The fraction of an empty node that is free after placing the pod, plus the margin. Negative if the pod
-   * does not fit.
+   * The fraction of an empty node's CPU (or memory) that is free after placing the pod, plus
+   * `Fraction.Margin` for rounding. It is negative if the pod does not fit.
    */
   #cpuLeft = 0;
   #memoryLeft = 0;
@@ -49,9 +49,9 @@ class DefaultWeightsScorer extends FixedPointScorer {
     const needed = minScore | 0;
     let end = 0;
     for (let at = from | 0, last = (from + count * Entry.Size) | 0; at < last; at = (at + Entry.Size) | 0) {
-      // This computes an upper bound from the plain requests: the non-zero requests that the fit score uses
-      // are never lower. Below, `(x ^ sign) - sign` is the absolute value of x, and `end` advances by 2 only
-      // if the bound reaches `needed`.
+      // Compute an upper bound on the node's score from the actual requests of its pods. NodeResourcesFit
+      // replaces missing requests with defaults, which can only lower the score. Below, `(x ^ sign) - sign`
+      // is the absolute value of x, and `end` advances by 2 only if the bound reaches `needed`.
       const cpu = (cpuLeft - (entries[at + Axis.CpuUsed] as number)) | 0;
       const memory = (memoryLeft - (entries[(at + Axis.MemoryUsed) | 0] as number)) | 0;
       const sign = (cpu - memory) >> 31;
@@ -64,8 +64,9 @@ class DefaultWeightsScorer extends FixedPointScorer {
   }
 
   /**
-   * Also uses a joint bound: the sum of both scores is at most the smaller free fraction plus a perfect
-   * balance score.
+   * Returns an upper bound on the resource scores in a branch of the usage tree. It bounds the LeastAllocated
+   * score and the balance score separately. It also caps their sum, which is at most the free percentage of
+   * the scarcer resource plus 100.
    */
   override upperBound(branches: Int32Array, at: number): number {
     const cpuLeft = this.#cpuLeft;

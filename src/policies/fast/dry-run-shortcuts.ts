@@ -1,10 +1,11 @@
 /**
  * Lets preemption skip dry runs whose result is already known. The shortcuts apply only if every active
- * filter is a static plugin, the resource filter, or a built-in rule about topology domains.
+ * filter is a static plugin (see fast-scan.ts), NodeResourcesFit, InterPodAffinity or PodTopologySpread.
  *
- * There are two shortcuts. A node is skipped if a domain rule rejected it and counts no lower-priority pod on
- * it, because removing victims cannot change that result. And if no node was a candidate, the result holds
- * for all pods of the same shape until the cache or a nomination changes.
+ * There are two shortcuts. First, a node that InterPodAffinity or PodTopologySpread rejected is skipped if
+ * neither plugin counts a lower-priority pod on it, because removing victims cannot change that result.
+ * Second, if preemption found no candidate node, that result is reused for all pods of the same shape until
+ * the scheduler cache or a nomination changes.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { Nominator } from "../framework/nominator.js";
@@ -12,7 +13,7 @@ import type { Plugin, PodInfo, Rejection } from "../framework/types.js";
 import { ClusterGroups } from "./cluster-groups.js";
 import { ShapeMap } from "./shape-map.js";
 
-/** The shortcuts of one attempt. `PostFilterContext` documents the members. */
+/** The preemption shortcuts for one scheduling attempt. `PostFilterContext` documents the members. */
 export interface AttemptShortcuts {
   readonly situation: object | undefined;
   isBeyondHelp(node: number, rejection: Rejection): boolean;
@@ -29,7 +30,10 @@ interface Situation {
 export class DryRunShortcuts {
   readonly #cache: SchedulerCache;
   readonly #nominator: Nominator;
-  /** The most recent situation of each shape. */
+  /**
+   * For each pod shape, the versions of the scheduler cache and the nominator at its most recent preemption
+   * attempt.
+   */
   readonly #situations = new ShapeMap<Situation>();
 
   constructor(cache: SchedulerCache, nominator: Nominator) {
@@ -38,8 +42,8 @@ export class DryRunShortcuts {
   }
 
   /**
-   * `filters` are the plugins that PreFilter did not skip for this pod. The result is valid until the cluster
-   * changes.
+   * Returns the preemption shortcuts for this pod, valid until the cluster changes. `filters` are the plugins
+   * that PreFilter did not skip for the pod.
    */
   of(pod: PodInfo, filters: readonly Plugin[]): AttemptShortcuts {
     const domainFilters = filters.filter(({ grouped }) => grouped?.counts !== undefined);
@@ -62,8 +66,9 @@ export class DryRunShortcuts {
   }
 
   /**
-   * Such filters depend on the pod's shape, the cache and the nominations. A pod that is itself nominated
-   * sees different nominations, so it gets no situation.
+   * Returns a key under which a preemption result can be reused. The same object is returned for a pod shape
+   * until the scheduler cache or a nomination changes, because the supported filters depend on nothing else.
+   * Returns undefined for a pod that is itself nominated, since it ignores its own nomination.
    */
   #situationOf({ shape, nominatedNode }: PodInfo): Situation | undefined {
     if (nominatedNode >= 0) return undefined;
@@ -76,7 +81,10 @@ export class DryRunShortcuts {
     return situation;
   }
 
-  /** Returns, by node id, 1 where a rule may count a pod of lower priority. */
+  /**
+   * Returns an array indexed by node id. An entry is 1 if the node may run a lower-priority pod that one of
+   * these plugins counts, so that evicting it could change the plugin's result.
+   */
   #markNodesWithCountedVictims(pod: PodInfo, rules: readonly Plugin[]): Uint8Array {
     const groups = ClusterGroups.of(this.#cache);
     const marks = new Uint8Array(this.#cache.nodeIdsEnd);

@@ -1,10 +1,11 @@
 /**
- * Tracks the exception nodes of one scheduling attempt. An exception node is a node that the representative
- * of its group cannot stand for, because a rule rejects it or treats it differently on account of the pods on
- * it (for example, anti-affinity over hostnames).
+ * Tracks the exception nodes of one scheduling attempt. Plugins normally run on one representative node per
+ * node group. An exception node may get a different result than the rest of its group because of the pods or
+ * volumes on it (for example, through anti-affinity over hostnames).
  *
- * The rules report such nodes as lists. Those with enough free capacity are subtracted from their group's
- * count. Nodes that are known to reject the pod need nothing more; the others are filtered individually.
+ * The plugins report such nodes as lists. The exception nodes that have enough free capacity are subtracted
+ * from their group's count of fitting nodes. They are then filtered individually, unless they are already
+ * known to reject the pod.
  */
 import type { BlockedSet } from "./blocked-nodes.js";
 import type { NodeCounts } from "./node-counts.js";
@@ -14,9 +15,9 @@ import type { ResourceQuery } from "./resource-query.js";
 import type { Candidates, NodeSet } from "./winners.js";
 
 /**
- * Rejecting nodes are counted incrementally (see blocked-nodes.ts) only if one list has at least this many
- * nodes and there are at most this many lists. Short lists are cheaper to visit, and a large combination of
- * lists seldom recurs for another pod.
+ * Nodes that are known to reject the pod are counted incrementally (see blocked-nodes.ts) only if one list
+ * has at least MIN_TRACKED_NODES nodes and there are at most MAX_TRACKED_LISTS lists. Short lists are cheaper
+ * to visit, and a large combination of lists seldom recurs for another pod.
  */
 const MIN_TRACKED_NODES = 48;
 const MAX_TRACKED_LISTS = 8;
@@ -27,15 +28,15 @@ export class ExceptionNodes implements NodeSet {
    * subtractFrom}.
    */
   readonly individual: number[] = [];
-  /** The lists that the rules reported. A node may be in several lists. */
+  /** The lists of exception nodes that the plugins reported. A node may be in several lists. */
   readonly lists: NodeCounts[] = [];
   /** The total length of the lists. */
   listed = 0;
   readonly #rejectingLists = new Set<NodeCounts>();
   readonly #pools: ResourcePools;
   /**
-   * The rejecting nodes, if they are counted incrementally. All other exception nodes are flagged in
-   * `#isMarked`, by node id.
+   * The nodes that are known to reject the pod, if they are counted incrementally (see blocked-nodes.ts). All
+   * other exception nodes are flagged in `#isMarked`, which is indexed by node id.
    */
   #blocked: BlockedSet | undefined;
   #isMarked = new Uint8Array(0);
@@ -74,7 +75,7 @@ export class ExceptionNodes implements NodeSet {
   readonly isRejecting = (list: NodeCounts): boolean =>
     this.#rejectingLists.size > 0 && this.#rejectingLists.has(list);
 
-  /** Valid after {@link subtractFrom}. */
+  /** Returns true if the node is an exception node. Call {@link subtractFrom} first. */
   has(node: number): boolean {
     return (this.#marked.length > 0 && this.#isMarked[node] === 1) || this.#blocked?.has(node) === true;
   }
@@ -85,16 +86,16 @@ export class ExceptionNodes implements NodeSet {
   }
 
   /**
-   * Subtracts the exception nodes that have enough free capacity from `counts`, which is indexed by group.
-   * Returns false if that would visit more than `maxNodes` nodes.
+   * `counts` holds each node group's number of nodes with enough free capacity. This method subtracts the
+   * exception nodes from it. Returns false if that would visit more than `maxNodes` nodes.
    */
   subtractFrom(counts: Int32Array, query: ResourceQuery, maxNodes: number): boolean {
     return this.lists.length === 0 || this.#subtractListed(counts, query, maxNodes);
   }
 
   /**
-   * This is a separate method because V8 allocates a function's closure context even when the function
-   * returns early.
+   * This code is split from `subtractFrom` for speed. It contains closures, and V8 would allocate their
+   * context on every call, even when there are no exception nodes.
    */
   #subtractListed(counts: Int32Array, query: ResourceQuery, maxNodes: number): boolean {
     const pools = this.#pools;

@@ -10,15 +10,20 @@
  * Terms used in this folder:
  *
  * - Position: a node's index in the scheduler's node order.
+ * - Live node: a node whose Node object is in the scheduler cache.
+ * - Pod shape: the scheduling-relevant part of a pod's spec, shared by pods with the same template.
  * - Scan window: the range of positions that an attempt evaluates if `percentageOfNodesToScore` is below 100.
  * - Static plugin: a plugin that depends only on the pod's spec and the Node object, such as TaintToleration.
  * - Grouped rule: a plugin's implementation for many nodes at once (`GroupedRule`).
  * - Node group: nodes with the same taints, `unschedulable` flag and relevant labels.
  * - Pool: the nodes of one group that have the same allocatable CPU, memory and pod count.
+ * - Usage tree: a k-d tree over the CPU and memory usage of one pool's nodes.
  * - Pod class: pods with the same namespace and labels, which no selector can distinguish.
  * - Representative: the node on which plugins are evaluated on behalf of its group.
+ * - Represented node: a feasible node that is only counted, because its representative stands for it.
  * - Exception node: a node that must be evaluated individually because of the pods or volumes on it.
  * - Resource query: a pod's CPU and memory requests together with the weights of the resource scores.
+ * - Total: the weighted sum of a node's scores.
  * - Base score: the part of a node's total that is the same for its whole group.
  * - Penalty: the amount by which the pods on a node lower its total below the base score.
  */
@@ -40,13 +45,14 @@ import type { WindowRequest } from "./scan-window.js";
 import { StaticPluginCache } from "./static-plugin-cache.js";
 
 /**
- * The number of nodes that are filtered in one batch. The plugins' results for a batch fit in the CPU cache.
+ * The maximum number of nodes that are filtered in one batch. The plugins' results for a batch fit in the CPU
+ * cache.
  */
 const CHUNK = 1024;
 
 /**
- * If an attempt evaluates fewer nodes than this, a linear scan costs less than maintaining the search
- * structures.
+ * If a scheduling attempt evaluates fewer nodes than this, it uses a linear scan. That costs less than
+ * maintaining the indexes of the best-node search.
  */
 export const MIN_NODES_FOR_SEARCH = 200;
 
@@ -62,7 +68,10 @@ interface ActiveFilter {
  */
 interface CandidateFilter {
   readonly plugin: Plugin;
-  /** For a plugin with a grouped rule: the step that every attempt uses. */
+  /**
+   * Set if the plugin has a grouped rule (a batch implementation). Such a plugin needs no PreFilter state, so
+   * all attempts share this record.
+   */
   readonly ruleStep: ActiveFilter | undefined;
   readonly preFilter: Plugin["preFilter"];
 }
@@ -72,9 +81,12 @@ export class FastScan {
   readonly #nominator: Nominator;
   readonly #plugins: ScanPlugins;
   readonly #staticResults: StaticPluginCache;
-  /** The grouped rules of all plugins, without duplicates. */
+  /** The grouped rules (batch implementations) of the profile's plugins, without duplicates. */
   readonly #rules: readonly GroupedRule[];
-  /** The active filters of this attempt, other than the leading static ones. */
+  /**
+   * The filters that apply to the current pod. The static filters at the start of the profile are left out,
+   * because `#staticResults` runs them.
+   */
   readonly #activeFilters: ActiveFilter[] = [];
   #areAllFiltersGrouped = true;
   readonly #candidateFilters: readonly CandidateFilter[];
@@ -136,7 +148,8 @@ export class FastScan {
 
   /**
    * Like {@link scanWithRejections}, but does not record why nodes are rejected. Writes the feasible nodes
-   * into `feasible`, returns their number and sets {@link evaluatedCount}. There must be no nominated pods.
+   * into `feasible`, returns their number and sets {@link evaluatedCount}. It must not be called while any
+   * pod is nominated to a node.
    */
   find(pod: PodInfo, nodes: Int32Array, startIndex: number, wanted: number, feasible: Int32Array): number {
     const total = nodes.length;
@@ -200,9 +213,10 @@ export class FastScan {
   }
 
   /**
-   * Finds the nodes with the best total, in the cluster or in a scan window, without visiting each node.
-   * Returns "none" if no node is feasible. Returns undefined if the search does not apply; use {@link find}
-   * or {@link scanWithRejections} then.
+   * Finds the feasible nodes with the best total score without visiting each node. `windowRequest` applies
+   * the limit of `percentageOfNodesToScore`. Returns "none" if no node is feasible. Returns undefined if this
+   * search cannot handle the pod, in which case the caller must use {@link find} or {@link
+   * scanWithRejections}.
    */
   best(pod: PodInfo, windowRequest?: WindowRequest): SearchResult | "none" | undefined {
     const evaluatedCount = windowRequest?.wanted ?? this.#cache.nodeOrder.length;
@@ -211,22 +225,22 @@ export class FastScan {
   }
 
   /**
-   * Counts the rejections after {@link best} returned "none". Returns undefined if {@link scanWithRejections}
-   * is needed to find them.
+   * Counts the rejected nodes by reason after {@link best} returned "none". Returns undefined if the caller
+   * must use {@link scanWithRejections} to get the reasons.
    */
   tallyRejections(): RejectionTally | undefined {
     return this.#search.tallyRejections();
   }
 
   /**
-   * Returns those of the given nodes that have the best total, in order, valid until the next call. Returns
-   * undefined if {@link score} is needed instead.
+   * Returns the nodes among `nodes` that have the best total score, in their original order. The result is
+   * valid until the next call. Returns undefined if the caller must use {@link score} instead.
    */
   bestAmong(pod: PodInfo, nodes: Int32Array): Int32Array | undefined {
     return this.#search.bestAmong(pod, nodes, this.#sorter);
   }
 
-  /** Returns the weighted totals of the nodes, valid until the next call. */
+  /** Returns the weighted sum of the plugins' scores for each node, valid until the next call. */
   score(pod: PodInfo, nodes: Int32Array): Float64Array {
     const groups = ClusterGroups.of(this.#cache);
     return this.#scorer.score(pod, groups, this.#sorter.sort(nodes, groups.nodes));

@@ -21,22 +21,25 @@ import { ScanWindow, type WindowRequest } from "./scan-window.js";
 import { someFitting } from "./tree-search.js";
 
 /**
- * What the finder needs from the profile's filters. They only see the representatives and the exception
- * nodes.
+ * The calls that the finder makes to the profile's Filter plugins. The plugins run only on one representative
+ * node per group and on the nodes that differ from their group (exception nodes).
  */
 export interface SearchFilters {
   /**
-   * Writes the first rejection of each of the first `count` nodes, skipping the resource filter.
-   * `areOrdinary` is true if none of them is an exception node.
+   * Filters the first `count` nodes and writes each node's first rejection, or undefined, to `verdicts`.
+   * NodeResourcesFit is not run. `areOrdinary` is true if none of the nodes is an exception node.
    */
   filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary: boolean): void;
-  /** Like {@link filter}, but runs only the leading static filters. */
+  /**
+   * Like {@link filter}, but runs only the static filters (such as TaintToleration) at the start of the
+   * profile.
+   */
   filterStatic(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void;
-  /** Adds the resource filter's rejections for these shortages to the tally. */
+  /** Adds NodeResourcesFit's rejections, such as "Insufficient cpu", for these node counts to the tally. */
   tallyLacking(tally: RejectionTally, shortages: Shortages): void;
   /**
-   * Reports the lists of exception nodes. `areRejected` is true if all nodes of a list are known to be
-   * infeasible.
+   * Calls `visit` for each list of exception nodes, which may get a different result than the rest of their
+   * group. `areRejected` is true if all nodes of the list are known to be infeasible.
    */
   reportExceptions(visit: (nodes: NodeCounts, areRejected: boolean) => void): void;
 }
@@ -44,22 +47,29 @@ export interface SearchFilters {
 /** Fall back to a linear scan if more than one node in this many needs an individual check. */
 const MIN_NODES_PER_EXCEPTION = 2;
 /**
- * A pool costs about as much as visiting this many nodes. If pools are smaller on average, a linear scan is
- * faster, unless there are only a few pools.
+ * Searching one pool costs about as much as visiting this many nodes. If the average pool is smaller, the
+ * finder falls back to a linear scan, unless there are at most ALWAYS_ALLOWED_POOLS pools.
  */
 const MIN_NODES_PER_POOL = 4;
 const ALWAYS_ALLOWED_POOLS = 256;
 /**
- * The same limits for an attempt with a scan window, where each pool must be searched for the window's nodes.
+ * These replace the two limits above if `percentageOfNodesToScore` restricts the attempt to a scan window.
+ * They are stricter because each pool must then be searched for the nodes in the window.
  */
 const MIN_WINDOW_NODES_PER_POOL = 16;
 const ALWAYS_ALLOWED_WINDOW_POOLS = 32;
 
-/** All results refer to the last call of {@link find}. */
+/**
+ * Finds the feasible nodes for one pod at a time. The fields and the other methods refer to the last call of
+ * {@link find}.
+ */
 export class FeasibleNodeFinder {
   /** The number of feasible nodes. */
   count = 0;
-  /** The scan window, or undefined if all nodes are evaluated. */
+  /**
+   * The range of nodes that this attempt evaluates under `percentageOfNodesToScore`, or undefined if it
+   * evaluates all nodes.
+   */
   window: ScanWindow | undefined;
   readonly exceptionNodes: ExceptionNodes;
   readonly #groups: ClusterGroups;
@@ -67,16 +77,17 @@ export class FeasibleNodeFinder {
   readonly #window: ScanWindow;
   #query: ResourceQuery | undefined;
   /**
-   * By group, without exception nodes: the number of nodes with enough free capacity, and the number of
-   * feasible nodes.
+   * For each node group, the number of nodes with enough free capacity (`#fittingCounts`) and the number of
+   * feasible nodes (`#representedCounts`). Neither count includes exception nodes, which are filtered
+   * individually.
    */
   #fittingCounts = new Int32Array(0);
   #representedCounts = new Int32Array(0);
-  /** By group: the number of feasible nodes, including exception nodes. */
+  /** For each node group, the number of feasible nodes, including those that were filtered individually. */
   #feasible = new Int32Array(0);
   /**
-   * The nodes that were filtered: first a representative of each group that has fitting nodes, then the
-   * individual nodes. `#verdicts` holds their results.
+   * The nodes that the filters ran on. The array starts with one representative of each group that has nodes
+   * with enough free capacity. The exception nodes follow. `#verdicts` holds the result for each entry.
    */
   #filtered = new Int32Array(64);
   #representativeCount = 0;
@@ -138,8 +149,8 @@ export class FeasibleNodeFinder {
       return false;
     this.#runFilters(filters);
     this.window = undefined;
-    // If there are no more feasible nodes than wanted, kube-scheduler visits all nodes, so there is no
-    // window.
+    // If the cluster has at most `wanted` feasible nodes, kube-scheduler visits all nodes, so the result is
+    // not restricted to a scan window.
     if (windowRequest !== undefined && this.count > windowRequest.wanted)
       this.#restrictToWindow(query, windowRequest);
     return true;
@@ -195,7 +206,8 @@ export class FeasibleNodeFinder {
   }
 
   /**
-   * Counts the rejections when no node is feasible. Only static filters may come before the resource filter.
+   * Counts the rejected nodes by reason when no node is feasible. The counts are correct only if every filter
+   * that runs before NodeResourcesFit is a static plugin (see fast-scan.ts).
    */
   tallyRejections(filters: SearchFilters): RejectionTally {
     const query = this.#query;
@@ -276,7 +288,7 @@ export class FeasibleNodeFinder {
     for (let i = this.#representativeCount; i < end; i++) if (this.#verdicts[i] === undefined) this.count++;
   }
 
-  /** Reduces each group's count to the nodes in the scan window. */
+  /** Locates the scan window and reduces each group's count of feasible nodes to the nodes inside it. */
   #restrictToWindow(query: ResourceQuery, windowRequest: WindowRequest): void {
     const counts = this.#representedCounts;
     const { sizes } = this.#groups.nodes;

@@ -1,7 +1,8 @@
 /**
- * The form in which grouped rules receive the feasible nodes of an attempt. A linear scan lists every
- * feasible node. The best-node search lists only one representative per group and the exception nodes; the
- * remaining feasible nodes are called represented nodes and are only counted.
+ * The form in which the fast scan passes an attempt's feasible nodes to the score plugins. A linear scan
+ * lists every feasible node. The best-node search lists only one representative per node group and the nodes
+ * that differ from their group (exception nodes). The other feasible nodes are only counted, and are called
+ * represented nodes.
  */
 import type { NodeCounts } from "./node-counts.js";
 import type { NodeGroups } from "./node-groups.js";
@@ -11,13 +12,16 @@ export interface FeasibleNodes {
   readonly nodes: Int32Array;
   /** `groupOf[i]` is the group of `nodes[i]`. The array may be longer than `nodes`. */
   readonly groupOf: Int32Array;
-  /** By group: the number of feasible nodes. */
+  /** The number of feasible nodes in each node group. */
   readonly counts: Int32Array;
   /** The groups that have at least one feasible node, in the order of their first node. */
   readonly groups: readonly number[];
-  /** `samples[i]` is the first listed node of `groups[i]`. */
+  /** `samples[i]` is the first node in `nodes` that belongs to `groups[i]`. */
   readonly samples: readonly number[];
-  /** The represented nodes. Absent if `nodes` lists every feasible node. */
+  /**
+   * The feasible nodes that are only counted, because a representative in `nodes` stands for them. Absent if
+   * `nodes` lists every feasible node.
+   */
   readonly unnamed?: RepresentedNodes;
 }
 
@@ -26,26 +30,30 @@ export interface FeasibleNodes {
  */
 export interface RepresentedNodes {
   /**
-   * The number of representatives at the start of `nodes`, at most one per group. A representative may itself
-   * lack free capacity.
+   * The number of entries at the start of `FeasibleNodes.nodes` that each represent a node group. A group has
+   * at most one representative, which may itself lack free capacity.
    */
   readonly samples: number;
-  /** By group: the number of represented nodes. */
+  /** For each node group, the number of feasible nodes that its representative stands for. */
   readonly counts: Int32Array;
-  /** The position at which the scan window starts, or undefined if all nodes are evaluated. */
+  /**
+   * The position in the node order at which the scan window starts, or undefined if all nodes are evaluated.
+   */
   readonly start: number | undefined;
   /**
-   * If true, a rule may overestimate the representatives' scores, provided that its penalty is marked
-   * `isRough`. This is only set when there is no scan window and no individually filtered node is feasible.
+   * If true, a score plugin may save time by overestimating the representatives' scores. It must then set
+   * `isRough` on its `Penalty`. The flag is set only if all nodes are evaluated and no individually filtered
+   * node is feasible.
    */
   mayOverrate: boolean;
   /**
-   * Returns true if the node is a represented node. The node must be live, and its group must have a
-   * representative.
+   * Returns true if the node is feasible and its group's representative stands for it. The node must be in
+   * the scheduler cache, and its group must have a representative.
    */
   includes(node: number): boolean;
   /**
-   * Visits the represented nodes of a group, which must have some, in any order until `visit` returns true.
+   * Calls `visit` for the group's represented nodes, in any order, until it returns true. The group must have
+   * at least one such node.
    */
   some(group: number, visit: (node: number) => boolean): void;
   /** Returns true if all nodes of the list are known to be infeasible. */

@@ -20,7 +20,7 @@ const enum Fit {
 /** The cached results for pods with the same requests. */
 export interface FitRequest {
   readonly amounts: PodShape["requests"];
-  /** A {@link Fit} value by node id, valid as of change number `seen`. */
+  /** A {@link Fit} value for each node id. The values reflect the first `seen` node changes. */
   answers: Uint8Array;
   seen: number;
 }
@@ -30,7 +30,7 @@ const NO_ANSWERS = new Uint8Array(0);
 export class FitCache implements CacheObserver {
   readonly #cache: SchedulerCache;
   readonly #requests = new Map<string, FitRequest>();
-  /** The requests that have results, and the memory that those use. */
+  /** The requests whose `answers` array is allocated. `#bytes` is the total size of those arrays. */
   #answered: FitRequest[] = [];
   #bytes = 0;
   /** A ring buffer of the most recently changed nodes. */
@@ -57,8 +57,8 @@ export class FitCache implements CacheObserver {
     const answers = this.#refresh(request);
     let kept = from | 0;
     for (let i = kept; i < end; ) {
-      // The inner loop contains no call, because V8 would then check both arrays again for every node. `fit -
-      // Fit.No` is 1 if the pod fits and 0 otherwise.
+      // The inner loop contains no function call, because V8 would then repeat its checks of both arrays for
+      // every node. The difference `fit - Fit.No` is 1 if the pod fits and 0 otherwise.
       for (; i < end; i++) {
         const node = nodes[i] as number;
         const fit = answers[node] as number;
@@ -76,7 +76,7 @@ export class FitCache implements CacheObserver {
   }
 
   nodeLeaves(): void {
-    // A removed node is not queried until it has been added again.
+    // There is nothing to invalidate, because a removed node is not queried until it has been added again.
   }
 
   podJoined(_: PodInfo, node: number): void {

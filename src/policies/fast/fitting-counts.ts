@@ -1,10 +1,10 @@
 /**
  * Counts, for each pool and each distinct request (CPU and memory), how many nodes have enough free capacity.
- * Every decision needs this number, and one change to a node can affect thousands of requests.
+ * Every scheduling decision needs this number, and one change to a node can affect thousands of requests.
  *
  * Each request gets a bit. For each resource, a table maps a free amount to the bitmap of the requests that
- * it satisfies, so the AND of two rows gives the requests that fit on a node. When a node changes, the
- * bitmaps before and after are compared, and the counters are updated four at a time.
+ * it satisfies. The AND of the CPU bitmap and the memory bitmap gives the requests that fit on a node. When a
+ * node changes, the bitmaps before and after are compared, and the counters are updated four at a time.
  */
 import { withLength } from "../../base/units/columns.js";
 import { SortedAmounts } from "./sorted-amounts.js";
@@ -12,13 +12,16 @@ import { SortedAmounts } from "./sorted-amounts.js";
 const enum Requests {
   /** The number of 32-bit words in a bitmap that has one bit per request. */
   Words = 64,
-  /** Requests beyond this limit are counted in the usage trees on every attempt. */
+  /**
+   * The maximum number of distinct requests that are tracked. For any further request, the fitting nodes are
+   * counted in the usage trees on every attempt.
+   */
   Max = 32 * Words,
 }
 
 /**
- * Recent changes to the counts are stored as one byte per request, biased by 128, so that one 32-bit addition
- * updates four requests.
+ * Recent changes to the counts of fitting nodes are stored as deltas of one byte per request, in which 128
+ * means zero. One 32-bit addition then updates four requests.
  */
 const enum Delta {
   Zero = 128,
@@ -28,12 +31,15 @@ const enum Delta {
   MaxChanges = 127,
 }
 
-/** For one pool, by request id: the number of nodes that have enough free capacity. */
+/**
+ * For one pool, counts the nodes that have enough free capacity for each tracked request (a pair of CPU and
+ * memory amounts).
+ */
 export class PoolCounts {
   #counts = new Int32Array(0);
   /**
-   * The packed deltas, eight words for every 32 requests. Request n of the 32 is in word n mod 8, byte
-   * floor(n / 8).
+   * The changes that have not been added to `#counts` yet, one byte per request. Each run of 32 requests uses
+   * eight words: request n of the run is in word n mod 8, byte floor(n / 8).
    */
   #deltas = new Int32Array(0);
   #changes = 0;
@@ -57,8 +63,9 @@ export class PoolCounts {
   }
 
   /**
-   * Applies one word of a node's change: `had` and `has` are the requests that fit before and after. `(x >>
-   * bit) & Ones` extracts bits `bit`, `bit` + 8, `bit` + 16 and `bit` + 24 into the four bytes.
+   * Updates the counts of 32 requests after a node changed. `had` and `has` are the bitmaps of the requests
+   * that fit on the node before and after. The expression `(x >> bit) & Ones` extracts bits `bit`, `bit` + 8,
+   * `bit` + 16 and `bit` + 24 into the four bytes of a word.
    */
   change(word: number, had: number, has: number): void {
     const deltas = this.#deltas;
@@ -81,11 +88,16 @@ export class PoolCounts {
 
 /** Maps a free amount of one resource to the bitmap of the requests that it satisfies. */
 class SatisfiedRequests {
-  /** Row n is the bitmap for an amount that covers the n smallest requested amounts. Row 0 is empty. */
+  /**
+   * Row n is the bitmap of the requests that ask for one of the n smallest distinct amounts. Row 0 is empty.
+   */
   rows = new Int32Array(Requests.Words);
   readonly #amounts = new SortedAmounts();
 
-  /** Returns the offset of the row for this amount. NaN satisfies no request. */
+  /**
+   * Returns the offset in `rows` of the bitmap of the requests that this free amount satisfies. NaN satisfies
+   * no request.
+   */
   rowOf(amount: number): number {
     return this.#amounts.countUpTo(amount) * Requests.Words;
   }
@@ -104,11 +116,12 @@ class SatisfiedRequests {
 }
 
 /**
- * A request is counted once, when it is first seen, and then updated as nodes change. The cost of a change
- * does not depend on the number of nodes.
+ * Tracks how many nodes of each pool have enough free capacity for each request. The nodes are counted once,
+ * when a request is first seen, and the counts are then updated as nodes change. The cost of an update does
+ * not depend on the number of nodes.
  */
 export class FittingCounts {
-  /** Request ids by CPU, then by memory. */
+  /** Maps a CPU request, and then a memory request, to the id of that pair. */
   readonly #ids = new Map<number, Map<number, number>>();
   #count = 0;
   readonly #cpu = new SatisfiedRequests();

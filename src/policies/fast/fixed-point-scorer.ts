@@ -1,7 +1,8 @@
 /**
- * Evaluates a {@link ResourceQuery} on the fixed-point fractions that the usage trees store (see layout.ts),
- * with integer arithmetic and almost no branches. It computes score bounds for boxes and scores for the nodes
- * of a leaf.
+ * Computes the CPU and memory scores of a {@link ResourceQuery} with integer arithmetic and almost no
+ * branches. Its inputs are the usage fractions (requested / allocatable) that the usage trees store in fixed
+ * point (see layout.ts). It computes score bounds for the bounding box of a tree branch, and scores for the
+ * nodes of a leaf.
  *
  * The fractions are rounded, so every estimate includes a margin: an upper bound may be slightly too high but
  * is never too low. If a node is so close to a whole score or to being full that rounding could change the
@@ -17,49 +18,62 @@ import type { Capacity, ResourceQuery } from "./resource-query.js";
 
 const enum Rounding {
   /**
-   * The weighted mean of two scores is computed by multiplying with a reciprocal that has this many
-   * fractional bits. It is exact for weights up to 100.
+   * The weighted mean of the CPU and memory scores avoids a division by multiplying with a reciprocal that
+   * has this many fractional bits. The result is exact for weights up to 100.
    */
   MeanBits = 23,
-  /** The sign bit, which marks a score as uncertain. */
+  /**
+   * The sign bit. It marks a score that rounding may have changed, so that it must be recomputed from the
+   * exact amounts.
+   */
   Uncertain = 1 << 31,
 }
 
 /**
- * On nodes with up to this many millicores, rounding the CPU fraction never changes a result. Any CPU amount
- * is either exactly a whole percent or further than the margins from one, and no two amounts have adjacent
- * fractions.
+ * On nodes with at most this many allocatable millicores, rounding the CPU usage to a fixed-point fraction
+ * never changes a result. One millicore is then larger than the rounding margin. So a CPU amount is either
+ * exactly a whole percent or safely far from one, and different amounts never round to adjacent fractions.
  */
 const COARSE_CPU_MILLI = Fraction.PerCent / (4 * Fraction.Margin);
 
 /**
- * Converts a non-negative amount to a fixed-point fraction of `capacity`. The result never falls as the
- * amount rises.
+ * Converts a non-negative amount to a fixed-point fraction of `capacity`, rounded down and capped at 100 %. A
+ * larger amount never gives a smaller result.
  */
 export function fractionOf(amount: number, capacity: number): number {
   return amount >= capacity ? Fraction.All : ((amount / capacity) * Fraction.All) | 0;
 }
 
 /**
- * All numeric fields have an initial value, because V8 checks and converts a field on every read if it was
- * ever undefined.
+ * Computes resource scores and score bounds for one resource query. All numeric fields have an initial value,
+ * because V8 checks and converts a field on every read if it was ever undefined.
  */
 export class FixedPointScorer {
   readonly #rows: NodeRows;
   protected readonly query: ResourceQuery;
   #capacity: Capacity = { cpuMax: 0, memoryMax: 0 };
-  /** The pod fits on a node that uses less than these fractions, and does not fit on one that uses more. */
+  /**
+   * The pod fits on a node whose CPU and memory usage fractions are both below these thresholds. It does not
+   * fit if either is above its threshold.
+   */
   #cpuThreshold = 0;
   #memoryThreshold = 0;
   /**
-   * Up to these usage fractions, by either way of counting, the pod certainly fits and no fraction is capped
-   * at 100 %.
+   * If a node's CPU and memory usage fractions are at most these limits, the pod certainly fits, and adding
+   * it takes neither score's usage above 100 %. This holds whether or not the usage includes the defaults for
+   * missing requests.
    */
   #cpuLimit = 0;
   #memoryLimit = 0;
-  /** A CPU fraction that is closer than this to a whole score is uncertain. */
+  /**
+   * If a node's CPU fraction is closer than this to a whole percent, rounding may have changed its score,
+   * which is then recomputed exactly.
+   */
   #cpuUncertainty = 0;
-  /** The fractions that the pod adds in the fit score and in the balance score. */
+  /**
+   * The pod's requests as fractions of the node's capacity, as NodeResourcesFit (`#fit…`) and
+   * NodeResourcesBalancedAllocation (`#balance…`) count them.
+   */
   #fitCpu = 0;
   #fitMemory = 0;
   #balanceCpu = 0;
@@ -69,12 +83,16 @@ export class FixedPointScorer {
   readonly #cpuPart: number = 0;
   readonly #memoryPart: number = 0;
   /**
-   * `flip` is -1 for LeastAllocated and 0 for MostAllocated. `(used ^ flip) + base` is then the free or the
-   * used fraction, respectively, plus the margin.
+   * `#flip` is -1 for LeastAllocated and 0 for MostAllocated. For a usage fraction `used`, `(used ^ flip) +
+   * base` then gives the free fraction (LeastAllocated) or the used fraction (MostAllocated), plus the
+   * rounding margin.
    */
   readonly #flip: number = 0;
   readonly #base: number = 0;
-  /** Constants of the joint bound on both scores; see {@link upperBound}. */
+  /**
+   * Constants for the bound on the sum of the LeastAllocated score and the balance score. See {@link
+   * upperBound}.
+   */
   #top = 0;
   readonly #gainOfCpu: number = 0;
   readonly #gainOfMemory: number = 0;
@@ -123,8 +141,9 @@ export class FixedPointScorer {
       Fraction.All - this.#fitMemory,
       Fraction.All - this.#balanceMemory,
     );
-    // The two scores may count the incoming pod differently. Pods already on a node never count for less in
-    // the fit score.
+    // The bound on the sum of both scores assumes that NodeResourcesFit sees at least as much usage as the
+    // balance score does. That holds for the pods already on a node. The incoming pod may count for more in
+    // the balance score, so the bound is raised by the difference.
     const extraInBalance = Math.max(
       0,
       this.#balanceCpu - this.#fitCpu,
@@ -134,8 +153,9 @@ export class FixedPointScorer {
   }
 
   /**
-   * Returns a negative number if the pod does not fit on a node with these fractions, and a positive one if
-   * it does. If it returns 0, use {@link fits}.
+   * Checks whether the pod fits on a node, given the node's CPU and memory usage fractions at offset `at`.
+   * Returns a positive number if the pod fits and a negative number if it does not. Returns 0 if the rounded
+   * fractions are too close to tell. The caller must then call {@link fits}, which uses the exact amounts.
    */
   headroom(fractions: Int32Array, at: number): number {
     const cpu = this.#cpuThreshold - (fractions[at + Axis.CpuUsed] as number);
@@ -148,8 +168,9 @@ export class FixedPointScorer {
   }
 
   /**
-   * Lists the offsets of those of `count` consecutive entries that may fit, each followed by a slot for its
-   * score. Returns the end of the list.
+   * Checks `count` consecutive node entries and writes the offset of each node on which the pod may fit to
+   * `scored`. Each offset is followed by a free element for the node's score. Returns the number of elements
+   * used.
    */
   listFitting(entries: Int32Array, from: number, count: number, scored: Int32Array): number {
     let end = 0;
@@ -161,8 +182,8 @@ export class FixedPointScorer {
   }
 
   /**
-   * Like {@link listFitting}, for a box whose {@link lowerBound} is not negative. A subclass may omit entries
-   * that it can cheaply show to score below `_minScore`.
+   * Like {@link listFitting}, for a leaf in which the pod is known to fit on every node ({@link lowerBound}
+   * is not negative). A subclass may omit the nodes that it can cheaply show to score below `_minScore`.
    */
   listCandidates(
     entries: Int32Array,
@@ -175,8 +196,9 @@ export class FixedPointScorer {
   }
 
   /**
-   * Scores such a list and keeps the entries that may reach `minScore`. A kept entry that does not reach it
-   * gets some score below `minScore`. Returns the new end of the list.
+   * Scores the nodes that {@link listFitting} or {@link listCandidates} wrote to the first `listed` elements
+   * of `scored`. It keeps the nodes that may reach `minScore` and returns the new length of the list. If a
+   * kept node does not reach `minScore`, its stored score is below `minScore` but may be inexact.
    */
   scoreEach(entries: Int32Array, listed: number, minScore: number, scored: Int32Array): number {
     const flip = this.#flip;
@@ -213,7 +235,10 @@ export class FixedPointScorer {
     return end;
   }
 
-  /** Replaces the uncertain scores, using the nodes' exact amounts where the score may matter. */
+  /**
+   * Replaces the scores that rounding may have changed. A node that may reach `minScore` is rescored from its
+   * exact CPU and memory amounts, and any other node gets `Score.NoFit`.
+   */
   #resolveUncertain(entries: Int32Array, minScore: number, scored: Int32Array, end: number): void {
     for (let i = 0; i < end; i += 2) {
       const at = scored[i] as number;
@@ -233,7 +258,10 @@ export class FixedPointScorer {
     );
   }
 
-  /** Returns the weighted score from the fit score's two fractions and the doubled balance fraction. */
+  /**
+   * Returns the weighted sum of the NodeResourcesFit score and the balance score. The first is computed from
+   * `cpuFraction` and `memoryFraction`. `balanceFraction` is twice the balance score, in fixed point.
+   */
   #weightedScore(cpuFraction: number, memoryFraction: number, balanceFraction: number): number {
     const sum =
       Math.imul(cpuFraction >> Fraction.Bits, this.#cpuPart) +
@@ -246,8 +274,8 @@ export class FixedPointScorer {
   }
 
   /**
-   * Returns a lower bound on the scores in a non-empty branch, or a negative number if the pod may not fit on
-   * one of its nodes.
+   * Returns a lower bound on the resource scores of the nodes in a non-empty branch of the usage tree.
+   * Returns a negative number if the pod might not fit on one of those nodes.
    */
   lowerBound(branches: Int32Array, at: number): number {
     const high = at + Branch.High;
@@ -268,14 +296,16 @@ export class FixedPointScorer {
   }
 
   /**
-   * Returns an upper bound on the scores in a branch, or {@link Score.NoFit} if the pod fits on none of its
-   * nodes.
+   * Returns an upper bound on the resource scores of the nodes in a branch of the usage tree, or {@link
+   * Score.NoFit} if the pod fits on none of them.
    *
-   * It takes the lower of two bounds. The separate bound evaluates each score at its own best corner of the
-   * box, which is valid because each step of the arithmetic is monotonic. The joint bound, for LeastAllocated
-   * only, looks at the sum of both scores. The sum falls as the more heavily used resource rises, so that
-   * resource is taken at its minimum. The sum is linear in the other resource, so its maximum is at one end
-   * of the range.
+   * It takes the lower of two bounds. The separate bound evaluates the NodeResourcesFit score and the balance
+   * score each at its own best corner of the branch's bounding box. This is valid because each step of the
+   * arithmetic is monotonic.
+   *
+   * The joint bound, for LeastAllocated only, looks at the sum of both scores. The sum falls as the usage of
+   * the more heavily used resource rises, so that usage is taken at its minimum. The sum is linear in the
+   * usage of the other resource, so its maximum is at one end of that range.
    */
   upperBound(branches: Int32Array, at: number): number {
     const cpuUsed = branches[at + Axis.CpuUsed] as number;

@@ -7,8 +7,9 @@ import type { FeasibleNodes } from "./feasible-nodes.js";
 import type { StaticPluginCache } from "./static-plugin-cache.js";
 
 /**
- * Runs score plugins in the cheapest way that each one allows: a static plugin once per node group, a plugin
- * with a grouped rule once for all nodes, and any other plugin node by node.
+ * Runs score plugins in the cheapest way that each one allows. A plugin with a grouped rule (a batch
+ * implementation) is called once for all nodes. A static plugin, such as TaintToleration, is called once per
+ * node group unless it has its own `normalizeScore`. Any other plugin is called for each node.
  */
 export class GroupScorer {
   readonly #cache: SchedulerCache;
@@ -32,8 +33,8 @@ export class GroupScorer {
   }
 
   /**
-   * Returns the weighted totals, valid until the next call. A score that is equal for all nodes may be
-   * omitted.
+   * Returns the weighted sum of the plugins' scores for each node, valid until the next call. A plugin that
+   * gives all nodes the same score may be left out of the sum.
    */
   score(pod: PodInfo, groups: ClusterGroups, feasible: FeasibleNodes): Float64Array {
     const { nodes, groupOf } = feasible;
@@ -55,8 +56,9 @@ export class GroupScorer {
   }
 
   /**
-   * Adds a static plugin's score to each group. Normalising over the groups gives the same result as
-   * normalising over their nodes. Returns false if nothing was added.
+   * Scores one node per group with a static plugin and adds the weighted scores to `#groupTotals`.
+   * Normalising over the groups gives the same result as normalising over their nodes. Returns false if
+   * nothing was added, because the plugin skips the pod or scores all groups equally.
    */
   #scoreGroups(
     { nodes }: ClusterGroups,

@@ -4,20 +4,23 @@ import type { PodClass } from "./pod-class.js";
 const NO_NODES: readonly number[] = [];
 
 /**
- * The number of pods per node, summed over some pod classes. For a single class it reads the class's own
- * counts without copying.
+ * The number of pods on each node, summed over the selected pod classes (sets of pods with the same namespace
+ * and labels). If only one class is selected, its own counts are read without copying.
  */
 export class HostPods {
-  /** The counts of the class, if there is exactly one. */
+  /** The pod counts per node of the selected pod class, if exactly one class is selected. */
   #single: NodeCounts | undefined;
   #singleClass: PodClass | undefined;
-  /** The sums by node id, used if there are several classes. Nodes that are not in `#nodes` have 0. */
+  /**
+   * The pod counts by node id, used if several pod classes are selected. Nodes that are not in `#nodes` have
+   * 0.
+   */
   #sums = new Int32Array(0);
   #nodes: number[] = [];
   #countsOn = new Int32Array(0);
   #counts: number[] = [];
 
-  /** The nodes that have at least one such pod, without duplicates. */
+  /** The nodes that run at least one pod of the selected classes, without duplicates. */
   get nodes(): readonly number[] {
     return this.#single?.nodes ?? (this.#nodes.length === 0 ? NO_NODES : this.#nodes);
   }
@@ -35,17 +38,17 @@ export class HostPods {
     return this.#single?.nodeAt(step) ?? (this.#nodes[step] as number);
   }
 
-  /** True if the nodes are in descending order of their counts. */
+  /** True if `nodes` is sorted by descending pod count. */
   get isSorted(): boolean {
     return this.#single !== undefined;
   }
 
-  /** The number of nodes that have at least one such pod. */
+  /** The number of nodes that run at least one pod of the selected classes. */
   get size(): number {
     return this.#single?.size ?? this.#nodes.length;
   }
 
-  /** The highest count on any node. */
+  /** The highest pod count on any node. */
   get most(): number {
     return this.#single?.most ?? this.#counts.reduce((max, count) => Math.max(max, count), 0);
   }
@@ -54,7 +57,7 @@ export class HostPods {
     return this.size === 0;
   }
 
-  /** Returns an upper bound on the number of nodes in the group that have such a pod. */
+  /** Returns an upper bound on the number of nodes in the group that run a pod of the selected classes. */
   maxNodesIn(group: number): number {
     const { size } = this;
     return Math.min(size, this.#singleClass?.inGroup(group) ?? size);
@@ -69,7 +72,7 @@ export class HostPods {
     this.#counts = [];
   }
 
-  /** Selects the classes to count. The counts are valid until a pod is added or removed. */
+  /** Selects the pod classes to count. The counts are valid until a pod is added or removed. */
   set(classes: readonly PodClass[], nodeIdsEnd: number): void {
     this.clear();
     const first = classes[0];
@@ -92,7 +95,7 @@ export class HostPods {
     this.#counts = this.#nodes.map((node) => sums[node] as number);
   }
 
-  /** Returns the count of each given node, valid until the next call. */
+  /** Returns the pod count of each node in `of`, valid until the next call. */
   countsOn(of: Int32Array, groupOf: Int32Array, nodeIdsEnd: number): Int32Array {
     if (this.#countsOn.length < of.length) this.#countsOn = new Int32Array(2 * of.length);
     const countsOn = this.#countsOn;

@@ -1,7 +1,7 @@
 /**
- * Finds the end of a scan window without a pass over its nodes. For a frequent resource query it keeps the
- * positions of the nodes with enough free capacity in a {@link PositionSet}, and finds the end by a select
- * query. A cost model decides which queries get such a set.
+ * Finds the end of a scan window (see scan-window.ts) without visiting its nodes. For a frequent resource
+ * query, it keeps the positions of the nodes with enough free capacity in a {@link PositionSet}, which can
+ * find its k-th member quickly. A cost model decides which queries get such a set.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { WindowExceptions } from "./linear-window-finder.js";
@@ -12,8 +12,9 @@ import { Change, type ResourcePools } from "./resource-pools.js";
 import type { ResourceQuery } from "./resource-query.js";
 
 /**
- * Costs, in units of one position of a linear pass: to replay one change, to count one pool's nodes in a
- * window, and to add one node when building a set.
+ * Estimated costs, where 1 is the cost of visiting one node in a linear pass. `Change` is the cost of
+ * applying one node change to a position set. `Pool` is the cost of counting one pool's nodes in a scan
+ * window. `Node` is the cost per node of building a set.
  */
 const enum Cost {
   Change = 12,
@@ -21,16 +22,19 @@ const enum Cost {
   Node = 4,
 }
 
-/** The memory limit for all sets together. */
+/** No further position set is built once all sets together use this much memory. */
 const MAX_BYTES = 64 * 2 ** 20;
 
 /** The state for one resource query. */
 interface QueryState {
-  /** The length of the pools' change log when the last such pod was scheduled. */
+  /**
+   * The number of node changes that `ResourcePools` had logged when the last pod with this query was
+   * scheduled.
+   */
   changesSeen: number;
   /**
-   * The cost that the set has recently saved, or would have saved. It is capped at the cost of building the
-   * set.
+   * The work that this query's position set has recently saved, or would have saved if it existed, in the
+   * units of `Cost`. It is capped at the cost of building the set.
    */
   savings: number;
   fitting: PositionSet | undefined;
@@ -42,7 +46,7 @@ export class IndexedWindowFinder {
   readonly #positions: PoolPositions;
   readonly #states = new Map<ResourceQuery, QueryState>();
   #bytes = 0;
-  /** The version of the pool positions that the sets are valid for. */
+  /** The `PoolPositions.version` for which the position sets were built. */
   #version = -1;
 
   constructor(cache: SchedulerCache, pools: ResourcePools, positions: PoolPositions) {
@@ -52,8 +56,9 @@ export class IndexedWindowFinder {
   }
 
   /**
-   * Like `LinearWindowFinder.endOf`, but on entry `counts` must hold each group's number of feasible nodes.
-   * Returns undefined if a linear pass is cheaper.
+   * Returns the position at which the scan window ends, like `LinearWindowFinder.endOf`. On entry, `counts`
+   * must hold each group's number of feasible nodes. Returns undefined if the caller must use the linear
+   * finder, because that is cheaper or because an exception node is feasible.
    */
   endOf(
     query: ResourceQuery,
@@ -87,8 +92,10 @@ export class IndexedWindowFinder {
   }
 
   /**
-   * Returns the query's set, brought up to date. A set is built once it would have saved its building cost,
-   * and dropped once it has lost as much. `passLength` is the estimated length of a linear pass.
+   * Returns the up-to-date set of the nodes with enough free capacity for the query, or undefined if keeping
+   * a set does not pay. A set is built once its estimated savings reach the cost of building it, and is
+   * dropped when they fall back to 0. `passLength` is the estimated number of nodes that a linear pass would
+   * visit.
    */
   #refresh(query: ResourceQuery, passLength: number): PositionSet | undefined {
     const pools = this.#pools;

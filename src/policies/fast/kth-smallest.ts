@@ -1,4 +1,7 @@
-/** With at least this many values, they are first counted into buckets by their leading bits. */
+/**
+ * With at least this many values, `kthSmallest` first counts the values into buckets by their leading bits,
+ * and then searches only one bucket.
+ */
 const MIN_VALUES_FOR_BUCKETS = 16;
 const BUCKET_BITS = 6;
 /** A reused buffer for the number of values in each bucket. */

@@ -5,8 +5,8 @@
  */
 
 /**
- * The four dimensions of a node's usage, in the order in which all rows store them. "Used" is the sum of the
- * pods' requests. "NonZero" is the sum that NodeResourcesFit scores, with defaults for missing requests.
+ * The four dimensions of a node's resource usage, in the order in which they are stored. "Used" is the sum of
+ * the pods' requests. "NonZero" is the sum that NodeResourcesFit scores, with defaults for missing requests.
  */
 export const enum Axis {
   CpuUsed,
@@ -25,18 +25,21 @@ export const enum Fraction {
   PerCent = 1 << Bits,
   All = 100 * PerCent,
   /**
-   * Covers the rounding error: a sum of two fractions, or the difference of two such sums, is off by less
-   * than 3.
+   * A safety margin for rounding errors, in fixed-point units. A sum of two fractions, or the difference of
+   * two such sums, is off by less than 3.
    */
   Margin = 4,
   /**
-   * Twice the balance score, in fixed point, of a node whose CPU and memory fractions are equal, plus the
-   * margin.
+   * Twice the highest NodeResourcesBalancedAllocation score, in fixed point, plus `Margin`. A node gets that
+   * score if its CPU and memory usage fractions are equal.
    */
   Even = 2 * All + Margin,
 }
 
-/** The layout of a node's entry in a leaf: its four fractions by axis, followed by these fields. */
+/**
+ * The layout of a node's entry in a leaf of a usage tree. The entry starts with the four usage fractions in
+ * {@link Axis} order, and these fields follow.
+ */
 export const enum Entry {
   Node = 4,
   /** The node's position in the node order. */
@@ -45,23 +48,23 @@ export const enum Entry {
 }
 
 /**
- * The layout of a branch: the low corner of its box by axis, followed by these fields. A branch is identified
- * by its offset.
+ * The layout of a branch of a usage tree. A branch starts with the low corner of its bounding box (the
+ * minimum usage on each {@link Axis}), and these fields follow. A branch is identified by its offset.
  */
 export const enum Branch {
-  /** The high corner of the box. */
+  /** The high corner of the bounding box: the maximum usage on each axis. */
   High = 4,
   Parent = 8,
   /** The first child, or `BranchId.None` in a leaf. The second child directly follows the first. */
   FirstChild,
-  /** The number of nodes. */
+  /** The number of cluster nodes in the branch. */
   Count,
   /** Nodes whose value on `Axis` is less than `SplitValue` belong to the first child. */
   Axis,
   SplitValue,
   /**
-   * For a leaf: the offset of its entries, how many entries fit there, and 1 if its box may be larger than
-   * necessary.
+   * These three fields apply to leaves. `Block` is the offset of the leaf's entries, and `Capacity` is how
+   * many entries fit there. `IsLoose` is 1 if the bounding box may be larger than necessary.
    */
   Block,
   Capacity,
@@ -70,8 +73,8 @@ export const enum Branch {
 }
 
 /**
- * A search splits leaves down to `Nodes` nodes. Scanning that many consecutive entries costs no more than
- * testing further boxes.
+ * A search splits a leaf of the usage tree if it has more than `Nodes` cluster nodes. Scanning that many
+ * consecutive entries costs no more than testing further bounding boxes.
  */
 export const enum Leaf {
   Nodes = 32,
@@ -85,7 +88,7 @@ export const enum BranchId {
   Root,
 }
 
-/** Real scores are never negative. */
+/** Special score values. Real scores are never negative, so -1 can mean that the pod does not fit. */
 export const enum Score {
   NoFit = -1,
   /** The highest score of one plugin, before weighting. */

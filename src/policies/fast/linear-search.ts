@@ -12,9 +12,9 @@ export class LinearSearch {
   readonly winners = new Winners();
 
   /**
-   * Finds the nodes with the best total. `baseScores[i]` is the total of `nodes[i]` before its resource score
-   * is added and `penalty` is subtracted. Returns false if a node cannot be scored this way; see {@link
-   * isSearchableCapacity}.
+   * Finds the nodes with the best total score and stores them in `winners`. `baseScores[i]` is the score of
+   * `nodes[i]` before its CPU and memory score is added and `penalty` is subtracted. Returns false if a
+   * node's capacity is not supported (see {@link isSearchableCapacity}).
    */
   find(
     query: ResourceQuery,

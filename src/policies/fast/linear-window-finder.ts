@@ -5,7 +5,10 @@ import type { Pool } from "./pool.js";
 import { Change, type ResourcePools } from "./resource-pools.js";
 import type { ResourceQuery } from "./resource-query.js";
 
-/** The exception nodes of an attempt, which are feasible or not regardless of their group. */
+/**
+ * The exception nodes of a scheduling attempt. They were filtered individually, so their group's result does
+ * not apply to them.
+ */
 export interface WindowExceptions {
   /** All exception nodes. */
   readonly lists: readonly NodeCounts[];
@@ -14,8 +17,8 @@ export interface WindowExceptions {
 }
 
 /**
- * Pseudo-groups that replace the group of an exception node during one pass. Real groups are offset by
- * `GROUPS`.
+ * During one pass, `#groupAt` holds INFEASIBLE or FEASIBLE instead of a group for a node that was filtered
+ * individually (an exception node). Real group ids are stored with the offset `GROUPS`.
  */
 const INFEASIBLE = 0;
 const FEASIBLE = 1;
@@ -31,10 +34,16 @@ export class LinearWindowFinder {
   /** Two entries per position: free CPU and free memory. The CPU is NaN if the node accepts no more pods. */
   #free = new Float64Array(0);
   #groupAt = new Int32Array(0);
-  /** The node order and the length of the change log that the arrays reflect. */
+  /**
+   * The arrays above were computed for this node order and for the first `#changes` entries of the pools'
+   * change log.
+   */
   #order: Int32Array | undefined;
   #changes = 0;
-  /** By group, for one pass: 1 if the group passes the filters, and the number of its feasible nodes seen. */
+  /**
+   * Two buffers for one pass, indexed by node group. `#passes` is 1 if the group passes the filters.
+   * `#feasibleCounts` is the number of the group's feasible nodes visited so far.
+   */
   #passes = new Int32Array(0);
   #feasibleCounts = new Int32Array(0);
 
@@ -64,7 +73,7 @@ export class LinearWindowFinder {
     }
     this.#passes[FEASIBLE] = 1;
     for (let group = 0; group < counts.length; group++) this.#passes[GROUPS + group] = +(counts[group] !== 0);
-    // Pairs of a position and the group that was stored there.
+    // Pairs of a position and its original group, so that `#groupAt` can be restored after the pass.
     const replaced: number[] = [];
     for (const { nodes } of exceptions.lists) {
       for (const node of nodes) {

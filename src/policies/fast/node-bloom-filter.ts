@@ -3,21 +3,21 @@ import type { Slabs } from "./slabs.js";
 const enum Bloom {
   /** The multiplier for Fibonacci hashing: 2^32 divided by the golden ratio. */
   Multiplier = 0x9e3779b1,
-  /** At this load the false-positive rate is about 1 %. */
+  /** With this many nodes per 32-bit word, the filter's false-positive rate is about 1 %. */
   NodesPerWord = 2,
 }
 
 /**
- * A Bloom filter over nodes that sets three bits in one word per node. It answers "does this node have a pod
- * of the class?" with "no" for most nodes without a hash table lookup. The words of one node group are
- * adjacent, because the best nodes for a pod are mostly in one group, so one or two cache misses serve all of
- * them.
+ * A Bloom filter over the nodes that run a pod of one pod class. For most other nodes it answers "no" without
+ * a hash table lookup. Each node sets up to three bits in one word. The words of one node group are adjacent,
+ * because the best nodes for a pod are mostly in one group, so one or two CPU cache misses serve all of them.
  */
 export class NodeBloomFilter {
   #words: Int32Array;
   #start = 0;
   /**
-   * The number of words per group and in total, both powers of two. Group ranges wrap around and may overlap.
+   * `#width` is the number of words per node group, and `#length` is the total number of words. Both are
+   * powers of two. The word ranges of the groups wrap around and may overlap.
    */
   #width = 0;
   #length = 0;
@@ -50,7 +50,10 @@ export class NodeBloomFilter {
     return (bitsOf(node) & ~(this.#words[this.#wordOf(node, group)] as number)) === 0;
   }
 
-  /** Returns the node's word: the top bits of its hash select an offset within its group's range. */
+  /**
+   * Returns the index of the word that holds the node's bits. The top bits of the node's hash select an
+   * offset within its group's range of words.
+   */
   #wordOf(node: number, group: number): number {
     const inGroup = (Math.imul(node, Bloom.Multiplier) >>> 1) >>> Math.clz32(this.#width);
     return this.#start + ((Math.imul(group, this.#width) + inGroup) & (this.#length - 1));
@@ -63,8 +66,9 @@ function wordsFor(nodes: number): number {
 }
 
 /**
- * Returns a mask of up to three bits, each chosen by five bits of a second hash. The ids in a group often
- * have a constant stride, which would show in the low bits of the first hash.
+ * Returns the node's Bloom filter bits: a mask of up to three bits, each chosen by five bits of a second
+ * hash. One hash is not enough, because the node ids in a group are often evenly spaced, and that pattern
+ * would remain in its low bits.
  */
 function bitsOf(node: number): number {
   const first = Math.imul(node, Bloom.Multiplier);

@@ -1,7 +1,7 @@
 /**
- * A count per node, for example of the pods of one class, that uses memory only for nodes with a count above
- * 0. Rules need to look up one node, to find the highest count, and sometimes to iterate over all nodes in
- * descending order of count.
+ * A count per node, for example of the pods with certain labels. It uses memory only for nodes with a count
+ * above 0. Plugins need to look up one node, to find the highest count, and sometimes to iterate over all
+ * nodes in descending order of count.
  *
  * A hash table maps each node to its index in a list that is sorted by descending count. Counts change by 1,
  * so one swap keeps the list sorted. If there are many nodes and the list is not being read, the nodes with
@@ -10,17 +10,26 @@
 import { NodeTable, Slot } from "./node-table.js";
 
 const enum Listing {
-  /** The index of a node that is left out of the list. */
+  /** The list index that is stored for a node with count 1 while it is left out of the sorted list. */
   Unlisted = 2 ** 29,
   /** A list with fewer nodes than this is cheap to maintain and is always kept complete. */
   MinNodesToShorten = 64,
-  /** Updating the list for one change costs about as much as scanning this many slots to rebuild it. */
+  /**
+   * Updating the sorted list for one change costs about as much as scanning this many hash table slots when
+   * rebuilding the list.
+   */
   SlotsPerChange = 8,
-  /** With more slots per node than this, the table is too sparse to iterate over. */
+  /**
+   * With more slots per node than this, the hash table is too sparse to iterate over, so an iteration uses
+   * the sorted list instead.
+   */
   MaxSlotsPerNode = 16,
 }
 
-/** Is notified after a node's count rose from 0 and after it fell to 0. */
+/**
+ * An observer of a `NodeCounts`. `listed` is called after a node's count rose from 0, and `unlisted` after it
+ * fell to 0.
+ */
 export interface NodeWatcher {
   listed(node: number): void;
   unlisted(node: number): void;
@@ -38,8 +47,8 @@ export class NodeCounts extends NodeTable {
   #watchers = NO_WATCHERS;
   readonly #nodes: number[] = [];
   /**
-   * The counts of the nodes that have more than 1, parallel to `#nodes`. The array never shrinks; the
-   * remaining entries are 1.
+   * `#counts[i]` is the count of `#nodes[i]`, for the nodes whose count is above 1. The array never shrinks,
+   * and its remaining entries are 1.
    */
   readonly #counts: number[] = [];
   /**
@@ -50,7 +59,7 @@ export class NodeCounts extends NodeTable {
   /** The results of {@link above}, by threshold. */
   #above: Map<number, NodeCounts> | undefined;
 
-  /** All nodes in descending order of count. Valid until the next change. */
+  /** The nodes with a count above 0, in descending order of count. Valid until the next change. */
   get nodes(): readonly number[] {
     this.#changesSinceRead = 0;
     if (!this.#isListComplete) this.#listAll();
@@ -66,9 +75,9 @@ export class NodeCounts extends NodeTable {
   }
 
   /**
-   * The number of steps in an iteration with {@link nodeAt}. It visits the nodes in descending order of count
-   * without completing the list, which suits callers that may stop early. Valid until the next change or the
-   * next read of {@link nodes}.
+   * The number of steps needed to visit all nodes with {@link nodeAt}, in descending order of count. Unlike
+   * {@link nodes}, such an iteration usually does not rebuild the sorted list, which suits callers that may
+   * stop early. Valid until the next change or the next read of {@link nodes}.
    */
   get turns(): number {
     if (this.#isListComplete) return this.size;
@@ -77,7 +86,10 @@ export class NodeCounts extends NodeTable {
       : this.#countAboveOne + this.slots;
   }
 
-  /** Returns the node at this step of an iteration, or -1 if the step has none. */
+  /**
+   * Returns the node at this step of an iteration (see {@link turns}), or -1 if the caller should skip the
+   * step.
+   */
   nodeAt(step: number): number {
     if (this.#isListComplete || step < this.#countAboveOne) return this.#nodes[step] as number;
     const slot = step - this.#countAboveOne;
@@ -85,8 +97,8 @@ export class NodeCounts extends NodeTable {
   }
 
   /**
-   * Returns the nodes whose count exceeds `threshold`, as a set that is kept up to date from now on. Its own
-   * counts have no meaning.
+   * Returns the nodes whose count exceeds `threshold`, as a set that is kept up to date from now on. Use the
+   * result only for membership, not for its counts.
    */
   above(threshold: number): NodeCounts {
     if (threshold === 0) return this;
@@ -149,8 +161,9 @@ export class NodeCounts extends NodeTable {
   }
 
   /**
-   * Moves the node to the first or last index among the nodes with the same count. There its count can change
-   * by 1 without breaking the order.
+   * Changes the count of a node by 1, where the count is positive before and after. To keep the list sorted,
+   * the node is first swapped to the start (increase) or the end (decrease) of the nodes that have its old
+   * count.
    */
   #recount(node: number, slot: number, before: number, delta: 1 | -1): void {
     if (this.valueIn(slot) === Listing.Unlisted) this.#list(slot);
@@ -168,7 +181,10 @@ export class NodeCounts extends NodeTable {
     this.#above?.get(higher - 1)?.add(node, delta);
   }
 
-  /** Swaps the slot's node with the node at `index`, which has the same count. */
+  /**
+   * Swaps two nodes in the sorted list: the node in hash table slot `slot` and the node at list index
+   * `index`. They must have the same count.
+   */
   #moveTo(index: number, slot: number): void {
     const from = this.valueIn(slot);
     if (from === index) return;
@@ -189,7 +205,10 @@ export class NodeCounts extends NodeTable {
       if (this.valueIn(slot) === Listing.Unlisted) this.#list(slot);
   }
 
-  /** Removes the nodes with count 1 from the list. */
+  /**
+   * Removes the nodes with count 1 from the sorted list, which makes later changes cheaper. They stay in the
+   * hash table.
+   */
   #shorten(): void {
     this.#isListComplete = false;
     while (this.#nodes.length > this.#countAboveOne)

@@ -1,28 +1,31 @@
 /**
- * Partitions the live nodes into node groups. The nodes of a group have the same taints, the same
- * `unschedulable` flag and the same value for every label key that some rule has used so far, and either all
- * or none of them have a hostname label.
+ * Partitions the nodes in the scheduler cache into node groups. The nodes of a group have the same taints,
+ * the same `unschedulable` flag and the same values for the label keys that plugins have registered with
+ * `ask`. Either all or none of them have a hostname label.
  *
- * Static plugins give the same result for all nodes of a group, and every topology domain other than a
- * hostname is a union of groups. So most rules can work on a few groups instead of on all nodes. When a rule
- * uses a new label key, all nodes are regrouped and a new generation starts.
+ * Static plugins, such as TaintToleration, give the same result for all nodes of a group, and each topology
+ * domain of a registered key is a union of groups. So most plugins can work on a few groups instead of on all
+ * nodes. When a plugin registers a new label key, all nodes are regrouped and `generation` is incremented.
  */
 import { labelOf } from "../../kube/api/selectors.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import type { NodeInfo } from "../framework/types.js";
 
 /**
- * A label key is unusable if it yields more than this many groups and also fewer than this many nodes per
- * group on average.
+ * A label key is not used for grouping if it would result in more than MAX_GROUPS groups and also in fewer
+ * than MIN_NODES_PER_GROUP nodes per group on average.
  */
 const MAX_GROUPS = 1024;
 const MIN_NODES_PER_GROUP = 4;
 
-/** Group ids are dense and keep their meaning within a generation. */
+/**
+ * The node groups of one cluster. Group ids are consecutive integers from 0, and keep their meaning until
+ * `generation` changes.
+ */
 export class NodeGroups {
-  /** The group by node id, or -1 if the node is not live. */
+  /** The group of each node id, or -1 if the node is not in the scheduler cache. */
   of = new Int32Array(64).fill(-1);
-  /** By group: the number of live nodes. */
+  /** The number of nodes in each group. */
   sizes: number[] = [];
   /** Incremented when the nodes are regrouped, which invalidates everything that is cached by group. */
   generation = 0;
@@ -31,12 +34,15 @@ export class NodeGroups {
   /** The number of nodes without a hostname label. */
   #withoutHostname = 0;
   readonly #keys = new Set<string>();
-  /** Label keys that would give nearly every node its own group. */
+  /**
+   * Label keys that are not used for grouping. These are the hostname, and any key that {@link ask} refused
+   * because it would create too many small groups (see MAX_GROUPS).
+   */
   readonly #unusableKeys = new Set<string>([LABEL_HOSTNAME]);
   readonly #ids = new Map<string, number>();
-  /** By group: a node that is or was in the group. */
+  /** For each group, a node that is or was in the group. */
   #representatives: NodeInfo[] = [];
-  /** By group: whether its nodes have a hostname label. */
+  /** For each group, whether its nodes have a hostname label. */
   #haveHostname: boolean[] = [];
   readonly #hostnames = new Map<string, number>();
   readonly #domains = new Map<string, GroupDomains>();
@@ -84,8 +90,9 @@ export class NodeGroups {
   }
 
   /**
-   * Makes the groups distinguish this label key from now on. If the key is new, it regroups `nodes`, which
-   * must be all live nodes. Returns false if the key would create too many groups.
+   * Splits the groups so that the nodes of a group have the same value for this label key. If the key is new,
+   * it regroups `nodes`, which must be all nodes in the scheduler cache. Returns false for the hostname and
+   * for a key that would create too many small groups.
    */
   ask(key: string, nodes: () => Iterable<NodeInfo>): boolean {
     if (this.#keys.has(key)) return true;
@@ -161,7 +168,7 @@ export class NodeGroups {
 /** Maps node groups to the topology domains of one key. Domains are small integers. */
 export class GroupDomains {
   readonly key: string;
-  /** The domain by group, or -1 if the group's nodes do not have the label. */
+  /** The topology domain of each node group, or -1 if the group's nodes do not have the label. */
   readonly of: number[] = [];
   readonly #ids = new Map<string, number>();
 

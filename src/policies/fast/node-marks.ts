@@ -1,6 +1,6 @@
 /**
- * A number per node that is 0 for all but a few nodes, so that it is cheap to clear. Rules use it to record
- * how nodes differ from their groups in one attempt.
+ * A number per node that is 0 for all but a few nodes, so that it is cheap to clear. InterPodAffinity's fast
+ * path uses it to record how nodes differ from their node group in one scheduling attempt.
  */
 export class NodeMarks {
   /** Indexed by node id. */

@@ -2,26 +2,34 @@ import { withLength } from "../../base/units/columns.js";
 import { Axis } from "./layout.js";
 import type { Capacity, ResourceQuery } from "./resource-query.js";
 
-/** Offsets in a row viewed as doubles. A row starts with the node's usage by {@link Axis}. */
+/**
+ * Offsets in a node's row when it is read as doubles. The first four values of a row are the node's resource
+ * usage, in {@link Axis} order.
+ */
 const enum Amount {
   CpuFree = 4,
   MemoryFree,
   Row = 8,
 }
 
-/** Offsets in a row viewed as 32-bit integers. These four fields occupy the last two doubles. */
+/**
+ * Offsets in a node's row when it is read as 32-bit integers. These four fields occupy the last two doubles.
+ */
 const enum IntField {
   Pool = 12,
   PendingChange,
-  /** The node's leaf, or -1 if the node accepts no more pods and is therefore in no tree. */
+  /**
+   * The leaf of the usage tree that holds the node, or -1 if the node accepts no more pods and is therefore
+   * in no tree.
+   */
   Leaf,
   EntryIndex,
   Row,
 }
 
 /**
- * Stores everything that the search knows about a node, as of the last refresh, in one 64-byte row, so that
- * one cache miss loads all of it.
+ * Stores the best-node search's data about each node (usage, free capacity, pool and place in the usage tree)
+ * in one 64-byte row, so that one CPU cache miss loads all of it. `ResourcePools.refresh` updates the rows.
  */
 export class NodeRows {
   #amounts = new Float64Array(0);
@@ -40,7 +48,10 @@ export class NodeRows {
     return node < this.nodeIdsEnd && this.leafOf(node) >= 0;
   }
 
-  /** Like {@link memoryFree}, this returns Infinity if the node is in no pool. */
+  /**
+   * Returns the node's free CPU in millicores. Like {@link memoryFree}, it returns Infinity if the node is in
+   * no pool.
+   */
   cpuFree(node: number): number {
     return this.#amounts[node * Amount.Row + Amount.CpuFree] as number;
   }
@@ -57,14 +68,15 @@ export class NodeRows {
     return this.acceptsPods(node) && cpuMilli <= this.cpuFree(node) && memoryBytes <= this.memoryFree(node);
   }
 
-  /** See {@link ResourceQuery.score}. */
+  /** Returns the node's exact CPU and memory score. See {@link ResourceQuery.score}. */
   score(query: ResourceQuery, capacity: Capacity, node: number): number {
     return query.score(capacity, this.#amounts, node * Amount.Row);
   }
 
   /**
-   * Writes the row of a node that has been marked as changed before and is currently in no tree. `used` holds
-   * its usage by axis from offset `at` on.
+   * Stores a node's pool, resource usage and free capacity. `used` holds the usage in {@link Axis} order,
+   * starting at offset `at`. The node must not be in a usage tree, and {@link markChanged} must have been
+   * called for it, which allocates its row.
    */
   set(
     node: number,
@@ -83,7 +95,10 @@ export class NodeRows {
     this.setEntry(node, isFull ? -1 : 0, 0);
   }
 
-  /** Removes the nodes with ids in `[from, end)` from their pools. Pending changes are kept. */
+  /**
+   * Removes the nodes with ids in `[from, end)` from their pools. The marks set by {@link markChanged} are
+   * kept.
+   */
   clear(from = 0, end = this.#ints.length / IntField.Row): void {
     for (let node = from; node < end; node++) {
       this.#amounts[node * Amount.Row + Amount.CpuFree] = Number.POSITIVE_INFINITY;
@@ -108,8 +123,8 @@ export class NodeRows {
   }
 
   /**
-   * Records a pending change. `kind` must be above 0, and the greatest of several kinds is kept. Returns true
-   * if the node had no pending change.
+   * Marks the node as changed since the last refresh. `kind` says what changed and must be above 0. If the
+   * node is already marked, the greater kind is kept. Returns true if the node was not marked before.
    */
   markChanged(node: number, kind: number): boolean {
     if (node * IntField.Row >= this.#ints.length) this.#grow(2 * node + 64);
@@ -119,7 +134,9 @@ export class NodeRows {
     return before === 0;
   }
 
-  /** Returns the node's pending change and clears it. */
+  /**
+   * Returns the kind of change that {@link markChanged} recorded for the node (0 for none), and clears it.
+   */
   takePendingChange(node: number): number {
     const kind = this.#ints[node * IntField.Row + IntField.PendingChange] as number;
     this.#ints[node * IntField.Row + IntField.PendingChange] = 0;

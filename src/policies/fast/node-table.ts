@@ -1,6 +1,6 @@
 import type { Slabs } from "./slabs.js";
 
-/** The node value of an empty slot. */
+/** The node id that marks an empty slot of the hash table. */
 export const enum Slot {
   Empty = -1,
 }
@@ -12,8 +12,9 @@ const enum Hash {
 }
 
 /**
- * A hash table from node id to integer, with linear probing and a load of at most one half. It is a base
- * class and not a field, because each extra object on the path to a slot costs a cache miss.
+ * A hash table from node id to integer, with linear probing and a load factor of at most one half.
+ * `NodeCounts` extends this class instead of holding an instance, because each extra object on the path to a
+ * slot costs a CPU cache miss.
  */
 export class NodeTable {
   /** The number of nodes in the table. Callers must not change it. */
@@ -61,7 +62,8 @@ export class NodeTable {
   }
 
   /**
-   * Backward-shift deletion: later entries that a probe would no longer reach across the gap move into it.
+   * Deletes the entry in this slot by backward shifting. Later entries move into the gap if linear probing
+   * would otherwise no longer find them.
    */
   protected delete(slot: number): void {
     const mask = this.slots - 1;

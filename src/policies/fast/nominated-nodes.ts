@@ -1,7 +1,7 @@
 /**
- * Accounts for nominated pods in the best-node search. A nominated pod can only add a rejection, and only on
- * its own node. So those nodes are filtered individually, and all other nodes are searched as if there were
- * no nominations.
+ * Accounts for nominated pods in the best-node search. A nominated pod affects only the node that it is
+ * nominated to, and cannot make an infeasible node feasible. So the nodes with nominated pods are filtered
+ * individually, and all other nodes are searched as if there were no nominations.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { FilterRunner } from "../framework/filter-runner.js";
@@ -12,9 +12,9 @@ import { NodeCounts } from "./node-counts.js";
 import { Slabs } from "./slabs.js";
 
 export class NominatedNodes {
-  /** The nodes that would be feasible if no pods were nominated to them. */
+  /** The nodes that reject the incoming pod only because of the pods that are nominated to them. */
   readonly reserved = new NodeCounts(new Slabs());
-  /** The rejection of each reserved node. */
+  /** The rejection of each node in `reserved`. */
   readonly #verdicts = new Map<number, Rejection>();
   /**
    * The rejections of nodes that are infeasible anyway, but for a different reason once nominated pods are
@@ -37,15 +37,19 @@ export class NominatedNodes {
     if (!this.#nominator.isEmpty) this.#filterNominatedNodes(pod);
   }
 
-  /** Rejects the reserved nodes among the first `count` nodes. */
+  /**
+   * Writes a rejection to `verdicts` for each of the first `count` nodes that is infeasible only because of
+   * its nominated pods.
+   */
   filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
     if (this.reserved.size === 0) return;
     for (let i = 0; i < count; i++) verdicts[i] ??= this.#verdicts.get(nodes[i] as number);
   }
 
   /**
-   * Corrects the reasons in a tally of all nodes that took nominations into account only for the reserved
-   * nodes.
+   * Corrects a tally of rejection reasons. Some nodes are infeasible with or without their nominated pods,
+   * but for different reasons. The tally counted them without the nominated pods, so each is moved to the
+   * reason that kube-scheduler reports.
    */
   correctReasons(tally: RejectionTally): RejectionTally {
     for (const [without, withNominated] of this.#changedReasons) tally.add(without, -1).add(withNominated, 1);

@@ -9,7 +9,10 @@ import type { Plugin, PluginFactory } from "../framework/types.js";
 const SHORTCUTS = ["grouped", "nodeLabelsAsked", "podFactsAsked"] as const;
 const owners = new WeakMap<object, PluginFactory>();
 
-/** Wraps a built-in factory, so that the shortcuts of its plugins are recorded as belonging to it. */
+/**
+ * Wraps the factory of a built-in plugin. The wrapper records that the fast-path members (`SHORTCUTS`) and
+ * the PostFilter of each plugin it creates belong to this factory.
+ */
 export function markBuiltIn(factory: PluginFactory): PluginFactory {
   const owner: PluginFactory = {
     ...factory,
@@ -23,7 +26,10 @@ export function markBuiltIn(factory: PluginFactory): PluginFactory {
   return owner;
 }
 
-/** Returns the plugin without any shortcuts that it copied from a built-in factory other than `factory`. */
+/**
+ * Returns the plugin without the fast-path members (`SHORTCUTS`) that it copied from a built-in plugin of
+ * another factory.
+ */
 export function withOwnShortcuts(plugin: Plugin, factory: PluginFactory): Plugin {
   const inherited = SHORTCUTS.filter(
     (name) => plugin[name] !== undefined && (owners.get(plugin[name]) ?? factory) !== factory,
@@ -36,8 +42,8 @@ export function withOwnShortcuts(plugin: Plugin, factory: PluginFactory): Plugin
 }
 
 /**
- * Returns false for a user-defined PostFilter. It may pass other nodes or filters on to a built-in one, which
- * would invalidate the dry-run shortcuts.
+ * Returns true if the plugin's PostFilter is a built-in one. A user-defined PostFilter may call a built-in
+ * one with different nodes or filters, so it must not get the shortcuts of dry-run-shortcuts.ts.
  */
 export function hasBuiltInPostFilter({ postFilter }: Plugin): boolean {
   return postFilter !== undefined && owners.has(postFilter);

@@ -5,18 +5,22 @@ import type { NodeGroups } from "./node-groups.js";
 import type { Slabs } from "./slabs.js";
 
 const enum BloomLimits {
-  /** A class on fewer nodes gets no Bloom filter, because its hash table is just as quick to read. */
+  /**
+   * A pod class that runs on fewer nodes than this gets no Bloom filter, because its hash table is just as
+   * quick to read.
+   */
   MinNodes = 128,
   /**
-   * A class on more than one in this many nodes gets no Bloom filter, because the filter would save few
-   * lookups.
+   * A pod class that runs on more than one in this many nodes gets no Bloom filter, because the filter would
+   * save few lookups.
    */
   MaxOneIn = 8,
 }
 
 /**
- * What the pod classes of a cluster share. Every decision reads the counts by group, so those get their own
- * slabs and lie close together.
+ * The node groups and the memory allocators (slabs) that all pod classes of a cluster share. Every scheduling
+ * decision reads the pod counts per group, so those have their own allocator and lie close together in
+ * memory.
  */
 export interface ClassContext {
   readonly groups: NodeGroups;
@@ -32,16 +36,17 @@ export interface ClassContext {
  */
 export class PodClass {
   readonly on: NodeCounts;
-  /** Groups with this id or a higher one have no pods of the class. Callers must not change it. */
+  /** Node groups with this id or a higher one have no pods of the class. Callers must not change it. */
   groupsEnd = 0;
   /** The lowest priority of any pod that is or was in the class. `PodClasses` maintains it. */
   lowestPriority = Number.POSITIVE_INFINITY;
-  /** Holds the counts by group, from offset `#start` on. */
+  /** Holds the pod count of each node group, starting at offset `#start`. */
   #words: Int32Array;
   #start = 0;
   /**
-   * While `#changesLeft` is above 0, this contains every node that has pods of the class. After that it is
-   * rebuilt on demand.
+   * While `#changesLeft` is above 0, this filter contains every node that has pods of the class. Each added
+   * or removed pod decrements `#changesLeft`. Once it reaches 0, the filter is rebuilt when it is next
+   * needed.
    */
   readonly #bloomFilter: NodeBloomFilter;
   #changesLeft = 0;
@@ -65,8 +70,8 @@ export class PodClass {
   }
 
   /**
-   * Returns the same as `on.of(node)`, but is faster when most of the queried nodes have no pods of the
-   * class.
+   * Returns the number of the class's pods on the node. The result equals `on.of(node)`, but this method is
+   * faster when most of the queried nodes have no such pods.
    */
   onNode(node: number, group: number): number {
     if (this.#changesLeft === 0) {

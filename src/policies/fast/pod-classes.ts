@@ -16,7 +16,10 @@ const ANY = "";
  */
 export class PodClasses {
   readonly all: PodClass[] = [];
-  /** A second classification of the pods that have affinity terms, which also distinguishes those terms. */
+  /**
+   * A second set of pod classes, only for pods that have pod affinity or anti-affinity terms. The pods in one
+   * of these classes also have the same terms.
+   */
   readonly withTerms: PodClass[] = [];
   readonly #byLabel = new LabelIndex();
   /**
@@ -35,7 +38,7 @@ export class PodClasses {
     this.#context = { groups, forNodes: new Slabs(), forGroups: new Slabs(), forSieves: new Slabs() };
   }
 
-  /** Returns the class of such a pod. */
+  /** Returns the class of a pod with this shape and termination state, and creates the class if it is new. */
   of(shape: PodShape, terminating: boolean): PodClass {
     const byShape = this.#byShape[terminating ? 1 : 0];
     return byShape.get(shape) ?? this.#register(byShape, this.all, shape, terminating);
@@ -52,8 +55,8 @@ export class PodClasses {
   }
 
   /**
-   * Returns a shared one-element list, valid until the next call. A separate list per class would cost two
-   * more cache misses.
+   * Wraps a pod class in a shared one-element list, which is valid until the next call. A separate list per
+   * class would cost two more CPU cache misses.
    */
   asList(only: PodClass): readonly PodClass[] {
     this.#singleton[0] = only;
@@ -61,8 +64,8 @@ export class PodClasses {
   }
 
   /**
-   * Returns classes from index `from` of {@link all} on. The result includes every such class that has all
-   * the labels, and may include others.
+   * Returns the pod classes that may have all of these labels, considering only those from index `from` of
+   * {@link all} on. The result can include classes that do not have them.
    */
   having(labels: readonly string[], from: number): readonly PodClass[] {
     const rarest = this.#byLabel.rarest(labels);
@@ -71,8 +74,8 @@ export class PodClasses {
   }
 
   /**
-   * Returns classes from index `from` of {@link withTerms} on. The result includes every such class with a
-   * term that selects these labels, and may include others.
+   * Returns the pod classes that may have an affinity term which selects a pod with these labels, considering
+   * only those from index `from` of {@link withTerms} on. The result can include classes without such a term.
    */
   withTermsAbout(labels: Labels, from: number): readonly PodClass[] {
     if (from === this.withTerms.length) return [];
@@ -111,14 +114,20 @@ export class PodClasses {
   }
 }
 
-/** The classes that pass a test. Each class that may pass is tested only once. */
+/**
+ * The pod classes that satisfy a predicate, such as a label selector. The list is extended as new classes
+ * appear, and no class is tested twice.
+ */
 export class ClassSelection {
   readonly classes: PodClass[] = [];
   readonly #test: (candidate: PodClass) => boolean;
   readonly #needed: readonly string[];
   #seen = 0;
 
-  /** `needed` are labels that every passing class has; see {@link neededLabels}. */
+  /**
+   * `needed` are labels that a pod class must have in order to pass `test` (see {@link neededLabels}). They
+   * narrow down the classes to test.
+   */
   constructor(needed: readonly string[], test: (candidate: PodClass) => boolean) {
     this.#needed = needed;
     this.#test = test;

@@ -10,7 +10,7 @@ export class PoolPositions {
   #membership = -1;
   /** The bitmaps by pool, built on first use. */
   #members: Int32Array[] = [];
-  /** By pool, then by word: the number of the pool's nodes before that word. */
+  /** `#before[pool][word]` is the number of set bits in the pool's bitmap before that 32-bit word. */
   #before: Int32Array[] = [];
   /** Incremented when nodes were added, removed or moved to other pools. */
   version = 0;

@@ -9,7 +9,10 @@ export interface Pool {
   readonly index: number;
   readonly group: number;
   readonly podsMax: number;
-  /** The pool's nodes that have a free pod slot. */
+  /**
+   * A k-d tree over the CPU and memory usage of the pool's nodes. It contains only the nodes that have a free
+   * pod slot.
+   */
   readonly tree: UsageTree;
   readonly fitting: PoolCounts;
   /** The number of nodes in the pool. */

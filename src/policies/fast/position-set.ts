@@ -1,7 +1,8 @@
 /**
- * A bitmap over the positions of the node order with fast rank and select. Tie-breaking needs the k-th tied
- * node from the start index, and a scan window needs the number of feasible nodes in a range. Counting bits
- * one word at a time would take time proportional to the cluster size.
+ * A bitmap over the positions of the node order that can quickly count the members in a range and find the
+ * k-th member. Tie-breaking needs the k-th tied node from the start index, and a scan window needs the number
+ * of feasible nodes in a range. Counting bits one word at a time would take time proportional to the cluster
+ * size.
  *
  * So the set also keeps, for each pool, the number of set bits in every block (256 positions) and every span
  * (4,096 positions). A query skips whole spans and blocks by their counts and reads single words only at the
@@ -10,7 +11,10 @@
 import { clearBit, countBits, hasBit, kthBit, rangeMask, setBit } from "../../base/units/bits.js";
 import type { PoolPositions } from "./pool-positions.js";
 
-/** The sizes of a block and of a span, in 32-bit words. */
+/**
+ * The sizes of a block (256 positions) and of a span (4,096 positions), in 32-bit words. The set keeps a
+ * count of the members in each block and span.
+ */
 const enum Words {
   BlockBits = 3,
   Block = 1 << BlockBits,
@@ -24,20 +28,24 @@ type Positions = Pick<PoolPositions, "order" | "words" | "of">;
 const UNLIMITED = 2 ** 29;
 
 /**
- * A set of positions in the node order. Queries apply to the chosen pools (see {@link choose}). The set is
- * valid as long as all nodes stay in their pools.
+ * A set of positions in the scheduler's node order. `poolAt`, `countIn` and `nth` see only the pools that
+ * were selected with {@link choose}. The set is valid as long as all nodes stay in their pools.
  */
 export class PositionSet {
-  /** By pool: the number of positions in the set. */
+  /** For each pool, the number of its positions that are in the set. */
   readonly counts: Int32Array;
   readonly #positions: Positions;
   readonly #bits: Int32Array;
-  /** One row per pool: its counts by block, followed from {@link #firstSpan} on by its counts by span. */
+  /**
+   * One row per pool. A row holds the pool's member count for each block of 256 positions. From index {@link
+   * #firstSpan} on, it holds the count for each span of 4,096 positions.
+   */
   readonly #sums: Uint16Array;
   readonly #firstSpan: number;
   readonly #row: number;
   /**
-   * The chosen pools and the position bitmap of each. Only the first {@link #chosenCount} entries are valid.
+   * The pools that were selected with {@link choose}, and the position bitmap of each. Only the first {@link
+   * #chosenCount} entries are valid.
    */
   readonly #chosen: number[] = [];
   readonly #members: Int32Array[] = [];
@@ -102,15 +110,15 @@ export class PositionSet {
     this.#chosenCount = 0;
   }
 
-  /** Adds a pool to the chosen ones. The queries below only see positions of chosen pools. */
+  /** Adds a pool to the selection. `poolAt`, `countIn` and `nth` see only the positions of selected pools. */
   choose(pool: number): void {
     this.#members[this.#chosenCount] = this.#positions.of(pool);
     this.#chosen[this.#chosenCount++] = pool;
   }
 
   /**
-   * Returns the chosen pool that the position belongs to, or -1 if there is none or the position is not in
-   * the set.
+   * Returns the pool that the position belongs to. Returns -1 if the position is not in the set, or if its
+   * pool was not selected with {@link choose}.
    */
   poolAt(position: number): number {
     if (!this.has(position)) return -1;

@@ -19,30 +19,34 @@ import type { StaticPluginCache } from "./static-plugin-cache.js";
 import type { Penalty } from "./winners.js";
 
 /**
- * Connects the plugins of one profile to the best-node search. It separates the resource rules, which become
- * a resource query for the usage trees, from the other rules, which are evaluated on the representatives of
- * the node groups.
+ * Connects the plugins of one profile to the best-node search. The plugins that depend on CPU and memory
+ * usage are turned into a resource query, which is evaluated on the usage trees. The other plugins run on one
+ * representative node per node group.
  */
 export class ProfileSearch implements SearchPlugins {
   readonly #cache: SchedulerCache;
   readonly #staticResults: StaticPluginCache;
   readonly #nominated: NominatedNodes;
   /**
-   * The filter and score rules whose results differ between the nodes of a group because of their resources.
+   * The filter and score rules that implement `weighResources`, such as NodeResourcesFit. They are not run
+   * per node group, but contribute to the pod's resource query.
    */
   readonly #resourceRules: readonly { readonly rule: GroupedRule; readonly weight: number }[];
   readonly #filterRules: readonly GroupedRule[];
   readonly #scoreRules: readonly GroupedRule[];
   readonly #scoreOnlyRules: readonly GroupedRule[];
   readonly #scorer: GroupScorer;
-  /** True if the profile has a resource filter. */
+  /** True if the profile filters nodes by free capacity (NodeResourcesFit). */
   readonly #hasResourceFilter: boolean;
-  /** The resource filter, if it is the first grouped filter after the static ones. */
+  /**
+   * NodeResourcesFit's rule, if it is the first filter rule after the static filters. Only then can
+   * rejections be counted without filtering each node.
+   */
   readonly #leadingResourceFilter: GroupedRule | undefined;
   readonly #canSearch: boolean;
   /**
-   * The resource query of each shape, or false if the shape depends on more than CPU and memory. Shapes with
-   * equal requests share a query.
+   * The resource query of each pod shape, or false if the search cannot handle the shape, for example because
+   * it requests a GPU. Shapes with equal requests share a query.
    */
   #queries = new ShapeMap<ResourceQuery | false>();
   /** The cache's `imagesVersion` when the queries were built. */
@@ -90,8 +94,9 @@ export class ProfileSearch implements SearchPlugins {
   }
 
   /**
-   * The rules must have begun the attempt for this pod. Returns undefined if a rule must visit every node, or
-   * as {@link BestNodeSearch.find} does.
+   * Finds the best nodes for the pod, with the same results as {@link BestNodeSearch.find}. It also returns
+   * undefined if a plugin has to visit every node. `GroupedRule.begin` must have been called for this pod on
+   * all rules.
    */
   best(pod: PodInfo, windowRequest: WindowRequest | undefined): SearchResult | "none" | undefined {
     const query = this.#canSearch ? this.#queryFor(pod.shape) : undefined;
@@ -103,8 +108,8 @@ export class ProfileSearch implements SearchPlugins {
   }
 
   /**
-   * Counts the rejections after {@link best} returned "none". Returns undefined if every node must be
-   * filtered to find them.
+   * Counts the rejected nodes by reason after {@link best} returned "none". Returns undefined if every node
+   * must be filtered to get the reasons.
    */
   tallyRejections(): RejectionTally | undefined {
     if (this.#leadingResourceFilter === undefined || this.#search === undefined) return undefined;
@@ -112,8 +117,9 @@ export class ProfileSearch implements SearchPlugins {
   }
 
   /**
-   * Returns those of the given feasible nodes that have the best total, in order, valid until the next call.
-   * Returns undefined if the scores depend on more than CPU and memory.
+   * Returns the nodes among the feasible `nodes` that have the best total score, in their original order. The
+   * result is valid until the next call. Returns undefined if a resource query cannot express the pod's
+   * resource scores.
    */
   bestAmong(pod: PodInfo, nodes: Int32Array, sorter: FeasibleSorter): Int32Array | undefined {
     const query = this.#hasResourceFilter ? this.#queryFor(pod.shape) : undefined;
@@ -150,7 +156,7 @@ export class ProfileSearch implements SearchPlugins {
   reportExceptions(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
     for (const rule of this.#filterRules) rule.apart?.(visit, this.#isGroupRejected);
     visit(this.#nominated.reserved, false);
-    // A plugin that is enabled only for scoring rejects no node.
+    // A plugin that is enabled only for scoring rejects no node, so its lists of rejected nodes are ignored.
     for (const rule of this.#scoreOnlyRules)
       rule.apart?.((nodes, areRejected) => areRejected || visit(nodes, false), this.#isGroupRejected);
   }
@@ -164,7 +170,10 @@ export class ProfileSearch implements SearchPlugins {
     return penalty;
   }
 
-  /** Returns undefined if the shape's result depends on more than CPU and memory. */
+  /**
+   * Returns the cached resource query for a pod shape. Returns undefined if the search cannot handle the
+   * shape, for example because it requests resources other than CPU and memory.
+   */
   #queryFor(shape: PodShape): ResourceQuery | undefined {
     if (this.#imagesVersion !== this.#cache.imagesVersion) {
       this.#imagesVersion = this.#cache.imagesVersion;

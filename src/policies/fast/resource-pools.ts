@@ -23,14 +23,17 @@ import { anyNode } from "./tree-search.js";
 import { UsageTree } from "./usage-tree.js";
 import type { NodeSet } from "./winners.js";
 
-/** With more pending changes than this, recounting the fitting nodes costs less than updating the counts. */
+/**
+ * If more nodes than this have changed since the last refresh, the counts of nodes with enough free capacity
+ * are dropped. Recounting then costs less than updating them.
+ */
 const MAX_PENDING_CHANGES = 4096;
-/** The length of the change log, a power of two. */
+/** The number of node changes that the change log (a ring buffer) keeps. It is a power of two. */
 const CHANGES_KEPT = 2 ** 14;
 
 /**
- * The layout of an entry in the change log: the node's usage by axis, followed by these fields. The CPU usage
- * is NaN if the node accepts no more pods.
+ * The layout of an entry in the log of node changes. An entry starts with the node's resource usage in {@link
+ * Axis} order, and these fields follow. The CPU usage is NaN if the node accepts no more pods.
  */
 export const enum Change {
   Node = 4,
@@ -53,7 +56,7 @@ export class ResourcePools implements CacheObserver {
   /** Equal capacities share one object, so that a scorer can compare them by identity. */
   readonly #capacities = new Map<string, Capacity>();
   readonly #scorers = new WeakMap<ResourceQuery, FixedPointScorer>();
-  /** The node order that the positions in the trees refer to. */
+  /** The node order at the last refresh. The node positions stored in the usage trees refer to it. */
   #order: Int32Array | undefined;
   #pools: Pool[] = [];
   #byGroup: (Pool[] | undefined)[] = [];
@@ -88,7 +91,7 @@ export class ResourcePools implements CacheObserver {
     this.#groups = nodes;
   }
 
-  /** Like all the accessors below, this is valid after {@link refresh}. */
+  /** All pools. Like the accessors below, this is up to date only after {@link refresh}. */
   get all(): readonly Pool[] {
     return this.#pools;
   }
@@ -107,7 +110,7 @@ export class ResourcePools implements CacheObserver {
     return this.#membership;
   }
 
-  /** The number of changes that have been logged so far. */
+  /** The number of node changes that have been written to the change log so far. */
   get changes(): number {
     return this.#changes;
   }
@@ -124,7 +127,7 @@ export class ResourcePools implements CacheObserver {
     return (nth % CHANGES_KEPT) * Change.Size;
   }
 
-  /** Returns undefined if the node is not live. */
+  /** Returns the node's pool, or undefined if the node is not in the scheduler cache. */
   poolOf(node: number): Pool | undefined {
     const index = this.rows.poolOf(node);
     return index < 0 ? undefined : this.#pools[index];
@@ -155,7 +158,8 @@ export class ResourcePools implements CacheObserver {
   }
 
   /**
-   * Returns a node of the pool that is not in `excluded`. May return -1 if no such node has a free pod slot.
+   * Returns a node of the pool that is not in `excluded`. It may return -1 if all such nodes have reached
+   * their pod limit, and always does if there are none.
    */
   representativeOf(pool: Pool, excluded: NodeSet | undefined): number {
     if (pool.representative >= 0 && excluded?.has(pool.representative) !== true) return pool.representative;
@@ -178,7 +182,8 @@ export class ResourcePools implements CacheObserver {
       let pool = this.poolOf(node);
       if (this.rows.acceptsPods(node)) pool?.tree.remove(node);
       if (this.rows.takePendingChange(node) === NODE_CHANGED) pool = this.#changePool(node, columns);
-      // Pods can be added to and removed from nodes that are not live.
+      // The node has no pool if its Node object is not in the scheduler cache. Pods can still be added to and
+      // removed from such a node.
       if (pool !== undefined) this.#updateUsage(pool, node, columns);
     }
     this.#touchedCount = 0;
@@ -219,7 +224,10 @@ export class ResourcePools implements CacheObserver {
     for (const node of this.#cache.nodeOrder) this.#touch(node, NODE_CHANGED);
   }
 
-  /** Removes the node from its pool and returns the pool that it belongs to now. */
+  /**
+   * Removes the node from its old pool and returns the pool that it belongs to now, or undefined if the node
+   * was deleted.
+   */
   #changePool(node: number, columns: CacheColumns): Pool | undefined {
     const before = this.poolOf(node);
     if (before !== undefined) {

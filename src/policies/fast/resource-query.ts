@@ -14,7 +14,7 @@ import { Axis, Score } from "./layout.js";
 export interface FitTerm {
   readonly cpuWeight: number;
   readonly memoryWeight: number;
-  /** The amounts that the pod adds to a node. */
+  /** The CPU and memory that the pod adds to a node's usage in this score. */
   readonly cpuMilli: number;
   readonly memoryBytes: number;
   /** True for LeastAllocated, false for MostAllocated. */
@@ -27,7 +27,10 @@ export interface BalanceTerm {
   readonly memoryBytes: number;
 }
 
-/** The terms that the resource rules contribute for one pod. A missing term adds nothing to the score. */
+/**
+ * The scoring parameters that NodeResourcesFit and NodeResourcesBalancedAllocation contribute for one pod. A
+ * missing term adds nothing to the score.
+ */
 export interface ResourceTerms {
   fit?: FitTerm | undefined;
   fitWeight?: number;
@@ -35,7 +38,9 @@ export interface ResourceTerms {
   balanceWeight?: number;
 }
 
-/** Weighted scores must fit in 30-bit integers. */
+/**
+ * The limit on the sum of the two resource plugins' weights, so that weighted scores fit in 30-bit integers.
+ */
 const MAX_WEIGHT = 2 ** 20;
 
 /**
@@ -66,12 +71,18 @@ export class ResourceQuery {
     this.key = [this.cpuMilli, this.memoryBytes, ...fitKey, ...balancePart].join("/");
   }
 
-  /** True if the weights are small enough for the search. Otherwise the plugins score each node. */
+  /**
+   * True if the plugin weights are small enough for the integer arithmetic of the best-node search. Otherwise
+   * the plugins score each node.
+   */
   get isSearchable(): boolean {
     return this.fitWeight + this.balanceWeight <= MAX_WEIGHT;
   }
 
-  /** `used` is as in {@link score}. */
+  /**
+   * Returns true if the node has enough free CPU and memory for the pod. `used` holds the node's usage in
+   * {@link Axis} order, starting at offset `at`.
+   */
   fits({ cpuMax, memoryMax }: Capacity, used: Float64Array, at: number): boolean {
     return (
       (used[at + Axis.CpuUsed] as number) <= cpuMax - this.cpuMilli &&
@@ -80,9 +91,10 @@ export class ResourceQuery {
   }
 
   /**
-   * Returns the exact score, computed as the plugins do. The capacity must satisfy {@link
-   * isSearchableCapacity}. `used` holds the node's usage by axis from offset `at` on. Returns {@link
-   * Score.NoFit} if the pod does not fit or the usage is NaN.
+   * Returns the weighted sum of the NodeResourcesFit and NodeResourcesBalancedAllocation scores, computed
+   * exactly as the plugins do. `used` holds the node's usage in {@link Axis} order, starting at offset `at`.
+   * The capacity must satisfy {@link isSearchableCapacity}. Returns {@link Score.NoFit} if the pod does not
+   * fit or the usage is NaN.
    */
   score(capacity: Capacity, used: Float64Array, at: number): number {
     if (!this.fits(capacity, used, at)) return Score.NoFit;

@@ -2,9 +2,9 @@
  * With `percentageOfNodesToScore` below 100, kube-scheduler filters nodes from a rotating start index until
  * it has found enough feasible ones. The range of positions that it visits is the scan window.
  *
- * This module finds the end of the window, and each group's number of feasible nodes in it, without calling a
- * plugin per node. If every group is feasible as a whole or not at all, the pools' position bitmaps give the
- * answer. Otherwise one of the two window finders does.
+ * This module finds the end of the window, and each node group's number of feasible nodes in it, without
+ * calling a plugin per node. If in every group either all nodes or none are feasible, the pools' position
+ * bitmaps give the answer. Otherwise it uses `IndexedWindowFinder` or `LinearWindowFinder`.
  */
 import { kthBit } from "../../base/units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
@@ -29,7 +29,10 @@ export class ScanWindow {
   length = 0;
   /** The first position of the window. */
   start = 0;
-  /** True if, within the window, each group is either feasible as a whole or not at all. */
+  /**
+   * True if the window was found by {@link locateByGroups}, which means that in each node group either all
+   * nodes or none are feasible.
+   */
   isOfWholeGroups = false;
   readonly #linearFinder: LinearWindowFinder;
   readonly #indexedFinder: IndexedWindowFinder;
@@ -73,8 +76,9 @@ export class ScanWindow {
   }
 
   /**
-   * Like {@link locate}, but without a pass over the nodes, for the case that each group is feasible as a
-   * whole or not at all. Returns false if that would cost more.
+   * A faster {@link locate} that does not visit the nodes. It requires that in each node group either all
+   * nodes or none are feasible. Returns false, without computing the window, if there are more than MAX_POOLS
+   * pools.
    */
   locateByGroups({ start, wanted }: WindowRequest, counts: Int32Array): boolean {
     const pools = this.#pools.all;

@@ -3,13 +3,16 @@ import { orEmpty } from "../../base/units/lists.js";
 import { CPU, MEMORY, type PodShape } from "../framework/types.js";
 import { ShapeMap } from "./shape-map.js";
 
-/** The number of amounts per shape. */
+/**
+ * The number of values per pod shape: the CPU and memory requests, and the same two with defaults for missing
+ * requests.
+ */
 const ROW = 4;
 
 /**
- * Stores the CPU and memory requests of each shape in one row of a typed array. In the shape itself, each
- * request and each memory amount is a separate heap object, which costs a cache miss when there are thousands
- * of shapes.
+ * Stores the CPU and memory requests of each pod shape in one row of a typed array. Reading them from the
+ * shape itself means following pointers to separate heap objects, which causes CPU cache misses when there
+ * are thousands of shapes.
  */
 export class ShapeAmounts {
   #rows = new Float64Array(0);

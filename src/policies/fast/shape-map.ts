@@ -1,9 +1,9 @@
 import type { PodShape } from "../framework/types.js";
 
 /**
- * A map keyed by pod shape. Shapes have dense ids, and with a thousand shapes an array lookup is much faster
- * than a WeakMap. *Invariant:* a value belongs to the shape object stored next to it, because different
- * shapes may have the same id.
+ * A map keyed by pod shape. Shape ids are small consecutive integers, and with a thousand shapes an array
+ * lookup is much faster than a WeakMap. Different shapes may have the same id, so each value is stored next
+ * to its shape, and `get` compares the shape.
  */
 export class ShapeMap<T extends NonNullable<unknown>> {
   /** Two entries per shape id: the shape and its value. */
@@ -18,7 +18,7 @@ export class ShapeMap<T extends NonNullable<unknown>> {
   set(shape: PodShape, value: T): void {
     const pairs = this.#pairs;
     const at = 2 * shape.id;
-    // Arrays with holes are slower.
+    // Fill the gap, because V8 is slower on arrays with holes.
     while (pairs.length <= at) pairs.push(undefined, undefined);
     pairs[at] = shape;
     pairs[at + 1] = value;

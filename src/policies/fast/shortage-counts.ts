@@ -1,21 +1,28 @@
 import { SortedAmounts } from "./sorted-amounts.js";
 
-/** When there are more distinct amounts than this, all counts are dropped and recomputed on demand. */
+/**
+ * At most this many distinct requested amounts are tracked. One more drops all counts, which are then
+ * recomputed on demand.
+ */
 const MAX_AMOUNTS = 2048;
 
 /**
  * Counts, for each pool, the nodes that have less of one resource free than a requested amount. The
- * FailedScheduling message needs these numbers ("120 Insufficient cpu"). An amount is counted when a pod that
- * requests it first finds no node, and is then updated as nodes change.
+ * FailedScheduling message needs these numbers ("120 Insufficient cpu"). The nodes are first counted when a
+ * pod that requests the amount is unschedulable. The count is then updated as nodes change.
  */
 export class ShortageCounts {
   readonly #amounts = new SortedAmounts();
-  /** Indexed by pool, then by amount in ascending order. */
+  /**
+   * The number of nodes that are short of each requested amount, indexed by pool and then by amount in
+   * ascending order.
+   */
   #counts: number[][] = [];
 
   /**
-   * Returns the amount's index for {@link of}, valid until the next call. For a new amount it calls `count`,
-   * which must return the counts of all pools.
+   * Returns the index under which {@link of} finds the counts for this requested amount, valid until the next
+   * call. For a new amount it calls `count`, which must return the number of nodes in each pool that are
+   * short of the amount.
    */
   indexOf(amount: number, count: () => Int32Array): number {
     const amounts = this.#amounts;

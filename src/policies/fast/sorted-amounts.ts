@@ -1,4 +1,4 @@
-/** A set of amounts in ascending order. */
+/** A set of resource amounts (millicores or bytes) in ascending order. */
 export class SortedAmounts {
   readonly #amounts: number[] = [];
 
@@ -18,8 +18,8 @@ export class SortedAmounts {
   countUpTo(amount: number): number {
     const amounts = this.#amounts;
     let low = 0;
-    // A binary search without branches, half of which would be mispredicted. The negated comparison is all
-    // ones if it is true, so `low` advances only then.
+    // This binary search avoids branches, half of which would be mispredicted. The unary minus turns a true
+    // comparison into -1 (all bits set) and a false one into 0, so `low` advances only if it is true.
     for (let left = amounts.length; left > 0; left >>= 1)
       low += ((left + 1) >> 1) & -((amounts[low + ((left - 1) >> 1)] as number) <= amount);
     return low;

@@ -10,14 +10,17 @@ import type { ClusterGroups } from "./cluster-groups.js";
 import type { NodeGroups } from "./node-groups.js";
 import { ShapeMap } from "./shape-map.js";
 
-/** By node group: the rejection, null if the group passes, or undefined if it has not been evaluated yet. */
+/**
+ * The static filters' result for each node group: a rejection, null if the group passes, or undefined if it
+ * has not been evaluated yet.
+ */
 type Verdicts = (Rejection | null | undefined)[];
 
-/** The cached results for pods that the static plugins cannot distinguish. */
+/** The cached filter results and scores for a set of pods that all static plugins treat alike. */
 class CachedResults {
   /**
-   * True once the node groups distinguish all labels that the plugins read for these pods. It never becomes
-   * false again.
+   * True once the node groups have been split by all node labels that the static plugins read for these pods.
+   * It never becomes false again.
    */
   areGroupsSplit = false;
   generation = -1;
@@ -29,8 +32,8 @@ class CachedResults {
 }
 
 /**
- * *Invariant:* the node groups distinguish all labels that the static plugins read (see {@link
- * splitGroupsFor}).
+ * Runs static plugins on one node per group and caches the results. Call {@link splitGroupsFor} for a pod
+ * shape first, so that the nodes of a group agree on all labels that the plugins read.
  */
 export class StaticPluginCache {
   readonly #filters: readonly Plugin[];
@@ -48,8 +51,8 @@ export class StaticPluginCache {
   }
 
   /**
-   * Makes the node groups distinguish the labels that the plugins read for this shape. Returns false if that
-   * is not possible, so that each node must be evaluated.
+   * Splits the node groups by the node labels that the static plugins read for this pod shape. Returns false
+   * if that is not possible, in which case each node must be evaluated.
    */
   splitGroupsFor(groups: ClusterGroups, shape: PodShape): boolean {
     if (this.#byShape.get(shape)?.areGroupsSplit === true) return true;

@@ -1,11 +1,12 @@
 /**
- * Caches the tied nodes per resource query. While a cluster fills up, thousands of nodes can share the best
- * score, and a tree search would list them all again for each pod.
+ * Caches the nodes that tie for the best score, per resource query. While a cluster fills up, thousands of
+ * nodes can share the best score, and a tree search would list them all again for each pod.
  *
  * So when pods with the same query arrive often, the best nodes of each pool are kept (see cached-ties.ts).
  * The next such pod rescores only the nodes that have changed since, which it reads from the change log of
- * the pools. Exception nodes and nodes with a penalty are excluded for the duration of one attempt. The
- * constants below are a cost model that decides when the cache is cheaper than a search.
+ * the pools. Nodes that differ from their group for this pod (exception nodes and nodes with a score penalty)
+ * are excluded for one attempt. The constants below are a cost model that decides when the cache is cheaper
+ * than a search.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import { CachedTies } from "./cached-ties.js";
@@ -18,76 +19,99 @@ import type { ScanWindow } from "./scan-window.js";
 import { upperBoundOf } from "./tree-search.js";
 import { ListedTies, type Penalty, type TiedNodes, Winners } from "./winners.js";
 
-/** With fewer ties than this, a search costs no more than maintaining the cache. */
+/**
+ * If fewer nodes than this tie for the best score, they are not cached, because a search costs no more than
+ * maintaining the cache.
+ */
 const MIN_TIES = 64;
-/** Replaying one change costs about as much as finding this many ties by searching. */
+/**
+ * Applying one node change to a cache entry costs about as much as finding this many tied nodes by searching.
+ */
 const TIES_PER_CHANGE = 4;
 const BASE_CHANGE_BUDGET = 64;
 /**
- * Building an entry costs about this many times as much as the replay budget of one pod, so it pays only for
- * frequent queries.
+ * Building a cache entry costs about this many times as much as one pod may spend on applying node changes.
+ * So a pod counts towards building an entry only if its changes would use at most 1/16 of that budget.
  */
 const BUILD_COST_FACTOR = 16;
 /**
- * An entry is built after this many closely spaced pods with the same query, which is unlikely to be a
- * coincidence.
+ * A cache entry is built once this many pods with the same resource query have arrived with few node changes
+ * between them, which is unlikely to be a coincidence.
  */
 const MIN_STREAK = 3;
-/** Replaying this many changes costs less than one more search. */
+/**
+ * For each pod in a query's previous streak (see `QueryState`), its cache entry may fall this many more node
+ * changes behind before it is dropped. Applying them costs less than one search.
+ */
 const CHANGES_PER_POD = 64;
 /**
- * Ties are cached per pool. If pools are smaller than this on average, their ties are used up before the
- * cache pays off.
+ * Tied nodes are cached per pool. If the average pool has fewer nodes than this, new pods use up its tied
+ * nodes before the cache pays off. The cache is then turned off, unless there are at most
+ * ALWAYS_ALLOWED_POOLS pools.
  */
 const MIN_NODES_PER_POOL = 128;
 const ALWAYS_ALLOWED_POOLS = 8;
-/** The memory limit for all entries together. */
+/** The memory limit for all entries of the tie cache together. */
 const MAX_BYTES = 64 * 2 ** 20;
 
 /** The state for one resource query. */
 interface QueryState {
-  /** The length of the pools' change log when the last such pod was scheduled. */
+  /**
+   * The number of node changes that `ResourcePools` had logged when the last pod with this query was
+   * scheduled.
+   */
   changesSeen: number;
-  /** The number of ties that the last such pod had. */
+  /** The number of nodes that tied for the best score for the last pod with this query. */
   tieCount: number;
   /**
-   * How many such pods have arrived in a row with few changes between them, and the length of the previous
-   * streak.
+   * `streak` counts the consecutive pods with this query that arrived with few node changes between them.
+   * `previousStreak` is its value when it was last reset.
    */
   streak: number;
   previousStreak: number;
   cached: CachedTies | undefined;
 }
 
-/** The nodes that an attempt excludes or scores individually. */
+/**
+ * The restrictions of one scheduling attempt that the cached nodes do not reflect: individually scored nodes,
+ * score penalties and the scan window.
+ */
 export interface Exceptions {
-  /** Exception nodes, which must not be part of the result. */
+  /**
+   * The nodes that are evaluated individually in this attempt. The cache must leave them out of its result.
+   */
   readonly exceptionNodes: ExceptionNodes;
-  /** The best total among the exception nodes. */
+  /** The best total score among the individually scored nodes, or -Infinity if none is feasible. */
   readonly maxTotal: number;
   readonly penalty: Penalty | undefined;
-  /** The scan window, or undefined if all nodes are evaluated. */
+  /**
+   * The range of nodes that this attempt evaluates under `percentageOfNodesToScore`, or undefined if it
+   * evaluates all nodes.
+   */
   readonly scanWindow: ScanWindow | undefined;
 }
 
 export class TieCache implements TiedNodes {
-  /** The number of ties that the last {@link find} found. */
+  /** The number of nodes that tied for the best score in the last {@link find}. */
   count = 0;
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
   readonly #states = new Map<ResourceQuery, QueryState>();
-  /** How many queries have cached ties. */
+  /** The number of resource queries that have a cache entry. */
   #cachedCount = 0;
   readonly #positions: PoolPositions;
-  /** The version of the pool positions that the entries are valid for. */
+  /** The `PoolPositions.version` for which the cache entries were built. */
   #version = -1;
   readonly #winners = new Winners();
   readonly #listedTies: ListedTies;
-  /** The tied positions of the last {@link find}. */
+  /** The positions of the nodes that tied for the best score in the last {@link find}. */
   #tied: PositionSet;
-  /** How many of the ties are in {@link #winners} instead of in the position set. */
+  /** How many of the tied nodes are in {@link #winners} instead of in {@link #tied}. */
   #listedTieCount = 0;
-  /** The position from which the ties are enumerated. */
+  /**
+   * The position in the node order from which {@link all} lists the tied nodes. It is the start of the scan
+   * window, or 0.
+   */
   #first = 0;
 
   constructor(cache: SchedulerCache, pools: ResourcePools, positions: PoolPositions) {
@@ -99,8 +123,8 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Records that this query had, or may have, `tieCount` ties. If there are many, the next {@link find} may
-   * cache them.
+   * Records that up to `tieCount` nodes tied for the best score for this query. If that is a large number, a
+   * later {@link find} may cache the tied nodes.
    */
   recordTies(query: ResourceQuery, tieCount: number): void {
     const changesSeen = this.#pools.changes;
@@ -113,15 +137,15 @@ export class TieCache implements TiedNodes {
     if (state.cached === undefined) state.changesSeen = changesSeen;
   }
 
-  /** Returns true if ties are cached for this query. */
+  /** Returns true if this query has a cache entry. */
   isCached(query: ResourceQuery): boolean {
     return this.#cachedCount > 0 && this.#states.get(query)?.cached !== undefined;
   }
 
   /**
-   * Returns the best nodes for a pod, valid until the next call. `baseScores` is indexed by group and is
-   * -Infinity for infeasible groups. Returns undefined if the ties are not cached and a search is cheaper
-   * than caching them.
+   * Returns the best nodes for a pod, valid until the next call. `baseScores` holds each node group's score
+   * without the CPU and memory scores, or -Infinity for an infeasible group. Returns undefined if the caller
+   * must search instead, for example because caching does not pay for this query.
    */
   find(query: ResourceQuery, baseScores: Float64Array, exceptions: Exceptions): TiedNodes | undefined {
     this.#tied.restore();
@@ -133,7 +157,8 @@ export class TieCache implements TiedNodes {
     this.#invalidateIfStale();
     const state = this.#states.get(query);
     if (state === undefined) return undefined;
-    // The cache must visit every node that has a penalty, which may cost more than the alternative.
+    // Using the cache means visiting every node that may have a score penalty. Give up if that would cost
+    // more than a search.
     const searchCost = Math.max(
       state.tieCount,
       exceptions.scanWindow?.isOfWholeGroups === true ? exceptions.scanWindow.length : 0,
@@ -156,8 +181,8 @@ export class TieCache implements TiedNodes {
       this.count += this.#listedTieCount;
       if (this.count > 0) return this;
       this.#tied.restore();
-      // If few tied nodes are left, rebuild those pools: the few are listed, and the nodes with the next
-      // score become the tied set.
+      // All cached tied nodes were excluded or lie outside the scan window. If their pools had only a few
+      // left, drop those pools and retry once. The new search also caches the nodes with the next best score.
       if (isRetry || !cached.dropNearlyEmpty(baseScores, best)) return undefined;
     }
   }
@@ -198,7 +223,7 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Returns the query's cached ties, brought up to date, or undefined if caching does not pay. `searchCost`
+   * Returns the query's cache entry, brought up to date, or undefined if caching does not pay. `searchCost`
    * is the number of nodes that would be visited without the cache.
    */
   #refresh(state: QueryState, query: ResourceQuery, searchCost: number): CachedTies | undefined {
@@ -210,7 +235,8 @@ export class TieCache implements TiedNodes {
       state.previousStreak = state.streak;
       state.streak = 0;
     }
-    // A query that had a long streak before is likely to have one again, so it may replay more changes.
+    // Drop the entry if there are few tied nodes or too many node changes to apply. A query whose pods came
+    // in a long run before is likely to do so again, so it is allowed more changes.
     if (
       searchCost < MIN_TIES ||
       changes > Math.min(pools.changesKept, changeBudget + CHANGES_PER_POD * state.previousStreak)
@@ -240,8 +266,9 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Returns the best total among the pools' tied sets, and leaves the best of the listed nodes in `#winners`.
-   * A pool that is not cached yet is searched if it may contain better nodes.
+   * Returns the best total score among the pools' tied sets (`cached.tied`). It also stores the best of the
+   * individually cached nodes (`cached.listed`) in `#winners`. A pool that is not cached yet is searched if
+   * it may contain a best node.
    */
   #bestTiedTotal(
     cached: CachedTies,
@@ -282,7 +309,7 @@ export class TieCache implements TiedNodes {
     });
   }
 
-  /** Chooses the pools whose tied nodes have the total `best`. */
+  /** Selects the pools whose cached tied nodes have the total score `best`, and counts those nodes. */
   #choosePools(cached: CachedTies, baseScores: Float64Array, best: number): void {
     const { tied } = cached;
     this.#tied = tied;
@@ -302,7 +329,8 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Excludes the nodes from the tied set. If `penalty` is given, only nodes that have a penalty are excluded.
+   * Removes the nodes from the set of tied nodes for this attempt. If `penalty` is given, only the nodes that
+   * have a score penalty are removed.
    */
   #excludeNodes(
     nodes: readonly number[],
@@ -314,7 +342,8 @@ export class TieCache implements TiedNodes {
     for (let i = 0; i < nodes.length; i++) {
       const node = nodes[i] as number;
       const position = cache.nodePosition(node);
-      // The list may be long and mostly outside the scan window, so test that first.
+      // The list may be long and mostly outside the scan window, so check the window before the more
+      // expensive lookups.
       if (position < 0 || scanWindow?.hasPosition(position) === false) continue;
       const pool = tied.poolAt(position);
       if (pool < 0 || penalty?.of(node) === 0) continue;

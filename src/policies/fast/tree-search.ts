@@ -12,8 +12,8 @@ import type { NodeSet, Winners } from "./winners.js";
 /** A reused buffer for the entry offsets and scores of the current leaf. */
 const SCORED = new Int32Array(2 * Leaf.Nodes);
 /**
- * A reused stack of the branches still to be visited, each with its upper bound. It holds at most one branch
- * per level.
+ * A reused stack of the tree branches that are still to be visited, each with the upper bound on its scores.
+ * It holds at most one branch per level of the tree.
  */
 const PENDING = new Int32Array(128);
 
@@ -25,8 +25,9 @@ export function upperBoundOf(tree: UsageTree, scorer: FixedPointScorer): number 
 }
 
 /**
- * Offers `winners` the fitting nodes that may have the best total. `baseScore` is their total without
- * resources, an integer.
+ * Searches the tree for the nodes that have enough free capacity and may have the best total score, and
+ * passes them to `winners`. `baseScore` is an integer: the score that all these nodes get from the plugins
+ * that ignore resources.
  */
 export function searchTree(
   tree: UsageTree,
@@ -70,8 +71,9 @@ export function searchTree(
 }
 
 /**
- * Offers the nodes of a leaf whose upper bound is `bound` and returns `BranchId.None`, or splits the leaf and
- * returns its first child.
+ * Searches one leaf of the usage tree, whose scores are at most `bound`. If the leaf is large and its nodes
+ * may differ in score, this splits the leaf and returns its first child. Otherwise it passes the leaf's best
+ * nodes to `winners` and returns `BranchId.None`.
  */
 function searchLeaf(
   tree: UsageTree,
@@ -90,7 +92,8 @@ function searchLeaf(
   }
   const child = tree.expand(leaf, Leaf.Nodes);
   if (child !== BranchId.None) return child;
-  // The loop repeats only for a leaf of identical nodes, which cannot be split.
+  // The loop repeats only for a large leaf whose nodes all have the same usage, because such a leaf cannot be
+  // split.
   for (; left > 0; left -= Leaf.Nodes, from += Leaf.Nodes * Entry.Size) {
     const count = left < Leaf.Nodes ? left : Leaf.Nodes;
     const needed = winners.minScoreFor(baseScore);
@@ -106,8 +109,8 @@ function searchLeaf(
 }
 
 /**
- * Counts the nodes of a branch that have enough free capacity. A leaf with more than `maxLeafNodes` nodes is
- * split if only some of them may fit.
+ * Counts the nodes in a branch of the usage tree that have enough free capacity for the pod. A leaf with more
+ * than `maxLeafNodes` nodes is split if its bounding box does not settle the count.
  */
 export function countFitting(
   tree: UsageTree,
@@ -135,8 +138,8 @@ export function countFitting(
 }
 
 /**
- * Visits the nodes of a branch that have enough free capacity until `visit` returns true. Returns true if it
- * did.
+ * Calls `visit` for the nodes in a branch of the usage tree that have enough free capacity, until `visit`
+ * returns true. Returns true if any call did.
  */
 export function someFitting(
   tree: UsageTree,

@@ -1,11 +1,12 @@
 /**
- * A k-d tree over the resource usage of the nodes in one pool. Each branch has a bounding box, from which a
- * search derives score bounds for all nodes in the branch. layout.ts describes the memory layout.
+ * A k-d tree over the resource usage of the cluster nodes in one pool. Here "node" always means a cluster
+ * node, and the tree's own vertices are called branches and leaves. Each branch has a bounding box, from
+ * which a search derives score bounds for all nodes in the branch. layout.ts describes the memory layout.
  *
- * Every scheduled pod moves a node, so updates must be as cheap as searches. A leaf is therefore split when a
- * search looks into it, not when it grows. The tree is deep only where the best nodes are, and all other
- * nodes stay in a few large leaves. This keeps it small enough for the CPU caches at any cluster size, and
- * moving a node takes only a few steps.
+ * Every scheduled pod changes a node's usage and so moves it in the tree, which means that updates must be as
+ * cheap as searches. A leaf is therefore split when a search looks into it, not when it grows. The tree is
+ * deep only where the best nodes are, and all other nodes stay in a few large leaves. This keeps the tree
+ * small enough for the CPU caches, and moving a node takes only a few steps.
  */
 import { withLength } from "../../base/units/columns.js";
 import { enclose, extend, isOnBorder, isPoint, unite } from "./boxes.js";
@@ -14,12 +15,12 @@ import { Axis, Branch, BranchId, Entry, Leaf } from "./layout.js";
 import type { NodeRows } from "./node-rows.js";
 import type { Capacity } from "./resource-query.js";
 
-/** The spare entries that a block gets in addition to those in proportion to its nodes. */
+/** When a leaf's storage is allocated, it gets space for 1.5 times its nodes plus this many entries. */
 const SPARE = 8;
 /**
- * Over time the best nodes are found in other places, which leaves deep branches that no search needs. After
- * this many descent steps per node, plus a fixed budget, the tree is collapsed into one leaf. Splitting it
- * again costs a small part of those steps.
+ * Over time the best nodes move to other parts of the tree, which leaves deep branches that no search needs.
+ * The tree is therefore collapsed into one leaf after BASE_STEP_BUDGET descent steps plus STEPS_PER_NODE for
+ * each node. Splitting it again costs only a small fraction of those steps.
  */
 const STEPS_PER_NODE = 64;
 const BASE_STEP_BUDGET = 8192;
@@ -29,7 +30,8 @@ const ADDED = new Int32Array(Entry.Size);
 
 export class UsageTree {
   /**
-   * Callers must not change this array or {@link entries}. {@link add} and {@link expand} may replace them.
+   * The tree's branches, in the layout of {@link Branch}. Callers must not change this array or {@link
+   * entries}, and must read them again after {@link add} or {@link expand}, which may replace them.
    */
   branches = new Int32Array(Branch.Size);
   entries = new Int32Array(0);
@@ -37,7 +39,10 @@ export class UsageTree {
   readonly #rows: NodeRows;
   #branchesEnd: number = Branch.Size;
   #entriesEnd = 0;
-  /** The descent steps since the tree was last collapsed. Searches add their own steps. */
+  /**
+   * The number of steps from a branch to a child since the tree was last collapsed into one leaf. Searches
+   * add their own steps.
+   */
   steps = 0;
 
   constructor(capacity: Capacity, rows: NodeRows) {
@@ -56,14 +61,14 @@ export class UsageTree {
     return this.branches[at + Branch.FirstChild] as number;
   }
 
-  /** Returns the offset of the leaf's entries. */
+  /** Returns the offset in {@link entries} at which the leaf's nodes start. */
   block(leaf: number): number {
     return this.branches[leaf + Branch.Block] as number;
   }
 
   /**
-   * Adds a node that is in no tree. Its row must hold its current usage. `position` is its position in the
-   * node order.
+   * Adds a cluster node that is not in any usage tree. `NodeRows` must already hold its current usage.
+   * `position` is its index in the scheduler's node order.
    */
   add(node: number, position: number): void {
     const { cpuMax, memoryMax } = this.capacity;
@@ -94,7 +99,7 @@ export class UsageTree {
     }
   }
 
-  /** The node must be in this tree. */
+  /** Removes a cluster node, which must be in this tree. */
   remove(node: number): void {
     const { branches, entries } = this;
     const leaf = this.#rows.leafOf(node);
@@ -117,8 +122,8 @@ export class UsageTree {
   }
 
   /**
-   * Merges a branch into one leaf if `entries` has space for it. As the best nodes fill up and move away,
-   * they leave boxes that cost more to test than their few nodes.
+   * Merges a branch into one leaf if `entries` has space for it. As nodes receive pods they move to other
+   * leaves, and the nearly empty leaves that remain cost more to search than one merged leaf.
    */
   #merge(at: number): void {
     const block = this.#entriesEnd;
@@ -130,8 +135,8 @@ export class UsageTree {
   }
 
   /**
-   * Moves the entries of a branch to offset `to` and returns their end. The branch's old leaves remain,
-   * empty.
+   * Moves the node entries of a branch to offset `to`, and returns the offset after the last one. The
+   * branch's old leaves stay in the array, with a count of 0.
    */
   #moveOut(at: number, to: number): number {
     const firstChild = this.firstChild(at);
@@ -194,8 +199,8 @@ export class UsageTree {
   }
 
   /**
-   * Splits a leaf at the middle of its longest side. Its box must be tight and not a point, so that both
-   * halves get nodes.
+   * Splits a leaf at the middle of the longest side of its bounding box. The box must be minimal and the
+   * nodes must not all have the same usage, so that both halves get nodes.
    */
   #split(leaf: number): void {
     const firstChild = this.#branchesEnd;
@@ -247,8 +252,8 @@ export class UsageTree {
   }
 
   /**
-   * Moves a full leaf to a larger block at the end of `entries`, or collapses the tree if there is no space.
-   * Returns the leaf that holds its nodes afterwards.
+   * Moves a full leaf's entries to a larger block at the end of `entries`. If there is no space, or the leaf
+   * is the root, it rebuilds the tree as one leaf instead. Returns the leaf that holds the nodes afterwards.
    */
   #growLeaf(leaf: number): number {
     const count = this.count(leaf);
@@ -265,7 +270,10 @@ export class UsageTree {
     return leaf;
   }
 
-  /** Collapses the tree into one leaf, which also frees the blocks that leaves have moved out of. */
+  /**
+   * Collapses the tree into one leaf. This also reclaims the space in `entries` that leaves left behind when
+   * they moved.
+   */
   #collapse(): void {
     let count = 0;
     for (const leaf of this.#leaves().sort((a, b) => this.block(a) - this.block(b))) {

@@ -1,7 +1,7 @@
 /**
  * Indexes persistent volumes by their node affinity, so that the volumes accessible from a node can be found
- * without testing all of them. A volume's pins are labels of which every node that can access it has at least
- * one.
+ * without testing all of them. A volume's "pins" are node labels taken from its node affinity. A node can
+ * access the volume only if it has at least one of them.
  */
 import type { NodeSelectorTerm } from "../../kube/api/objects.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
@@ -13,8 +13,8 @@ export interface Pin {
 }
 
 /**
- * Returns labels of which every node that matches the terms has at least one. Returns undefined if some term
- * has no `In` expression.
+ * Returns a list of node labels such that a node can match the terms only if it has at least one of them.
+ * Returns undefined if some term has no `In` expression.
  */
 export function pinsOf(terms: readonly NodeSelectorTerm[]): readonly Pin[] | undefined {
   const pins: Pin[] = [];
@@ -29,17 +29,19 @@ export function pinsOf(terms: readonly NodeSelectorTerm[]): readonly Pin[] | und
 }
 
 /**
- * What the unclaimed volumes of one storage class read from nodes. It covers every volume that was ever
- * unclaimed, because a surplus key only costs a lookup and changes no result.
+ * The node labels that appear in the node affinity of the unclaimed volumes of one storage class. Keys are
+ * never removed, because a key that is no longer needed only costs a lookup and changes no result.
  */
 export class StorageClassPins {
-  /** The label keys of their pins. */
+  /** The label keys that `pinsOf` returned for these volumes. */
   readonly pinKeys: string[] = [];
-  /** The label keys of all their terms, or undefined if a term matches on the node's name. */
+  /**
+   * The label keys in the node affinity of these volumes, or undefined if a term matches on the node's name.
+   */
   labelsAsked: readonly string[] | undefined = [];
   /**
-   * The pins of each volume that was added, changed or removed. An entry is undefined if the volume had no
-   * pins.
+   * A log with one entry for each unclaimed volume that was added, changed or removed. The entry holds the
+   * node labels that the volume is tied to (see `pinsOf`), or undefined if it is not tied to any.
    */
   readonly changes: (readonly Pin[] | undefined)[] = [];
 

@@ -29,29 +29,29 @@ export interface Candidates {
 }
 
 /**
- * The amount by which a node's total is lower than that of the best node in its group with the same
- * resources.
+ * The score penalties of one scheduling attempt. A node's penalty is the number of points that it loses
+ * against its group's representative because of the pods on it, for example through spreading over hostnames.
  */
 export interface Penalty {
-  /** The nodes that may have a penalty. It is 0 for all other nodes. */
+  /** Lists of the nodes that may have a penalty. The penalty of all other nodes is 0. */
   readonly lists: readonly (readonly number[])[];
   /** The total length of the lists. */
   readonly listed: number;
   /** Returns the node's penalty, which is never negative. */
   of(node: number): number;
   /**
-   * Sets `marks[i]` to 1 if the i-th candidate has a penalty. The candidates must be feasible, and no tree
-   * search may be in progress.
+   * Sets `marks[i]` to 1 if the i-th candidate has a score penalty. The candidates must be feasible. It must
+   * not be called while a usage tree is being searched.
    */
   mark(candidates: Candidates, marks: Uint8Array): void;
   /**
-   * True if the representatives' scores may be overestimates. Any node may then have a penalty, and only
-   * {@link mark} can tell.
+   * True if the scores of the groups' representative nodes may be too high. Any node may then score lower
+   * than its representative, and only {@link mark} can tell which ones do.
    */
   readonly isRough: boolean;
 }
 
-/** The nodes that share the best total. The tie-break chooses among them. */
+/** The nodes that share the best total score. The tie-break chooses among them. */
 export interface TiedNodes {
   readonly count: number;
   /**
@@ -67,24 +67,28 @@ const UNKNOWN = -1;
 /** A value above every possible resource score. */
 const UNREACHABLE_SCORE = 2 ** 29;
 
-/** The nodes with the best total so far in one search. */
+/** The nodes with the best total score so far in one search. */
 export class Winners {
   best = Number.NEGATIVE_INFINITY;
   count = 0;
   /** The first `count` entries are the winners, in any order. */
   nodes = new Int32Array(64);
-  /** Their positions in the node order, or {@link UNKNOWN}. */
+  /** Each winner's position in the node order, or {@link UNKNOWN}. */
   positions = new Int32Array(64);
-  /** Their groups, where {@link setGroup} has recorded them. */
+  /** Each winner's node group. An entry is valid only after {@link setGroup} has recorded it. */
   groups = new Int32Array(64);
   /** A reused buffer that is all 0 between calls. */
   #marks = new Uint8Array(0);
   /** Nodes that the search must skip, because they are scored elsewhere. */
   #excluded: NodeSet | undefined;
   #penalty: Penalty | undefined;
-  /** Leaf entries outside this range are ignored. */
+  /**
+   * If set, the nodes from a usage tree are ignored unless their position is in this range (the scan window).
+   */
   #within: PositionRange | undefined;
-  /** True if there are no excluded nodes, no penalty and no range to check. */
+  /**
+   * True if `#excluded`, `#penalty` and `#within` are all undefined, so that offered nodes need no checks.
+   */
   #isUnrestricted = true;
 
   begin(excluded: NodeSet | undefined, penalty: Penalty | undefined, within?: PositionRange): void {
@@ -101,14 +105,18 @@ export class Winners {
     return this.nodes.subarray(0, this.count);
   }
 
-  /** Offers a node. `total` is its total before the penalty is subtracted. */
+  /**
+   * Adds the node to the winners if it is not excluded and its score is at least the best so far. `total` is
+   * the node's score before its penalty is subtracted.
+   */
   offer(node: number, total: number, position = UNKNOWN): void {
     if (total < this.best || this.#excluded?.has(node) === true) return;
     this.add(node, this.#penalty === undefined ? total : total - this.#penalty.of(node), position);
   }
 
   /**
-   * Returns the resource score that a node with this base score needs in order to tie with the best total.
+   * Returns the CPU and memory score that a node needs in order to tie with the best total so far.
+   * `baseScore` is the sum of the node's other scores.
    */
   minScoreFor(baseScore: number): number {
     const lead = this.best - baseScore;
@@ -117,8 +125,8 @@ export class Winners {
   }
 
   /**
-   * Offers the leaf entries that `FixedPointScorer.scoreEach` listed. Each total is `baseScore` plus the
-   * entry's score.
+   * Compares the nodes that `FixedPointScorer.scoreEach` wrote to `scored` with the winners so far, and keeps
+   * the best. A node's total score is `baseScore` plus its score in `scored`.
    */
   offerEach(entries: Int32Array, scored: Int32Array, end: number, baseScore: number): void {
     let minScore = this.minScoreFor(baseScore);
@@ -145,7 +153,10 @@ export class Winners {
     }
   }
 
-  /** Offers `count` consecutive entries that have the same total, which must not be below the best one. */
+  /**
+   * Like {@link offer}, for `count` consecutive nodes of a usage tree leaf that all have the score `total`.
+   * That score must not be below the best one so far.
+   */
   offerAll(entries: Int32Array, from: number, count: number, total: number): void {
     const end = from + count * Entry.Size;
     if (!this.#isUnrestricted) {
@@ -168,7 +179,10 @@ export class Winners {
     for (let i = from; i < this.count; i++) this.groups[i] = group;
   }
 
-  /** Removes the winners that `marker` marks. Returns false if none is left. */
+  /**
+   * Removes the winners that `marker.mark` flags, such as nodes with a score penalty. Returns false if no
+   * winner is left.
+   */
   drop(marker: Pick<Penalty, "mark">): boolean {
     const { nodes, positions } = this;
     if (this.#marks.length < this.count) this.#marks = new Uint8Array(nodes.length);
@@ -211,7 +225,7 @@ export class Winners {
   }
 }
 
-/** The winners of a search as its result. */
+/** Presents the winners of a search as {@link TiedNodes}, for the tie-break. */
 export class ListedTies implements TiedNodes {
   readonly #cache: SchedulerCache;
   readonly #winners: Winners;

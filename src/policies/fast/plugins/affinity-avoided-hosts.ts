@@ -1,7 +1,8 @@
 /**
- * Handles preferred anti-affinity over hostnames in one attempt. Pods that the incoming pod prefers to avoid
- * can only lower a node's raw score. So their nodes get a penalty instead of being scored individually, and
- * the minimum and maximum that normalisation needs are found by visiting only a few of them.
+ * Handles preferred anti-affinity over hostnames in one scheduling attempt. The pods that the incoming pod
+ * prefers to avoid can only lower a node's raw score. So their nodes are not scored individually, but get a
+ * penalty that is subtracted from their group's score. The lowest and highest raw scores, which normalisation
+ * needs, are found by visiting only a few of these nodes.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { ClusterGroups } from "../cluster-groups.js";
@@ -10,15 +11,16 @@ import type { PodClass } from "../pod-class.js";
 import type { TermMatch } from "./affinity-plan.js";
 
 /**
- * Limits for this shortcut. Each class costs one lookup per queried node, and if a class runs on more than a
- * quarter of the nodes, it takes long to find a node without it.
+ * This fast path is used only if the incoming pod avoids at most MAX_CLASSES pod classes, and each of them
+ * runs on at most a quarter of the nodes. Each class costs one lookup per node, and with a more widespread
+ * class it takes long to find a node without its pods.
  */
 const MAX_CLASSES = 8;
 const MIN_NODES_PER_AVOIDED_HOST = 4;
 
 interface AvoidedClass {
   readonly pods: PodClass;
-  /** The weight per pod, which is negative. */
+  /** What each pod of the class adds to its node's raw score. It is negative. */
   readonly weight: number;
 }
 
@@ -27,8 +29,9 @@ export class AvoidedHosts {
   readonly #avoided: readonly AvoidedClass[];
 
   /**
-   * Returns undefined if no hostname term matches any pod, or if the affected nodes must be scored
-   * individually.
+   * Collects the pod classes that the hostname terms among `matches` tell the incoming pod to avoid. Returns
+   * undefined if no hostname term matches any pod, or if this fast path does not apply and the affected nodes
+   * must be scored individually.
    */
   static of(groups: ClusterGroups, matches: readonly TermMatch[]): AvoidedHosts | undefined {
     const avoided: AvoidedClass[] = [];
@@ -50,7 +53,10 @@ export class AvoidedHosts {
     this.#avoided = avoided;
   }
 
-  /** The nodes that have avoided pods, one list per class. A node may be in several lists. */
+  /**
+   * The nodes that run pods which the incoming pod prefers to avoid, one list per pod class. A node may be in
+   * several lists.
+   */
   get lists(): (readonly number[])[] {
     return this.#avoided.map(({ pods }) => pods.on.nodes);
   }
@@ -62,7 +68,10 @@ export class AvoidedHosts {
     return sum;
   }
 
-  /** Returns the highest value of {@link on} among the represented nodes of a group, which must have some. */
+  /**
+   * Returns the highest value of {@link on} among the feasible nodes that the group's representative stands
+   * for. There must be at least one such node.
+   */
   highestIn(group: number, represented: RepresentedNodes): number {
     const count = represented.counts[group] as number;
     if (count > this.#avoided.reduce((sum, { pods }) => sum + pods.inGroup(group), 0)) return 0;
@@ -75,10 +84,12 @@ export class AvoidedHosts {
   }
 
   /**
-   * Returns the lowest raw score of a represented node with avoided pods, or `lowestSoFar` if that is lower.
-   * `groupScores` are the groups' raw scores without these pods, and `floor` is their minimum. Every list is
-   * sorted by descending pod count, so the loop stops as soon as no remaining node can be lower (Fagin's
-   * threshold algorithm).
+   * Returns the lowest raw score among the represented nodes (see feasible-nodes.ts) that run avoided pods,
+   * or `lowestSoFar` if that is lower. `groupScores` are the groups' raw scores without these pods, and
+   * `floor` is their minimum.
+   *
+   * The nodes of each pod class are sorted by descending pod count, so the loop stops as soon as no remaining
+   * node can score lower (Fagin's threshold algorithm).
    */
   lowest(
     lowestSoFar: number,

@@ -1,7 +1,7 @@
 /**
- * Works out which pod classes matter to InterPodAffinity for an incoming pod: the classes that the pod's own
- * terms select, and the classes whose terms select the pod. The result is a plan, which is cached per class
- * and extended as new classes appear.
+ * Works out which pod classes (sets of pods with the same namespace and labels) matter to InterPodAffinity
+ * for an incoming pod. These are the classes that the pod's own terms select, and the classes whose terms
+ * select the pod. The result is called a plan. It is cached per class and extended as new classes appear.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
@@ -13,8 +13,8 @@ import { ClassSelection } from "../pod-classes.js";
 import { ShapeMap } from "../shape-map.js";
 
 /**
- * An affinity term resolved to pod classes. It applies in the domains of `topologyKey` that contain pods of
- * these classes.
+ * A pod affinity or anti-affinity term together with the pod classes that trigger it. The term applies in the
+ * domains of `topologyKey` that contain pods of these classes.
  */
 export interface TermMatch {
   readonly topologyKey: string;
@@ -22,14 +22,20 @@ export interface TermMatch {
   readonly classes: () => readonly PodClass[];
 }
 
-/** The terms that apply to pods of one shape. */
+/**
+ * The pod affinity and anti-affinity terms that apply to incoming pods of one shape, both their own and those
+ * of existing pods.
+ */
 export interface AffinityPlan {
-  /** Selector results are valid as long as the namespaces' labels do not change. */
+  /**
+   * The `ClusterGroups.namespacesVersion` at which the plan was built. The plan is rebuilt when a namespace's
+   * labels change.
+   */
   readonly namespacesVersion: number;
   readonly matchesOwnAffinity: boolean;
   /**
-   * One entry per topology key of the required affinity terms. Its classes are those that match all of these
-   * terms.
+   * One entry per topology key of the pod's required affinity terms. Each entry lists the pod classes that
+   * match all of the required affinity terms.
    */
   readonly affinity: readonly TermMatch[];
   readonly antiAffinity: readonly TermMatch[];
@@ -37,15 +43,16 @@ export interface AffinityPlan {
   readonly existingAntiAffinity: readonly TermMatch[];
   readonly existingPreferences: readonly TermMatch[];
   /**
-   * The topology keys of the pod's own terms and of the existing pods' terms that select it, both without the
-   * hostname.
+   * `ownKeys` are the topology keys of the incoming pod's terms. `existingKeys` are the keys of the existing
+   * pods' terms that select the incoming pod. Neither list includes the hostname key.
    */
   readonly ownKeys: readonly string[];
   readonly existingKeys: readonly string[];
 }
 
 /**
- * The terms of existing pods that select the pods of one class. It is extended as classes with terms appear.
+ * The affinity terms of existing pods that select the incoming pods of one pod class. The lists grow when
+ * pods with new terms appear.
  */
 interface ExistingTerms {
   readonly namespacesVersion: number;
@@ -60,14 +67,17 @@ export class AffinityPlans {
   /** Plans by pod class, so that each is built once for all pods of the class. */
   readonly #plans = new WeakMap<PodClass, AffinityPlan>();
   readonly #existingTerms = new WeakMap<PodClass, ExistingTerms>();
-  /** For shapes that no term applies to: the version (see {@link of}) at which this was last checked. */
+  /**
+   * For each pod shape that no affinity term applies to, the version (computed in {@link of}) at which this
+   * was last checked.
+   */
   readonly #unaffectedAt = new ShapeMap<number>();
 
   constructor(args: InterPodAffinityArgs) {
     this.#args = args;
   }
 
-  /** Returns undefined if no term applies to pods of this shape. */
+  /** Returns the affinity terms that apply to pods of this shape, or undefined if there are none. */
   of(groups: ClusterGroups, shape: PodShape): AffinityPlan | undefined {
     // Both numbers only increase, so their sum works as a version.
     const version = groups.namespacesVersion + groups.pods.withTerms.length;
@@ -105,7 +115,10 @@ export class AffinityPlans {
     return existing;
   }
 
-  /** Adds the terms that select the incoming pod from the classes that have appeared since the last call. */
+  /**
+   * Checks the pod classes that have appeared since the last call, and adds their terms to `existing` if they
+   * select the incoming pod.
+   */
   #collectNewTerms(groups: ClusterGroups, incoming: PodShape, existing: ExistingTerms): void {
     const { pods: classes } = groups;
     if (existing.classesSeen === classes.withTerms.length) return;

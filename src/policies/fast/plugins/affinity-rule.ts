@@ -1,8 +1,8 @@
 /**
- * The grouped rule of InterPodAffinity. The plugin itself iterates over all pods in every attempt. This rule
- * instead derives which topology domains contain matching pods from the counts per pod class and node group,
- * and computes one filter result per group. Hostname terms do not follow groups, so the nodes that they
- * affect are flagged and reported as exception nodes.
+ * The fast scan's implementation of InterPodAffinity. The plugin itself iterates over the existing pods in
+ * every attempt. This class instead uses the pod counts per pod class and node group to find the topology
+ * domains that contain matching pods, and computes one filter result per group. A term over hostnames can
+ * give different results within a group, so the nodes that it affects are flagged and handled individually.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
@@ -28,8 +28,8 @@ import { affinityByClasses } from "./affinity-prefilter.js";
 import { AffinityScoring } from "./affinity-scoring.js";
 
 /**
- * Flags for a node whose own pods match a hostname term: the incoming pod's affinity, its anti-affinity, or
- * an existing pod's anti-affinity.
+ * Bit flags for a node on which a term over hostnames matches. They say which kind of term it is: the
+ * incoming pod's affinity, the incoming pod's anti-affinity, or an existing pod's anti-affinity.
  */
 const AFFINITY_MATCH = 1;
 const ANTI_AFFINITY_MATCH = 2;
@@ -40,15 +40,15 @@ export class GroupedAffinityRule implements GroupedRule {
   readonly #plans: AffinityPlans;
   readonly #columns: TopologyDomains;
   #groups: ClusterGroups | undefined;
-  /** Undefined if no term applies to the pod. */
+  /** The affinity terms that apply to the current pod, or undefined if there are none. */
   #plan: AffinityPlan | undefined;
   /**
-   * The nodes for which filter results are prepared in this attempt. Ordinary nodes are those that are not
-   * exception nodes.
+   * Which nodes `#prepare` has computed filter results for in this attempt. "Ordinary nodes" are the nodes
+   * that no required term over hostnames affects.
    */
   #preparedFor: "nothing" | "ordinary nodes" | "all nodes" = "nothing";
   #hasRequiredTerms = false;
-  /** By group: the filter result of a node without flags. */
+  /** For each node group, the filter result of a node that no term over hostnames affects. */
   readonly #groupVerdicts: (Rejection | undefined)[] = [];
   #verdictOf: ((group: number, marks: number) => Rejection | undefined) | undefined;
   readonly #marks = new NodeMarks();
@@ -142,7 +142,10 @@ export class GroupedAffinityRule implements GroupedRule {
     return this.#penalty;
   }
 
-  /** Prepares the filter results of this attempt. Nodes are flagged only if `areOrdinary` is false. */
+  /**
+   * Computes each node group's filter result for this attempt. Unless `areOrdinary` is true, it also flags
+   * the nodes that terms over hostnames affect.
+   */
   #prepare(
     groups: ClusterGroups,
     { affinity, antiAffinity, existingAntiAffinity, matchesOwnAffinity }: AffinityPlan,
@@ -158,8 +161,8 @@ export class GroupedAffinityRule implements GroupedRule {
     const existingDomains = existingAntiAffinity.map((match) =>
       findMatchedDomains(groups, match, marks, EXISTING_ANTI_AFFINITY_MATCH),
     );
-    // If no pod matches yet and the pod matches its own affinity terms, it may go to any node that has the
-    // keys.
+    // If no existing pod matches the required affinity terms but the incoming pod matches them itself, it may
+    // go to any node that has the terms' topology keys.
     const isFirst = matchesOwnAffinity && affinityDomains.every(({ isEmpty }) => isEmpty);
     this.#verdictOf = (group, mark) => {
       let podsExist = true;
@@ -190,13 +193,16 @@ function reportHosts(
 interface MatchedDomains {
   readonly isEmpty: boolean;
   hasKey(group: number): boolean;
-  /** `mark` holds the node's flags. */
+  /**
+   * Returns true if a node of this group is in a matched domain. `mark` holds the node's flags for terms over
+   * hostnames.
+   */
   isIn(group: number, mark: number): boolean;
 }
 
 /**
- * For a hostname term, flags the nodes with `bit` if `marks` is given. For any other term, collects the
- * domains.
+ * Finds the topology domains that contain pods which the term matches. For a term over hostnames each domain
+ * is one node, so the nodes are flagged with `bit` in `marks`, if `marks` is given.
  */
 function findMatchedDomains(
   groups: ClusterGroups,
@@ -241,8 +247,9 @@ function findMatchedDomains(
 }
 
 /**
- * Visits the groups that contain pods of the class. If the class has fewer nodes than there are groups, it
- * goes node by node and may visit a group several times.
+ * Calls `visit` with a group and a pod count, so that the calls cover all pods of the pod class. If the class
+ * runs on fewer nodes than there are groups, it makes one call per node and may pass the same group several
+ * times.
  */
 function forEachGroup(
   { nodes }: ClusterGroups,

@@ -13,12 +13,13 @@ import type { TermMatch } from "./affinity-plan.js";
 
 export class AffinityScoring {
   readonly #marks = new NodeMarks();
-  /** The raw scores of the listed nodes. */
+  /** A reused buffer for the raw score of each node in `feasible.nodes`. */
   #raw = new Float64Array(0);
 
   /**
-   * Adds `weight` times each node's normalised score to its total, and returns the penalty of the represented
-   * nodes. If `avoided` is undefined, every node that a hostname term affects must be listed individually.
+   * Adds `weight` times each node's normalised score to `totals`. Returns the penalty, which says how much
+   * lower the nodes with avoided pods score than their group's representative. If `avoided` is undefined,
+   * `feasible.nodes` must include every feasible node that a term over hostnames affects.
    */
   score(
     groups: ClusterGroups,
@@ -92,8 +93,8 @@ function createPenalty(
 }
 
 /**
- * Returns the raw scores of the groups in `present`, without hostname terms. Those are added to `marks` if it
- * is given.
+ * Returns the raw scores of the node groups in `present`, leaving out the terms over hostnames. If `marks` is
+ * given, the weights of those terms are added to it per node.
  */
 function rawScoresByGroup(
   groups: ClusterGroups,
@@ -115,8 +116,9 @@ function rawScoresByGroup(
 }
 
 /**
- * Adds the weights of the matching pods: to `marks` (if given) for a hostname term, and to the key's domains
- * for any other term. All weights are integers, so the order of additions does not matter.
+ * Adds the term's weight once for each matching pod. For a term over hostnames, it is added to the pod's node
+ * in `marks` (if given). For any other term, it is added to the pod's topology domain in `byKey`. All weights
+ * are integers, so the order of additions does not matter.
  */
 function addWeights(
   groups: ClusterGroups,
@@ -142,8 +144,8 @@ function addWeights(
       weights = new Array<number>(domains.count).fill(0);
       byKey.set(topologyKey, weights);
     }
-    // There can be many classes that each run on one or two nodes. For those, visiting the nodes is cheaper
-    // than visiting all groups.
+    // There can be many pod classes that each run on one or two nodes. For those, visiting the nodes is
+    // cheaper than visiting all node groups.
     if (on.size < podClass.groupsEnd) {
       for (let i = 0; i < on.size; i++) {
         const domain = domains.of[nodes.of[on.nodes[i] as number] as number] as number;

@@ -2,7 +2,10 @@ import type { GroupedRule, Plugin, PodInfo, SchedulerView } from "../../framewor
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 
-/** The grouped rule of ImageLocality. If no node has any of the pod's images, all nodes score 0. */
+/**
+ * The fast scan's implementation of ImageLocality. If no node has any of the pod's images, all nodes score 0,
+ * so it does not call the plugin.
+ */
 export class GroupedImageRule implements GroupedRule {
   readonly #plugin: Plugin;
   #view: SchedulerView | undefined;
@@ -19,8 +22,8 @@ export class GroupedImageRule implements GroupedRule {
   }
 
   /**
-   * If some node has one of the images, the nodes of a group can differ, so the best-node search does not
-   * apply.
+   * Returns false, which turns off the best-node search, if some node has one of the pod's images. The nodes
+   * of a group can then have different scores.
    */
   weighResources(): boolean {
     return !this.#isAnyImagePresent();

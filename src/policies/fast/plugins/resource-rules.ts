@@ -1,7 +1,7 @@
 /**
- * The grouped rules of NodeResourcesFit and NodeResourcesBalancedAllocation. For a linear scan they filter
- * and score in plain loops over the cache's columns. For the best-node search they describe their scores as
- * terms of a resource query.
+ * The fast scan's implementations of NodeResourcesFit and NodeResourcesBalancedAllocation. For a linear scan
+ * they filter and score in plain loops over the scheduler cache's typed arrays. For the best-node search they
+ * only supply their scoring parameters (see resource-query.ts).
  */
 import { assert } from "../../../base/assert.js";
 import type { ScoringStrategy } from "../../args.js";
@@ -27,8 +27,8 @@ import { ShapeMap } from "../shape-map.js";
 const NO_NODES = new Int32Array(0);
 
 /**
- * What both rules share: starting an attempt, and falling back to the plugin's own `score` for configurations
- * without a specialised loop.
+ * The base class of the two resource rules. It stores the current pod, and can fall back to the plugin's own
+ * `score` for configurations without a specialised loop.
  */
 class ResourceRule {
   protected readonly plugin: Plugin;
@@ -183,8 +183,8 @@ export class GroupedFitRule extends ResourceRule implements GroupedRule {
   }
 
   /**
-   * Returns each node's insufficient resources, encoded in the same bits as in the plugin's own filter. 0
-   * means that the pod fits.
+   * Returns a bit mask of the insufficient resources for each node, with the same encoding as
+   * NodeResourcesFit's own filter. 0 means that the pod fits.
    */
   #shortagesOn(nodes: Int32Array, count: number, columns: CacheColumns, state: FitState): Float64Array {
     if (this.#shortages.length < count) {
@@ -267,7 +267,10 @@ export class GroupedBalanceRule extends ResourceRule implements GroupedRule {
   }
 }
 
-/** Returns true for the default resources in the default order. The cache always has columns for them. */
+/**
+ * Returns true if the scored resources are exactly CPU and memory, in that order (the default). The scheduler
+ * cache always has columns for these two.
+ */
 function isCpuAndMemory(
   scored: readonly ScoredResource[],
 ): scored is readonly [ScoredResource, ScoredResource] {

@@ -1,20 +1,22 @@
 /**
  * Finds the lowest and the highest raw PodTopologySpread score among the feasible nodes, which normalisation
- * needs, while visiting only a few nodes.
+ * needs, while visiting only a few nodes. A "matching pod" is one that the ScheduleAnyway constraint over
+ * hostnames selects.
  *
  * Within a node group, the raw score rises with the number of matching pods on the node. So the minimum is
- * usually that of a node without matching pods, and counting shows that such a node exists. Only a crowded
- * group, in which every represented node may have matching pods, has to be searched. The maximum comes from
- * visiting the nodes with matching pods, in descending order of count where possible, until no remaining node
- * can exceed it.
+ * usually that of a node without matching pods, and counting shows that such a node exists. A group has to be
+ * searched only if all of its feasible nodes may have matching pods. Such a group is called crowded.
+ *
+ * The maximum comes from visiting the nodes with matching pods, in descending order of count where possible,
+ * until no remaining node can exceed it.
  */
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes, RepresentedNodes } from "../feasible-nodes.js";
 import type { RawSpreadScores } from "./spread-raw-scores.js";
 
 /**
- * The probe for a node without matching pods tries one node per this many nodes that have some, so that a
- * failed probe costs little.
+ * Limits `#probeForEmptyNodes`, which looks for nodes without matching pods. It tries one node for every 8
+ * nodes that have matching pods, so that a failed probe costs little compared with visiting those nodes.
  */
 const MATCHED_NODES_PER_PROBE = 8;
 /** Visiting this many nodes of a list costs about as much as descending a usage tree. */
@@ -23,25 +25,32 @@ const BASE_VISIT_BUDGET = 16;
 export class SpreadExtremes {
   min = 0;
   /**
-   * After an approximate {@link includeRepresented}, the true maximum lies between `max` and `maxAtMost`
-   * until {@link resolveMax} is called. Otherwise the two are equal.
+   * The highest raw score found. After {@link includeRepresented} ran with `isApproximate`, the true maximum
+   * lies between `max` and `maxAtMost` until {@link resolveMax} is called. Otherwise the two are equal.
    */
   max = 0;
   maxAtMost = 0;
   readonly #raw: RawSpreadScores;
-  /** By group: the smallest number of matching pods on any of its represented nodes. */
+  /**
+   * For each node group, the smallest number of matching pods on any feasible node that the group's
+   * representative stands for.
+   */
   #fewest = new Int32Array(0);
   /**
-   * By group: the number of represented nodes that have matching pods, and the smallest pod count among them.
+   * Two buffers for `#findFewest`, indexed by node group. `#matched` is the number of feasible nodes that
+   * have matching pods, and `#minCounts` is the smallest pod count among them.
    */
   #matched = new Int32Array(0);
   #minCounts = new Float64Array(0);
   /**
-   * By group: the raw score for the pod count last passed to `#scoreGroupsAt`, or -Infinity if the group has
-   * no represented nodes to score.
+   * For each node group, the raw score of a node with the pod count that was last passed to `#scoreGroupsAt`.
+   * It is -Infinity if the group has no nodes to score.
    */
   #groupScores = new Float64Array(0);
-  /** By group: 1 if all its represented nodes may have matching pods. */
+  /**
+   * For each node group, 1 if all of its feasible nodes may have pods that match the hostname constraint, so
+   * that its smallest pod count still has to be searched for.
+   */
   #isCrowded = new Uint8Array(0);
 
   constructor(raw: RawSpreadScores) {
@@ -61,9 +70,11 @@ export class SpreadExtremes {
   }
 
   /**
-   * Includes the represented nodes in the extremes. Returns, by group, the smallest number of matching pods
-   * on a represented node, or a lower bound on it if `isApproximate` is set. The approximate mode requires
-   * sorted pod counts and no scan window.
+   * Updates `min` and `max` with the raw scores of the represented nodes, which are the feasible nodes that
+   * are only counted per group. Returns each group's smallest number of matching pods on such a node.
+   *
+   * If `isApproximate` is set, the returned numbers are only lower bounds. That requires sorted pod counts
+   * and no scan window.
    */
   includeRepresented(
     groups: ClusterGroups,
@@ -77,7 +88,8 @@ export class SpreadExtremes {
     for (const group of feasible.groups) {
       const count = represented.counts[group] as number;
       if (count === 0 || isIgnored[group] === true) continue;
-      // At least one represented node has no matching pods.
+      // If the group has more feasible nodes than nodes with matching pods, at least one of them has no
+      // matching pods.
       if (count > pods.maxNodesIn(group)) this.include(this.#raw.of(group, 0));
       else {
         this.#isCrowded[group] = 1;
@@ -94,13 +106,17 @@ export class SpreadExtremes {
     return this.#fewest;
   }
 
-  /** Computes the exact maximum after an approximate run. */
+  /** Computes the exact highest raw score after {@link includeRepresented} ran with `isApproximate`. */
   resolveMax(groups: ClusterGroups, feasible: FeasibleNodes, represented: RepresentedNodes): void {
     this.#findMax(groups, feasible, represented);
     this.maxAtMost = this.max;
   }
 
-  /** Searches only the crowded groups that may contain the minimum, the most promising one first. */
+  /**
+   * Finds the lowest raw score among the crowded groups, in which every feasible node may have matching pods.
+   * It searches the group with the lowest possible score first, and stops when no remaining group can lower
+   * `min`.
+   */
   #findLowest({ groups }: FeasibleNodes, represented: RepresentedNodes): void {
     const isCrowded = this.#isCrowded;
     for (;;) {
@@ -136,9 +152,9 @@ export class SpreadExtremes {
   }
 
   /**
-   * Finds the maximum by looking for feasible nodes among those with matching pods. That is slow if few of
-   * them are feasible. So once it has cost as much as the opposite approach, it switches to looking for
-   * matching pods on the feasible nodes.
+   * Finds the highest raw score. It visits the nodes with matching pods and checks whether each is feasible,
+   * which is slow if few of them are. Once it has used up the budget from `#visitBudget`, it visits the
+   * feasible nodes instead and looks up their pod counts.
    */
   #findMax({ nodes: { of } }: ClusterGroups, feasible: FeasibleNodes, represented: RepresentedNodes): void {
     const { pods } = this.#raw;
@@ -164,7 +180,7 @@ export class SpreadExtremes {
         return;
       }
       const group = of[node] as number;
-      // Each feasibility check costs a cache miss, so skip the nodes that cannot raise the maximum.
+      // Each feasibility check costs a CPU cache miss, so skip the nodes that cannot raise the maximum.
       if ((raw[group] as number) <= this.max) continue;
       const nodeScore = isSorted ? (raw[group] as number) : this.#raw.of(group, onHost);
       if (nodeScore > this.max && represented.includes(node)) this.include(nodeScore);
@@ -172,11 +188,12 @@ export class SpreadExtremes {
   }
 
   /**
-   * Returns how many nodes with matching pods can be visited for the cost of visiting all feasible nodes that
-   * may raise the maximum.
+   * Returns how many nodes with matching pods `#findMax` may visit before it switches to visiting the
+   * feasible nodes. The limit is where both approaches cost about the same.
    */
   #visitBudget({ groups }: FeasibleNodes, { counts, start }: RepresentedNodes): number {
-    // With a scan window, never switch to visiting the feasible nodes.
+    // If the attempt has a scan window, return no limit, so that `#findMax` never switches to visiting the
+    // feasible nodes.
     if (start !== undefined) return Number.POSITIVE_INFINITY;
     let nodes = 0;
     for (const group of groups)
@@ -208,7 +225,10 @@ export class SpreadExtremes {
     return upperLimit;
   }
 
-  /** Finds the smallest pod count in each crowded group. */
+  /**
+   * Finds the smallest number of matching pods per node in each crowded group, which is a group whose
+   * feasible nodes may all have matching pods.
+   */
   #findFewest(
     groups: ClusterGroups,
     feasible: FeasibleNodes,
@@ -255,8 +275,9 @@ export class SpreadExtremes {
   }
 
   /**
-   * For the case that every node has matching pods and the list is sorted: the last represented node of each
-   * group has the fewest.
+   * Implements `#findFewest` for the case that every node has matching pods and the nodes are sorted by
+   * descending pod count. It reads the list backwards, so the first feasible node that it meets in a group
+   * has the fewest.
    */
   #findFewestFromEnd({ nodes: { of } }: ClusterGroups, represented: RepresentedNodes, crowded: number): void {
     const { pods } = this.#raw;
@@ -272,8 +293,9 @@ export class SpreadExtremes {
   }
 
   /**
-   * Probes the first nodes of the scan window, which usually include a node without matching pods for every
-   * group. Returns false if some groups remain in `#isCrowded`.
+   * Looks among the first nodes of the scan window for a feasible node without matching pods in each group
+   * flagged in `#isCrowded`. It clears the flag of each group in which it finds one. Returns true if it
+   * cleared all flags, which is the usual case.
    */
   #probeForEmptyNodes(
     { cache, nodes: { of } }: ClusterGroups,

@@ -10,11 +10,17 @@ import type { GroupedConstraint } from "./spread-plan.js";
 
 export class CrowdedHosts {
   #classes: readonly PodClass[] = [];
-  /** By group: whether its nodes are eligible. Pods on other nodes are not counted. */
+  /**
+   * For each node group, whether its nodes are eligible for the constraint. Pods on other nodes are not
+   * counted.
+   */
   #isEligible: readonly boolean[] = [];
   /** A node with more matching pods than this would violate `maxSkew`. */
   #maxCount = 0;
-  /** The counts of several classes are summed only when a single node's count is needed. */
+  /**
+   * The number of matching pods per node. It is computed on first use, because summing over several pod
+   * classes is expensive.
+   */
   readonly #pods = new HostPods();
   #isSummed = false;
   #nodeIdsEnd = 0;
@@ -41,7 +47,10 @@ export class CrowdedHosts {
     return this.#isEligible[group] === true && this.#summedPods().on(node, group) > this.#maxCount;
   }
 
-  /** Implements `GroupedRule.apart`. */
+  /**
+   * Reports the nodes that may have too many matching pods, so that the fast scan does not apply their
+   * group's result to them. See `GroupedRule.apart`.
+   */
   reportExceptions(
     visit: (nodes: NodeCounts, areRejected: boolean) => void,
     isGroupRejected: (group: number) => boolean,

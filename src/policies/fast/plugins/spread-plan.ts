@@ -1,7 +1,7 @@
 /**
- * Translates the topology spread constraints of a pod shape into node groups and pod classes: which groups
- * are eligible for each constraint, and which classes it counts. The result is a plan, which is cached per
- * shape.
+ * Translates the topology spread constraints of a pod shape for the fast scan. For each constraint it
+ * determines which node groups are eligible and which pod classes (sets of pods with the same namespace and
+ * labels) are counted. The result is called a plan and is cached per shape.
  */
 
 import { orEmpty } from "../../../base/units/lists.js";
@@ -18,10 +18,10 @@ import type { PodClass } from "../pod-class.js";
 import { ClassSelection, type PodClasses } from "../pod-classes.js";
 import { ShapeMap } from "../shape-map.js";
 
-/** A constraint without its selector. */
+/** A topology spread constraint without its label selector. */
 export type SpreadRule = Omit<CountedConstraint, "matches" | "countsNothing" | "domains">;
 
-/** A constraint expressed in terms of node groups. */
+/** A topology spread constraint together with the node groups that are eligible for it. */
 export interface GroupedConstraint {
   readonly rule: SpreadRule;
   /** Its index among the pod's constraints, with the DoNotSchedule constraints first. */
@@ -40,7 +40,7 @@ export class GroupPredicate {
     this.#test = test;
   }
 
-  /** Returns the results by group. */
+  /** Returns the predicate's result for each node group. */
   byGroup({ nodes }: ClusterGroups): readonly boolean[] {
     if (this.#generation !== nodes.generation) {
       this.#generation = nodes.generation;
@@ -54,8 +54,8 @@ export class GroupPredicate {
 }
 
 /**
- * The part of a plan that does not depend on selectors. Most shapes differ only in their selectors, so they
- * share this object and its cached results.
+ * The part of a pod's topology spread constraints that does not depend on label selectors. Most pod shapes
+ * differ only in their selectors, so they share this object and its cached results.
  */
 export interface SpreadRules {
   readonly hard: readonly GroupedConstraint[];
@@ -65,22 +65,23 @@ export interface SpreadRules {
   /** The node label keys that the constraints read, without the hostname. */
   readonly labels: readonly string[];
   /**
-   * True if the reference scan is needed: there are two hard or two soft hostname constraints, or a
-   * constraint honours a node affinity that matches node names.
+   * True if the fast scan cannot handle these constraints, so that the plugin must run on each node. This is
+   * the case with several DoNotSchedule or several ScheduleAnyway constraints over hostnames, or if a
+   * constraint honours a node affinity that matches on node names.
    */
   readonly needsReferenceScan: boolean;
 }
 
-/** The constraints of one shape, with the pod classes that each of them counts. */
+/** The topology spread constraints of one pod shape, with the pod classes that each of them counts. */
 export class SpreadPlan {
   readonly rules: SpreadRules;
   /**
-   * If all constraints count the same single class, as is usual for a Service: that class. It is valid while
-   * the total number of classes equals `#onlyClassVersion`.
+   * Set if all constraints count the same single pod class, as is usual for the pods of a Service. It is
+   * valid while the total number of pod classes equals `#onlyClassVersion`.
    */
   #onlyClass: PodClass | undefined;
   #onlyClassVersion = 0;
-  /** Indexed by constraint. */
+  /** For each constraint, the pod classes that its selector matches. */
   readonly #selections: readonly ClassSelection[];
   readonly #isOneSelection: boolean;
 
@@ -90,7 +91,10 @@ export class SpreadPlan {
     this.#isOneSelection = new Set(selections).size === 1;
   }
 
-  /** Returns the classes that the constraint counts. The list is valid until the next call on any plan. */
+  /**
+   * Returns the pod classes that the constraint counts. The list is valid until the next call on any
+   * `SpreadPlan`.
+   */
   countedBy({ index }: GroupedConstraint, pods: PodClasses): readonly PodClass[] {
     if (this.#onlyClass !== undefined && this.#onlyClassVersion === pods.all.length)
       return pods.asList(this.#onlyClass);
@@ -101,7 +105,7 @@ export class SpreadPlan {
   }
 }
 
-/** Caches the plan of each shape. */
+/** Caches the {@link SpreadPlan} of each pod shape. */
 export class SpreadPlans {
   readonly #tasks: ConstraintCache;
   readonly #byShape = new ShapeMap<SpreadPlan>();
@@ -131,7 +135,10 @@ function ruleOf({ matches, countsNothing, domains, ...rule }: CountedConstraint)
   return rule;
 }
 
-/** Returns one selection per constraint. Constraints with the same selector share a selection. */
+/**
+ * Returns, for each constraint, the selection of pod classes that it counts. Constraints with the same label
+ * selector share a selection.
+ */
 function selectionsFor({ namespace }: PodShape, { hard, soft }: ShapeConstraints): ClassSelection[] {
   const bySelector = new Map<CountedConstraint["matches"], ClassSelection>();
   return [...hard, ...soft].map(({ matches, countsNothing }) => {

@@ -9,14 +9,18 @@ import type { ClusterGroups } from "../cluster-groups.js";
 import type { GroupedConstraint, SpreadPlan } from "./spread-plan.js";
 
 export class SpreadPreFilter {
-  /** Each constraint's counts by domain before any pod is counted. They are valid until a node changes. */
+  /**
+   * For each constraint, the initial pod counts by topology domain: 0 if the domain has an eligible node, and
+   * UNREGISTERED otherwise. They are valid until a node changes.
+   */
   readonly #empty = new WeakMap<
     GroupedConstraint,
     { readonly nodesVersion: number; readonly counts: Int32Array }
   >();
 
   /**
-   * Returns the same state as `countHard`. `plan` and the DoNotSchedule `constraints` must belong to `shape`.
+   * Returns the same PreFilter state as the plugin's own `countHard`. `plan` and the DoNotSchedule
+   * `constraints` must belong to `shape`.
    */
   stateOf(
     groups: ClusterGroups,
@@ -43,7 +47,10 @@ export class SpreadPreFilter {
     return { constraints, counts };
   }
 
-  /** `domainOf` returns -1 for a node that is not eligible. */
+  /**
+   * Returns the constraint's cached counts by topology domain before any pod is counted. `domainOf` returns
+   * -1 for a node that is not eligible.
+   */
   #emptyOf(
     { cache, nodesVersion }: ClusterGroups,
     grouped: GroupedConstraint,
@@ -52,7 +59,8 @@ export class SpreadPreFilter {
   ): Int32Array {
     const cached = this.#empty.get(grouped);
     if (cached?.nodesVersion === nodesVersion) return cached.counts;
-    // This must come first, because a domain gets its id when one of its nodes is first looked up.
+    // Look up the domains before reading `domains.size`, because a domain gets its id when one of its nodes
+    // is first looked up.
     const registered = cache.nodeOrder.map((node) => domainOf(cache.node(node)));
     const counts = new Int32Array(domains.size).fill(UNREGISTERED);
     for (const domain of registered) if (domain >= 0) counts[domain] = 0;

@@ -11,17 +11,23 @@ import type { SpreadPlan } from "./spread-plan.js";
  */
 export class RawSpreadScores {
   readonly pods = new HostPods();
-  /** By group: whether its nodes lack a topology key that scoring requires. */
+  /** For each node group, whether its nodes lack a topology key that scoring requires. */
   isIgnored: readonly boolean[] = [];
   /**
-   * What the hostname constraint adds to the raw score: per matching pod on the node, and once for a node
-   * that has the label. There is at most one such constraint.
+   * The constraint over hostnames adds `#hostPodWeight` to a node's raw score for each matching pod on the
+   * node. It also adds `#hostOffset` once if the node has a hostname label. There is at most one such
+   * constraint.
    */
   #hostPodWeight = 0;
   #hostOffset = 0;
-  /** By group: 1 if its nodes have a hostname label. */
+  /**
+   * For each node group, 1 if the pod has a constraint over hostnames and the group's nodes have that label.
+   */
   #hasHost = new Uint8Array(0);
-  /** By group: the sum of the constraints that come before the hostname constraint. */
+  /**
+   * For each node group, the summed scores of the constraints that come before the hostname constraint in the
+   * pod's spec.
+   */
   #before = new Float64Array(0);
   /**
    * The scores of the constraints that come after the hostname constraint, by constraint and then by group.
@@ -32,7 +38,10 @@ export class RawSpreadScores {
   #inDomain = new Float64Array(0);
   #isSeen = new Uint8Array(0);
 
-  /** Counts the matching pods by domain, like `countSoft` in spread-score.ts. */
+  /**
+   * Starts an attempt. It counts the matching pods per topology domain, like `countSoft` in spread-score.ts,
+   * and stores what each constraint adds to each group's raw score.
+   */
   begin(groups: ClusterGroups, plan: SpreadPlan, feasible: FeasibleNodes): void {
     const { soft, isIgnored } = plan.rules;
     const { groups: present, counts: feasibleIn } = feasible;
@@ -111,8 +120,8 @@ export class RawSpreadScores {
     let score = this.#before[group] as number;
     if (this.#hasHost[group] === 1) score += onHost * this.#hostPodWeight + this.#hostOffset;
     for (let i = 0; i < this.#afterCount; i++) score += (this.#after[i] as Float64Array)[group] as number;
-    // This equals Math.round but has no branch. The two differ only for a value just below 0.5, which cannot
-    // occur here.
+    // This equals Math.round but is faster, because it has no branch. The two differ only for the largest
+    // double below 0.5, which cannot occur here.
     return Math.floor(score + 0.5);
   }
 
@@ -127,8 +136,8 @@ export class RawSpreadScores {
 }
 
 /**
- * Drops the classes whose nodes are all known to reject the incoming pod, because they affect no feasible
- * node.
+ * Drops the pod classes that run only on nodes known to reject the incoming pod, because their pods affect
+ * the score of no feasible node.
  */
 function withoutRejectedClasses(
   classes: readonly PodClass[],

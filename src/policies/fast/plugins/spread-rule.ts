@@ -1,7 +1,7 @@
 /**
- * The grouped rule of PodTopologySpread. Every topology domain other than a hostname is a union of node
- * groups, so the number of matching pods in a domain is a sum of the counts per pod class and group. That
- * gives one filter result per group. A constraint over hostnames is handled by {@link CrowdedHosts}, and
+ * The fast scan's implementation of PodTopologySpread. Every topology domain other than a hostname is a union
+ * of node groups, so the number of matching pods in a domain is a sum of the counts per pod class and group.
+ * That gives one filter result per group. A constraint over hostnames is handled by {@link CrowdedHosts}, and
  * scoring by {@link SpreadScoring}.
  */
 import { SKIP } from "../../framework/skip.js";
@@ -34,8 +34,9 @@ export class GroupedSpreadRule implements GroupedRule {
   /** True once the DoNotSchedule constraints have been counted for the current pod. */
   #isCounted = false;
   /**
-   * By group: the first rejection from the constraints that come before the hostname constraint, and from
-   * those that come after it.
+   * Each node group's first rejection. `#before` covers the constraints that come before the hostname
+   * constraint in the pod's spec, and `#after` covers the rest. They are separate so that a node gets the
+   * same rejection reason as in the plugin.
    */
   #before: (Rejection | undefined)[] = [];
   #after: (Rejection | undefined)[] = [];

@@ -1,7 +1,8 @@
 /**
  * Scores PodTopologySpread's ScheduleAnyway constraints for many nodes at once. A raw score depends only on
- * the node's group and on the number of matching pods on the node itself. A representative gets the score of
- * its group's node with the fewest matching pods, and nodes with more get a penalty.
+ * the node's group and on the number of matching pods on the node itself. The node that represents a group
+ * gets the score of the group's node with the fewest matching pods. For nodes with more matching pods, the
+ * difference is reported as a penalty.
  */
 import { present } from "../../../base/assert.js";
 import { MAX_NODE_SCORE } from "../../framework/types.js";
@@ -13,9 +14,9 @@ import type { SpreadPlan } from "./spread-plan.js";
 import { RawSpreadScores } from "./spread-raw-scores.js";
 
 /**
- * Finding the exact highest raw score means visiting nodes with matching pods, and it seldom changes the
- * winner. It is deferred if more than the first number of nodes have matching pods, but at most a quarter of
- * all nodes do.
+ * Normalisation needs the highest raw score, but its exact value is slow to find and seldom changes the
+ * chosen node. So bounds are used first if more than MIN_NODES_TO_APPROXIMATE nodes, but at most a quarter of
+ * all nodes, have matching pods.
  */
 const MIN_NODES_TO_APPROXIMATE = 16;
 const MIN_NODES_PER_MATCHED_NODE = 4;
@@ -28,16 +29,19 @@ interface Scored {
 }
 
 export class SpreadScoring implements Penalty {
-  /** The penalty of represented nodes relative to their group's representative. Set by {@link score}. */
+  /**
+   * How much lower the nodes with matching pods score than their group's representative. Set by {@link
+   * score}.
+   */
   penalty: Penalty | undefined;
   isRough = false;
-  /** The attempt that {@link penalty} belongs to. */
+  /** The inputs of the {@link score} call that set {@link penalty}. */
   #scored: Scored | undefined;
-  /** By group: the weighted score of a node without matching pods. */
+  /** For each node group, the weighted score of a node without matching pods. */
   #emptyNodeScores = new Float64Array(0);
-  /** By group: the unweighted score that its representative received. */
+  /** For each node group, the unweighted score that its representative node received. */
   #representativeScores = new Int32Array(0);
-  /** By group: the number of nodes with matching pods. */
+  /** For each node group, the number of feasible nodes with matching pods. */
   #matched = new Int32Array(0);
   readonly #raw = new RawSpreadScores();
   readonly #extremes = new SpreadExtremes(this.#raw);
@@ -119,9 +123,10 @@ export class SpreadScoring implements Penalty {
   }
 
   /**
-   * Marks the nodes that score lower than their representative did. A normalised score never falls when the
-   * highest raw score rises, so it is enough to test both bounds of that maximum. Returns false if the two
-   * bounds disagree about a node.
+   * Sets `marks[i]` to 1 if the i-th candidate scores lower than its group's representative. The highest raw
+   * score, which normalisation needs, may be known only as a lower and an upper bound. A normalised score
+   * never falls when that maximum rises, so it is enough to test both bounds. Returns false if they disagree
+   * about a node, so that the exact maximum is needed.
    */
   #mark({ nodes, groups: groupOf, count }: Candidates, marks: Uint8Array): boolean {
     const { pods } = this.#raw;
@@ -144,7 +149,7 @@ export class SpreadScoring implements Penalty {
     return true;
   }
 
-  /** Implements {@link score} for the case that every feasible node is listed. */
+  /** Implements {@link score} for a linear scan, in which `nodes` contains every feasible node. */
   #scoreListed(
     { cache, nodes: { count } }: ClusterGroups,
     { nodes, groupOf, groups, counts }: FeasibleNodes,
@@ -174,7 +179,10 @@ export class SpreadScoring implements Penalty {
     }
   }
 
-  /** Computes the same value as `normalizeSoft` in spread-score.ts. */
+  /**
+   * Returns the normalised score of a node in the group that has `onHost` matching pods. It equals the result
+   * of `normalizeSoft` in spread-score.ts.
+   */
   #normalized(group: number, onHost: number, max = this.#extremes.maxAtMost): number {
     if (this.#raw.isIgnored[group] === true) return 0;
     if (max === 0) return MAX_NODE_SCORE;

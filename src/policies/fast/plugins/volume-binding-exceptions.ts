@@ -1,7 +1,7 @@
 /**
  * Works out which nodes VolumeBinding must filter individually for a pod's claims. If the claims depend only
- * on labels that many nodes share, the node groups are split by those labels. Otherwise the affected nodes
- * become exception nodes.
+ * on labels that many nodes share, the node groups are split by those labels, and one node can stand for each
+ * group. Otherwise the affected nodes are reported as exception nodes, which are filtered one by one.
  */
 import type { PersistentVolumeClaim } from "../../../kube/api/objects.js";
 import type { VolumeInfo, VolumesView } from "../../framework/volumes.js";
@@ -32,8 +32,8 @@ export function exceptionsForClaims(
   const pins: Pin[] = [];
   for (const volume of assigned) {
     if (areGrouped(volume.labelsAsked)) continue;
-    // The volume is inaccessible from every node that has none of its pins, so only the pinned nodes can
-    // differ.
+    // A volume's pins are node labels, one of which a node needs in order to access it. All nodes without
+    // such a label get the same result. If the volume has no pins, every node must be filtered individually.
     if (volume.pins === undefined) return { nodes: nodes.all };
     pins.push(...volume.pins);
   }
@@ -41,8 +41,8 @@ export function exceptionsForClaims(
 }
 
 /**
- * Returns the label keys that decide whether a claim finds an unclaimed volume or can have one provisioned.
- * Returns undefined if labels alone do not decide it.
+ * Returns the node label keys that decide whether a claim can bind an available volume or have one
+ * provisioned on a node. Returns undefined if node labels alone do not decide it.
  */
 function labelKeysFor(volumes: VolumesView, claim: PersistentVolumeClaim): readonly string[] | undefined {
   const storageClass = volumes.storageClass(classOf(claim));

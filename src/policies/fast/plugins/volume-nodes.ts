@@ -1,6 +1,6 @@
 /**
- * Indexes the live nodes by volume count and by label, so that the volume plugins can report their exception
- * nodes to the fast scan. The index is created when the first pod with volumes needs it.
+ * Indexes the nodes by volume count and by label, so that the volume plugins can tell the fast scan which
+ * nodes to filter individually. The index is created when the first pod with volumes needs it.
  */
 import { labelOf } from "../../../kube/api/selectors.js";
 import type { CacheObserver, SchedulerCache } from "../../framework/cache.js";
@@ -9,7 +9,7 @@ import { NodeCounts } from "../node-counts.js";
 import { Slabs } from "../slabs.js";
 import type { Pin } from "../volume-pins.js";
 
-/** A label with fewer nodes per value than this is not worth grouping by. */
+/** If a node label has fewer nodes per value than this on average, the node groups are not split by it. */
 const MIN_NODES_PER_VALUE = 4;
 
 export class VolumeNodes implements CacheObserver {
@@ -19,8 +19,8 @@ export class VolumeNodes implements CacheObserver {
   /** For each node, the total number of volumes that its pods name. A shared volume counts once per pod. */
   readonly byVolumes = new NodeCounts(this.#slabs);
   /**
-   * A version per node id, starting at 1. It increases when the node is added or updated, and through {@link
-   * invalidate}. Callers must not change it.
+   * A version per node id, starting at 1, which tells whether a cached filter result is still valid. It
+   * increases when the node is added or updated, and through {@link invalidate}. Callers must not change it.
    */
   readonly versions: number[] = [];
   readonly #pinned = new NodeCounts(this.#slabs);
@@ -46,7 +46,10 @@ export class VolumeNodes implements CacheObserver {
     return this.#valuesOf(key).size * MIN_NODES_PER_VALUE > this.all.size;
   }
 
-  /** Returns the nodes that have one of the labels. The result is valid until the next call. */
+  /**
+   * Returns the nodes that have at least one of the labels in `pins`. The result is valid until the next
+   * call.
+   */
   withAny(pins: readonly Pin[]): NodeCounts {
     const pinned = this.#pinned;
     for (const node of [...pinned.nodes]) pinned.add(node, -1);
@@ -56,7 +59,10 @@ export class VolumeNodes implements CacheObserver {
     return pinned;
   }
 
-  /** Increments the version of the nodes that have one of the labels. */
+  /**
+   * Increments the version of the nodes that have one of the labels in `pins`, which invalidates their cached
+   * filter results.
+   */
   invalidate(pins: readonly Pin[]): void {
     for (const { key, value } of pins)
       for (const node of this.#valuesOf(key).get(value) ?? []) this.#bumpVersion(node);

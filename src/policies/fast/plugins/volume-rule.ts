@@ -1,14 +1,14 @@
 /**
- * The grouped rule of the volume plugins. It has no logic of its own: it calls the plugin's filter for the
- * nodes that it is given. In the best-node search these are one representative per group and the exception
- * nodes that the plugin reports.
+ * Adapts the volume plugins to the fast scan. The adapter has no volume logic of its own, and calls the
+ * plugin's filter for the nodes that it is given. In the best-node search these are one representative per
+ * node group and the nodes that may differ from their group (exception nodes).
  */
 import type { GroupedRule, Plugin, PodInfo, Rejection } from "../../framework/types.js";
 import type { VolumesView } from "../../framework/volumes.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { NodeCounts } from "../node-counts.js";
 
-/** The exception nodes of a volume plugin for one pod. */
+/** The nodes that a volume plugin must filter individually for one pod. */
 export interface VolumeExceptions {
   /** The nodes whose filter result may differ from the rest of their group. */
   readonly nodes: NodeCounts;
@@ -17,8 +17,8 @@ export interface VolumeExceptions {
 }
 
 /**
- * Splits the node groups by the labels that the filter reads for this state, and returns the remaining
- * exception nodes. Returns undefined if there are none.
+ * A function that splits the node groups by the labels that a volume plugin's filter reads for this PreFilter
+ * state. It returns the nodes that must still be filtered individually, or undefined if there are none.
  */
 export type FindExceptions<S> = (
   groups: ClusterGroups,
@@ -33,8 +33,8 @@ export type NodeFilter = (node: number) => Rejection | undefined;
 export type MemoizeFilter = (runFilter: NodeFilter) => NodeFilter;
 
 /**
- * Returns the plugin with a grouped rule added. The plugin's PreFilter must not restrict a pod to named
- * nodes.
+ * Returns a copy of the plugin that supports the fast scan. The plugin's PreFilter must not restrict a pod to
+ * named nodes.
  */
 export function withVolumeRule<S>(plugin: Plugin<S>, findExceptions: FindExceptions<S>): Plugin<S> {
   return { ...plugin, grouped: new GroupedVolumeRule(plugin, findExceptions) };
@@ -43,7 +43,7 @@ export function withVolumeRule<S>(plugin: Plugin<S>, findExceptions: FindExcepti
 class GroupedVolumeRule<S> implements GroupedRule {
   readonly #plugin: Plugin<S>;
   readonly #findExceptions: FindExceptions<S>;
-  /** Undefined if the plugin skips the current pod. */
+  /** Filters one node for the current pod. It is undefined if the plugin skips the pod. */
   #nodeFilter: NodeFilter | undefined;
   #exceptionNodes: NodeCounts | undefined;
 
@@ -61,8 +61,8 @@ class GroupedVolumeRule<S> implements GroupedRule {
   }
 
   /**
-   * This is a separate method because V8 allocates a function's closure context even when the function
-   * returns early.
+   * This code is split from `begin` for speed. It contains a closure, and V8 would allocate its context on
+   * every call, even for pods without volumes.
    */
   #beginWithVolumes(groups: ClusterGroups, volumes: VolumesView, pod: PodInfo): boolean {
     const { cache } = groups;

@@ -1,6 +1,7 @@
 /**
- * Caches VolumeBinding's filter result per node for unbound claims with equal specs. With local volumes no
- * node can represent another, but few nodes change between two such pods.
+ * Caches VolumeBinding's filter result per node, for pods whose unbound claims have equal specs. With local
+ * volumes, each node must be filtered individually. But few nodes change between two such pods, so most
+ * results can be reused.
  */
 
 import type { Rejection } from "../../framework/types.js";
@@ -13,25 +14,30 @@ import type { MemoizeFilter } from "./volume-rule.js";
 const MAX_CLAIM_SPECS = 64;
 
 /**
- * By node id: a filter result and the node's version at that time. The result is valid while the node has
- * that version.
+ * Two arrays indexed by node id: the cached filter result, and the node's version (`VolumeNodes.versions`)
+ * when it was computed. The result is valid while the node has that version.
  */
 interface CachedVerdicts {
   readonly verdicts: (Rejection | undefined)[];
   readonly versions: number[];
 }
 
-/** One instance belongs to one plugin, which serves one scheduler cache. */
+/**
+ * The cached filter results of one VolumeBinding plugin. An instance must be used with only one scheduler
+ * cache.
+ */
 export class VolumeVerdictCache {
   readonly #bySpecs = new Map<string, CachedVerdicts>();
-  /** By storage class: how many entries of its change list have been applied. */
+  /**
+   * For each storage class, how many of the changes to its unclaimed volumes have been applied to this cache.
+   */
   readonly #changesApplied = new Map<string, number>();
   #volumes: VolumesView | undefined;
   #provisioningVersion = 0;
 
   /**
-   * Returns a caching wrapper for one attempt. Returns undefined if a claim is bound, pre-bound or has a
-   * selected node.
+   * Returns a function that adds caching to VolumeBinding's filter for one scheduling attempt. Returns
+   * undefined if a claim is bound, pre-bound or has a selected node, because such results are not cached.
    */
   memoizerFor(
     nodes: VolumeNodes,
@@ -67,7 +73,8 @@ export class VolumeVerdictCache {
       const changes = volumes.changesOfUnclaimed(className);
       const fresh = changes.slice(this.#changesApplied.get(className) ?? 0);
       this.#changesApplied.set(className, changes.length);
-      // A volume without pins may be accessible from any node.
+      // An undefined entry is a changed volume that is not tied to specific node labels. It may be accessible
+      // from any node, so all cached results are dropped.
       if (fresh.includes(undefined)) this.#bySpecs.clear();
       else nodes.invalidate(fresh.flatMap((pins) => pins ?? []));
     }
