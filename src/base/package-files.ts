@@ -4,7 +4,7 @@ import { assert } from "./assert.js";
 
 const PACKAGE_ROOT = findPackageRoot();
 
-/** `path` is relative to the folder that holds package.json. */
+/** Returns the URL of a file in this package. `path` is relative to the folder that holds package.json. */
 export function packageFile(path: string): URL {
   return new URL(path, PACKAGE_ROOT);
 }

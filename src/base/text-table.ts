@@ -20,7 +20,7 @@ export function tableLines({ header, rows, labelColumns = 1, endsWithText = fals
   return alignedLines([header, ...rows], header.length, isLeft);
 }
 
-/** Rows as left-aligned columns. */
+/** Formats rows as lines of left-aligned columns, without a header. */
 export function listLines(rows: readonly Row[]): string[] {
   return alignedLines(rows, Math.max(0, ...rows.map((row) => row.length)), () => true);
 }
@@ -69,7 +69,7 @@ function columnsOf(table: TextTable, first: number, last: number): TextTable {
   return { header: pick(header), rows: rows.map(pick), labelColumns, endsWithText };
 }
 
-/** `1 node`, `2 nodes`, `1 policy`, `2 policies`. */
+/** Formats a count with its noun in the singular or plural, such as `1 node` or `2 policies`. */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`;
 }

@@ -1,4 +1,7 @@
-/** The words that a scenario file uses for its failure domains. Text for people repeats them; CSV and JSON do not. */
+/**
+ * The words that a scenario file uses for its failure domains, such as "zone" or "centre". Reports and
+ * messages use the same words, whereas CSV and JSON output always uses fixed names.
+ */
 export interface TopologyTerms {
   readonly centre: "centre" | "center" | "zone";
   readonly site: "site" | "region";

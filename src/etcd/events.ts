@@ -5,24 +5,44 @@
 import type { Handlers, Simulation } from "../engine/simulation.js";
 
 export const ETCD_EVENTS = [
-  /** A TCP segment arrives. The arguments are (sending endpoint, epoch). */
+  /**
+   * A TCP segment arrives. The arguments are the id of the sending endpoint and a generation number, by which
+   * stale events are recognised.
+   */
   "tcp-arrive",
-  /** A retransmission, dial or keep-alive timer fires. The arguments are (endpoint and timer, generation). */
+  /**
+   * A TCP timer fires, such as a retransmission, dial or keep-alive timer. The first argument encodes the
+   * endpoint and the timer. The second is a generation number, by which stale events are recognised.
+   */
   "tcp-timer",
-  /** A timer of a member's peer transport fires, such as a redial. The arguments are (member, slot). */
+  /**
+   * A timer of a member's peer transport fires, such as a redial. The arguments are the member and the table
+   * slot that holds the callback.
+   */
   "peer-timer",
-  /** A member ticks. The arguments are (member, incarnation). */
+  /**
+   * A member's Raft clock ticks. The arguments are the member and its incarnation, a number that changes at
+   * each restart.
+   */
   "member-tick",
-  /** The fsync of a member's raft loop completes. The arguments are (member, incarnation). */
+  /**
+   * A member's write-ahead log fsync completes. The arguments are the member and its incarnation, a number
+   * that changes at each restart.
+   */
   "member-saved",
   /**
-   * A member's timer fires (boot, publish, read retry, lease check and so on). The arguments are (member,
-   * slot).
+   * A member's timer fires, such as its boot delay, a read retry or a lease check. The arguments are the
+   * member and the table slot that holds the callback.
    */
   "member-timer",
-  /** A client's timer fires (think time, timeout, next operation). The arguments are (client, slot). */
+  /**
+   * A client's timer fires, for a timeout or for its next operation. The arguments are the client and the
+   * table slot that holds the object to wake.
+   */
   "client-timer",
-  /** An action scheduled with `EtcdSimulation.at` runs. The argument is its slot. */
+  /**
+   * An action scheduled with `EtcdSimulation.at` runs. The argument is the table slot that holds the action.
+   */
   "etcd-planned",
 ] as const;
 

@@ -28,19 +28,25 @@ export interface Backup {
 
 /** Events inside a process that are not visible to clients or peers. */
 export type InternalEvent =
-  /** A request is held until a leader is known. */
+  /** The member has queued a client request until it knows a leader. */
   | "proposalHeld"
   /** Raft dropped a proposal although a leader was known, because of a leadership transfer. */
   | "proposalRefused"
   /** A proposal was rejected because too many committed entries were waiting to be applied. */
   | "tooManyRequests"
-  /** A new process advanced its election timer after connecting to its peers. */
+  /**
+   * A newly started process connected to its peers and fast-forwarded its election timer, as etcd does to
+   * elect a leader sooner.
+   */
   | "timerAdvanced"
   | "snapshotTaken"
   | "snapshotInstalled"
   | "snapshotDelivered"
   | "snapshotFailed"
-  /** An unsynced watch received events that it had missed. */
+  /**
+   * A watch that was behind the store (an unsynced watch, in etcd's terms) received events that it had
+   * missed.
+   */
   | "watchBroughtUp"
   /** A watch was cancelled because it needed compacted revisions. */
   | "watchCompacted";
@@ -53,7 +59,10 @@ export interface EtcdObserver {
   process?(member: MemberNumber, isUp: boolean): void;
   /** Called when the process has finished booting. */
   booted?(member: MemberNumber): void;
-  /** Called when the member has published itself and starts serving clients. */
+  /**
+   * Called when the member starts serving clients, which it does once it has announced itself through the
+   * Raft log (etcd's publish step).
+   */
   ready?(member: MemberNumber): void;
   /**
    * Called where etcd logs "became pre-candidate", "became candidate", "became leader" or "became follower".
@@ -63,11 +72,14 @@ export interface EtcdObserver {
   leader?(member: MemberNumber, leader: MemberNumber | undefined, term: number): void;
   /** Called when an entry is applied. `request` is undefined for Raft's own entries. */
   applied?(member: MemberNumber, index: number, request: LoggedRequest | undefined): void;
-  /** Called when an entry of the hosting simulation is applied (see member/hosted-entries.ts). */
+  /**
+   * Called when a member applies a log entry that the enclosing simulation proposed, such as a write of a
+   * Kubernetes object (see member/hosted-entries.ts).
+   */
   hosted?(member: MemberNumber, index: number, entry: number): void;
   /** Called when a Raft message is passed to the transport. */
   sent?(member: MemberNumber, message: Message): void;
-  /** Called when a Raft message has arrived, just before it is stepped. */
+  /** Called when a Raft message has arrived, just before the member's Raft node processes it. */
   received?(member: MemberNumber, message: Message): void;
   /** Called with all changes of a revision when an applied request changes the store. */
   wrote?(member: MemberNumber, request: LoggedRequest, events: readonly WatchEvent[]): void;
@@ -108,7 +120,10 @@ export interface EtcdGroupControl {
   /** Cuts the member's power. Unsynced writes are lost and packets go unanswered. */
   powerOff(member: MemberNumber): void;
   powerOn(member: MemberNumber): void;
-  /** Starts a process from the member's disk. It boots, catches up and publishes itself. */
+  /**
+   * Starts a process from the member's disk. The process boots, catches up with the log and then serves
+   * clients.
+   */
   startMember(member: MemberNumber, options?: StartOptions): void;
   /** Returns the member with the highest term among those that consider themselves leader, if any. */
   leader(): MemberNumber | undefined;

@@ -37,7 +37,10 @@ export class EtcdGroup implements EtcdGroupControl, GroupContext {
   readonly #proposals: Proposal[] = [];
   readonly #timers = new SlotTable<Timer>();
   readonly #peerTimers: PeerTimers;
-  /** The data of snapshots in flight, which is garbage-collected with them. */
+  /**
+   * The store contents of each Raft snapshot that is being sent. An entry is garbage-collected with its
+   * snapshot.
+   */
   readonly #snapshotData = new WeakMap<Snapshot, StoreSnapshot>();
   #lastId = 0;
   /** Per-member overrides of the model's fsync time. */
@@ -184,7 +187,10 @@ export class EtcdGroup implements EtcdGroupControl, GroupContext {
     if (this.#member(member).incarnation === incarnation) this.kill(member);
   }
 
-  /** If `bootUs` is undefined, the boot time is sampled from the model. */
+  /**
+   * Starts the member's process and schedules the end of its boot. If `bootUs` is undefined, the boot time is
+   * sampled from the model.
+   */
   #start(member: Member, options: StartOptions, bootUs: number | undefined): void {
     const delay = member.start(options, bootUs);
     const { incarnation } = member;

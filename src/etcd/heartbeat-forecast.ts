@@ -1,9 +1,10 @@
 /**
- * Predicts which of a leader's future heartbeat rounds will be on time.
+ * Predicts which of a leader's future heartbeat rounds will be on time. A round consists of the heartbeats of
+ * one tick and their responses.
  *
- * Idle fast-forward may skip a round only if no heartbeat or response in it is lost or takes a whole tick.
- * The delay and loss of each heartbeat are functions of its id, so they can be computed in advance. Each
- * round is checked at most once, and no round is checked if no link can lose a packet or be that slow.
+ * Idle fast-forward may skip a round only if none of its packets is lost and each round trip takes less than
+ * one tick. The delay and loss of a heartbeat are functions of its id, so they can be computed in advance.
+ * The results are cached. No round needs checking if no link can lose a packet or be that slow.
  */
 import type { Micros } from "../base/units/time.js";
 import type { EtcdModel, HostId } from "./model.js";
@@ -20,7 +21,10 @@ export interface HeartbeatLinks {
   readonly pathChanges: number;
 }
 
-/** Maximum number of rounds to check in advance, which is ten minutes at etcd's default tick. */
+/**
+ * The maximum number of heartbeat rounds to check in advance. This is ten minutes at etcd's default tick of
+ * 100 ms.
+ */
 const LOOKAHEAD_ROUNDS_MAX = 6_000;
 
 export class HeartbeatForecast {
@@ -35,9 +39,9 @@ export class HeartbeatForecast {
   #slow: readonly HostId[] = [];
   /** Hosts whose links to or from the leader may lose packets. */
   #lossy: readonly HostId[] = [];
-  /** The last tick through which all checked rounds are on time. */
+  /** The leader's tick number up to which all heartbeat rounds are known to be on time. */
   #onTimeThrough = 0;
-  /** Whether the round after `#onTimeThrough` is known to be late. */
+  /** Whether the heartbeat round after `#onTimeThrough` is known to lose a packet or to be late. */
   #isLateNext = false;
 
   constructor(links: HeartbeatLinks, model: Pick<EtcdModel, "members" | "heartbeatUs">) {
@@ -46,7 +50,10 @@ export class HeartbeatForecast {
     this.#tickUs = model.heartbeatUs;
   }
 
-  /** Returns how many consecutive rounds after the leader's `tick` are on time, up to `maxRounds`. */
+  /**
+   * Returns how many consecutive heartbeat rounds after the leader's `tick` lose no packet and complete
+   * within one tick. The result is at most `maxRounds`.
+   */
   roundsOnTime(host: HostId, { incarnation, tick }: HeartbeatId, maxRounds: number): number {
     const { pathChanges } = this.#links;
     if (host !== this.#host || incarnation !== this.#incarnation || pathChanges !== this.#pathChanges) {

@@ -42,7 +42,7 @@ import type { Micros } from "../base/units/time.js";
 import type { RaftNode } from "../raft/node.js";
 import type { MemberId } from "../raft/types.js";
 
-/** Skipping fewer rounds than this costs more than simulating them. */
+/** The minimum number of heartbeat rounds to skip. Skipping fewer costs more than simulating them. */
 const ROUNDS_MIN = 2;
 
 /** A running member other than the leader. */
@@ -57,11 +57,14 @@ export interface IdleGroup {
   readonly nowUs: Micros;
   /** The tick interval, which must be the same for all members. */
   readonly tickUs: Micros;
-  /** Returns the time before which nothing else happens (guarantee 1 above). */
+  /**
+   * Returns the time before which only ticks, heartbeats and their responses happen in the group (guarantee 1
+   * in the file header).
+   */
   idleUntilUs(): Micros;
   /**
-   * Returns how many consecutive rounds from now, up to `maxRounds`, are on time: every heartbeat and its
-   * response arrive within less than one tick, whichever members are running.
+   * Returns how many consecutive heartbeat rounds from now, up to `maxRounds`, are on time. A round is on
+   * time if each heartbeat and its response together take less than one tick, whichever members are running.
    */
   roundsOnTime(leader: MemberId, maxRounds: number): number;
   /**
@@ -72,8 +75,8 @@ export interface IdleGroup {
 }
 
 /**
- * Skips as many rounds as are certain to be idle and returns their number. If it returns 0, the host handles
- * the tick as usual.
+ * Skips as many heartbeat rounds (one tick of every member) as are certain to be idle, and returns their
+ * number. If it returns 0, the caller handles the leader's tick as usual.
  */
 export function fastForwardIdle(
   group: IdleGroup,
@@ -85,7 +88,8 @@ export function fastForwardIdle(
   if (maxRounds < ROUNDS_MIN) return 0;
   const rounds = group.roundsOnTime(leader.id, maxRounds);
   if (rounds < ROUNDS_MIN) return 0;
-  // The first tick of a new process may be more than one interval away.
+  // Do not skip if a follower's next tick is more than one interval away, as can happen in a newly started
+  // process.
   if (!followers.every((one) => one.nextTickUs <= nowUs + tickUs)) return 0;
   const nodes = followers.map((one) => one.node);
   if (!leader.isIdleWith(nodes)) return 0;
@@ -104,16 +108,16 @@ export function fastForwardIdle(
 }
 
 /**
- * Returns how many rounds can be skipped with the leader's next tick still strictly inside the span. At the
- * end of the span, another event may already inspect the group.
+ * Returns how many heartbeat rounds can be skipped so that the leader's next tick still comes strictly before
+ * the end of `spanUs`. At the end of that span, another event may read the group's state.
  */
 function roundsBefore(spanUs: Micros, tickUs: Micros): number {
   return Math.ceil(spanUs / tickUs) - 1;
 }
 
 /**
- * Counts the ticks after `receivedUs`, through `lastTickUs`. A tick at exactly `receivedUs` counts as
- * earlier.
+ * Counts a follower's ticks after it received a heartbeat at `receivedUs`, up to and including `lastTickUs`.
+ * A tick at exactly `receivedUs` runs before the heartbeat is received, so it is not counted.
  */
 function ticksAfter(receivedUs: Micros, lastTickUs: Micros, tickUs: Micros): number {
   return Math.max(0, Math.ceil((lastTickUs - receivedUs) / tickUs));

@@ -22,18 +22,21 @@ export interface FastForwardNetwork extends Network, HeartbeatLinks {
 interface Ticker {
   readonly member: Member;
   nextUs: Micros;
-  /** The order in which the members' pending ticks were scheduled. */
+  /**
+   * A sequence number that records in which order the members' pending ticks were scheduled. Fast-forward
+   * reschedules them in the same order.
+   */
   order: number;
   /**
-   * Whether a tick was missed while the process was paused. Like Go's time.Ticker, one is kept and the rest
-   * are dropped.
+   * Whether a tick was missed while the process was paused. As with Go's time.Ticker, one missed tick is
+   * delivered later and the rest are dropped.
    */
   isMissed: boolean;
 }
 
 export class MemberTicks implements IdleGroup {
   readonly tickUs: Micros;
-  /** Number of rounds that idle fast-forward skipped. */
+  /** The number of heartbeat rounds that idle fast-forward has skipped. */
   roundsSkipped = 0;
   readonly #clock: EtcdClock;
   readonly #network: FastForwardNetwork;
@@ -69,7 +72,10 @@ export class MemberTicks implements IdleGroup {
     this.#scheduleTick(this.#ticker(member), this.nowUs + this.tickUs);
   }
 
-  /** Handles a tick event, unless it belongs to an earlier incarnation or the tick was rescheduled. */
+  /**
+   * Handles a tick event. The event is ignored if it belongs to an earlier process of the member, or if the
+   * tick was rescheduled.
+   */
   handleTick(number: MemberNumber, incarnation: number): void {
     const ticker = this.#ticker(number);
     const { server } = ticker.member;
@@ -98,9 +104,9 @@ export class MemberTicks implements IdleGroup {
   }
 
   /**
-   * If the next event is the leader's tick and the group is idle, returns the time at which the group stops
-   * being idle. Nothing observable happens before then, so the hosting simulation need not advance the group.
-   * Returns undefined if the group is not idle.
+   * If the next event is the leader's tick and the group only exchanges heartbeats, returns the time at which
+   * something else may happen. The enclosing simulation need not advance the group before then. Returns
+   * undefined otherwise.
    */
   nextActivityUs(): Micros | undefined {
     const leader =
@@ -181,8 +187,8 @@ export class MemberTicks implements IdleGroup {
   }
 
   /**
-   * Whether the transport allows skipping: the leader has healthy streams with every running member, and no
-   * connection to any member that is down.
+   * Whether the peer connections allow heartbeats to be skipped. No member may be paused. The leader must
+   * have healthy streams to and from each running member, and no connection to a member that is down.
    */
   #canSkip(leader: Ticker, others: readonly Ticker[]): boolean {
     if (this.#tickers.some(({ member }) => member.inbox.paused)) return false;
@@ -198,7 +204,8 @@ export class MemberTicks implements IdleGroup {
       const to = one.member.number;
       const back = serverOf(one).peers;
       const link = [leader.member.model.host, one.member.model.host] as const;
-      // In rounds that are on time, no message takes longer than a tick.
+      // Bound the jitter of the responses by one tick, because a round with a slower heartbeat is never
+      // skipped.
       const spreadUs = Math.min(this.#network.maxDelayUs(...link), this.tickUs);
       return (
         peers.isClean(to) &&

@@ -14,7 +14,7 @@ export type MemberNumber = number;
 /** A machine. Each member and each group of clients runs on its own host. */
 export interface HostModel {
   readonly name: string;
-  /** The name of the host's centre. */
+  /** The name of the centre (data centre or zone) that contains the host. */
   readonly centre: string;
 }
 
@@ -29,13 +29,17 @@ export interface PathModel {
 export interface MemberModel {
   readonly name: string;
   readonly host: HostId;
-  /** Whether the member is not an initial member. It is then empty and down until it is added and started. */
+  /**
+   * Whether the member joins after the group has started. Such a member has an empty disk and is down until
+   * it is added and started.
+   */
   readonly joinsLater?: boolean;
   /** Whether an initial member is a learner. */
   readonly isLearner?: boolean;
   /**
-   * A fixed tick phase for this member's first process, which then ticks this long after each multiple of the
-   * tick interval from the group's start. By default, {@link EtcdModel.tickPhase} decides.
+   * A fixed offset for the Raft ticks of this member's first process. The process ticks this long after each
+   * multiple of the tick interval, counted from the group's start. By default, {@link EtcdModel.tickPhase}
+   * decides the offset.
    */
   readonly firstTickOffsetUs?: Micros;
 }
@@ -43,8 +47,8 @@ export interface MemberModel {
 /** The processing times of a member, excluding the network. */
 export interface EtcdCosts {
   /**
-   * The time in µs to handle one client request, including the gateway and the client process. Half passes
-   * before the request is processed and half afterwards.
+   * The time in µs to handle one client request, including the time spent in etcd's HTTP gateway and in the
+   * client process. Half passes before the request is processed and half afterwards.
    */
   readonly requestUs: Variate;
   /** The duration of one write-ahead log fsync in µs. */
@@ -59,7 +63,7 @@ export interface EtcdCosts {
 
 export interface EtcdModel {
   readonly hosts: readonly HostModel[];
-  /** Indexed by sending host, then by receiving host. */
+  /** The network path between each pair of hosts, as `paths[sender][receiver]`. */
   readonly paths: readonly (readonly PathModel[])[];
   readonly members: readonly MemberModel[];
   /** The tick interval (--heartbeat-interval). */
@@ -68,17 +72,24 @@ export interface EtcdModel {
   readonly electionUs: Micros;
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
-  /** etcd uses "safe". "lease-based" is available for comparison. */
+  /**
+   * How Raft confirms linearizable reads. etcd uses "safe" (ReadIndex). "lease-based" is available for
+   * comparison.
+   */
   readonly readOnlyOption: "safe" | "lease-based";
   /**
-   * The tick phases of the initial members. With "together", they start within {@link TOGETHER_SPREAD_US} of
-   * each other. With "drawn", each phase is uniformly distributed over one tick.
+   * How the Raft ticks of the initial members are offset from each other. With "together", the members start
+   * within {@link TOGETHER_SPREAD_US} of each other. With "drawn", each member gets a random offset of up to
+   * one tick interval.
    */
   readonly tickPhase: "together" | "drawn";
   readonly costs: EtcdCosts;
   /** Number of entries applied between snapshots (--snapshot-count). */
   readonly snapshotCount: number;
-  /** Number of entries retained before a snapshot for slow followers. */
+  /**
+   * The number of log entries before a snapshot that compaction keeps, so that slow followers can catch up
+   * without the snapshot.
+   */
   readonly snapshotCatchUpEntries: number;
   /** The size limit of the backend (--quota-backend-bytes). */
   readonly quotaBytes: number;
@@ -86,17 +97,20 @@ export interface EtcdModel {
   /** Maximum number of learners (--max-learners). */
   readonly maxLearners: number;
   /**
-   * Defaults to `applyGapMax` of {@link ETCD_LIMITS}. A lower value makes a slow member reject proposals
-   * sooner.
+   * A member rejects proposals while more than this many committed entries wait to be applied. It defaults to
+   * `applyGapMax` of {@link ETCD_LIMITS}.
    */
   readonly applyGapMax?: number;
-  /** Enables idle fast-forward, which changes nothing observable except that heartbeats are not sent. */
+  /**
+   * Enables idle fast-forward, which skips the periods in which members only exchange heartbeats. The results
+   * are the same, except that those heartbeats are not sent.
+   */
   readonly skips?: boolean;
 }
 
 /**
- * The spread of tick phases among members that start together. The reference measurements showed 1 to 13 ms
- * over a whole run.
+ * The maximum offset between the Raft ticks of members that are started together. Measurements of a real etcd
+ * cluster showed offsets of 1 to 13 ms over a whole run.
  */
 export const TOGETHER_SPREAD_US: Micros = 13 * MILLISECOND;
 

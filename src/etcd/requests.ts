@@ -62,7 +62,7 @@ export interface LeaseGrantRequest {
   readonly type: "leaseGrant";
   /** The time to live in seconds. */
   readonly ttl: number;
-  /** With 0, the member chooses the id. */
+  /** The lease id. If it is 0, the member chooses one. */
   readonly id: number;
 }
 
@@ -71,7 +71,10 @@ export interface LeaseRevokeRequest {
   readonly id: number;
 }
 
-/** The leader's lessor handles this request without the log. Followers forward it. */
+/**
+ * Renews a lease. The leader handles this request without writing to the log, and followers forward it to the
+ * leader.
+ */
 export interface LeaseKeepAliveRequest {
   readonly type: "leaseKeepAlive";
   readonly id: number;
@@ -110,7 +113,7 @@ export interface MemberListRequest {
   readonly serializable?: boolean;
 }
 
-/** Only the leader accepts this request. */
+/** Transfers the leadership to `target`. Only the leader accepts this request. */
 export interface MoveLeaderRequest {
   readonly type: "moveLeader";
   readonly target: MemberNumber;
@@ -219,7 +222,7 @@ export type TxnResult =
 export interface MemberView {
   readonly member: MemberNumber;
   readonly isLearner: boolean;
-  /** Whether the member has published itself. */
+  /** Whether the member has announced its start through the log (etcd's publish step). */
   readonly isStarted: boolean;
 }
 
@@ -251,7 +254,7 @@ export type Outcome =
   | { readonly type: "watchCreated" }
   | {
       readonly type: "watchCanceled";
-      /** Positive if the watch requested compacted revisions. */
+      /** The compaction revision if the watch needed revisions that were compacted, and otherwise 0. */
       readonly compactRevision: number;
     }
   | { readonly type: "published" }

@@ -3,7 +3,9 @@ import type { FailureParameters, FaultInjector } from "./fault-injector.js";
 import type { FailureScope, FailureTarget } from "./targets.js";
 
 export interface FailureKind {
-  /** The scopes that a scenario may use with this kind. */
+  /**
+   * The scopes (kinds of target, such as `node` or `link`) that a scenario may use with this kind of failure.
+   */
   readonly scopes: readonly FailureScope[];
   /** The group of settings that this kind requires. Settings of other groups are validation errors. */
   readonly parameters?: keyof FailureParameters;
@@ -20,11 +22,17 @@ export interface FailureKind {
   readonly description: string;
   /** Further sentences for the manual only. */
   readonly details?: string;
-  /** The text of the button that injects this kind on the web page; undefined: the page does not offer it. */
+  /**
+   * The label of the button that injects this kind of failure on the web page. If it is undefined, the page
+   * has no such button.
+   */
   readonly button?: string;
 }
 
-/** What a failure does until it is repaired. Results use traits so that they never blame a failure for what it cannot do. */
+/**
+ * The effects that a kind of failure has until it is repaired. The results use them to avoid naming a failure
+ * as the cause of something that it cannot cause.
+ */
 export type FailureTrait =
   /** Affected nodes run nothing. */
   | "stopsNodes"
@@ -32,7 +40,7 @@ export type FailureTrait =
   | "disruptsPods"
   /** Control plane processes do not run, whether they are targets themselves or part of an affected centre. */
   | "stopsProcesses"
-  /** An affected controller manager or scheduler cannot hold its lease. */
+  /** An affected controller manager or scheduler cannot hold its leader election lease. */
   | "stopsLeaders"
   /** Stopped processes keep their memory, and act on stale state after the repair. */
   | "pausesProcesses"
@@ -41,7 +49,10 @@ export type FailureTrait =
   | "slowsDisks"
   | "skewsClocks"
   | "expiresCertificates"
-  /** On machines, this kind cannot be told apart from `power`, and results report it as that. */
+  /**
+   * On a node, rack, centre or site, this kind of failure has the same effect as `power`, and the results
+   * report it as a power loss.
+   */
   | "isPowerLossOnMachines"
   /** An operator does this on purpose, so the nodes are not shown as failed and no repair is expected. */
   | "isMaintenance";

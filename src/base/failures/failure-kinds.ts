@@ -178,7 +178,7 @@ export type FailureKindName = keyof typeof KINDS;
 
 export const FAILURE_KINDS: Readonly<Record<FailureKindName, FailureKind>> = KINDS;
 
-/** In the order of the table. */
+/** The names of all failure kinds, in the order of the table above. */
 export const FAILURE_KIND_NAMES = Object.keys(KINDS) as [FailureKindName, ...FailureKindName[]];
 
 export function hasTrait(kind: FailureKindName, trait: FailureTrait): boolean {

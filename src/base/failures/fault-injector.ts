@@ -1,4 +1,7 @@
-/** The interface through which a failure kind acts on a cluster. It keeps the table of kinds free of the simulation. */
+/**
+ * The interface through which a kind of failure acts on a cluster. It lets the table of failure kinds be
+ * defined without importing the simulation.
+ */
 import type { Micros } from "../units/time.js";
 import type { FailureTarget } from "./targets.js";
 
@@ -11,9 +14,9 @@ export interface Slowdown {
 }
 
 export interface ClockSkew {
-  /** The step that is applied to the clock; 0 or negative. */
+  /** The amount by which the clock jumps. It is 0 or negative, because clocks are only set back. */
   readonly byUs: Micros;
-  /** The speed of the clock; 1 is correct. */
+  /** The speed of the clock relative to real time. A correct clock has the rate 1. */
   readonly rate: number;
 }
 

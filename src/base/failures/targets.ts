@@ -34,7 +34,7 @@ export type FailureTarget =
   | { readonly kind: "apiServer"; readonly instance: number }
   | { readonly kind: "controllerManager"; readonly centre: number }
   | { readonly kind: "scheduler"; readonly centre: number }
-  /** A host of an entry point, by its index in `hostsOf(network.doors)`. */
+  /** A host that runs an entry point (such as a load balancer), by its index in `hostsOf(network.doors)`. */
   | { readonly kind: "door"; readonly host: number }
   /** The node that runs a workload (kind/namespace/name) or a pod (pod/namespace/name) when the failure begins. */
   | { readonly kind: "nodeOf"; readonly workload: string }

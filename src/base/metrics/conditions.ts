@@ -87,45 +87,66 @@ export const CAUSES = {
 export type CauseName = keyof typeof CAUSES;
 
 export interface ConditionRow {
-  /** The subject: `etcd`, `kube-scheduler`, `nodes`, a workload or `service/NAMESPACE/NAME`. */
+  /**
+   * What the condition applies to: `etcd`, `kube-scheduler`, `nodes`, a workload or `service/NAMESPACE/NAME`,
+   * for example.
+   */
   readonly of: string;
   readonly condition: ConditionName;
   readonly cause: CauseName | null;
   /** The extent of the condition, in `unit`. See {@link CONDITIONS}. */
   readonly amount: number;
   readonly unit: "times" | "pods" | "runs" | "nodes" | "members" | "share" | "requests" | "writes";
-  /** Measured from the start of the run. */
+  /** The time at which the condition began, measured from the start of the run. */
   readonly fromUs: Micros;
-  /** null if the condition still held at the end of the run. */
+  /** The time at which the condition ended, or null if it still held at the end of the run. */
   readonly untilUs: Micros | null;
   /** Names and numbers that describe the cause, as text. */
   readonly detail: string;
-  /** What `detail` says, as data, where a report needs its parts. It is not written to conditions.csv. */
+  /**
+   * The information in `detail` as structured data, for reports that need its parts. It is not written to
+   * conditions.csv.
+   */
   readonly facts?: ConditionFacts;
 }
 
 export interface ConditionFacts {
-  /** `notReady`: the names of the failures that were in effect. */
+  /** For the condition `notReady`: the names of the failures that were in effect. */
   readonly failures?: readonly string[];
-  /** `notReady`: the number of pods that were evicted from the nodes. */
+  /** For the condition `notReady`: the number of pods that were evicted from the nodes. */
   readonly evictedPods?: number;
-  /** `preempted`: the workloads whose pods took the place of the victims. */
+  /** For the condition `preempted`: the workloads whose pods took the place of the preempted pods. */
   readonly preemptors?: readonly string[];
-  /** `unscheduled`: the scheduler's message without the part that the PostFilter plugins add. */
+  /**
+   * For the condition `unscheduled`: the scheduler's message without the part that the PostFilter plugins
+   * add.
+   */
   readonly filterMessage?: string;
-  /** `volume`: the PersistentVolumeClaim, as `NAMESPACE/NAME`. */
+  /** For the condition `volume`: the PersistentVolumeClaim, as `NAMESPACE/NAME`. */
   readonly claim?: string;
-  /** `volume`: the node that holds the volume. `rollOut`: the lost nodes that block it. */
+  /**
+   * For the condition `volume`, the node that holds the volume. For `rollOut`, the failed nodes that block
+   * the rollout.
+   */
   readonly nodes?: string;
-  /** `rollOut`, `upgrade`: the number of pods or nodes to update. */
+  /** For the conditions `rollOut` and `upgrade`: the number of pods or nodes to update. */
   readonly total?: number;
-  /** `rollOutFailed`: progressDeadlineSeconds. `dataLost` after a restore: the period whose writes were lost. */
+  /**
+   * For the condition `rollOutFailed`, the Deployment's progress deadline. For `dataLost` after an etcd
+   * restore, the length of the period whose writes were lost.
+   */
   readonly durationUs?: Micros;
-  /** `notStarted`: a Service that the requests need and that was created during the run. */
+  /**
+   * For the condition `notStarted`: a Service that the requests depend on and that was created only during
+   * the run.
+   */
   readonly awaitedService?: {
     readonly name: string;
     readonly createdUs: Micros;
-    /** True if its callers find it through environment variables, which are set only when a container starts. */
+    /**
+     * True if client pods find the Service through environment variables, which are set only when a container
+     * starts.
+     */
     readonly isFoundByEnvironment: boolean;
   };
 }

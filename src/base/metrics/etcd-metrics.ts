@@ -1,4 +1,7 @@
-/** The metric table's section for EtcdStudies. Every metric covers the time after the warm-up. */
+/**
+ * The definitions of the metrics that an EtcdStudy run produces. They exclude the warm-up unless their
+ * description says otherwise.
+ */
 import type { MetricDefinition } from "./metric-definition.js";
 
 export const ETCD_METRICS = {
@@ -47,7 +50,7 @@ export const ETCD_METRICS = {
     better: "lower",
   },
 
-  // All clients together
+  // Metrics of all clients together.
   writeOutage: {
     unit: "s",
     subjects: ["clients"],
@@ -115,7 +118,7 @@ export const ETCD_METRICS = {
     onlyAfterFailure: true,
   },
 
-  // Each client
+  // Metrics of each client.
   outage: {
     unit: "s",
     subjects: ["client"],
@@ -185,7 +188,7 @@ export const ETCD_METRICS = {
     better: "lower",
   },
 
-  // Each event
+  // Metrics of each study event, such as a fault.
   occurrences: {
     unit: "times",
     subjects: ["event"],

@@ -6,19 +6,25 @@ import type { Micros } from "../units/time.js";
 
 /** The violations of one rule by one workload, in the period from one failure to the next. */
 export interface IsolationRow {
-  /** The rule's name. For a constraint from a manifest, the field and its key. */
+  /**
+   * The name of the isolation rule. If the rule is a constraint from a manifest, the name consists of the
+   * manifest's field and its key.
+   */
   readonly rule: string;
   readonly source: "scenario" | "manifest";
   readonly dimension: string;
   readonly level: "required" | "preferred";
-  /** Empty if the rule applies to all its workloads together. */
+  /** The workload that violated the rule. It is empty if the rule applies to all its workloads together. */
   readonly workload: string;
   /** The most recent failure before the violation; empty if there was none. */
   readonly after: string;
   /** The number of times that the rule was violated or the preference was not met. */
   readonly violations: number;
   readonly violatedUs: Micros;
-  /** The peak number of pods that were misplaced, or that a failure would have left missing. */
+  /**
+   * The peak number of pods in violation. These are misplaced pods, or the pods that one failure would take
+   * down beyond what the rule allows.
+   */
   readonly worstPods: number;
   /** When the first violation began, from the start of the run; null if there was none. */
   readonly fromUs: Micros | null;
@@ -26,22 +32,28 @@ export interface IsolationRow {
   readonly untilUs: Micros | null;
 }
 
-/** How much of a workload ran in a single failure domain, measured from when it first had all its pods. */
+/**
+ * How much of a workload ran in a single failure domain. The measurement starts when the workload first has
+ * all its pods.
+ */
 export interface BlastRadiusRow {
   readonly workload: string;
   /** The kind of failure domain: site, centre, rack or node. */
   readonly over: string;
   /**
-   * The fraction of the desired pods that ran in the fullest domain, averaged over time. `worstShare` is its
-   * peak.
+   * The fraction of the workload's desired pods that ran in the failure domain with the most of them,
+   * averaged over time. `worstShare` is the peak of that fraction.
    */
   readonly meanShare: number;
   readonly worstShare: number;
-  /** The peak as a number of pods. `worstPlace` and `worstUs` say where and when it was reached. */
+  /**
+   * The highest number of the workload's pods in one failure domain. `worstPlace` names that domain, and
+   * `worstUs` is the time of the peak.
+   */
   readonly worstPods: number;
   readonly worstPlace: string;
   readonly worstUs: Micros;
-  /** The number of pods that would have survived the loss of that domain. */
+  /** The number of pods that would have survived if the domain `worstPlace` had failed at that time. */
   readonly leftPods: number;
 }
 

@@ -27,8 +27,8 @@ export class Level {
   set(atUs: Micros, value: number): void {
     assert(atUs >= this.#changedUs, "a level cannot be changed in the past");
     this.#integral += this.#since(atUs);
-    // A value that lasts for no time is an intermediate state between two events at one instant, so the
-    // maximum ignores it.
+    // The maximum ignores a value that is replaced at the same instant, because it is only an intermediate
+    // state between two simultaneous events.
     if (atUs > this.#changedUs && atUs > this.#fromUs) this.#max = Math.max(this.#max, this.#value);
     this.#changedUs = atUs;
     this.#value = value;

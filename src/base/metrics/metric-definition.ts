@@ -46,10 +46,16 @@ export type SubjectKind = keyof typeof SUBJECT_FORMS;
  */
 export type MetricView = "summary" | "details" | "report";
 
-/** When a view shows a metric that the runs produced. "Traffic" means that the scenario sends requests to a Service. */
+/**
+ * The condition under which a table or report shows a metric. "Traffic" means that the scenario sends
+ * requests to a Service.
+ */
 export type ShowCondition = "always" | "withTraffic" | "withoutTraffic" | "ifNonZero";
 
-/** A measurement that costs time, and is therefore off unless the scenario or one of its objectives asks for it. */
+/**
+ * A measurement that slows down the simulation. It is off unless the scenario or one of its objectives (SLOs)
+ * asks for it.
+ */
 export type OptionalMeasurement = "latency" | "isolationAudit";
 
 export interface MetricDefinition {
@@ -59,12 +65,21 @@ export interface MetricDefinition {
   readonly label: string;
   /** Full sentences for the manual, which can be understood without reading any other entry. */
   readonly description: string;
-  /** "neither": the metric describes the run, and no direction is an improvement by itself. */
+  /** Which direction is an improvement. "neither" means that the metric only describes the run. */
   readonly better: "higher" | "lower" | "neither";
-  /** The views that show the metric, in the order of the table. By default it appears in the CSV files only. */
+  /**
+   * The tables and reports that show the metric, each with a condition. By default, the metric appears only
+   * in the CSV files.
+   */
   readonly show?: { readonly [View in MetricView]?: ShowCondition };
-  /** The measurement that an objective on this metric turns on. */
+  /**
+   * The optional measurement that this metric requires. An objective (SLO) on the metric enables that
+   * measurement.
+   */
   readonly needs?: OptionalMeasurement;
-  /** True if a run can lack the metric because no failure caused what it measures. */
+  /**
+   * True if the metric measures the effect of a failure, so that a run without such a failure has no value
+   * for it.
+   */
   readonly onlyAfterFailure?: true;
 }

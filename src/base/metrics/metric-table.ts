@@ -13,7 +13,10 @@ import { SCENARIO_METRICS } from "./scenario-metrics.js";
 export type MetricName = keyof typeof SCENARIO_METRICS;
 export type EtcdMetricName = keyof typeof ETCD_METRICS;
 
-/** A value whose name is known to be in the table. Code that measures something returns these. */
+/**
+ * A metric value whose name the compiler has checked against the metric table. Code that measures something
+ * returns this type.
+ */
 export interface Measurement<Name extends string = MetricName> extends MetricValue {
   readonly metric: Name;
 }
@@ -24,7 +27,7 @@ export interface Metric<Name extends string = string> extends MetricDefinition {
 
 /** The metrics of one kind of run. */
 export interface MetricTable<Name extends string = string> {
-  /** In the order in which the views and the manual list them. */
+  /** All metrics, in the order in which the output tables and the manual list them. */
   readonly all: readonly Metric<Name>[];
   /** Looks up a name that comes from a user or from a stored result. */
   find(name: string): Metric<Name> | undefined;
@@ -39,12 +42,18 @@ export function scenarioMetric(name: MetricName): Metric<MetricName> {
   return { name, ...SCENARIO_METRICS[name] };
 }
 
-/** A value of a Scenario's run, in the table's unit. A censored value is a lower bound: the run ended first. */
+/**
+ * Creates a metric value for a Scenario run. `value` must be in the metric's unit. `censored` marks it as a
+ * lower bound, because the run ended before the measured event.
+ */
 export function measurement(metric: MetricName, of: string, value: number, censored = false): Measurement {
   return withUnit(SCENARIO_METRICS, metric, of, value, censored);
 }
 
-/** A value of an EtcdStudy's run, in the table's unit. A censored value is a lower bound: the run ended first. */
+/**
+ * Creates a metric value for an EtcdStudy run. `value` must be in the metric's unit. `censored` marks it as a
+ * lower bound, because the run ended before the measured event.
+ */
 export function etcdMeasurement(
   metric: EtcdMetricName,
   of: string,

@@ -8,7 +8,10 @@ export function timeUnitUs(unit: string): Micros | undefined {
   return unit === "ms" ? MILLISECOND : undefined;
 }
 
-/** `99.5 %`, `6m 27s`, `512Mi`, or a bare number for counts, whose label says what is counted. */
+/**
+ * Formats a metric value with its unit, such as `99.5 %`, `6m 27s` or `512Mi`. A count is a plain number,
+ * because the metric's label says what is counted.
+ */
 export function valueText(value: number, unit: string): string {
   const unitUs = timeUnitUs(unit);
   if (unitUs !== undefined) return durationText(value * unitUs);
@@ -17,7 +20,10 @@ export function valueText(value: number, unit: string): string {
   return String(Number(value.toPrecision(4)));
 }
 
-/** The bound of an objective, unrounded: `at least 99.95 %`, `at most 1m 30s`. */
+/**
+ * Formats the threshold of an objective (SLO) with extra digits, such as `at least 99.95 %` or `at most 1m
+ * 30s`.
+ */
 export function boundText(
   { atLeast, atMost = 0 }: { readonly atLeast?: number; readonly atMost?: number },
   unit: string,
@@ -25,7 +31,10 @@ export function boundText(
   return `${atLeast === undefined ? "at most" : "at least"} ${preciseValueText(atLeast ?? atMost, unit)}`;
 }
 
-/** Like {@link valueText} with more digits, so that a value near a bound can be distinguished from it. */
+/**
+ * Like {@link valueText}, but with more digits, so that a value can be told apart from an objective's
+ * threshold that is close to it.
+ */
 export function preciseValueText(value: number, unit: string): string {
   const unitUs = timeUnitUs(unit);
   if (unitUs !== undefined) return durationText(value * unitUs, MILLISECOND);
@@ -33,7 +42,7 @@ export function preciseValueText(value: number, unit: string): string {
   return unit === "bytes" ? valueText(value, unit) : String(Number(value.toPrecision(6)));
 }
 
-/** A fraction as a percentage, with enough digits to distinguish it from 0 % and from 100 %. */
+/** Formats a fraction as a percentage. Values close to 0 % or 100 % get more decimals, up to three. */
 export function percentText(fraction: number): string {
   const percent = 100 * fraction;
   const rest = Math.min(percent, 100 - percent);

@@ -14,7 +14,7 @@ export interface ReasonCount {
 
 export const NO_REASONS: PendingReasons = { filters: [], preemption: [] };
 
-/** For a reason that concerns the pod and no node in particular. */
+/** Wraps a reason that concerns the pod itself rather than any node, so its node count is 0. */
 export function podLevelReason(reason: string): PendingReasons {
   return { filters: [{ nodes: 0, reason }], preemption: [] };
 }

@@ -1,8 +1,10 @@
 /**
- * Recovery breakdowns (ledgers.csv) split a recovery time into stages. Each failure and workload has two,
- * because users are often served again long before all lost pods are replaced. A breakdown is a chain of
- * causes that starts at the fault. Its spans have no gaps, so they add up exactly to the total. To add a
- * stage, add its name to one of the tables below and record a milestone where it is reached.
+ * A recovery breakdown (ledgers.csv) splits a recovery time into consecutive stages that start at the fault.
+ * The stages have no gaps, so they add up exactly to the total.
+ *
+ * There are two breakdowns for each failure and workload. One ends when the success rate has recovered, and
+ * the other when all lost pods are replaced, which is often much later. To add a stage, add its name to one
+ * of the tables below and record a milestone where it is reached.
  */
 import { assert } from "../assert.js";
 import type { Micros } from "../units/time.js";
@@ -56,9 +58,9 @@ export interface StageSpan<Stage extends string = string> {
 }
 
 /**
- * Converts milestones into consecutive spans from the fault to `endUs`. Times outside that range are clamped,
- * and empty spans are dropped. The last milestone must not be before `endUs`, so that the lengths add up to
- * it.
+ * Converts the end times of recovery stages (milestones) into consecutive spans from the fault to `endUs`.
+ * Times outside that range are clamped, and empty spans are dropped. The last milestone must not be before
+ * `endUs`, so that the spans cover the whole range.
  */
 export function spansUpTo<Stage extends string>(
   milestones: readonly Milestone<Stage>[],

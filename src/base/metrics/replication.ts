@@ -61,29 +61,38 @@ export interface InjectedFailure {
   readonly kind: FailureKindName;
   readonly scope: string;
   readonly atUs: Micros;
-  /** When it was repaired; null if that was not before the horizon. */
+  /** The time at which the failure was repaired, or null if the run ended first. */
   readonly endedUs: Micros | null;
-  /** When its repair is due, which can be after the horizon; undefined if it is never repaired. */
+  /**
+   * The time at which the repair is scheduled, which can be after the end of the run. It is undefined for a
+   * permanent failure.
+   */
   readonly repairDueUs?: Micros;
 }
 
 /** The effect of one failure on one workload. */
 export interface FailureRow extends InjectedFailure {
   readonly workload: string;
-  /** In µs after the fault; null if the stage was not reached or not needed. */
+  /**
+   * The time at which each recovery stage was reached, in µs after the fault. It is null for a stage that was
+   * not reached or not needed.
+   */
   readonly stages: Readonly<Record<StageName, Micros | null>>;
-  /** null if the workload did not recover, has no traffic, or served no request before the fault. */
+  /**
+   * The recovery time (RTO). It is null if the workload did not recover, has no traffic, or served no request
+   * before the fault.
+   */
   readonly rtoUs: Micros | null;
   /** True if the run ended before the recovery. */
   readonly censored: boolean;
-  /** The lower bound of a censored RTO. */
+  /** A lower bound on the recovery time, if the run ended before the workload recovered. */
   readonly rtoAtLeastUs?: Micros;
   readonly lostRequests: number;
   /** The success rate before the fault, from 0 to 1. */
   readonly preShare: number;
   /** The lowest success rate between the fault and the recovery, from 0 to 1. */
   readonly minShare: number;
-  /** The breakdown of `rtoUs` into stages; empty if that is null or 0. */
+  /** The breakdown of `rtoUs` into stages. It is empty if `rtoUs` is null or 0. */
   readonly users?: readonly StageSpan<UserStage>[];
   readonly capacity?: CapacityLoss;
 }
@@ -103,7 +112,7 @@ export interface CapacityLoss {
 export interface PodRow {
   readonly pod: string;
   readonly workload: string;
-  /** Empty if the pod was never bound. */
+  /** The pod's node, or an empty string if the pod was never bound. */
   readonly node: string;
   readonly zone: string;
   readonly createdUs: Micros;
@@ -138,7 +147,7 @@ export interface EventRow {
 /** The tables of one run. */
 export interface Replication {
   readonly policy: string;
-  /** Counted from 0. */
+  /** The number of this run among the repetitions with different random numbers, counted from 0. */
   readonly replication: number;
   readonly seed: string;
   readonly metrics: readonly MetricValue[];
@@ -148,14 +157,17 @@ export interface Replication {
   /** The abnormal conditions of the run, with their causes. */
   readonly conditions?: readonly ConditionRow[];
   readonly pods: readonly PodRow[];
-  /** undefined if isolation was not audited. */
+  /** The results of the isolation audit, or undefined if the run had no audit. */
   readonly isolation?: IsolationTables;
   readonly series: SeriesTable;
-  /** Empty unless the event log was requested. */
+  /** The event log, which is empty unless it was requested. */
   readonly events: readonly EventRow[];
-  /** A hash of the run's observable transitions, as 16 hex digits. */
+  /**
+   * A hash of the run's observable state changes, as 16 hex digits. It is used to check that runs are
+   * reproducible.
+   */
   readonly digest: string;
-  /** The number of events that were handled. */
+  /** The number of simulation events that were handled. */
   readonly steps: number;
   readonly warnings: readonly string[];
 }

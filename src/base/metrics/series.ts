@@ -4,8 +4,8 @@ import type { Micros } from "../units/time.js";
 import type { SeriesTable } from "./replication.js";
 
 /**
- * Records one gauge per column, from time 0. A change costs one addition for each interval that the previous
- * value covered. No work is needed when an interval ends.
+ * Records one gauge per column, from time 0. When a gauge changes, its previous value is added to each
+ * interval that it covered. No work is therefore needed when an interval ends.
  */
 export class SeriesRecorder {
   readonly #intervalUs: Micros;

@@ -1,9 +1,12 @@
 /** The subject of a result is the thing that it is about. Its name, in the `of` column, has the form `KIND/NAME`. */
 
 export interface Subject {
-  /** Such as `deployment`, `service` or `resource`. For a name without a slash, such as `cluster`, the whole name. */
+  /**
+   * The part before the first slash, such as `deployment`, `service` or `resource`. If there is no slash, as
+   * in `cluster`, it is the whole name.
+   */
   readonly kind: string;
-  /** The rest, such as `shop/web` or `cpu`. Empty for a name without a slash. */
+  /** The part after the first slash, such as `shop/web` or `cpu`. It is empty if there is no slash. */
   readonly name: string;
 }
 

@@ -21,7 +21,7 @@ export class Tally {
     return this.#count;
   }
 
-  /** Undefined without observations. */
+  /** The mean, or undefined if there are no observations. */
   get mean(): number | undefined {
     return this.#count === 0 ? undefined : this.#mean;
   }
@@ -31,12 +31,12 @@ export class Tally {
     return this.#count < 2 ? undefined : this.#squares / (this.#count - 1);
   }
 
-  /** Undefined without observations. */
+  /** The smallest observation, or undefined if there are none. */
   get min(): number | undefined {
     return this.#count === 0 ? undefined : this.#min;
   }
 
-  /** Undefined without observations. */
+  /** The largest observation, or undefined if there are none. */
   get max(): number | undefined {
     return this.#count === 0 ? undefined : this.#max;
   }

@@ -1,4 +1,7 @@
-/** The one format in which people read durations. Files and flags use Go's syntax instead: see `formatDuration`. */
+/**
+ * Formats durations for reports and summaries. Files and flags use Go's duration syntax instead (see
+ * `formatDuration`).
+ */
 import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, SECOND } from "./time.js";
 
 /**

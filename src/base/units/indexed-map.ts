@@ -1,7 +1,7 @@
 /** A map by name with a secondary index, so that values can be found by index key without a full scan. */
 
 interface Entry<T> {
-  /** The position of its name in insertion order. */
+  /** The position of the entry's name in insertion order. */
   readonly rank: number;
   readonly value: T;
   readonly indexKeys: readonly string[];
@@ -16,7 +16,8 @@ interface Bucket<T> {
 const NONE: readonly never[] = [];
 
 /**
- * All lists are in the order in which the names were first inserted. Replacing a value keeps its position.
+ * All methods return values in the order in which their names were first inserted. Replacing a value keeps
+ * its position.
  */
 export class IndexedMap<T> {
   readonly #indexKeysOf: (value: T) => readonly string[];

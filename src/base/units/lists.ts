@@ -1,8 +1,8 @@
 /** List helpers that avoid allocations on hot paths. */
 
 /**
- * This is not frozen, because V8 treats frozen arrays as another element kind, and loops that see both kinds
- * are slow.
+ * The shared empty list. It is not frozen, because V8 represents frozen arrays differently, and a loop that
+ * sees both frozen and ordinary arrays is slower.
  */
 const EMPTY: readonly never[] = [];
 

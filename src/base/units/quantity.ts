@@ -102,8 +102,8 @@ export function formatQuantity(quantity: Quantity): string {
 }
 
 /**
- * The suffixes above 1. Binary ones come first so that they win a tie in length, and each group is ordered
- * largest first.
+ * The suffixes that multiply by more than 1. Binary suffixes come first, so that `formatQuantity` prefers
+ * them when two forms are equally short. Each group is ordered largest first.
  */
 const WHOLE_SUFFIXES: readonly (readonly [suffix: string, size: bigint])[] = [
   ...Object.entries(BINARY).reverse(),

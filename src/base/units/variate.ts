@@ -6,7 +6,7 @@ export type Variate =
   | { readonly kind: "uniform"; readonly min: number; readonly max: number }
   | { readonly kind: "exponential"; readonly mean: number }
   | { readonly kind: "weibull"; readonly shape: number; readonly scale: number }
-  /** exp(Normal(mu, sigma)); mu is the logarithm of the median. */
+  /** The log-normal distribution exp(Normal(mu, sigma)). `mu` is the logarithm of its median. */
   | { readonly kind: "logNormal"; readonly mu: number; readonly sigma: number }
   | { readonly kind: "boundedPareto"; readonly shape: number; readonly min: number; readonly max: number }
   /** This is an Erlang distribution if `shape` is a whole number. */

@@ -54,7 +54,10 @@ export interface ClientRecord {
   readonly ok: boolean;
   /** The error message, "timeout", or the reason why the connection closed. */
   readonly error: string | undefined;
-  /** False only if the request is known not to have left the client. */
+  /**
+   * Whether the request may have reached the member. It is false only if the request is known not to have
+   * left the client.
+   */
   readonly isSent: boolean;
   readonly response: Response | undefined;
 }

@@ -19,7 +19,10 @@ import type {
 } from "../requests.js";
 import type { CloseReason, Network, Socket, SocketOwner } from "../tcp/types.js";
 
-/** The purpose that a client passes when it dials, by which a member distinguishes clients from peers. */
+/**
+ * The tag that a client passes when it dials a member. The member uses it to tell client connections from
+ * peer connections.
+ */
 export const CLIENT_PURPOSE = { type: "client" } as const;
 
 /** Approximate measured size of a request without its value: path, headers and JSON envelope. */
@@ -59,7 +62,10 @@ export interface Watch {
   close(): void;
 }
 
-/** The target of a client timer. */
+/**
+ * An object that can set a client timer with `ClientHost.wakeAt`. Its `wake` method is called when the timer
+ * fires.
+ */
 export interface Sleeper {
   wake(): void;
 }
@@ -72,7 +78,7 @@ const TIMED_OUT_UNSENT: CallResult = { type: "timeout", isSent: false };
  */
 export class ClientHost {
   readonly host: HostId;
-  /** The `subject` of this client's events. */
+  /** The number that identifies this client in simulation events (their `subject` argument). */
   readonly subject: number;
   readonly #clock: EtcdClock;
   readonly #network: Network;
@@ -167,15 +173,18 @@ class Connection implements SocketOwner, Sleeper {
   readonly #pool: Connection[];
   #socket: Socket | undefined;
   #isConnected = false;
-  /** The call in flight: its number (0 if there is none), its request until it is sent, and its callback. */
+  /**
+   * The number of the call in flight, or 0 if there is none. The next fields hold that call's request (until
+   * it is sent) and its callback.
+   */
   #number = 0;
   #unsent: Request | undefined;
   #done: ((result: CallResult) => void) | undefined;
   #deadlineUs: Micros = Number.POSITIVE_INFINITY;
   /**
-   * The time of the earliest pending timer, or Infinity. A timer outlives its call and is re-armed for
-   * whichever call is in flight when it fires. Successful calls therefore cost one event per timeout period
-   * instead of one each.
+   * The time of the earliest pending timeout timer, or Infinity if there is none. The timer is not cancelled
+   * when a call completes. When it fires, it is set again for the deadline of the call that is then in
+   * flight. Successful calls therefore cost one timer event per timeout period instead of one per call.
    */
   #timerAtUs: Micros = Number.POSITIVE_INFINITY;
 

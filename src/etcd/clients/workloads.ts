@@ -27,7 +27,10 @@ export interface PlannedOperation {
 
 /** The options common to all workloads. */
 export interface WorkloadOptions {
-  /** The client's name, which appears in its records, its values and the addresses of its random streams. */
+  /**
+   * The client's name. It appears in the client's records, and by default in the keys and values that the
+   * client writes.
+   */
   readonly client: string;
   readonly sink: RecordSink;
   /** The timeout of each operation, including the dial. */
@@ -47,13 +50,15 @@ export interface SequentialOptions extends WorkloadOptions {
 }
 
 /**
- * Keys and values as functions of the operation number. Each value is written only once, so a read identifies
- * the write that it saw.
+ * Options that derive a writer's keys and values from the operation number. Each value must be written only
+ * once, so that the result of a read identifies the write that produced it.
  */
 export interface WriteOptions {
-  /** The default key is the client's name. */
+  /** Returns the key for an operation number. By default, every write uses the client's name as its key. */
   readonly keyFor?: ((number: number) => string) | undefined;
-  /** The default value is the client's name followed by the operation number. */
+  /**
+   * Returns the value for an operation number. By default, it is the client's name followed by that number.
+   */
   readonly valueFor?: ((number: number) => string) | undefined;
   /** The simulated size of a value, if it is larger than the length of its text. */
   readonly valueBytes?: number | undefined;
@@ -64,7 +69,7 @@ export interface WriteOptions {
  * numbers.
  */
 export interface OperationSource {
-  /** Called before `operation` with the same number. */
+  /** Returns the member to which the operation with this number is sent. It is called before `operation`. */
   target(number: number): Target;
   operation(number: number): PlannedOperation;
   /** Receives the finished operation and returns the delay before the next one. */
@@ -97,7 +102,7 @@ export class SequentialClient implements Sleeper {
     return this.#number;
   }
 
-  /** Whether the last operation has ended. */
+  /** Whether the client has stopped or reached its operation count, and has no operation in flight. */
   get isFinished(): boolean {
     return this.#record === undefined && (this.#isStopped || this.#number === this.#options.count);
   }
@@ -153,8 +158,8 @@ export class SequentialReader extends SequentialClient {
 }
 
 /**
- * Creates a writer like those in the reference failure measurements, which abandon a request on timeout and
- * retry soon afterwards.
+ * Creates a writer that behaves like the clients used to measure failures of a real etcd cluster. It abandons
+ * a request on timeout and sends the next one soon afterwards.
  */
 export function retryWriter(
   host: ClientHost,
@@ -220,7 +225,7 @@ export class OpenLoopWriter implements Sleeper {
     return this.#number;
   }
 
-  /** Whether the last operation has ended. */
+  /** Whether the writer has stopped or reached its operation count, and has no operation in flight. */
   get isFinished(): boolean {
     return this.#inFlight === 0 && (this.#isStopped || this.#number === this.#options.count);
   }
@@ -257,9 +262,7 @@ export class LatencyProbe {
       readonly target: Target;
       readonly op: "put" | "lin" | "ser";
       readonly count: number;
-      /**
-       * The delay between operations. The default is 0, but a failure is always followed by at least 5 ms.
-       */
+      /** The delay between operations, 0 by default. After a failed operation, the delay is at least 5 ms. */
       readonly pauseUs?: Micros;
       /** The key to read or write. The default is the client's name. */
       readonly key?: string;

@@ -18,8 +18,8 @@ export const TIMED_OUT_LEADER_FAILED = error(
   "etcdserver: request timed out, possibly due to previous leader failure",
 );
 /**
- * The request timed out, and the connection to the leader (or, on the leader, to a quorum) was not up the
- * whole time.
+ * The request timed out, and the member's connection to the leader was down for part of that time. A leader
+ * returns this error if it lost its connection to a quorum.
  */
 export const TIMED_OUT_CONNECTION_LOST = error(
   "Unavailable",
@@ -28,7 +28,7 @@ export const TIMED_OUT_CONNECTION_LOST = error(
 export const LEADER_CHANGED = error("Unavailable", "etcdserver: leader changed");
 export const TOO_MANY_REQUESTS = error("ResourceExhausted", "etcdserver: too many requests");
 export const REQUEST_TOO_LARGE = error("InvalidArgument", "etcdserver: request is too large");
-/** A leadership transfer is in progress. */
+/** Raft dropped the proposal because a leadership transfer is in progress. */
 export const PROPOSAL_DROPPED = error("Unknown", "raft proposal dropped");
 export const NOT_SUPPORTED_FOR_LEARNER = error("Unavailable", "etcdserver: rpc not supported for learner");
 export const NOT_LEADER = error("FailedPrecondition", "etcdserver: not leader");
@@ -56,6 +56,6 @@ export const TOO_MANY_LEARNERS = error(
   "FailedPrecondition",
   "etcdserver: too many learner members in cluster",
 );
-/** The leader could not confirm its leadership. */
+/** The error for a lease renewal when the leader could not confirm that it still leads. */
 export const NOT_PRIMARY = error("Unknown", "not a primary lessor");
 export const LEASE_NOT_FOUND = error("NotFound", "etcdserver: requested lease not found");

@@ -44,7 +44,8 @@ export class ClientConnection implements SocketOwner {
   #respond(number: number, request: Request, outcome: Outcome, revision: number): void {
     if (!this.#socket.isOpen) return;
     if (request.type === "watch" && outcome.type === "watchCreated") {
-      // A watch starts at the revision at which it is created, not the one at which it was requested.
+      // Report the store's current revision, because the watch starts now. The revision may have advanced
+      // since the request was handled.
       this.#open(number, request, this.#api.revision);
       return;
     }

@@ -1,7 +1,8 @@
 /**
- * Log entries for a hosting simulation that keeps its own state machine, such as the Kubernetes objects. The
- * entries are positive integers, which are negated in the log to distinguish them from etcd's own requests.
- * The proposer has its own timeout, so only entries that wait for a leader are tracked here.
+ * Proposes Raft log entries on behalf of an enclosing simulation that keeps its own state machine, such as
+ * the Kubernetes objects. That simulation identifies each entry by a positive integer. The log stores the
+ * negated integer, to distinguish these entries from etcd's own requests. The proposer handles its own
+ * timeouts, so this file tracks only the entries that wait for a leader.
  */
 
 import type { Micros } from "../../base/units/time.js";
@@ -38,14 +39,17 @@ export class HostedEntries {
   }
 
   /**
-   * Handles an entry that Raft dropped. It is retried if there was no leader, but not if a leadership
-   * transfer was in progress.
+   * Handles an entry that Raft dropped. If there is no leader, the entry is queued and proposed again later.
+   * If a leadership transfer caused the drop, the entry is lost.
    */
   onDropped(entry: number): void {
     if (this.#server.loop.node.leader === NONE) this.#hold(entry);
   }
 
-  /** Proposes the held entries that are younger than the request timeout, once Raft knows a leader. */
+  /**
+   * Proposes the entries that were queued while there was no leader. Entries older than the request timeout
+   * are discarded.
+   */
   onLeaderKnown(): void {
     if (this.#held.length === 0) return;
     // Defer the proposals, because this is called from within a Raft step.

@@ -113,8 +113,9 @@ export class LeaseRequests {
   }
 
   /**
-   * Checks for expired leases every 500 ms, counted from the start of the process, while this member is the
-   * primary lessor and has leases.
+   * Schedules the next check for expired leases. Checks run every 500 ms, counted from the start of the
+   * process. They run only while there are leases and this member, as the leader, tracks their expiry (it is
+   * the primary lessor).
    */
   scheduleExpiryCheck(): void {
     const { leases } = this.#server.store;

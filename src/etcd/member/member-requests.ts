@@ -52,7 +52,7 @@ export class MemberRequests {
     respond: Respond,
   ): Cancel | undefined {
     if (request.type === "memberPromote" && this.#server.loop.node.role !== "leader") {
-      // Only the leader knows a learner's progress.
+      // Forward the request, because only the leader knows whether the learner has caught up.
       this.#leader.forward(request, () => this.change(request, respond), respond);
       return undefined;
     }
@@ -128,7 +128,7 @@ export class MemberRequests {
     if (!this.#group.model.strictReconfigCheck || isLearner) return undefined;
     if (!isReadyToRemoveVoter(this.#voterCounts(id))) return errors.NOT_ENOUGH_STARTED;
     const { configuration, peers, member } = this.#server;
-    // An inactive member is not part of the active quorum, so removing it is safe.
+    // Removing a member that is already disconnected cannot break the working quorum, so it is allowed.
     if (id !== raftId(member) && peers.activeSinceUs(id - 1) === undefined) return undefined;
     return isConnectedAfterRemoving(this.#connectedVoters(), configuration.voters.length)
       ? undefined
@@ -141,7 +141,10 @@ export class MemberRequests {
     return { voters: voters.length, started: voters.filter((id) => store.published.has(id - 1)).length };
   }
 
-  /** Counts the voters, including this member, that have been connected for the whole health interval. */
+  /**
+   * Counts the voters that have been connected to this member for at least 5 s (etcd's health interval). The
+   * count includes this member if it is a voter.
+   */
   #connectedVoters(): number {
     const { configuration, peers, member } = this.#server;
     const sinceUs = this.#group.clock.now - ETCD_LIMITS.healthyUs;

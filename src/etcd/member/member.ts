@@ -22,8 +22,8 @@ import type { TornWrite } from "./raft-loop.js";
 import { Server, type StoreCheckpoint } from "./server.js";
 
 /**
- * The assumed entry size, used to convert etcd's byte limit for an append message into Raft's limit on
- * entries.
+ * The assumed size of a log entry. etcd limits an append message in bytes, but this Raft implementation
+ * limits it in entries, so the limit is divided by this size.
  */
 const ENTRY_BYTES_ASSUMED = 256;
 
@@ -31,16 +31,17 @@ const ENTRY_BYTES_ASSUMED = 256;
 interface Disk {
   image: DurableImage;
   /**
-   * The state machine at `appliedIndex`, which a starting process would rebuild from the database file and
-   * the log. It is rebuilt at an earlier index if less than that survived the crash.
+   * The state machine at `appliedIndex`. A real process would rebuild it from the database file and the log
+   * when it starts. If a crash loses entries that were already applied, the store is rolled back to an
+   * earlier index.
    */
   store: Store;
   appliedIndex: number;
-  /** The index through which the database file was committed. */
+  /** The index of the last log entry whose effects were committed to the database file. */
   backendIndex: number;
   /**
-   * Saved states from which the store can be rebuilt. They include the state of the image's snapshot, if it
-   * has one.
+   * Copies of the store at earlier log indexes, from which it can be rebuilt by replaying the log. If `image`
+   * has a Raft snapshot, one copy is at that snapshot's index.
    */
   checkpoints: readonly StoreCheckpoint[];
 }
@@ -160,13 +161,16 @@ export class Member implements MemberState {
     return bootUs ?? this.#sampleBootUs();
   }
 
-  /** Completes the boot. The database and the log are open, and the process starts to participate. */
+  /**
+   * Completes the boot and creates the server. At this point, a real process has opened its database and its
+   * log.
+   */
   boot(options: StartOptions): Server {
     const { image, store, appliedIndex, checkpoints } = this.#disk;
     this.#isBooting = false;
     const config = this.#config();
-    // With --force-new-cluster, the removals are in the log but are not yet in effect when etcd counts its
-    // members.
+    // A sole member campaigns almost at once, except after --force-new-cluster. In that case, the log has
+    // entries that remove the other members, but etcd counts the members before it applies those entries.
     const startsAlone =
       membersOf(configurationOf(image, config)).length === 1 && options.forceNewCluster !== true;
     const { number: member, incarnation } = this;
@@ -196,7 +200,10 @@ export class Member implements MemberState {
     this.#group.network.exit(this.model.host);
   }
 
-  /** Cuts the power. Unsynced writes are lost, although a prefix of the write in progress may survive. */
+  /**
+   * Cuts the power. Writes that were not synced are lost, although the first part of the write in progress
+   * may survive.
+   */
   powerOff(): void {
     if (!this.#hasPower) return;
     this.#hasPower = false;
@@ -273,8 +280,8 @@ export class Member implements MemberState {
   }
 
   /**
-   * Keeps the entries that the log or the database records as committed, and appends changes that remove all
-   * other members.
+   * Rewrites the disk as --force-new-cluster does. It keeps only the entries that are known to be committed,
+   * and appends configuration changes that remove all other members.
    */
   #forceNewCluster(): void {
     const disk = this.#disk;
@@ -308,7 +315,7 @@ export class Member implements MemberState {
     const voters = members.map(raftId).sort((a, b) => a - b);
     const index = voters.length;
     const snapshot = { index, term: 1, configuration: { ...simpleConfiguration(voters, []) } };
-    // The applied index is relative to the new log.
+    // The restored group starts a new log, so the backup's applied index is replaced by an index in that log.
     const base: StoreSnapshot = { ...backup.store, appliedIndex: index, published: [] };
     this.#disk = {
       image: { hardState: { term: 1, votedFor: NONE, commitIndex: index }, snapshot, entries: [] },
@@ -319,7 +326,10 @@ export class Member implements MemberState {
     };
   }
 
-  /** Returns the state machine at `index`. It replays the log if the current store is further ahead. */
+  /**
+   * Returns the state machine as it was at log index `index`. If the current store is further ahead, the
+   * state is rebuilt by replaying the log from the last snapshot.
+   */
   #stateAt({ store, appliedIndex, checkpoints, image }: Disk, index: number): Store {
     if (appliedIndex === index) return store;
     const from = image.snapshot?.index ?? 0;
@@ -369,7 +379,8 @@ export class Member implements MemberState {
       readOnlyOption,
       appliesStableOnly: true,
       entriesPerMessageMax: Math.floor(ETCD_LIMITS.appendBytesMax / ENTRY_BYTES_ASSUMED),
-      // `nth` restarts at 0 in each process, so the incarnation is part of the counter.
+      // `nth` restarts at 0 in each process, so the random number also depends on the incarnation. Otherwise
+      // a restarted process could repeat the same timeouts.
       sampleElectionTicks: (_, term, nth) =>
         electionTicks +
         Math.floor(stream.uniform(term, incarnation * SAMPLES_PER_PROCESS + nth) * electionTicks),
@@ -377,9 +388,15 @@ export class Member implements MemberState {
   }
 }
 
-/** An upper bound on the election timeouts that one process samples in one term. */
+/**
+ * An upper bound on the number of election timeouts that one process samples in one term. It keeps the random
+ * numbers of successive processes apart.
+ */
 const SAMPLES_PER_PROCESS = 1_000_000;
-/** An exclusive upper bound on the entries of a torn record that survive a power failure. */
+/**
+ * When a power failure interrupts a log write, fewer than this many entries of the partly written record
+ * survive.
+ */
 const TORN_ENTRIES_LIMIT = 4;
 
 function lastIndexOf(image: DurableImage): number {

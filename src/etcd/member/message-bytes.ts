@@ -7,7 +7,10 @@ export const MESSAGE_BYTES = 60;
 /** The overhead of an entry in addition to its data. */
 const ENTRY_BYTES = 20;
 
-/** Returns the size of a message. It does not apply to snapshots, which are as large as the database. */
+/**
+ * Returns the size of a Raft message in bytes. Do not use it for snapshots, which are as large as the
+ * database.
+ */
 export function messageBytes(message: Message, group: Pick<GroupContext, "proposal">): number {
   let bytes = MESSAGE_BYTES;
   const { type } = message;

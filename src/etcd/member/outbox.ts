@@ -1,13 +1,16 @@
 /**
- * The messages of one batch, in order. The slots are reused because every write causes more than a dozen
- * messages.
+ * The outgoing Raft messages of one batch (etcd's `Ready`), in order. The objects that hold them are reused
+ * to avoid allocations, because each client write causes more than a dozen messages.
  */
 import type { Message } from "../../raft/types.js";
 import type { HeartbeatId } from "../tcp/types.js";
 
 export interface QueuedMessage {
   message: Message;
-  /** The write that must be durable before the message is sent, or 0 for none. */
+  /**
+   * The sequence number of the log write that must be synced to disk before this message is sent, or 0 for
+   * none.
+   */
   after: number;
   heartbeatId: HeartbeatId | undefined;
   /** Whether the message was sent or was superseded by a later one. */
@@ -30,13 +33,19 @@ export class Outbox {
     return queued;
   }
 
-  /** Adds an acknowledgement. Only the last acknowledgement in a batch is sent. */
+  /**
+   * Adds a response to AppendEntries. It supersedes an earlier such response in the batch, so only the last
+   * one is sent.
+   */
   addAcknowledgement(message: Message, after: number): void {
     if (this.#acknowledgement !== undefined) this.#acknowledgement.isDone = true;
     this.#acknowledgement = this.add(message, after, undefined);
   }
 
-  /** `position` must be below {@link size}. The result is valid until {@link clear} is called. */
+  /**
+   * Returns the message at `position`, which must be below {@link size}. The result is valid until {@link
+   * clear} is called.
+   */
   at(position: number): QueuedMessage {
     return this.#messages[position] as QueuedMessage;
   }

@@ -8,7 +8,10 @@ import { ETCD_LIMITS, type MemberNumber } from "../model.js";
 import type { GroupContext } from "./process-types.js";
 import type { Server } from "./server.js";
 
-/** Maximum number of snapshots that wait for the state machine (maxInFlightMsgSnap). */
+/**
+ * The maximum number of outgoing snapshots that can wait for the state machine to reach their index
+ * (maxInFlightMsgSnap in etcd).
+ */
 const WAITING_MAX = 16;
 
 export class OutgoingSnapshots {
@@ -19,8 +22,8 @@ export class OutgoingSnapshots {
   /** Number of snapshots in flight, by peer. */
   readonly #inFlight = new Map<MemberNumber, number>();
   /**
-   * Number of snapshots that are in flight or arrived less than the release delay ago. They block log
-   * compaction.
+   * The number of snapshots that block log compaction. A snapshot does so while it is in flight, and for 30 s
+   * (`releaseDelayUs`) after its delivery.
    */
   #blockingCount = 0;
 
@@ -29,7 +32,10 @@ export class OutgoingSnapshots {
     this.#server = server;
   }
 
-  /** Whether the log must be kept for the recipient of a snapshot. */
+  /**
+   * Whether log compaction must wait, because a peer that was sent a snapshot still needs the entries after
+   * it.
+   */
   get blocksCompaction(): boolean {
     return this.#blockingCount > 0;
   }
@@ -40,9 +46,9 @@ export class OutgoingSnapshots {
   }
 
   /**
-   * Sends the snapshots whose index the state machine has just reached. A snapshot whose index has already
-   * been passed is dropped. That happens only if this member lost its leadership before the batch finished,
-   * so nothing waits for it.
+   * Sends the waiting snapshots whose index the state machine has just reached. A snapshot is dropped if the
+   * state machine is already past its index. That happens only after this member has lost its leadership,
+   * when Raft no longer waits for the snapshot's result.
    */
   sendDue(): void {
     const waiting = this.#waiting;

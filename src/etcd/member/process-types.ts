@@ -13,13 +13,13 @@ import type { Network } from "../tcp/types.js";
 
 /** The content of a log entry and the process that proposed it. */
 export interface Proposal {
-  /** Undefined for a membership change. */
+  /** The client's request, or undefined if the proposal is a membership change. */
   readonly request: LoggedRequest | undefined;
   readonly change: ConfigurationChange | undefined;
   readonly member: MemberNumber;
-  /** The incarnation of the process that waits for the result. */
+  /** Identifies which of the member's successive processes made the proposal and waits for its result. */
   readonly incarnation: number;
-  /** That process's id for the request. */
+  /** The id under which the proposing process tracks the pending request. */
   readonly id: number;
   readonly bytes: number;
 }
@@ -43,8 +43,8 @@ export interface GroupContext {
   nextId(): number;
   /** Runs `action` after the delay, unless the process has exited by then. */
   after(member: MemberNumber, incarnation: number, delayUs: Micros, action: () => void): void;
-  /** Schedules a "member-saved" event for this process. */
+  /** Schedules the completion of this process's fsync (a "member-saved" event) after the delay. */
   saveAfter(member: MemberNumber, incarnation: number, delayUs: Micros): void;
-  /** Exits a process that has found itself removed from the group. */
+  /** Stops a member's process after it has learned that the member was removed from the group. */
   exitRemoved(member: MemberNumber, incarnation: number): void;
 }

@@ -37,7 +37,10 @@ export class Proposals {
   readonly #applyGapMax: number;
   /** Pending requests by id, in order of arrival. They all have the same timeout. */
   readonly #requests = new Map<number, PendingRequest>();
-  /** Membership changes have no server-side timeout (EtcdServer.configure). */
+  /**
+   * Pending membership changes by id. They are kept apart from other requests because they have no
+   * server-side timeout (EtcdServer.configure).
+   */
   readonly #changes = new Map<number, PendingRequest>();
   /** Ids of the requests that wait for a leader. Some may have been cancelled since. */
   #held: number[] = [];
@@ -56,7 +59,8 @@ export class Proposals {
    */
   propose(request: LoggedRequest, respond: Respond): Cancel | undefined {
     const { committedIndex, appliedIndex } = this.#server;
-    // Members publish themselves through the v2 API, which does not check the apply gap.
+    // Reject the request if too many committed entries wait to be applied. A member's own start-up
+    // announcement (publish) is exempt, because etcd sends it through the v2 API, which lacks this check.
     if (request.type !== "publish" && committedIndex > appliedIndex + this.#applyGapMax) {
       this.#group.observer.internalEvent?.(this.#server.member, "tooManyRequests");
       respond(errors.TOO_MANY_REQUESTS);
@@ -75,7 +79,7 @@ export class Proposals {
     return this.#begin(this.#changes, { respond, request: undefined, change });
   }
 
-  /** Proposes the held requests once Raft knows a leader. */
+  /** Proposes the requests that were queued while there was no leader. */
   onLeaderKnown(): void {
     if (this.#held.length === 0) return;
     // Defer the proposals, because this is called from within a Raft step.
@@ -113,8 +117,8 @@ export class Proposals {
   }
 
   /**
-   * Like {@link onApplied} for an entry that exceeded the quota. The alarm is raised before the response is
-   * sent.
+   * Like {@link onApplied}, for an entry that exceeded the database size quota. The NOSPACE alarm is raised
+   * before the response is sent.
    */
   onAppliedOverQuota(proposal: Proposal, outcome: Outcome): void {
     this.raiseAlarm(() => this.onApplied(proposal, outcome));
@@ -142,8 +146,8 @@ export class Proposals {
     requests.set(id, pending);
     if (this.#server.loop.node.leader === NONE) this.#hold(id);
     else this.#submit(id, pending);
-    // Cancelling prevents a held request from being proposed, but cannot withdraw one that was already
-    // proposed.
+    // Cancelling stops a request that still waits for a leader from being proposed. It cannot withdraw a
+    // request that was already proposed.
     return () => requests.delete(id);
   }
 
@@ -169,7 +173,10 @@ export class Proposals {
     pending.respond(outcome);
   }
 
-  /** One timer serves all requests, because they time out in order of arrival. */
+  /**
+   * Sets a timer for the timeout of the oldest pending request. One timer is enough, because requests time
+   * out in order of arrival.
+   */
   #scheduleTimeoutCheck(): void {
     if (this.#isCheckScheduled) return;
     const first = this.#requests.values().next().value;

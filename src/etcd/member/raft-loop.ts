@@ -1,8 +1,8 @@
 /**
  * The raft loop of one process, as in etcd's server. It handles Raft's output in batches (etcd's `Ready`),
- * one at a time. While it waits for the disk, incoming messages are still stepped, but their effects go into
- * the next batch. A leader sends its messages before it saves the batch, and every other member sends them
- * afterwards.
+ * one at a time. While the loop waits for the disk, Raft still processes incoming messages, but their effects
+ * go into the next batch. A leader sends a batch's messages before it saves the batch. Any other member sends
+ * them afterwards.
  */
 import { RaftNode } from "../../raft/node.js";
 import type {
@@ -30,7 +30,10 @@ export interface RaftLoopHost {
   send(message: Message, heartbeatId: HeartbeatId | undefined): void;
   /** Reports the role and the leader as of the current batch. */
   softState(role: Role, leader: number): void;
-  /** Reports the last read that Raft confirmed since the previous batch. */
+  /**
+   * Reports the latest ReadIndex request that Raft has confirmed since the previous batch, with the index
+   * that the read must wait for.
+   */
   readState(context: number, index: number): void;
   /** Applies `snapshot`, if there is one, and then the entries in order. */
   apply(snapshot: Snapshot | undefined, entries: readonly Entry[]): void;
@@ -41,18 +44,18 @@ export interface RaftLoopHost {
    * batch.
    */
   changed(role: Role, roleBefore: Role, leader: number, leaderBefore: number): void;
-  /** Called just before Raft ticks, which shows that the loop is not blocked. */
+  /** Called just before each Raft tick. It tells the host that the loop is not blocked on the disk. */
   ticked?(): void;
 }
 
-/** How much survives of a batch that was being written when the power failed. */
+/** Describes how much of a partly written batch of log records survives a power failure. */
 export interface TornWrite {
   /**
-   * The fraction of its records (hard states, runs of entries, snapshots) that survive, in [0, 1). They form
-   * a prefix.
+   * The fraction of the batch's records that survive, counted from the first record, in [0, 1). A record is a
+   * Raft hard state, a run of entries or a snapshot.
    */
   readonly fraction: number;
-  /** How many entries of the next record survive. */
+  /** The number of entries that survive from the first incomplete record. */
   readonly entries: number;
 }
 
@@ -89,13 +92,14 @@ export class RaftLoop {
   #role: Role = "follower";
   #leader = NONE;
   #term: number;
-  /** Number of ticks in this process. */
+  /** The number of Raft ticks since this process started. */
   ticks = 0;
   /** The commit index of the most recent batch. */
   #batchCommitIndex: number;
   /**
-   * The commit index on disk. A hard state in which only the commit index changed stays in the process's
-   * buffer until something else is written (raft.MustSync and the page writer of etcd's write-ahead log).
+   * The commit index on disk, which can lag behind the one in memory. If only the commit index has changed,
+   * etcd keeps the new hard state in a buffer until it writes something else (see raft.MustSync and the page
+   * writer of etcd's write-ahead log).
    */
   #savedCommitIndex: number;
 
@@ -137,7 +141,10 @@ export class RaftLoop {
     for (let i = 0; i < count; i++) this.#tick();
   }
 
-  /** `heartbeatId` identifies a heartbeat, and is passed on to the response. */
+  /**
+   * Passes an incoming message to Raft. If it is a heartbeat, the response gets the same `heartbeatId`, which
+   * determines its network delay.
+   */
   receive(message: Message, heartbeatId: HeartbeatId | undefined): void {
     this.#step(
       this.node.receive(message),
@@ -173,7 +180,10 @@ export class RaftLoop {
     this.#step(this.node.reportSnapshot(member, isDelivered), undefined);
   }
 
-  /** Does nothing if a later snapshot was installed in the meantime. */
+  /**
+   * Takes a Raft snapshot at `index` and compacts the log through `compactThrough`. Does nothing if Raft
+   * already has a snapshot at or after `index`.
+   */
   takeSnapshot(index: number, compactThrough: number): void {
     if (index <= (this.node.snapshot?.index ?? 0)) return;
     this.#step(this.node.takeSnapshot(index, compactThrough), undefined);
@@ -184,8 +194,8 @@ export class RaftLoop {
     const sequence = this.#saving;
     this.#saving = 0;
     this.#savedCommitIndex = this.#batchCommitIndex;
-    // Send this batch's messages first. Entries that this fsync commits, and the effects of applying them,
-    // belong to the next batch.
+    // Hold back the next batch until the messages of the saved batch have been sent. Entries that this fsync
+    // commits, and the effects of applying them, belong to the next batch.
     this.#isHandling = true;
     this.#addToBatch(this.node.persisted(sequence), undefined);
     this.#applyWaiting();
@@ -199,9 +209,9 @@ export class RaftLoop {
   }
 
   /**
-   * Returns what a crash leaves on disk. With `keepsWritten` (the process died but the kernel did not), this
-   * includes the batch being written. Otherwise it is the synced data and the prefix of that batch given by
-   * `torn`.
+   * Returns what a crash leaves on disk. If `keepsWritten` is true, only the process died, so the batch being
+   * written survives in the kernel. Otherwise the power failed, and only the synced data survives, plus the
+   * part of that batch that `torn` specifies.
    */
   image(keepsWritten: boolean, torn: TornWrite = NOTHING_SURVIVES): DurableImage {
     const { node } = this;
@@ -240,8 +250,8 @@ export class RaftLoop {
   }
 
   /**
-   * Whether the step produced only messages and the loop is free to send them. This is the fast path for
-   * heartbeats.
+   * Whether a Raft step produced only messages, and the loop is free to send them at once without forming a
+   * batch. This is the fast path for heartbeats.
    */
   #hasOnlyMessages(effects: Effects): boolean {
     return (
@@ -272,7 +282,7 @@ export class RaftLoop {
     this.#isHandling = false;
   }
 
-  /** Adds a step's effects to the next batch. */
+  /** Adds the effects of one Raft step to the next batch (etcd's `Ready`). */
   #addToBatch(effects: Effects, heartbeatId: HeartbeatId | undefined): void {
     const { messages, sendAfter, committed, dropped, readStates } = effects;
     let isPreCampaign = false;
@@ -363,7 +373,8 @@ export class RaftLoop {
     // A leader immediately sends the messages that do not depend on a pending write.
     if (isLeader) this.#sendThrough(node.durableSequence);
     if (snapshot !== undefined) {
-      // Raft writes a snapshot when it installs it, so this batch always has an fsync.
+      // Apply the snapshot only after it is on disk. Raft writes every snapshot that it installs, so this
+      // batch is certain to have an fsync.
       this.#waitingSnapshot = snapshot;
       this.#waitingCommitted = committed;
     } else if (committed.length > 0) host.apply(undefined, committed);
@@ -371,7 +382,10 @@ export class RaftLoop {
     else this.#sendHeld();
   }
 
-  /** Sends the held messages that depend on no write later than `write`. */
+  /**
+   * Sends those messages of the current batch that need no log write later than sequence number `write` to be
+   * on disk.
+   */
   #sendThrough(write: number): void {
     const held = this.#held;
     for (let i = 0; i < held.size; i++) {

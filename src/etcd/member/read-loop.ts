@@ -17,7 +17,7 @@ export interface ReadLoopHost {
    * with the same context.
    */
   requestReadIndex(context: number): void;
-  /** Returns a number that no process of the group has used. */
+  /** Returns a new context, the id of a ReadIndex request. It is unique among all processes of the group. */
   nextContext(): number;
   nowUs(): Micros;
   after(delayUs: Micros, action: () => void): void;
@@ -30,7 +30,8 @@ export class ReadLoop {
   #current: ReadWaiter[] | undefined;
   #context = -1;
   /**
-   * The index that must be applied before this round's reads are served, or -1 until Raft confirms the round.
+   * The log index that must be applied before the current reads are served. It is -1 until Raft has confirmed
+   * their ReadIndex request.
    */
   #confirmedIndex = -1;
   #deadlineUs: Micros = 0;
@@ -53,27 +54,32 @@ export class ReadLoop {
     if (this.#current === undefined) this.#startRound();
   }
 
-  /** Handles Raft's confirmation of a round. Confirmations of abandoned rounds are ignored. */
+  /**
+   * Handles Raft's response to a ReadIndex request. A response to an earlier, abandoned request is ignored.
+   */
   confirmed(context: number, index: number, appliedIndex: number): void {
     if (this.#current === undefined || context !== this.#context || this.#confirmedIndex >= 0) return;
     this.#confirmedIndex = index;
     this.applied(appliedIndex);
   }
 
-  /** Handles an advance of the applied index. */
+  /** Serves the current reads if the applied index has reached their read index. */
   applied(appliedIndex: number): void {
     if (this.#confirmedIndex < 0 || appliedIndex < this.#confirmedIndex) return;
     this.#finishRound(undefined);
   }
 
-  /** Fails an unconfirmed round when this member learns of a leader, even if it is the same one as before. */
+  /**
+   * Called when this member learns of a leader, even if it is the same leader as before. It fails the reads
+   * whose ReadIndex request is still unconfirmed.
+   */
   leaderChanged(): void {
     if (this.#current !== undefined && this.#confirmedIndex < 0) this.#finishRound("leaderChanged");
   }
 
   /**
-   * Retries an unconfirmed round when the first entry of a term is applied, because the new leader can then
-   * answer reads.
+   * Resends an unconfirmed ReadIndex request when the first entry of a term is applied, because a new leader
+   * can answer such requests only from then on.
    */
   firstCommitInTerm(): void {
     if (this.#current !== undefined && this.#confirmedIndex < 0) this.#requestReadIndex();
@@ -95,8 +101,9 @@ export class ReadLoop {
   }
 
   /**
-   * One timer serves all rounds, because later rounds are due later. A round that succeeds therefore needs no
-   * event of its own.
+   * Sets the timer for the next ReadIndex retry or timeout, unless a timer is already pending. A pending
+   * timer is never too late, because later requests have later deadlines. A request that succeeds therefore
+   * needs no timer event of its own.
    */
   #setTimer(): void {
     if (this.#isTimerSet) return;

@@ -10,7 +10,9 @@ import type { PeerTransport } from "../peers/types.js";
 export interface VoterCounts {
   /** The current number of voters. */
   readonly voters: number;
-  /** How many of them have published themselves. */
+  /**
+   * The number of voters that have started, which means that they have announced themselves through the log.
+   */
   readonly started: number;
 }
 
@@ -27,19 +29,25 @@ export function isReadyToAddVoter({ voters, started }: VoterCounts): boolean {
   return (started === 1 && members === 2) || started >= quorumOf(members);
 }
 
-/** `others` counts the voters except the one to be removed. */
+/**
+ * Whether the started voters still form a quorum after a voter is removed. `others` counts the voters that
+ * remain.
+ */
 export function isReadyToRemoveVoter(others: VoterCounts): boolean {
   return others.started >= quorumOf(others.voters);
 }
 
-/** The learner counts as started. */
+/**
+ * Whether the started voters form a quorum after a learner is promoted. The learner itself counts as started.
+ */
 export function isReadyToPromote({ voters, started }: VoterCounts): boolean {
   return started + 1 >= quorumOf(voters + 1);
 }
 
 /**
- * `connected` counts the voters, including this member, that have been connected for the whole health
- * interval. The new member counts as disconnected, but a single-member group may always grow.
+ * Whether the connected voters still form a quorum after a member is added. `connected` counts the voters,
+ * including this member, that have been connected for etcd's health interval (5 s). The new member counts as
+ * disconnected. A single-member group may always grow.
  */
 export function isConnectedAfterAdding(connected: number, voters: number): boolean {
   return voters === 1 || connected >= quorumOf(voters + 1);

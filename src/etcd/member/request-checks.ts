@@ -4,7 +4,10 @@
 import type { Key, Request, TxnOperation, TxnRequest } from "../requests.js";
 import { DUPLICATE_KEY, EMPTY_KEY, type ErrorOutcome, TOO_MANY_OPERATIONS } from "../store/store-errors.js";
 
-/** Maximum number of compares, and of operations in each branch (--max-txn-ops). */
+/**
+ * The maximum number of comparisons in a transaction, and of operations in each of its branches
+ * (--max-txn-ops).
+ */
 export const TXN_OPERATIONS_MAX = 128;
 
 /**
@@ -30,12 +33,17 @@ export function validateRequest(request: Request): ErrorOutcome | undefined {
   }
 }
 
-/** A read-only transaction bypasses the log and is served like a range request. */
+/**
+ * Whether a transaction only reads. Such a transaction bypasses the log and is served like a range request.
+ */
 export function isReadOnlyTxn(request: TxnRequest): boolean {
   return request.success.every(isRange) && request.failure.every(isRange);
 }
 
-/** A read-only transaction needs no ReadIndex round if all its ranges are serializable. */
+/**
+ * Whether all operations of a transaction are serializable reads. Such a transaction is served locally,
+ * without a ReadIndex request.
+ */
 export function isSerializableTxn(request: TxnRequest): boolean {
   return request.success.every(isSerializable) && request.failure.every(isSerializable);
 }
@@ -50,7 +58,10 @@ function validateTxn(request: TxnRequest): ErrorOutcome | undefined {
   return hasDuplicateKey(success) || hasDuplicateKey(failure) ? DUPLICATE_KEY : undefined;
 }
 
-/** A branch may put each key only once and may not delete a key that it puts. Deletes may overlap. */
+/**
+ * Whether a transaction branch puts a key twice, or deletes a key that it also puts. etcd rejects both, but
+ * it allows overlapping deletes.
+ */
 function hasDuplicateKey(operations: readonly TxnOperation[]): boolean {
   const puts = new Set<Key>();
   for (const operation of operations) {

@@ -20,7 +20,10 @@ import { isReadOnlyTxn, isSerializableTxn, validateRequest } from "./request-che
 import type { Server } from "./server.js";
 import { WatchStreams } from "./watch-streams.js";
 
-/** The delay before a failed publish proposal is retried. The real etcd retries immediately. */
+/**
+ * The delay before a member retries a failed proposal to announce its start (etcd's publish step). The real
+ * etcd retries immediately.
+ */
 const PUBLISH_RETRY_US = 10_000;
 
 export class RequestHandler {
@@ -52,8 +55,8 @@ export class RequestHandler {
   }
 
   /**
-   * Publishes the member through the log, retrying until it succeeds. The member is ready once that entry is
-   * applied.
+   * Announces this member's start through the Raft log (etcd's publish step), and retries until that
+   * succeeds. The member serves clients once that entry is applied.
    */
   publish(): void {
     const { member } = this.#server;
@@ -65,8 +68,9 @@ export class RequestHandler {
   }
 
   /**
-   * Handles an incoming request. Half of the handling time passes before the request is processed and half
-   * afterwards. `respond` receives the outcome and the store's revision at that outcome.
+   * Handles a client request. Half of the simulated handling time passes before the request is processed, and
+   * half afterwards. `respond` receives the outcome and the store's revision at the time when the outcome was
+   * produced.
    */
   handleRequest(request: Request, respond: (outcome: Outcome, revision: number) => void): Cancel {
     let isCanceled = false;
@@ -213,8 +217,8 @@ export class RequestHandler {
   }
 
   /**
-   * Proposes a write. If it exceeds this member's quota, the alarm is raised first and the write is then
-   * rejected.
+   * Proposes a write. If the write would exceed this member's database size quota, the member raises the
+   * NOSPACE alarm instead and then rejects the write.
    */
   #write(request: LoggedRequest, respond: Respond): Cancel | undefined {
     const { proposals } = this;

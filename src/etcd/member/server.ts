@@ -32,21 +32,27 @@ import { RaftLoop, type RaftLoopHost } from "./raft-loop.js";
 import { ReadLoop } from "./read-loop.js";
 import { RequestHandler } from "./request-handler.js";
 
-/** The raft loop counts as active if it ticked within this many ticks (isActive in server.go). */
+/**
+ * The raft loop counts as active if its last tick was less than this many tick intervals ago (isActive in
+ * etcd's server.go).
+ */
 const ACTIVE_TICKS = 3;
-/** A batch that takes less than this to apply is applied immediately instead of in a separate event. */
+/**
+ * If applying a batch of entries takes less simulated time than this, the batch is applied immediately, which
+ * saves an event.
+ */
 const APPLY_EVENT_US = 200;
 /**
- * The time from saving a received database to using it, which includes opening and reading it and closing the
- * old one. The measured medians for catch-up by snapshot, including the steps that follow, were 170 and 188
- * ms with 1,000 and 5,000 keys of 1 kB.
+ * The time that a follower needs to switch to a database snapshot after saving it. This includes opening and
+ * reading the new database and closing the old one. In a real etcd, this switch and the rest of the catch-up
+ * took a median of 170 ms with 1,000 keys of 1 kB, and 188 ms with 5,000.
  */
 const RESTORE_US = 180_000;
 /** The delay before a removed member exits (10 × 100 ms in server.go). */
 const REMOVED_EXIT_US = 1_000_000;
 /**
- * The interval and the number of polls while a new process waits for peers before advancing its election
- * timer.
+ * A newly started process polls for connected peers before it fast-forwards its election timer. These are the
+ * polling interval and the maximum number of polls.
  */
 const PEER_POLL_US = 50_000;
 const PEER_POLLS_MAX = 100;
@@ -72,7 +78,8 @@ export interface ServerSetup {
   /** The applied index of `store`. */
   readonly appliedIndex: number;
   /**
-   * The saved states on disk. One is the state at the start of the image's log, unless that state is empty.
+   * Copies of the store at earlier log indexes. If the log in `image` starts from a snapshot, one copy is at
+   * that snapshot's index.
    */
   readonly checkpoints: readonly StoreCheckpoint[];
   /** Whether the member starts with an empty disk and must learn the group's state from its peers. */
@@ -93,19 +100,22 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   readonly reads: ReadLoop;
   store: Store;
   /**
-   * The saved states at the current and the previous start of the log. Both are kept because the newer
-   * snapshot may not be durable yet.
+   * Copies of the store at the two most recent Raft snapshots. The older copy is kept because the newer
+   * snapshot may not be on disk yet.
    */
   checkpoints: readonly StoreCheckpoint[];
   watches: WatchHub;
   appliedIndex: number;
   /** The commit index of the last batch handed over for applying, which is the value that the API reports. */
   committedIndex: number;
-  /** The Raft id of the leader according to this process's API, or NONE. */
+  /**
+   * The Raft id of the leader as this process's client API sees it, or NONE. It is updated once per batch, so
+   * it can lag behind the Raft node.
+   */
   leader = NONE;
   /** When this process last became leader, or -Infinity if it never did. */
   leadElectedUs = Number.NEGATIVE_INFINITY;
-  /** Whether the member has published itself and serves clients. */
+  /** Whether the member serves clients, which it does once it has announced its start through the log. */
   isReady = false;
   readonly #group: GroupContext;
   readonly #fsyncs: DelaySequence;
@@ -116,7 +126,10 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   /** Index of the last snapshot that was taken or installed. */
   #snapshotIndex: number;
   readonly #snapshots: OutgoingSnapshots;
-  /** The applied index at the last backend commit, and the number of that commit's interval. */
+  /**
+   * The applied index at the last commit of the database file. `#backendInterval` numbers the 100 ms commit
+   * interval in which that commit was recorded.
+   */
   #backendIndex: number;
   #backendInterval: number;
   /** The time of the loop's last tick. */
@@ -159,7 +172,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.hosted = new HostedEntries(group, this);
   }
 
-  /** Dials the peers, starts the raft loop and publishes the member. */
+  /** Dials the peers, starts the raft loop and announces the member's start through the log. */
   start(): void {
     for (const id of membersOf(this.configuration)) this.#addPeer(id);
     this.peers.start();
@@ -176,10 +189,10 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   /**
-   * Handles a tick. In etcd, a joining member has no configuration and cannot campaign until a leader
-   * contacts it. Here it starts with the initial configuration, which may include it, so its ticks are
-   * ignored until it has a term. After that they must count, because only ticks end the lease during which it
-   * ignores vote requests.
+   * Handles a Raft tick. In etcd, a joining member has no configuration, so it cannot campaign until a leader
+   * contacts it. In this model, it starts with the group's initial configuration, which may list it as a
+   * voter. Its ticks are therefore ignored until it has a term. Later ticks must count, because a follower
+   * ignores vote requests until an election timeout has passed without contact from the leader.
    */
   tick(): void {
     if (this.#isJoining && this.loop.node.term === 0) return;
@@ -204,9 +217,9 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   /**
-   * Confirms leadership before a leader-only action, like etcd's ensureLeadership. A loop that ticked
-   * recently is trusted. A loop that is blocked on its disk may have missed a new leader, so it runs a
-   * ReadIndex round. `then` may be called synchronously.
+   * Confirms leadership before a leader-only action, like etcd's ensureLeadership. If the raft loop ticked
+   * recently, the member is assumed to still lead. Otherwise the loop may have been blocked on the disk and
+   * missed a new leader, so a ReadIndex request checks the leadership. `then` may be called synchronously.
    */
   ensureLeadership(then: (isLeader: boolean) => void): void {
     if (this.#group.clock.now < this.#tickedUs + ACTIVE_TICKS * this.#group.model.heartbeatUs) then(true);
@@ -221,8 +234,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   /**
-   * The index through which the database file is up to date. The backend commits at fixed intervals after it
-   * is opened.
+   * The index of the last log entry whose effects are in the database file. The database (etcd's backend)
+   * commits every 100 ms, counted from the end of the boot.
    */
   get backendIndex(): number {
     return this.#interval() > this.#backendInterval ? this.appliedIndex : this.#backendIndex;
@@ -246,7 +259,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
 
   send(message: Message, heartbeatId: HeartbeatId | undefined): void {
     this.#group.observer.sent?.(this.member, message);
-    // A message with a heartbeat id is always a heartbeat or a response, so its type need not be read.
+    // Skip the type check if there is a heartbeat id, because the message is then a heartbeat or a heartbeat
+    // response.
     if (heartbeatId === undefined && message.type === "InstallSnapshot") {
       this.#snapshots.add(message);
       return;
@@ -324,7 +338,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   // The state machine.
 
   #applyFrom(first: Batch | undefined): void {
-    // Applying may cause Raft to return more entries, which are queued behind these.
+    // Applying entries can make Raft commit further entries. This flag makes them queue behind the current
+    // batch.
     this.#isApplying = true;
     for (let batch = first; batch !== undefined; batch = this.#queue.shift()) {
       const { applyUs } = this.#group.model.costs;
@@ -423,7 +438,7 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     if (index - this.#snapshotIndex <= snapshotCount) return;
     this.#group.observer.internalEvent?.(this.member, "snapshotTaken");
     this.#snapshotIndex = index;
-    // The backend is committed first, so that it is never behind the start of the log.
+    // Commit the database file first, so that it is never behind the start of the compacted log.
     this.#backendIndex = index;
     this.checkpoints = [...this.checkpoints.slice(-1), { index, store: this.store.snapshot() }];
     const keep = this.#snapshots.blocksCompaction ? 0 : index - snapshotCatchUpEntries;
@@ -431,9 +446,9 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   /**
-   * Stops the process after its removal from the group, as etcd's server does. Member ids are reused in this
-   * model, so a member that rejoins replays its own earlier removal. It keeps running if it is a member again
-   * when the delay ends.
+   * Stops the process one second after its removal from the group, as etcd's server does. This model reuses
+   * member ids, so a member that rejoins replays the entry that once removed it. The process therefore keeps
+   * running if it is a member again after that second.
    */
   #exitIfRemoved(): void {
     this.after(REMOVED_EXIT_US, () => {
@@ -456,8 +471,8 @@ export class Server implements RaftLoopHost, PeerUpcalls {
   }
 
   /**
-   * Advances the election timer once at least two peers are connected, so that a restarted group elects a
-   * leader quickly.
+   * Polls until at least two peers are connected, and then fast-forwards the election timer, so that a
+   * restarted group elects a leader quickly.
    */
   #waitForPeers(pollsLeft: number): void {
     if (pollsLeft === 0) return;

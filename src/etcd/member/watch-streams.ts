@@ -16,7 +16,7 @@ interface Stream {
 export class WatchStreams {
   readonly #group: GroupContext;
   readonly #server: Server;
-  /** Indexed by watch id. */
+  /** The client connection of each watch, by watch id. */
   readonly #streams = new Map<number, Stream>();
   #isSyncing = false;
 
@@ -49,7 +49,10 @@ export class WatchStreams {
     for (const delivery of this.#server.watches.notify(events)) this.#deliver(delivery);
   }
 
-  /** Catches up unsynced watches in periodic batches until none is left. */
+  /**
+   * Sends missed events to the watches that are behind the store (unsynced watches). It sends one batch every
+   * 100 ms until all have caught up.
+   */
   sync(): void {
     if (this.#isSyncing || this.#server.watches.unsyncedCount === 0) return;
     this.#isSyncing = true;

@@ -25,7 +25,7 @@ import type { PeerTransport, PeerUpcalls } from "./types.js";
 
 export interface HttpPeersSetup {
   readonly network: Network;
-  /** Shared by the whole group. */
+  /** The transport timers, which all members of the group share. */
   readonly timers: PeerTimers;
   readonly model: Pick<EtcdModel, "electionUs">;
   readonly self: MemberNumber;
@@ -34,7 +34,8 @@ export interface HttpPeersSetup {
 }
 
 /**
- * Whether a peer's transport dialled the connection, in which case it belongs to {@link HttpPeers.accept}.
+ * Whether the tag (`purpose`) of an incoming connection shows that a peer, not a client, dialled it. Such a
+ * connection must be passed to {@link HttpPeers.accept}.
  */
 export function isPeerPurpose(purpose: NonNullable<unknown>): purpose is PeerPurpose {
   return purpose instanceof PeerPurpose;
@@ -49,7 +50,8 @@ export class HttpPeers implements PeerTransport {
   readonly #context: PeerContext;
   readonly #peers = new Map<MemberNumber, Peer>();
   /**
-   * Members that requested a stream before this member knew them as peers. Messages to them use the pipeline.
+   * Members that requested a stream before this member knew them as peers. Messages to them are sent as
+   * individual HTTP requests (rafthttp's pipeline).
    */
   readonly #remotes = new Map<MemberNumber, Remote>();
   readonly #removed = new Set<MemberNumber>();
@@ -96,7 +98,8 @@ export class HttpPeers implements PeerTransport {
   }
 
   /**
-   * Adds a member that is not yet a peer. Messages to it use the pipeline, and no streams are read from it.
+   * Adds a member that is not yet a peer. Messages to it are sent as individual HTTP requests (rafthttp's
+   * pipeline), and no streams are opened to it.
    */
   addRemote(member: MemberNumber, host: HostId): void {
     if (this.#peers.has(member) || this.#remotes.has(member)) return;
@@ -169,7 +172,10 @@ export class HttpPeers implements PeerTransport {
     }
   }
 
-  /** The only item that a stream's reader sends is its request. */
+  /**
+   * Returns the handler for an incoming stream connection. The dialling peer sends only its initial request,
+   * so anything received is treated as that request.
+   */
   #streamOwner(channel: StreamChannel, from: MemberNumber): SocketOwner {
     return {
       received: (socket) => {
@@ -246,8 +252,9 @@ class Peer {
   }
 
   /**
-   * Sends appends on the append stream if it is connected. Otherwise, and for other messages, it uses the
-   * message stream, or the pipeline if that is not connected either.
+   * Sends a message over the best available channel, as rafthttp does. AppendEntries messages use the append
+   * stream if it is connected. Otherwise a message uses the general message stream or, if that is down too,
+   * an individual HTTP request (the pipeline). A snapshot gets its own connection.
    */
   send(message: Message, bytes: number, heartbeatId: HeartbeatId | undefined): void {
     const { type } = message;

@@ -37,7 +37,9 @@ export class Pipeline {
   readonly #status: PeerStatus;
   /** Messages that wait for a worker. */
   readonly #waiting: OutgoingMessage[] = [];
-  /** Messages that have a worker and wait for a connection. */
+  /**
+   * Messages that one of the pipeline's workers has taken, and that wait for a connection to be established.
+   */
   readonly #unconnected: OutgoingMessage[] = [];
   readonly #connections = new Set<PostConnection>();
   /** Idle connections. As in Go's HTTP client, the most recently used one is reused first. */
@@ -102,7 +104,8 @@ export class Pipeline {
     this.#connections.delete(connection);
     const position = this.#idle.indexOf(connection);
     if (position >= 0) this.#idle.splice(position, 1);
-    // A failed dial fails the oldest message that waits for a connection.
+    // Fail the request that was in progress. If the dial itself failed, fail the oldest message that waits
+    // for a connection.
     if (wasPosting || (!wasConnected && this.#unconnected.shift() !== undefined)) this.#finished(false);
   }
 

@@ -7,8 +7,9 @@ import type { HeartbeatId, Network, Redialler, Socket, SocketOwner } from "../tc
 import type { PeerUpcalls } from "./types.js";
 
 /**
- * The "append" stream carries only AppendEntries (msgAppV2), and the "message" stream carries everything
- * else. A "post" connection carries one message at a time, and a "snapshot" connection carries one database.
+ * The kinds of connection between two members. The "append" stream carries only AppendEntries (msgAppV2 in
+ * etcd), and the "message" stream carries other Raft messages. A "post" connection carries one message per
+ * HTTP request, and a "snapshot" connection carries one database snapshot.
  */
 export type PeerChannel = StreamChannel | "post" | "snapshot";
 export type StreamChannel = "append" | "message";
@@ -24,15 +25,18 @@ export class PeerPurpose {
   }
 }
 
-/** A reader's GET request, after which the accepting member writes to the connection. */
+/**
+ * The HTTP GET request that opens a stream. The member that receives it then writes Raft messages to that
+ * connection.
+ */
 export const STREAM_REQUEST = Object.freeze({ peer: "stream request" });
 export const STREAM_ACCEPTED = Object.freeze({ peer: "stream accepted" });
-/** The requesting member is not a known peer yet. */
+/** The response to a stream request from a member that is not yet known as a peer. */
 export const STREAM_REFUSED = Object.freeze({ peer: "stream refused" });
-/** The requesting member was removed. */
+/** The response to a stream request from a member that was removed from the group. */
 export const STREAM_GONE = Object.freeze({ peer: "stream gone" });
 export const POST_ACCEPTED = Object.freeze({ peer: "post accepted" });
-/** The sending member was removed. */
+/** The response to a message posted by a member that was removed from the group. */
 export const POST_REFUSED = Object.freeze({ peer: "post refused" });
 
 /** The sizes of the HTTP request and response headers. */
@@ -46,7 +50,10 @@ export interface PeerContext {
   readonly upcalls: PeerUpcalls;
   /** Runs `action` after the delay, unless the process has exited by then. */
   after(delayUs: Micros, action: () => void): void;
-  /** If the dial is for a heartbeat, `heartbeatId` determines the delay of the handshake too. */
+  /**
+   * Dials a peer. If the connection is opened to send a heartbeat, `heartbeatId` also determines the network
+   * delay of the TCP handshake.
+   */
   dial(to: HostId, purpose: PeerPurpose, owner: SocketOwner, heartbeatId?: HeartbeatId): Socket;
   /** Calls {@link Network.redial} with the redial interval of streams. */
   redial(to: HostId, purpose: PeerPurpose, owner: Redialler, firstUs: Micros): (() => void) | undefined;

@@ -22,7 +22,7 @@ import {
 
 /** Maximum number of messages queued for a blocked writer (streamBufSize in rafthttp). */
 const STREAM_BUFFER = 4096;
-/** The size of a link heartbeat, including its frame. */
+/** The size of rafthttp's link heartbeat (the keep-alive message on a stream), including its framing. */
 const LINK_HEARTBEAT_BYTES = 20;
 /** The framing overhead of a message in a chunked response. */
 const FRAME_BYTES = 16;
@@ -36,7 +36,10 @@ const SEND_BUFFER_BYTES = 55_000;
  * listener (ConnWriteTimeout in rafthttp).
  */
 const WRITE_TIMEOUT_US: Micros = 5 * SECOND;
-/** After this many refused dials, the last data that the exited process sent has certainly arrived. */
+/**
+ * After this many consecutive refused dials, further redials are no longer simulated one by one (see
+ * tcp/redial.ts). By then, the last data that the peer's exited process sent has certainly arrived.
+ */
 const REFUSALS_BEFORE_SKIPPING = 2;
 /** How often a blocked writer retries. */
 const BLOCKED_POLL_US: Micros = 50 * MILLISECOND;
@@ -47,8 +50,8 @@ export class StreamWriter {
   readonly #member: MemberNumber;
   readonly #status: PeerStatus;
   /**
-   * The time of the first link heartbeat. The ticker runs from the writer's creation, whether or not a
-   * connection is attached.
+   * The time of the first link heartbeat (rafthttp's keep-alive message). Its ticker starts when the writer
+   * is created, whether or not a connection is attached.
    */
   readonly #firstPingUs: Micros;
   #socket: Socket | undefined;
@@ -169,8 +172,8 @@ export class StreamReader implements Redialler {
   /** Number of consecutive refused dials. */
   #refusals = 0;
   /**
-   * Cancels the series of dials that the network is skipping because they are certain to be refused, if there
-   * is one.
+   * While dials are certain to be refused, the network repeats them without simulating each one. This
+   * function cancels those dials. It is undefined at other times.
    */
   #cancelRedial: (() => void) | undefined;
   #isStopped = false;

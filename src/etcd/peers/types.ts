@@ -10,11 +10,14 @@ import type { HeartbeatId } from "../tcp/types.js";
  * methods.
  */
 export interface PeerUpcalls {
-  /** `heartbeatId` is the one that the message was sent with. */
+  /**
+   * Delivers a Raft message from a peer. `heartbeatId` is the id that the sender gave it, if it is a
+   * heartbeat or a heartbeat response.
+   */
   received(message: Message, heartbeatId?: HeartbeatId): void;
   /**
-   * A message to the member could not be sent, or its connection broke. A leader goes back to probing the
-   * member.
+   * Reports that a message to the member could not be sent, or that its connection broke. A Raft leader then
+   * puts that follower back into the probe state.
    */
   unreachable(member: MemberNumber): void;
   snapshotSent(member: MemberNumber, isDelivered: boolean): void;
@@ -42,13 +45,13 @@ export interface PeerTransport {
   /** Whether both streams to the member are connected and would transmit a message without waiting. */
   isClean(member: MemberNumber): boolean;
   /**
-   * Whether heartbeats (or responses) can be skipped if they are sent every `everyUs` with a jitter of up to
-   * `spreadUs`.
+   * Whether idle fast-forward may skip the heartbeats (or heartbeat responses) to this member, given that
+   * they are sent every `everyUs` with a jitter of up to `spreadUs`.
    */
   canSkipHeartbeats(member: MemberNumber, everyUs: Micros, spreadUs: Micros): boolean;
   /**
-   * Records that `count` heartbeats (or responses) were skipped. The last would have been sent at `lastUs`
-   * and arrived at `arriveUs`.
+   * Updates the connection's state after idle fast-forward has skipped `count` heartbeats (or heartbeat
+   * responses). The last one would have been sent at `lastUs` and would have arrived at `arriveUs`.
    */
   recordSkippedHeartbeats(
     member: MemberNumber,

@@ -49,7 +49,10 @@ export class Outages {
 export class AcknowledgedWrites {
   readonly #numbers: number[] = [];
   readonly #times: Micros[] = [];
-  /** The running maximum of `#numbers`, which allows a binary search. */
+  /**
+   * The running maximum of the operation numbers in `#numbers`. It never decreases, which allows a binary
+   * search.
+   */
   readonly #largest: number[] = [];
 
   add(number: number, atUs: Micros): void {
@@ -58,7 +61,10 @@ export class AcknowledgedWrites {
     this.#largest.push(Math.max(number, this.#largest[this.#largest.length - 1] ?? -1));
   }
 
-  /** Returns when a write later than `number` was first acknowledged, or undefined if none was. */
+  /**
+   * Returns the time at which a write with an operation number above `number` was first acknowledged, or
+   * undefined if none was.
+   */
   supersededUs(number: number): Micros | undefined {
     let low = 0;
     let high = this.#largest.length;
@@ -98,7 +104,10 @@ class ClientStats {
 export class ClientMetrics implements RecordSink {
   readonly #variant: EtcdVariant;
   readonly #stats = new Map<string, ClientStats>();
-  /** The combined outages of all clients with the same operation. */
+  /**
+   * The outages of all clients together, for each operation type. Such an outage means that none of those
+   * clients succeeded.
+   */
   readonly #pooled = new Map<ClientPlan["op"], Outages>();
   /** Callbacks for each acknowledged write and for the end of each operation. */
   readonly #onWrite: (startUs: Micros, endUs: Micros) => void;
@@ -155,7 +164,7 @@ export class ClientMetrics implements RecordSink {
     if (ageUs > 0) stats.stale++;
   }
 
-  /** Call this once, at the horizon. */
+  /** Returns the client metrics. Call this once, at the end of the run. */
   metrics(): Measurement<EtcdMetricName>[] {
     const { horizonUs } = this.#variant;
     const pooled = [...this.#pooled].flatMap(([op, outages]) =>
@@ -181,7 +190,8 @@ function outageMetrics(
   of: string,
   horizonUs: Micros,
 ): Measurement<EtcdMetricName>[] {
-  // An outage that is still going on at the horizon may turn out to be the longest.
+  // If an outage is still in progress at the end of the run, the longest outage is only a lower bound (it is
+  // censored).
   const isOpen = outages.end(horizonUs);
   return [
     etcdMeasurement(metric, of, outages.totalUs / SECOND),

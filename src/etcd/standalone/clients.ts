@@ -21,7 +21,10 @@ import type { ClientPlan } from "./model.js";
 /** Clients start at random times within this span, so that they do not run in lockstep. */
 const START_SPREAD_US: Micros = 100_000;
 
-/** The second counter of the random stream, which identifies the purpose of a random number. */
+/**
+ * A key for each use of random numbers. It is passed to the random stream, so that different uses get
+ * independent numbers.
+ */
 const PURPOSE = { start: 0, pause: 1 } as const;
 
 /** Starts a client that runs until the end of the simulation. */
@@ -75,7 +78,8 @@ function operationsOf({ name, op, key, valueBytes }: ClientPlan): (number: numbe
 }
 
 /**
- * Samples a pause in whole µs. It is at least 1 µs, because a client that never pauses would stop the clock.
+ * Samples the pause between two operations, in whole µs. It is at least 1 µs, because a client without pauses
+ * could keep simulated time from advancing.
  */
 function samplePauseUs(variate: Variate, stream: CounterBasedStream, number: number): Micros {
   const u = variate.kind === "constant" ? 0 : stream.uniform(number, PURPOSE.pause);

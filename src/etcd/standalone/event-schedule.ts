@@ -1,5 +1,6 @@
 /**
- * Schedules the events of a variant, and records each occurrence with its target, its end and its outcome.
+ * Schedules the events (faults and operator actions) of one variant of an etcd study. Each time an event
+ * occurs, its target, its end and its outcome are recorded.
  */
 import { assert, present } from "../../base/assert.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
@@ -8,13 +9,19 @@ import { quantile, type Variate } from "../../engine/variates.js";
 import type { EtcdVariant, EventPlan } from "./model.js";
 import type { OccurrenceRow } from "./results.js";
 
-/** How often an event that targets the leader checks for one while there is none. */
+/** An event that targets the leader waits while there is no leader. This is how often it checks again. */
 const LEADER_POLL_US: Micros = 10 * MILLISECOND;
 
-/** The second counter of the random stream, which identifies the purpose of a random number. */
+/**
+ * A key for each use of random numbers. It is passed to the random stream, so that different uses get
+ * independent numbers.
+ */
 const PURPOSE = { spread: 0, end: 1, failure: 2, delay: 3 } as const;
 
-/** The mutable record of an occurrence, which is completed as the group recovers. */
+/**
+ * The record of one occurrence of a study event, such as a fault. Its recovery times are filled in as the
+ * group recovers.
+ */
 export interface Occurrence {
   readonly event: string;
   readonly kind: string;
@@ -69,7 +76,7 @@ export class EventSchedule {
     return this.#all;
   }
 
-  /** Schedules the events that do not follow another event. */
+  /** Schedules the study's events, except those that are triggered by another event. */
   start(): void {
     for (const [index, { occurrence }] of this.#variant.events.entries()) {
       switch (occurrence.kind) {

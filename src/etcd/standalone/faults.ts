@@ -28,15 +28,18 @@ export class Faults {
   readonly #operator: Operator;
   /** Called with the source member when the group is recreated from one member's data. */
   readonly #onRecovery: (member: MemberNumber) => void;
-  /** For each member, the number of active events that keep its process down, and that keep its power off. */
+  /**
+   * For each member, the number of active faults that have killed its process. `#powerOffCounts` counts those
+   * that have cut its power.
+   */
   readonly #killCounts: number[];
   readonly #powerOffCounts: number[];
   /**
-   * Whether the member was left out of a recreated group. Its disk has a different history, so it is not
-   * started.
+   * For each member, whether it was left out when the group was recreated by force-new-cluster or a restore.
+   * Such a member's log belongs to the old group, so it is not started again.
    */
   readonly #isRetired: boolean[];
-  /** The latest backup of each event, by event index. */
+  /** The latest backup that each backup event has taken, by event index. */
   readonly #backups = new Map<number, Backup>();
   readonly #slowDiskCounts: number[];
 
@@ -133,7 +136,7 @@ export class Faults {
           for (const member of affected.members) this.#release(member);
         };
       case "powerOff": {
-        // The clients in a centre without power cannot reach any member.
+        // If a whole centre loses power, also disconnect its clients from all members.
         const heal =
           affected.centre === undefined ? undefined : this.#partition(this.#clientLinks(affected.centre));
         for (const member of affected.members) this.#powerOff(member);
@@ -275,7 +278,10 @@ export class Faults {
     return { target: this.#namesOf([member]), undo: undefined };
   }
 
-  /** Returns the links between the target and the rest of the network, except those of the operator. */
+  /**
+   * Returns the links between the fault's target and the rest of the network. The links of the human
+   * operator's host are left out, because it can always reach the members.
+   */
   #linksAround({ members, centre }: FaultTarget, direction: "both" | "in" | "out"): StudyLink[] {
     const { hosts, members: all } = this.#variant.etcd;
     const inside =

@@ -1,7 +1,7 @@
 /**
- * Tracks the group's leadership with global knowledge, for the metrics only. A leader counts while it is
- * running and can exchange packets with a quorum of the voters in its configuration. The caller must report
- * every change that could affect this.
+ * Tracks the group's leadership for the metrics, using global knowledge that no member has. A member counts
+ * as the leader only while it is running and can exchange packets with a quorum of its voters. The caller
+ * must report every change of a role, process or link that could affect this.
  */
 import { assert, present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -25,10 +25,13 @@ export class Leadership {
   #leader: MemberNumber | undefined;
   #leaderlessSinceUs: Micros = 0;
   #leaderlessUs: Micros = 0;
-  /** The most recently elected leader, whether or not it still leads, and its incarnation at that time. */
+  /**
+   * The most recently elected leader, whether or not it still leads. The next field holds the incarnation of
+   * its process at that election, to detect a restart.
+   */
   #lastLeader: MemberNumber | undefined;
   #lastLeaderIncarnation = 0;
-  /** The last time at which that leader was down or had no quorum. */
+  /** The last time at which the most recently elected leader was down or had no quorum. */
   #lastLeaderUnhealthyUs: Micros = 0;
   #isLastLeaderUnhealthy = true;
   readonly #campaignOf: (Campaign | undefined)[] = [];
@@ -71,7 +74,7 @@ export class Leadership {
     return this.#campaigns;
   }
 
-  /** The increase in the term since the warm-up ended. */
+  /** The increase in the highest Raft term since the warm-up ended. */
   get terms(): number {
     return this.#term - this.#termAtWarmUp;
   }
@@ -178,8 +181,8 @@ export class Leadership {
   }
 
   /**
-   * Whether the member is running and can exchange packets with a running majority of its voters (of both
-   * halves in a joint configuration).
+   * Whether the member is running and can exchange packets with a majority of its voters, counting only
+   * running ones. In a joint configuration, it needs a majority of both the old and the new voters.
    */
   #isConnected(member: MemberNumber): boolean {
     const configuration = this.#simulation.group.member(member).server?.configuration;

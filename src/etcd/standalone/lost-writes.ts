@@ -1,6 +1,7 @@
 /**
- * Counts acknowledged writes that a recovery loses. After the group is recreated from one member's data and
- * that member is ready, every write acknowledged before the recovery is looked up in the member's history.
+ * Counts the acknowledged writes that are lost in a disaster recovery (force-new-cluster or a restore from
+ * backup). Once the recovered member serves clients, each write that was acknowledged before the recovery is
+ * looked up in that member's key history.
  */
 
 import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
@@ -15,7 +16,10 @@ import type { EtcdVariant } from "./model.js";
 interface Recovery {
   readonly member: MemberNumber;
   readonly startUs: Micros;
-  /** When the group lost its quorum or, if it still had a leader, when the recovery started. */
+  /**
+   * The time from which the age of lost writes is measured. It is when the group lost its quorum, or the
+   * start of the recovery if the group still had a leader.
+   */
   readonly lossUs: Micros;
 }
 
@@ -62,7 +66,7 @@ export class LostWrites {
     }
   }
 
-  /** Returns no metrics unless the group was recreated. */
+  /** Returns the metrics of lost writes, or none if the run had no disaster recovery. */
   metrics(): Measurement<EtcdMetricName>[] {
     if (this.#recoveries === 0) return [];
     return [

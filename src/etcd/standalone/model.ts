@@ -15,7 +15,7 @@ export interface EtcdStudyModel {
   readonly seed: string;
   /** The number of runs of each variant. */
   readonly replications: number;
-  /** The varied parameters, in order. Without any, there is one variant. */
+  /** The parameters that the study varies, in order. If there are none, the study has a single variant. */
   readonly axes: readonly StudyAxis[];
   /** The variants, which are the Cartesian product of the axes with the last axis varying fastest. */
   readonly cells: readonly EtcdVariant[];
@@ -37,11 +37,17 @@ export interface EtcdVariant {
   readonly horizonUs: Micros;
   /** A gap between a client's successes counts as an outage if it is longer than this. */
   readonly outageGapUs: Micros;
-  /** Its hosts are one per member in the same order, then one per client, then the operator's. */
+  /**
+   * The etcd group and its network. Its list of hosts has one host per member, in member order, then one per
+   * client, and finally the human operator's host.
+   */
   readonly etcd: EtcdModel;
   readonly clients: readonly ClientPlan[];
   readonly events: readonly EventPlan[];
-  /** The operator's host, which can reach every member regardless of partitions. */
+  /**
+   * The host from which the simulated human operator sends requests. It can reach every member regardless of
+   * partitions.
+   */
   readonly operatorHost: HostId;
 }
 
@@ -51,7 +57,10 @@ export interface ClientPlan {
   readonly op: "put" | "lin" | "ser";
   /** The key to read or write. Each writer uses its own name as the key, and a reader uses a writer's key. */
   readonly key: string;
-  /** The members to use. The client starts with the first and moves to the next after a failure. */
+  /**
+   * The members that the client sends requests to. It starts with the first and moves to the next after a
+   * failed request.
+   */
   readonly targets: readonly MemberNumber[];
   /**
    * A "sequential" client pauses after each response. An "openLoop" client starts operations at intervals
@@ -105,7 +114,10 @@ export type StudyAction =
   | { readonly kind: "removeMember"; readonly member: MemberNumber }
   | { readonly kind: "forceNewCluster"; readonly member: MemberNumber }
   | { readonly kind: "backup"; readonly member: MemberNumber }
-  /** Creates a new group of these members from the latest backup of the event with index `from`. */
+  /**
+   * Creates a new group of these members from a backup. `from` is the index of the backup event, whose latest
+   * backup is used.
+   */
   | { readonly kind: "restore"; readonly members: readonly MemberNumber[]; readonly from: number };
 
 export type StudyOccurrence =
@@ -118,15 +130,15 @@ export type StudyOccurrence =
       readonly count: number | undefined;
     }
   /**
-   * Occurs after a random time to failure, measured from `notBeforeUs` and then from the end of each
-   * occurrence.
+   * The event occurs after a random time to failure. That time is measured first from `notBeforeUs`, and then
+   * from the end of the previous occurrence.
    */
   | { readonly kind: "drawn"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros }
-  /** Occurs after a delay from each occurrence of the event with index `event`. */
+  /** The event occurs `delayUs` after each occurrence of another event, whose index is `event`. */
   | { readonly kind: "after"; readonly event: number; readonly delayUs: Variate };
 
 export interface EventPlan {
-  /** A name that is unique in the variant. */
+  /** The event's name, which is unique within the variant. */
   readonly name: string;
   readonly action: StudyAction;
   readonly occurrence: StudyOccurrence;

@@ -25,7 +25,10 @@ export interface ElectionRow {
   readonly cause: ElectionCause;
   /** The number of campaigns since the previous election, including pre-vote rounds. */
   readonly campaigns: number;
-  /** How long the group had been without a leader with a quorum when this election ended. */
+  /**
+   * How long the group had been without a working leader (one connected to a quorum) when this election
+   * ended.
+   */
   readonly leaderlessUs: Micros;
 }
 
@@ -38,18 +41,18 @@ export interface OccurrenceRow {
   /** When the occurrence ended, or null if it did not end before the horizon. */
   readonly endedUs: Micros | null;
   /**
-   * The time from the occurrence until there is a leader with a quorum. It is 0 if the leader was not lost,
-   * and null if there was none by the horizon.
+   * The time from the event until the group has a leader that is connected to a quorum. It is 0 if the leader
+   * was not lost, and null if the run ended first.
    */
   readonly leaderUs: Micros | null;
   /**
-   * The time from the occurrence until a write that started after it was acknowledged to any client, or null
-   * if none was by the horizon.
+   * The time from the event until any client completed a write that it had started after the event. It is
+   * null if the run ended first.
    */
   readonly writeUs: Micros | null;
   /**
-   * The time from the occurrence until the operator's request succeeded, or null if it did not or there was
-   * no request.
+   * The time from the event until the operator's request, such as adding a member, succeeded. It is null if
+   * the request never succeeded or the event involves none.
    */
   readonly doneUs: Micros | null;
   /** The error of the operator's last attempt, or "" if the request succeeded or there was none. */
@@ -64,6 +67,6 @@ export interface EtcdReplication {
   readonly occurrences: readonly OccurrenceRow[];
   /** A hash of all role changes, process starts and exits, and finished operations, with their times. */
   readonly digest: string;
-  /** The number of events handled. */
+  /** The number of simulation events that were handled. */
   readonly steps: number;
 }

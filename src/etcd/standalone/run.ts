@@ -21,7 +21,10 @@ import type { ElectionRow, EtcdReplication, OccurrenceRow } from "./results.js";
 
 const ROLES = { follower: 0, "pre-candidate": 1, candidate: 2, leader: 3 } as const;
 
-/** The codes of the event types in the digest. */
+/**
+ * The codes of the kinds of record in the run's digest, which is the hash used to check that runs are
+ * reproducible.
+ */
 const DIGEST = { role: 1, process: 2, answer: 3 } as const;
 
 /**
@@ -106,7 +109,7 @@ class Run {
     this.#world.run(horizonUs);
   }
 
-  /** Call this once, at the horizon. */
+  /** Returns all metrics of the run. Call this once, at the end of the run. */
   metrics(): Measurement<EtcdMetricName>[] {
     return [
       ...this.#groupMetrics(),
@@ -163,8 +166,8 @@ class Run {
 }
 
 /**
- * Returns the mean and maximum recovery times of an event. They are lower bounds if an occurrence had not
- * recovered by the horizon.
+ * Returns the metrics of one study event: how often it occurred, and the mean and maximum recovery times.
+ * These times are lower bounds if the group had not recovered from an occurrence by the end of the run.
  */
 function eventMetrics(
   name: string,

@@ -21,7 +21,10 @@ const REVISION_OVERHEAD_BYTES = 48;
 /** The size of a lease: leaf element, id and value. */
 export const LEASE_BYTES = 40;
 
-/** What quota.go charges for a put in addition to its key and value, and what it charges for a lease. */
+/**
+ * The bytes that etcd's quota check (quota.go) charges for a put in addition to its key and value, and the
+ * bytes that it charges for a lease.
+ */
 const QUOTA_PUT_OVERHEAD_BYTES = 256;
 const QUOTA_LEASE_BYTES = 64;
 
@@ -64,7 +67,9 @@ export class BackendSize {
     this.#peak = this.#used;
   }
 
-  /** Restores the peak, because a copy of the file includes its free pages. */
+  /**
+   * Restores the peak size from a snapshot, because a copy of the database file also contains its free pages.
+   */
   restorePeak(peak: number): void {
     assert(peak >= this.#used, "the peak size is below the size in use");
     this.#peak = peak;

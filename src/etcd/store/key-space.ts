@@ -36,7 +36,10 @@ interface KeyHistory {
   past: KeyValue[] | undefined;
 }
 
-/** Up to this many new keys are inserted individually. More are merged in a single pass over all keys. */
+/**
+ * Up to this many new keys are inserted into the sorted key list one by one. A larger number is merged into
+ * the list in a single pass.
+ */
 const INSERTED_ONE_BY_ONE = 8;
 
 const EMPTY_RANGE: RangeResult = Object.freeze({ kvs: Object.freeze([]), count: 0 });
@@ -46,13 +49,13 @@ export class KeySpace {
   #revision = 1;
   #compactRevision = -1;
   readonly #histories = new Map<Key, KeyHistory>();
-  /** Sorted by revision, then by order within the revision. */
+  /** All retained key changes, sorted by revision and then by their order within the revision. */
   #changes: KeyValue[] = [];
   /** The size of each element of `#changes`. */
   #changeBytes: number[] = [];
   /** How many of `#changes` belong to finished revisions. */
   #committed = 0;
-  /** Sorted by key. It excludes the keys in `#unsorted`. */
+  /** The key histories, sorted by key. New keys stay in `#unsorted` until a range operation needs them. */
   #sorted: KeyHistory[] = [];
   #unsorted: KeyHistory[] = [];
   readonly #leases: LeaseKeys;
@@ -82,7 +85,10 @@ export class KeySpace {
     return latest === undefined || latest.version === 0 ? undefined : latest;
   }
 
-  /** A `revision` of 0 reads the latest one, and a `limit` of 0 means no limit. */
+  /**
+   * Reads the keys in a range. A `revision` of 0 means the latest revision, and a `limit` of 0 means no
+   * limit.
+   */
   range(key: Key, rangeEnd: Key | undefined, revision: number, limit: number): RangeResult | ErrorOutcome {
     const now = this.#writingRevision();
     if (revision > now) return FUTURE_REVISION;
@@ -220,7 +226,8 @@ export class KeySpace {
   }
 
   /**
-   * Returns the revision that reads see. Within a request that has written, it is that request's revision.
+   * Returns the revision that a read sees. If the current request has already written something, this is the
+   * new revision that the request will create.
    */
   #writingRevision(): number {
     return this.#committed === this.#changes.length ? this.#revision : this.#revision + 1;
@@ -253,8 +260,8 @@ export class KeySpace {
   }
 
   /**
-   * Returns whether a change at or before the compaction revision is retained, and trims the key's history to
-   * match.
+   * Returns whether compaction at `revision` keeps this change, which is at or before that revision. It also
+   * removes the discarded changes from the key's history.
    */
   #isKept(kv: KeyValue, revision: number): boolean {
     const history = this.#histories.get(kv.key);

@@ -11,8 +11,8 @@ import type { Key } from "../requests.js";
 import { type ErrorOutcome, LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TTL_TOO_LARGE } from "./store-errors.js";
 
 /**
- * The approximate maximum number of leases revoked per second. Each check, every 500 ms, revokes up to half
- * as many.
+ * The approximate maximum number of leases that are revoked per second. The expiry check runs every 500 ms,
+ * so each check revokes at most half this number.
  */
 export const LEASE_REVOKE_RATE = 1000;
 
@@ -31,13 +31,16 @@ export interface GrantedLease {
 
 interface Lease extends GrantedLease {
   readonly keys: Set<Key>;
-  /** Infinity unless this member is the primary. */
+  /**
+   * The time at which the lease expires. It is Infinity unless this member is the primary lessor, because
+   * only the leader tracks expiry.
+   */
   expiryUs: Micros;
   /** When the lease is next checked: at its expiry, and then periodically until its revocation is applied. */
   checkUs: Micros;
   /**
-   * The time of the lease's only valid queue item, which is never after `checkUs`. It is Infinity if there is
-   * no such item.
+   * The time under which the lease is stored in the expiry queue, or Infinity if it is not queued. It is
+   * never after `checkUs`. Queue items for this lease with any other time are stale.
    */
   queuedUs: Micros;
 }
@@ -108,7 +111,7 @@ export class Lessor {
     return lease;
   }
 
-  /** The caller must delete the lease's keys in the same step. */
+  /** Removes a lease. The caller must delete the lease's keys as part of the same request. */
   remove(id: number): void {
     this.#leases.delete(id);
   }
@@ -122,9 +125,9 @@ export class Lessor {
   }
 
   /**
-   * Extends a lease by its full TTL from now, and returns that TTL in seconds. "expiring" means that the
-   * lease has expired and its revocation is pending. The caller must then wait until the revocation is
-   * applied or this member is no longer the primary.
+   * Extends a lease by its full TTL from now, and returns that TTL in seconds. The result "expiring" means
+   * that the lease has expired but is not yet revoked. The caller must then retry until the revocation is
+   * applied or this member stops being the leader.
    */
   renew(id: number, nowUs: Micros): number | "notFound" | "notPrimary" | "expiring" {
     if (!this.#isPrimary) return "notPrimary";
@@ -137,7 +140,7 @@ export class Lessor {
 
   /**
    * Returns the remaining and the granted TTL in seconds. The remaining time is rounded towards zero and is
-   * negative for an overdue lease. Only the primary can answer.
+   * negative for an overdue lease. Only the primary lessor (the leader) can answer.
    */
   timeToLive(
     id: number,
@@ -151,9 +154,9 @@ export class Lessor {
   }
 
   /**
-   * Makes this member the primary, after it has applied the first entry of its term as leader. Every lease
-   * gets its full TTL from now, plus `extendUs` (the election timeout). If there are very many leases, their
-   * expiries are spread out.
+   * Makes this member the primary lessor, which tracks lease expiry. A new leader calls this after it has
+   * applied the first entry of its term. Every lease gets its full TTL from now, plus `extendUs` (the
+   * election timeout). With 1,000 leases or more, the expiry times are spread out.
    */
   promote(extendUs: Micros, nowUs: Micros): void {
     this.#isPrimary = true;
@@ -190,8 +193,8 @@ export class Lessor {
       const lease = this.#leases.get(id);
       if (lease === undefined || lease.queuedUs !== atUs) continue;
       lease.queuedUs = Number.POSITIVE_INFINITY;
-      // An item that is earlier than the lease's check time is queued again, so that leases due in between
-      // come first.
+      // The lease is due only if the queue item has its current check time. Otherwise the lease was renewed
+      // after it was queued, and it is only queued again for the later time.
       if (lease.checkUs === atUs) {
         lease.checkUs = nowUs + this.#retryUs;
         found.push(id);
@@ -204,8 +207,8 @@ export class Lessor {
   #refresh(lease: Lease, nowUs: Micros, extendUs: Micros): void {
     lease.expiryUs = nowUs + extendUs + lease.ttl * SECOND;
     lease.checkUs = lease.expiryUs;
-    // A later check needs no new queue item, because the existing item is queued again when it turns out to
-    // be early.
+    // If the lease is already queued for an earlier time, leave that item. When it comes up, `expired` queues
+    // the lease again for the new time.
     if (lease.checkUs < lease.queuedUs) this.#enqueue(lease);
   }
 
@@ -215,9 +218,10 @@ export class Lessor {
   }
 
   /**
-   * Spreads out expiries, because after a long time without a leader all leases would expire in the same
-   * second. Each one-second window keeps up to three quarters of the revoke rate. Further leases are delayed
-   * proportionally, and the window then extends to the last delayed lease.
+   * Postpones some lease expiries so that they do not all fall in the same second, as etcd's lessor.Promote
+   * does. A new leader renews all leases at once, so leases with the same TTL would otherwise expire
+   * together. The first 750 leases that expire within a second (three quarters of `LEASE_REVOKE_RATE`) keep
+   * their time. The others are postponed so that about 750 expire per second.
    */
   #spreadExpiries(extendUs: Micros, nowUs: Micros): void {
     const byExpiry = [...this.#leases.values()].sort((a, b) => a.expiryUs - b.expiryUs || a.id - b.id);

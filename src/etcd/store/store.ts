@@ -40,7 +40,8 @@ export interface ApplyResult {
   /** The changes of the new revision, in order. It is empty if the revision did not change. */
   readonly events: readonly WatchEvent[];
   /**
-   * Whether the entry exceeded this member's quota. The member then proposes the alarm before it responds.
+   * Whether the entry exceeded this member's database size quota. The member then proposes the NOSPACE alarm
+   * before it responds.
    */
   readonly raisesAlarm: boolean;
 }
@@ -50,15 +51,15 @@ export interface StoreSnapshot {
   /** Index of the last applied entry. */
   readonly appliedIndex: number;
   readonly keySpace: KeySpaceSnapshot;
-  /** Sorted by id. */
+  /** The granted leases, sorted by id. */
   readonly leases: readonly GrantedLease[];
   /** The members with an active alarm, in ascending order. */
   readonly alarms: readonly MemberNumber[];
-  /** The published members, in ascending order. */
+  /** The members that have announced their start through the log, in ascending order. */
   readonly published: readonly MemberNumber[];
   /** The size of the database file. */
   readonly backendBytes: number;
-  /** The peak bytes in use in that file. */
+  /** The peak number of bytes in use in the database file since it was last defragmented. */
   readonly backendPeakBytes: number;
 }
 
@@ -83,7 +84,10 @@ export class Store {
     this.#keys = new KeySpace(this.leases, this.#size);
   }
 
-  /** Creates a store from a snapshot. Its lessor is not the primary. */
+  /**
+   * Creates a store from a snapshot. The new store does not track lease expiry until its member is promoted
+   * as leader.
+   */
   static restore(snapshot: StoreSnapshot, model: StoreModel): Store {
     const store = new Store(model);
     for (const { id, ttl } of snapshot.leases) {
@@ -119,7 +123,8 @@ export class Store {
   }
 
   /**
-   * The members that raised the NOSPACE alarm. While there is one, all writes that need space are rejected.
+   * The members that have raised the NOSPACE alarm. While this set is not empty, writes that need space are
+   * rejected.
    */
   get alarms(): ReadonlySet<MemberNumber> {
     return this.#alarms;
@@ -254,7 +259,10 @@ export class Store {
     return this.#commit({ type: "deleteRange", deleted }, true);
   }
 
-  /** Checks the chosen branch for every possible error before it writes anything. */
+  /**
+   * Applies a transaction. The chosen branch is checked for errors before anything is written, so the branch
+   * is never applied in part.
+   */
   #txn(request: TxnRequest): ApplyResult {
     if (this.#alarms.size > 0 && quotaCost(request) > 0) return withoutEvents(NO_SPACE);
     const isAvailable = this.quotaAvailable(request);
@@ -285,8 +293,8 @@ export class Store {
   }
 
   /**
-   * The outcome lists all members with an alarm for "get", and otherwise the member whose alarm was set or
-   * cleared.
+   * Applies an alarm request. For "get", the outcome lists all members with an alarm. For the other actions,
+   * it lists the member whose alarm was set or cleared, if any.
    */
   #alarm(request: AlarmRequest): Outcome {
     const { action, member } = request;
@@ -297,8 +305,8 @@ export class Store {
   }
 
   /**
-   * Commits the request. A member over its quota still applies it, like all other members, but returns an
-   * error.
+   * Finishes a request and creates its revision. If the request exceeds this member's quota, it still takes
+   * effect, as it does on the other members, but the client gets a NOSPACE error.
    */
   #commit(outcome: Outcome, isAvailable: boolean): ApplyResult {
     const events = this.#keys.commit();
@@ -340,7 +348,10 @@ export class Store {
     }
   }
 
-  /** The numeric fields of a missing key are 0. Any comparison with its value is false, even "notEqual". */
+  /**
+   * Evaluates one comparison of a transaction. For a missing key, the numeric fields are 0, and any
+   * comparison of the value is false, even "notEqual".
+   */
   #evaluateCompare(compare: Compare): boolean {
     const kv = this.#keys.get(compare.key);
     const { target, operand } = compare;

@@ -12,7 +12,10 @@ import { MILLISECOND, MINUTE, type Micros } from "../../base/units/time.js";
 import { isInRange } from "../member/request-checks.js";
 import type { Key, Outcome, WatchEvent, WatchRequest } from "../requests.js";
 
-/** The interval at which unsynced watches are caught up. */
+/**
+ * The interval at which watches that are behind the store (unsynced watches) are sent the events that they
+ * missed.
+ */
 export const WATCH_SYNC_US: Micros = 100 * MILLISECOND;
 
 /**
@@ -21,14 +24,20 @@ export const WATCH_SYNC_US: Micros = 100 * MILLISECOND;
  */
 export const WATCH_PROGRESS_US: Micros = 10 * MINUTE;
 
-/** The maximum number of watches in one sync, and of revisions per watch in one sync. */
+/**
+ * The limits of one catch-up pass (`WatchHub.sync`): the number of watches that it serves, and the number of
+ * revisions that it sends to each.
+ */
 const SYNC_WATCHES_MAX = 512;
 const SYNC_REVISIONS_MAX = 1000;
 
 /** A response to send to one watch. */
 export interface WatchDelivery {
   readonly watch: number;
-  /** Complete revisions, in order. It is empty for a progress notification or a cancellation. */
+  /**
+   * The events of one or more complete revisions, in order. The list is empty for a progress notification or
+   * a cancellation.
+   */
   readonly events: readonly WatchEvent[];
   /** The store's revision, for the response header. */
   readonly revision: number;
@@ -66,7 +75,10 @@ const NO_DELIVERIES: readonly WatchDelivery[] = Object.freeze([]);
 
 export class WatchHub {
   readonly #watchers = new Map<number, Watcher>();
-  /** The synced watches on single keys and on ranges, in the order in which they became synced. */
+  /**
+   * The watches that are up to date (synced). `#byKey` holds those on a single key and `#ranges` those on a
+   * key range, each in the order in which they became synced.
+   */
   readonly #byKey = new Map<Key, Watcher[]>();
   readonly #ranges: Watcher[] = [];
   #unsynced: Watcher[] = [];
@@ -115,7 +127,7 @@ export class WatchHub {
     return CREATED;
   }
 
-  /** Returns whether the watch existed. */
+  /** Cancels a watch, and returns whether it existed. */
   cancel(watch: number): boolean {
     const watcher = this.#watchers.get(watch);
     if (watcher === undefined) return false;
@@ -149,8 +161,8 @@ export class WatchHub {
   }
 
   /**
-   * Catches up unsynced watches by up to 1,000 revisions each, and cancels those that need compacted
-   * revisions.
+   * Sends missed events to up to 512 watches that are behind the store, at most 1,000 revisions to each. A
+   * watch that needs compacted revisions is cancelled instead.
    */
   sync(): readonly WatchDelivery[] {
     if (this.#unsynced.length === 0) return NO_DELIVERIES;
@@ -181,7 +193,10 @@ export class WatchHub {
     return deliveries;
   }
 
-  /** Switches to a store that was restored from another member's snapshot. Every watch becomes unsynced. */
+  /**
+   * Switches to a store that was restored from another member's snapshot. All watches are marked as unsynced,
+   * so that they catch up from the new store's history.
+   */
   switchHistory(history: WatchHistory): void {
     this.#history = history;
     const behind = [...this.#watchers.values()].filter((watcher) => watcher.isSynced);

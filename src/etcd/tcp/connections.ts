@@ -16,7 +16,10 @@ export class Connections {
   readonly #keepAlive: KeepAlive;
   readonly #hosts: number;
   readonly #freeIds: number[] = [];
-  /** The dialling endpoints in dial order, for each pair of hosts (at index smaller × hosts + larger). */
+  /**
+   * For each pair of hosts, the endpoints that dialled a connection between them, in dial order. The index is
+   * (smaller host id) × (number of hosts) + (larger host id).
+   */
   readonly #diallers: Set<TcpEndpoint>[];
 
   /** `hosts` is the number of hosts. */
@@ -28,7 +31,8 @@ export class Connections {
   }
 
   /**
-   * Creates both endpoints of a connection and returns the dialling one. `path` leads from it to the other.
+   * Creates both endpoints of a connection and returns the one that dials. `path` leads from the dialling
+   * host to the dialled host.
    */
   add(path: TcpPath, reversePath: TcpPath, owner: SocketOwner, dial: Dial): TcpEndpoint {
     const dialler = this.#newEndpoint(path, reversePath, true);
@@ -105,8 +109,8 @@ export class Connections {
   }
 
   /**
-   * Sends a reset to `sender`, whose connection the other host does not know, provided that the reverse path
-   * is up.
+   * Sends a TCP reset to `sender`, because the other host does not know its connection. Nothing is sent if
+   * the path back to `sender` is down.
    */
   sendReset(sender: TcpEndpoint): void {
     if (

@@ -79,21 +79,27 @@ export class TcpEndpoint implements Socket {
   readonly pings: Pings;
   state: number = EndpointState.CONNECTING;
   owner: SocketOwner | undefined;
-  /** When this endpoint's last item arrived at the other. */
+  /** The time at which the last message sent by this endpoint arrived at the other endpoint. */
   deliveredUs: Micros = 0;
-  /** When this endpoint last received something other than an item, such as a probe response or a ping. */
+  /**
+   * The time at which this endpoint last received something other than an application message, such as a
+   * keep-alive response or a ping.
+   */
   receivedUs: Micros = 0;
   probes = 0;
   /** The time since which both paths have been up. */
   healthySinceUs: Micros = 0;
-  /** Set only on the dialling endpoint. */
+  /** The state of the dial that opened the connection. It is undefined on the accepting endpoint. */
   dial: Dial | undefined;
   readonly #kernel: Kernel;
   readonly #queue = new SendQueue();
   readonly #window = new SendWindow();
   readonly #retransmission: RetransmissionTimer;
   #peer: TcpEndpoint | undefined;
-  /** The generation of the scheduled arrival events. Changing it invalidates them. */
+  /**
+   * The generation number that this endpoint's arrival events carry. Changing it invalidates the events that
+   * are already scheduled.
+   */
   #epoch: number;
   #lastArrivalUs: Micros = Number.NEGATIVE_INFINITY;
   /** Whether unacknowledged data may have been lost, so that the retransmission timer is running. */
@@ -213,8 +219,8 @@ export class TcpEndpoint implements Socket {
   }
 
   /**
-   * Decides whether a segment is lost. Pings are never lost, because they are not simulated on a healthy
-   * connection and nothing waits for them.
+   * Decides whether a segment is randomly lost. Pings (rafthttp's link heartbeats) are exempt, because they
+   * are not simulated on a healthy connection and nothing waits for them.
    */
   #isLost(segment: Segment, packets: number): boolean {
     const { item, heartbeatId, wasLost } = segment;
@@ -224,12 +230,12 @@ export class TcpEndpoint implements Socket {
     return segment.wasLost;
   }
 
-  /** Whether an arrival event of this epoch is still valid. */
+  /** Whether a scheduled arrival event with this generation number (`epoch`) is still valid. */
   isExpecting(epoch: number): boolean {
     return epoch === this.#epoch && this.#queue.hasInFlight;
   }
 
-  /** Handles the arrival of this endpoint's next item at the other. */
+  /** Handles the arrival of this endpoint's oldest in-flight segment at the other endpoint. */
   arrive(epoch: number): void {
     const segment = epoch === this.#epoch ? this.#queue.arrived() : undefined;
     if (segment === undefined) return;
@@ -240,7 +246,10 @@ export class TcpEndpoint implements Socket {
     this.#deliver(segment);
   }
 
-  /** Passes an arrived item to the other endpoint's owner, or to its kernel if it is a control segment. */
+  /**
+   * Delivers an arrived segment. An application message goes to the process that owns the other endpoint. The
+   * handshake's final ACK and a FIN are handled by that endpoint's kernel.
+   */
   #deliver(segment: Segment): void {
     const item = segment.item;
     const peer = this.peer;
@@ -257,7 +266,7 @@ export class TcpEndpoint implements Socket {
       return;
     }
     if (item === PING) return;
-    // Omit the third argument instead of passing undefined.
+    // Without a heartbeat id, call `received` with two arguments instead of passing undefined as the third.
     if (segment.heartbeatId === undefined) peer.owner?.received(peer, item);
     else peer.owner?.received(peer, item, segment.heartbeatId);
   }
@@ -295,8 +304,9 @@ export class TcpEndpoint implements Socket {
   }
 
   /**
-   * Queues the last ping if it was still unacknowledged when a path went down. If it is the oldest
-   * unacknowledged segment, the retransmission timer starts from it.
+   * Called when a path goes down. Pings are not simulated while the connection is healthy, but the last one
+   * might still have been waiting for its ACK. If so, and if it is older than all other unacknowledged
+   * segments, it is added to the send queue, so that the retransmission timer starts from it.
    */
   queueUnacknowledgedPing(): void {
     const now = this.#kernel.clock.now;
@@ -327,11 +337,12 @@ export class TcpEndpoint implements Socket {
   }
 
   /**
-   * Sends the segment at `position` while the endpoint is stalled. Returns false if the window has no space
-   * for it, and therefore none for later segments.
+   * Sends the queued segment at `position` while earlier data may have been lost. Returns false if the
+   * congestion window has no space for the segment, and therefore none for later segments.
    */
   #sendWhileStalled(position: number, now: Micros): boolean {
-    // After a retransmission timeout, the window is one packet, so only the head is sent.
+    // After a retransmission timeout, the congestion window is one packet, so only the oldest unacknowledged
+    // segment is sent.
     if (this.#retransmission.tries > 0) return false;
     if (!this.#window.allows(this.#queue.packetsUpTo(position))) return false;
     const segment = this.#queue.at(position);
@@ -362,7 +373,8 @@ export class TcpEndpoint implements Socket {
   // Recovery.
 
   /**
-   * Handles the retransmission timeout: sends the head again, or drops the connection if no retries are left.
+   * Handles the retransmission timeout. It resends the oldest unacknowledged segment (the head), or drops the
+   * connection if no retries are left.
    */
   retransmit(): void {
     const now = this.#kernel.clock.now;
@@ -371,8 +383,8 @@ export class TcpEndpoint implements Socket {
     const { path } = this;
     const head = this.#queue.head as Segment;
     if (this.#retransmission.tries === 0 && !this.#retransmission.hasExpired(head.sentUs, now)) {
-      // The segment that started the timer has since been acknowledged, so restart the timer for the new
-      // head.
+      // The segment that started the timer has since been acknowledged, so restart the timer for the oldest
+      // segment that is still unacknowledged.
       this.#retransmission.start(head.sentUs, now);
       return;
     }
@@ -387,19 +399,23 @@ export class TcpEndpoint implements Socket {
     this.#retransmission.backOff(now);
   }
 
-  /** Handles the arrival of the retransmitted head at the other host. */
+  /**
+   * Handles the arrival at the other host of a retransmission of the oldest unacknowledged segment (the
+   * head).
+   */
   headArrives(): void {
     const { state } = this.peer;
     if (state !== EndpointState.OPEN && state !== EndpointState.CONNECTING) {
-      // The other side has closed or forgotten the connection. The reset also ends an orphan that is
-      // retransmitting its FIN.
+      // The other side has closed or forgotten the connection, so it responds with a reset. This also ends a
+      // closed socket that is still retransmitting its FIN.
       this.#kernel.sendReset(this);
       return;
     }
     const now = this.#kernel.clock.now;
     if (this.reversePath.isUp) this.timers.arm(EndpointTimer.ACK, now + this.reversePath.delayUs());
     if (!this.#queue.isHeadMissing) return;
-    // The epoch changes if the owner ends the connection during a delivery.
+    // The receiving process may end the connection during a delivery. That changes `#epoch`, which stops the
+    // loop.
     const epoch = this.#epoch;
     let next = this.#queue.next;
     while (next !== undefined) {
@@ -412,7 +428,9 @@ export class TcpEndpoint implements Socket {
     }
   }
 
-  /** Handles the ACK of a retransmitted head. Both paths work again, so sending resumes. */
+  /**
+   * Handles the ACK of a retransmitted segment. It shows that both directions work again, so sending resumes.
+   */
   acknowledged(): void {
     const now = this.#kernel.clock.now;
     this.#queue.acknowledged(now);
@@ -437,8 +455,8 @@ export class TcpEndpoint implements Socket {
   }
 
   /**
-   * Sends all waiting segments in order. Segments that the receiver buffered behind the hole are delivered in
-   * their turn.
+   * Sends all waiting segments in order. A segment that the receiver has already buffered behind a lost one
+   * is not sent again, but is delivered when its turn comes.
    */
   #resumeSending(now: Micros): void {
     this.#clearStall();

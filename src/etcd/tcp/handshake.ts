@@ -28,7 +28,7 @@ export interface DialRequest {
   readonly path: TcpPath;
   readonly reversePath: TcpPath;
   readonly purpose: NonNullable<unknown>;
-  /** With 0, only the kernel's SYN retry limit applies. */
+  /** The dial timeout. If it is 0, only the kernel's limit on SYN retries applies. */
   readonly timeoutUs: Micros;
   readonly owner: SocketOwner;
 }
@@ -102,7 +102,10 @@ export class Handshakes {
     return dialler;
   }
 
-  /** Like {@link dial}, for a skipped dial that is already in progress with the given times. */
+  /**
+   * Like {@link dial}, for a dial that began while redials were not being simulated (see redial.ts). It
+   * continues from the point that `times` says it has reached by now.
+   */
   resumeDial({ path, reversePath, purpose, timeoutUs, owner }: DialRequest, times: DialTimes): Socket {
     const { now } = this.#kernel.clock;
     const dial = { purpose, heartbeatId: undefined, tries: 1, listenerGeneration: -1 };
@@ -178,7 +181,10 @@ function dialOf(dialler: TcpEndpoint): Dial {
   return present(dialler.dial, "the endpoint did not dial");
 }
 
-/** Only the first SYN uses the dial's heartbeat id. Retries use the path's ordinary random sequence. */
+/**
+ * Returns the heartbeat id that determines the delay and loss of this SYN, if any. Only the first SYN uses
+ * the dial's id. Retries take their delay and loss from the path's ordinary random sequence.
+ */
 function heartbeatIdOf({ heartbeatId, tries }: Dial): HeartbeatId | undefined {
   return tries === 1 ? heartbeatId : undefined;
 }

@@ -10,7 +10,8 @@ import type { Kernel, TcpEndpoint } from "./endpoint.js";
 import { EndpointState, EndpointTimer } from "./kernel.js";
 import { kernelTimerUs } from "./path.js";
 
-// These are Go's defaults since 1.23, which the measured etcd binary used.
+// The following constants are Go's keep-alive defaults since Go 1.23. The etcd binary that was measured for
+// this model used them.
 
 /** The idle time before the first probe, on the dialling and on the accepting endpoint. */
 const DIALLER_IDLE_US: Micros = 30 * SECOND;
@@ -28,8 +29,9 @@ export class KeepAlive {
   }
 
   /**
-   * Records when the endpoint last received a ping or the ACK of one. Call it just before a path goes down,
-   * because pings are not simulated until then.
+   * Records when the endpoint would last have received a ping (rafthttp's link heartbeat) or the ACK of its
+   * own ping. Pings are not simulated on a healthy connection, so these times are computed. Call this just
+   * before a path goes down.
    */
   recordReceivedPings(endpoint: TcpEndpoint): void {
     if (endpoint.state !== EndpointState.OPEN) return;
@@ -49,7 +51,8 @@ export class KeepAlive {
     const { now } = this.#kernel.clock;
     const idleUs = idleOf(endpoint);
     const silentUs = Math.max(0, now - endpoint.lastReceivedUs);
-    // A longer silence means that probes were sent and answered after each idle period.
+    // The connection was healthy until now, so a probe would have been answered after each full idle period.
+    // Only the remainder counts as silence.
     endpoint.receivedUs = now - (silentUs % idleUs);
     endpoint.probes = 0;
     endpoint.timers.arm(EndpointTimer.KEEP_ALIVE, kernelTimerUs(endpoint.receivedUs, idleUs));

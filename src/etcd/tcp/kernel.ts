@@ -14,14 +14,17 @@ export const EndpointState = {
   GONE: 3,
 } as const;
 
-/** The timers of an endpoint. Each has a generation number that identifies its current event. */
+/**
+ * The timers of an endpoint. Each time a timer is armed, it gets a new generation number, so that its earlier
+ * events can be ignored.
+ */
 export const EndpointTimer = {
   RETRANSMIT: 0,
-  /** The retransmitted head arrives at the other host. */
+  /** A retransmission of the oldest unacknowledged segment (the head) arrives at the other host. */
   HEAD: 1,
-  /** The ACK of the retransmitted head arrives. */
+  /** The ACK of a retransmitted segment arrives. */
   ACK: 2,
-  /** The third duplicate ACK arrives. */
+  /** The third duplicate ACK arrives, which triggers a fast retransmit. */
   FAST: 3,
   PING: 4,
   /** A reset arrives, because the other kernel does not know the connection. */
@@ -39,7 +42,7 @@ export const EndpointTimer = {
 /** The contents of control segments, which are never delivered to a process. */
 export const ACCEPT: NonNullable<unknown> = Object.freeze({ segment: "final ACK of the handshake" });
 export const FIN: NonNullable<unknown> = Object.freeze({ segment: "FIN" });
-/** The content of an unused segment. */
+/** A placeholder for the content of a segment object that is kept for reuse. */
 export const UNUSED: NonNullable<unknown> = Object.freeze({ segment: "unused" });
 export const PING: NonNullable<unknown> = Object.freeze({ segment: "ping" });
 
@@ -52,7 +55,7 @@ export interface KernelEvents {
   scheduleTimer(atUs: Micros, endpoint: number, timer: number, generation: number): void;
 }
 
-/** An item in a send queue, with its timing. */
+/** One application message or control segment in a send queue, with its send, arrival and ACK times. */
 export interface Segment {
   item: NonNullable<unknown>;
   packets: number;
@@ -63,21 +66,30 @@ export interface Segment {
   arriveUs: Micros;
   /** When its ACK is expected to arrive, or Infinity if none is expected. */
   ackUs: Micros;
-  /** Whether it arrives after a lost segment, so that the receiver buffers it until the hole is filled. */
+  /**
+   * Whether this segment arrives after an earlier segment was lost. The receiver then buffers it until the
+   * lost one has been retransmitted.
+   */
   isBehindHole: boolean;
-  /** Whether it was already lost once. Its heartbeat id decides only the first transmission. */
+  /**
+   * Whether this heartbeat was lost on its first transmission. The heartbeat id decides only that first loss,
+   * and retransmissions use the path's ordinary random sequence.
+   */
   wasLost: boolean;
 }
 
 /** The state of a dial. */
 export interface Dial {
   readonly purpose: NonNullable<unknown>;
-  /** If the dial is for a heartbeat, this determines the delay and loss of the first attempt. */
+  /**
+   * If the connection is dialled to send a heartbeat, this is the heartbeat's id. It determines the delay and
+   * loss of the first SYN and its response.
+   */
   readonly heartbeatId: HeartbeatId | undefined;
   tries: number;
   /**
-   * Identifies the process that was listening when the SYN arrived, by the host's exit count. It is -1 if
-   * none was.
+   * Identifies the process that was listening when the SYN arrived, by the number of process exits on that
+   * host until then. It is -1 if the dial is refused.
    */
   listenerGeneration: number;
 }

@@ -61,8 +61,9 @@ export class TcpPath {
   }
 
   /**
-   * Returns the delay of one packet or burst of packets in whole µs. A heartbeat's delay is a function of its
-   * id; all other delays come from the path's random sequence.
+   * Returns the delay of one packet or burst of packets in whole µs. A heartbeat's delay is computed from its
+   * id, so that skipping idle heartbeats does not change other delays. All other delays come from the path's
+   * random sequence.
    */
   delayUs(heartbeatId?: HeartbeatId): Micros {
     if (this.#isConstant) return this.meanUs;
@@ -73,7 +74,9 @@ export class TcpPath {
     );
   }
 
-  /** Returns the delay in whole µs for a uniform number that the caller sampled. */
+  /**
+   * Converts a uniform random number `u` in [0, 1) into a delay in whole µs from this path's distribution.
+   */
   delayAt(u: number): Micros {
     return Math.max(0, Math.round(quantile(this.#variate, u)));
   }
@@ -87,8 +90,8 @@ export class TcpPath {
   }
 
   /**
-   * Whether a handshake packet is lost. `heartbeatId` is that of the item for which the connection is
-   * dialled.
+   * Whether a handshake packet is lost. If the connection is dialled to send a heartbeat, `heartbeatId` is
+   * that heartbeat's id and decides the result.
    */
   losesDial(heartbeatId: HeartbeatId | undefined): boolean {
     return heartbeatId === undefined ? this.loses(1) : this.losesHeartbeat(heartbeatId);
@@ -119,13 +122,13 @@ export function retransmissionTimeoutUs(path: TcpPath, reversePath: TcpPath): Mi
 }
 
 /**
- * Returns when a kernel timer fires that is set at `setUs` for `waitUs`. Each level of Linux's timer wheel is
- * eight times coarser than the previous one (kernel/time/timer.c). Waits below 63 jiffies are rounded up to
- * the next jiffy, those below 504 to a multiple of 8, those below 4032 to a multiple of 64, and longer ones
- * to a multiple of 512.
+ * Returns the time at which a kernel timer fires if it is set at `setUs` to wait for `waitUs`. Each level of
+ * Linux's timer wheel is eight times coarser than the previous one (kernel/time/timer.c). Waits below 63
+ * jiffies are rounded up to the next jiffy, those below 504 to a multiple of 8, those below 4032 to a
+ * multiple of 64, and longer ones to a multiple of 512.
  *
- * A retransmission after 3.3 s can therefore be up to 256 ms late, which is why the measured recovery times
- * after a partition follow 0.21 s × (2^k − 1) only on average.
+ * A retransmission after 3.3 s can therefore be up to 256 ms late. This is why measured recovery times after
+ * a partition match the backoff formula 0.21 s × (2^k − 1), for k retransmissions, only on average.
  */
 export function kernelTimerUs(setUs: Micros, waitUs: Micros): Micros {
   const ticks = waitUs / JIFFY_US;

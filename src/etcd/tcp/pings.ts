@@ -16,7 +16,7 @@ export class Pings {
   readonly #timers: EndpointTimers;
   readonly #path: TcpPath;
   readonly #reversePath: TcpPath;
-  /** 0 if pings are disabled. */
+  /** The interval between pings, or 0 if pings are disabled. */
   #periodUs: Micros = 0;
   #startUs: Micros = 0;
 
@@ -32,7 +32,10 @@ export class Pings {
     this.bytes = bytes;
   }
 
-  /** Starts sending real pings when something goes wrong with the connection. */
+  /**
+   * Starts simulating each ping. It is called when something goes wrong with the connection, because pings
+   * are not simulated while it is healthy.
+   */
   startSending(now: Micros): void {
     if (this.#periodUs > 0 && !this.#timers.isArmed(EndpointTimer.PING)) this.armNext(now);
   }
@@ -44,8 +47,10 @@ export class Pings {
   }
 
   /**
-   * Returns when the latest skipped ping would have been sent, or -Infinity if there was none since
-   * `sinceUs`. It is valid only while the connection is healthy, or at the moment when it fails.
+   * Returns the time at which the most recent ping would have been sent. Pings are not simulated on a healthy
+   * connection, so this time is computed from the ping interval. Returns -Infinity if no ping was due since
+   * `sinceUs`, or if pings are currently being simulated. Call it only while the connection is healthy, or at
+   * the moment when it fails.
    */
   lastUs(sinceUs: Micros, now: Micros): Micros {
     if (this.#periodUs === 0 || this.#timers.isArmed(EndpointTimer.PING)) return Number.NEGATIVE_INFINITY;
@@ -55,8 +60,9 @@ export class Pings {
   }
 
   /**
-   * Returns the latest skipped ping as a segment if its ACK has not arrived yet. No process sees a ping, so
-   * it counts as delivered.
+   * Pings are not simulated on a healthy connection. If the most recent one would still be waiting for its
+   * ACK, this returns a segment for it, and otherwise undefined. The segment counts as already delivered,
+   * because no process reads pings.
    */
   unacknowledged(sinceUs: Micros, now: Micros): Segment | undefined {
     const sentUs = this.lastUs(sinceUs, now);

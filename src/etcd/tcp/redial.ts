@@ -20,12 +20,15 @@ export interface RedialRequest extends DialRequest {
   readonly everyUs: Micros;
 }
 
-/** All series of skipped dials in a network. */
+/**
+ * Tracks the repeated dials in a network that are certain to be refused, and that are therefore not simulated
+ * one by one.
+ */
 export class RefusedDials {
   readonly #kernel: Kernel;
   readonly #handshakes: Handshakes;
   readonly #streams: RandomStreams;
-  /** In the order in which they started. */
+  /** The active series of repeated dials, in the order in which they started. */
   readonly #series = new Set<DialSeries>();
   #begun = 0;
 
@@ -36,8 +39,9 @@ export class RefusedDials {
   }
 
   /**
-   * Starts skipping dials and returns a function that cancels them. It returns undefined and starts nothing
-   * unless each dial is certain to be refused before the next one starts.
+   * Starts a series of repeated dials that cost no simulation events, and returns a function that cancels the
+   * series. This requires that each dial is certain to be refused before the next one starts. Otherwise it
+   * starts nothing and returns undefined.
    */
   begin(request: RedialRequest): (() => void) | undefined {
     const { path, reversePath, everyUs } = request;
@@ -57,8 +61,8 @@ export class RefusedDials {
   }
 
   /**
-   * Stops skipping the matching dials because something is about to change. The dial in progress becomes an
-   * ordinary dial.
+   * Returns the matching series of dials to normal simulation, because a change to their host or path could
+   * alter their outcome. A dial that would be in progress now continues as an ordinary dial.
    */
   stopSkipping(isAffected: (request: RedialRequest) => boolean): void {
     for (const series of this.#series) {
@@ -106,7 +110,10 @@ class DialSeries {
     return this.request.firstUs + (n - 1) * this.request.everyUs;
   }
 
-  /** Returns the times of dial `n`, counted from 1, using the paths' current delays. */
+  /**
+   * Returns the times at which the SYN of dial `n` (counted from 1) is sent, arrives and is answered. It uses
+   * the paths' current delays.
+   */
   timesOf(n: number): DialTimes {
     const { path, reversePath } = this.request;
     const sentUs = this.startOf(n);

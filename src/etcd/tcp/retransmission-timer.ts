@@ -11,14 +11,16 @@ import type { EndpointTimers } from "./timers.js";
 const RTO_MAX_US: Micros = 120 * SECOND;
 
 /**
- * The number of retransmissions before a connection is dropped (net.ipv4.tcp_retries2), and the limit for an
- * orphan (tcp_orphan_retries = 0).
+ * The number of retransmissions before a connection is dropped (net.ipv4.tcp_retries2). The lower limit
+ * applies to an orphan, a socket that its process has closed (tcp_orphan_retries = 0, which Linux treats as
+ * 8).
  */
 const TRIES_MAX = 15;
 const ORPHAN_TRIES_MAX = 8;
 
 /**
- * A loss probe is due after two round trips plus this time, which is two jiffies at 250 Hz (TCP_TIMEOUT_MIN).
+ * Linux's tail loss probe is due after two round trips plus this time, which is two jiffies at 250 Hz
+ * (TCP_TIMEOUT_MIN).
  */
 const PROBE_EXTRA_US: Micros = 8_000;
 
@@ -48,15 +50,18 @@ export class RetransmissionTimer {
     return sentUs + retransmissionTimeoutUs(this.#path, this.#reversePath) <= now;
   }
 
-  /** Whether no retries are left. `isOpen` is false for an orphan, which has a lower limit. */
+  /**
+   * Whether no retransmissions are left. `isOpen` is false for a socket that its process has closed, which
+   * has a lower limit.
+   */
   isExhausted(isOpen: boolean): boolean {
     return this.tries === (isOpen ? TRIES_MAX : ORPHAN_TRIES_MAX);
   }
 
   /**
-   * Re-arms the timer when new data is sent, to two round trips plus two jiffies from now if that is later
-   * than the current deadline (tcp_schedule_loss_probe in Linux). While new data is sent at shorter
-   * intervals, nothing is retransmitted.
+   * Called when new data is sent. It moves the retransmission deadline to two round trips plus two jiffies
+   * from now, if that is later than the current deadline (tcp_schedule_loss_probe in Linux). As long as new
+   * data is sent more often than that, the timer does not fire.
    */
   postpone(now: Micros): void {
     const probeUs = 2 * (this.#path.meanUs + this.#reversePath.meanUs) + PROBE_EXTRA_US;

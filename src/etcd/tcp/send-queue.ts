@@ -22,7 +22,7 @@ export class SendQueue {
   #acked = 0;
   #delivered = 0;
   #pending = 0;
-  /** Segment objects at and after this position are kept for reuse. */
+  /** The number of segments in use. Objects at and after this position in `#segments` are kept for reuse. */
   #length = 0;
 
   get length(): number {
@@ -49,7 +49,7 @@ export class SendQueue {
     return this.#delivered < this.#pending;
   }
 
-  /** Whether the head has not arrived and nothing is in flight. */
+  /** Whether the oldest unacknowledged segment has not reached the receiver, and no segment is in flight. */
   get isHeadMissing(): boolean {
     return this.#delivered === this.#acked && this.#pending === this.#delivered;
   }
@@ -97,8 +97,8 @@ export class SendQueue {
   }
 
   /**
-   * Inserts a skipped segment that has arrived but is unacknowledged, provided that it was sent before the
-   * current head.
+   * Inserts a ping that was not simulated at the front of the queue, as delivered but unacknowledged. Does
+   * nothing if the queue has an unacknowledged segment that was sent at the same time or earlier.
    */
   insertSkipped(segment: Segment): void {
     const { head } = this;
@@ -133,7 +133,9 @@ export class SendQueue {
     this.lastAckUs = now;
   }
 
-  /** Replaces lost ACKs with new ones that take `delayUs`. */
+  /**
+   * Gives each delivered or in-flight segment whose ACK was lost a new ACK, which takes `delayUs` to arrive.
+   */
   acknowledgeAgain(now: Micros, delayUs: Micros): void {
     for (let i = this.#acked; i < this.#pending; i++) {
       const segment = this.at(i);
@@ -176,7 +178,10 @@ export class SendQueue {
     return this.#length === 0;
   }
 
-  /** Loses all segments in flight, including those that would have arrived behind a hole. */
+  /**
+   * Marks all segments in flight as lost, so that they wait for a retransmission. This includes those that
+   * the receiver would have buffered behind an earlier lost segment.
+   */
   loseSegments(now: Micros): void {
     for (let i = this.#delivered; i < this.#length; i++) {
       const segment = this.at(i);
@@ -207,8 +212,9 @@ export class SendQueue {
 }
 
 /**
- * The initial times are not small integers. Otherwise V8 would deoptimise all code that reads them after 36
- * simulated minutes, when times reach 2^31 µs.
+ * Creates an empty segment. Its times start as Infinity, so that V8 stores the fields as doubles from the
+ * start. With 0, V8 would deoptimise the code that reads them when times reach 2^31 µs, after 36 simulated
+ * minutes.
  */
 function blankSegment(): Segment {
   return {

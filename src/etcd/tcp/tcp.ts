@@ -23,7 +23,7 @@ import { TcpPath } from "./path.js";
 import { RefusedDials } from "./redial.js";
 import type { HeartbeatId, Listener, Network, Redialler, Socket, SocketOwner } from "./types.js";
 
-/** The subject of a timer event is endpoint id × TIMERS + timer. */
+/** A timer event identifies its endpoint and its timer by one number: endpoint id × TIMERS + timer. */
 const TIMERS = EndpointTimer.COUNT;
 
 /**
@@ -46,7 +46,7 @@ export class TcpNetwork implements Network {
   pathChanges = 0;
   readonly #clock: EtcdClock;
   readonly #hosts: number;
-  /** Indexed by from × hosts + to. */
+  /** The path between each pair of hosts, at index (sending host) × (number of hosts) + (receiving host). */
   readonly #paths: TcpPath[];
   readonly #isPowered: boolean[];
   readonly #keepAlive: KeepAlive;
@@ -206,7 +206,10 @@ export class TcpNetwork implements Network {
     else this.#bringDown(path);
   }
 
-  /** Stops skipping the refused dials that use a path which is about to change. */
+  /**
+   * Repeated dials that are certain to be refused are not simulated one by one (see redial.ts). This resumes
+   * simulating those that use a path which is about to change.
+   */
   #stopSkippingDials(changed: TcpPath): void {
     this.#refused.stopSkipping(({ path, reversePath }) => path === changed || reversePath === changed);
   }
@@ -245,8 +248,8 @@ export class TcpNetwork implements Network {
   }
 
   /**
-   * Returns the delay of the item with this heartbeat id, which is the same whether the item is sent or
-   * skipped.
+   * Returns the network delay of the heartbeat or heartbeat response with this id. The delay is the same
+   * whether the message is simulated or idle fast-forward skips it.
    */
   heartbeatDelayUs(from: HostId, to: HostId, heartbeatId: HeartbeatId): Micros {
     return this.#path(from, to).delayUs(heartbeatId);

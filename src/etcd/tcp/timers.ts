@@ -1,11 +1,11 @@
 /**
- * The timers of one endpoint. Events cannot be cancelled, so an event is ignored unless it carries its
- * timer's current generation.
+ * The timers of one TCP endpoint. Simulation events cannot be cancelled, so a timer gets a new generation
+ * number each time it is armed. An event that carries any other number is ignored.
  */
 import type { Micros } from "../../base/units/time.js";
 import type { KernelEvents } from "./kernel.js";
 
-/** A `timer` argument is a value of `EndpointTimer`. */
+/** In all methods, `timer` is one of the constants in `EndpointTimer`. */
 export class EndpointTimers {
   readonly #events: KernelEvents;
   readonly #endpoint: number;
@@ -38,7 +38,10 @@ export class EndpointTimers {
     return this.#generations[timer] === generation;
   }
 
-  /** Disarms the timer and returns true if the event belongs to it. Returns false for a stale event. */
+  /**
+   * Handles a timer event. If the event has the timer's current generation, this disarms the timer and
+   * returns true. It returns false for a stale event.
+   */
   expire(timer: number, generation: number): boolean {
     if (!this.isCurrent(timer, generation)) return false;
     this.disarm(timer);

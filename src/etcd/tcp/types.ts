@@ -40,20 +40,21 @@ export interface Socket {
    */
   readonly isStalled: boolean;
   /**
-   * Whether the connection is healthy and not stalled. An item sent now arrives after the path's delay and is
-   * acknowledged, unless it is randomly lost.
+   * Whether both endpoints are open, both directions are up and no data may have been lost. A message sent
+   * now arrives after the path's delay and is acknowledged, unless it is randomly lost.
    */
   readonly isClean: boolean;
   /** The bytes that were passed to `send` and are not yet acknowledged. */
   readonly unacknowledgedBytes: number;
   /**
-   * Whether {@link recordSkipped} can replace small items that are sent every `everyUs` with a jitter of up
-   * to `spreadUs`.
+   * Whether idle fast-forward may call {@link recordSkipped} instead of sending small messages, given that
+   * they are sent every `everyUs` with a jitter of up to `spreadUs`.
    */
   canSkip(everyUs: Micros, spreadUs: Micros): boolean;
   /**
-   * Updates the connection as if `items` small items had been sent `everyUs` apart, with the last sent at
-   * `lastUs` and arriving at `arriveUs`.
+   * Updates the connection as if `items` small messages had been sent `everyUs` apart. The last one would
+   * have been sent at `lastUs` and would have arrived at `arriveUs`. Idle fast-forward uses this for the
+   * heartbeats that it skips.
    */
   recordSkipped(items: number, everyUs: Micros, lastUs: Micros, arriveUs: Micros): void;
   /**
@@ -64,8 +65,8 @@ export interface Socket {
 }
 
 /**
- * Identifies a heartbeat, and its response, by the leader's incarnation and the number of the tick that sent
- * it.
+ * Identifies a heartbeat and its response. `incarnation` tells the leader's successive processes apart, and
+ * `tick` is the number of the Raft tick that sent the heartbeat.
  */
 export interface HeartbeatId {
   readonly incarnation: number;
@@ -78,20 +79,26 @@ export interface HeartbeatId {
 export interface SocketOwner {
   /** Called on the dialling endpoint when the dial succeeds. */
   connected?(socket: Socket): void;
-  /** `heartbeatId` is the one that the item was sent with. */
+  /** Called when a message arrives. `heartbeatId` is the id that the sender passed to `send`, if any. */
   received(socket: Socket, item: NonNullable<unknown>, heartbeatId?: HeartbeatId): void;
   /** Called when the connection ends, unless this endpoint closed it. */
   closed(socket: Socket, reason: CloseReason): void;
 }
 
-/** The owner of a series of skipped dials (see {@link Network.redial}). */
+/**
+ * The owner of repeated dials that are not simulated one by one, because they are certain to be refused (see
+ * {@link Network.redial}).
+ */
 export interface Redialler extends SocketOwner {
   /**
-   * Called when skipping ends during the dial that started at `sinceUs`. Its outcome is reported like that of
-   * any other dial.
+   * Called when the dials are no longer certain to be refused, and the dial that started at `sinceUs` is
+   * still in progress. That dial's outcome is reported like that of any other dial.
    */
   dialled(socket: Socket, sinceUs: Micros): void;
-  /** Called when skipping ends between two dials. The owner must make the next dial itself at `nextUs`. */
+  /**
+   * Called when the dials are no longer certain to be refused, and no dial is in progress. The owner must
+   * make the next dial itself at `nextUs`.
+   */
   resumed(nextUs: Micros): void;
 }
 

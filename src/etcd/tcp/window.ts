@@ -13,15 +13,15 @@ const SEGMENT_BYTES = 1448;
 const INITIAL_WINDOW = 10;
 
 /**
- * The window in packets after recovery from a stall. Linux 6.18 showed congestion windows of 30 to 36 a few
- * seconds after each stall at a round trip of 30 ms (40 to 70 at 2.5 ms), however little the stream was
- * sending.
+ * The congestion window in packets after recovery from a retransmission timeout. In measurements on Linux
+ * 6.18, the window was 30 to 36 packets a few seconds after each recovery, however little the stream was
+ * sending. That was at a round trip of 30 ms; at 2.5 ms it was 40 to 70.
  */
 const RECOVERED_WINDOW = 32;
 
 /**
- * The equivalent of {@link RECOVERED_WINDOW} for an active stream that has never stalled. Windows of 18 to 20
- * were measured.
+ * The congestion window in packets that is assumed for a connection that has carried traffic but never had a
+ * retransmission timeout. Windows of 18 to 20 packets were measured.
  */
 const USED_WINDOW = 18;
 
@@ -29,12 +29,15 @@ const USED_WINDOW = 18;
 const LARGEST_WINDOW = 4000;
 
 /**
- * The window resets after an idle time of one round trip plus this, which approximates the retransmission
- * timeout.
+ * The congestion window shrinks back to its initial size if the sender is idle for one round trip plus this
+ * time. That sum approximates the retransmission timeout.
  */
 const IDLE_US: Micros = 200_000;
 
-/** When single packets are sent at least a round trip apart, the window stops changing after this many. */
+/**
+ * The number of skipped heartbeats that `recordSkipped` replays. When single packets are sent at least a
+ * round trip apart, the congestion window stops changing after this many.
+ */
 const PACKETS_REMEMBERED = 4;
 
 /** Returns the number of packets needed for `bytes`, which is at least one. */
@@ -48,9 +51,12 @@ export function packetsAdded(bytesBefore: number, bytes: number): number {
 }
 
 export class SendWindow {
-  /** The window in packets per round. */
+  /** The congestion window, in packets per round trip. */
   #size = INITIAL_WINDOW;
-  /** The size to restore once the backlog of a stall has been sent, or 0 for none. */
+  /**
+   * The window size to restore once the data that queued up during a retransmission timeout has been sent, or
+   * 0 for none.
+   */
   #sizeAfterRecovery = 0;
   #roundStartUs: Micros = Number.NEGATIVE_INFINITY;
   #usedInRound = 0;
@@ -79,9 +85,9 @@ export class SendWindow {
   }
 
   /**
-   * Returns when the last of `packets` packets written now is sent. Packets beyond the window wait for the
-   * next round, and the window doubles in each round that it limits. It resets after an idle time longer than
-   * the retransmission timeout.
+   * Returns the time at which the last of `packets` packets leaves the host, if they are written now. Packets
+   * that exceed the congestion window wait for the next round trip, and the window then doubles (slow start).
+   * The window resets after an idle time longer than the retransmission timeout.
    */
   departUs(nowUs: Micros, packets: number, roundTripUs: Micros): Micros {
     if (nowUs >= this.#roundStartUs + roundTripUs) this.#newRound(nowUs, roundTripUs);
@@ -99,15 +105,19 @@ export class SendWindow {
     return depart;
   }
 
-  /** Whether the window allows `packets` unacknowledged packets while the connection is stalled. */
+  /**
+   * Whether the congestion window allows `packets` unacknowledged packets while the connection is waiting to
+   * retransmit lost data.
+   */
   allows(packets: number): boolean {
     const used = this.#hasRecovered ? RECOVERED_WINDOW : this.#sends > USED_WINDOW ? USED_WINDOW : 0;
     return packets <= Math.max(this.#size, used);
   }
 
   /**
-   * Whether {@link recordSkipped} can replace packets that are sent every `everyUs` with a jitter of up to
-   * `spreadUs`. It cannot if only some of the gaps would be long enough to reset the window.
+   * Whether {@link recordSkipped} can stand in for packets that are sent every `everyUs` with a jitter of up
+   * to `spreadUs`. It cannot if the window is above its initial size and the jitter decides whether a gap is
+   * long enough to reset it.
    */
   canSkip(everyUs: Micros, spreadUs: Micros, roundTripUs: Micros): boolean {
     const isLarge = Math.max(this.#size, this.#sizeAfterRecovery) > INITIAL_WINDOW;
@@ -116,8 +126,8 @@ export class SendWindow {
   }
 
   /**
-   * Updates the window as if `packets` packets had been sent singly, the last at `lastUs`. Only the last few
-   * affect its state.
+   * Updates the congestion window as if `packets` single packets had been sent `everyUs` apart, the last one
+   * at `lastUs`. Only the last few packets affect the window, so only those are replayed.
    */
   recordSkipped(packets: number, everyUs: Micros, lastUs: Micros, roundTripUs: Micros): void {
     const replayed = Math.min(packets, PACKETS_REMEMBERED);
@@ -148,7 +158,8 @@ export class SendWindow {
       this.#size = Math.max(this.#size, this.#sizeAfterRecovery);
       this.#sizeAfterRecovery = 0;
     }
-    // Linux grows the window only while the sender uses at least half of it.
+    // Reset the window after an idle period. Otherwise grow it, but only if the sender used at least half of
+    // it, as Linux does.
     if (nowUs - this.#lastSentUs > roundTripUs + IDLE_US) this.#size = Math.min(this.#size, INITIAL_WINDOW);
     else if (2 * this.#usedInRound >= this.#size)
       this.#size = Math.min(this.#size + this.#usedInRound, LARGEST_WINDOW);
