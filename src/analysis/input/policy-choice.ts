@@ -97,7 +97,8 @@ async function nameInFile(file: string, problems: Problems): Promise<string | un
 }
 
 /**
- * Loads the scenario's policy files as the workers will, so that their errors are found before anything runs.
+ * Loads the scenario's policy files in the same way as the worker threads do, so that errors in them are
+ * found before any run starts.
  */
 export async function checkPolicyFiles(scenario: ScenarioModel, problems: Problems): Promise<void> {
   for (const policy of scenario.policies) {

@@ -1,5 +1,6 @@
 /**
- * Records in the manifest how to repeat an experiment: its command, the files that it read, and its policies.
+ * Collects the information that manifest.json records for repeating an experiment: the command, the hashes of
+ * the input files, and the policy definitions.
  */
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
@@ -17,7 +18,10 @@ import type { ExperimentInputOptions } from "./options.js";
 
 export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes">;
 
-/** The inputs of a compiled scenario. Its files are read again to hash them. */
+/**
+ * Returns the `inputs` section of manifest.json for a compiled scenario. The input files are read again to
+ * compute their hashes.
+ */
 export function inputsOfScenario(
   opened: OpenedScenario,
   scenario: ScenarioModel,
@@ -31,7 +35,8 @@ export function inputsOfScenario(
   return {
     command: commandOf(opened, overrides, relativePath),
     files: hashedFiles([...read, ...code], relativePath, (path) => {
-      // The hashes are cached, because `plan` calls this for every node count and traces can be large.
+      // The hashes are cached, because `seatrial plan` calls this function for each node count that it tries,
+      // and trace files can be large.
       const hash = hashes.get(path) ?? hashOf(path, from);
       hashes.set(path, hash);
       return hash;
@@ -41,7 +46,10 @@ export function inputsOfScenario(
   };
 }
 
-/** The inputs of an EtcdStudy. `options` maps the name of each flag to its value as text. */
+/**
+ * Returns the `inputs` section of manifest.json for an EtcdStudy. `options` maps the name of each
+ * command-line flag to its value as text.
+ */
 export function inputsOfEtcdStudy(
   file: string,
   options: Readonly<Record<string, string | undefined>>,
@@ -55,8 +63,8 @@ export function inputsOfEtcdStudy(
 }
 
 /**
- * The inputs of a Study. `options` maps the name of each flag to its value as text, and `model` is the first
- * variant.
+ * Returns the `inputs` section of manifest.json for a Study. `options` maps the name of each command-line
+ * flag to its value as text. `model` is the study's first variant in compiled form.
  */
 export function inputsOfStudy(
   file: string,
@@ -147,8 +155,8 @@ function commandOf(
 }
 
 /**
- * Makes a path relative to the scenario's folder, with forward slashes, so that the manifest does not depend
- * on the location.
+ * Makes a path relative to the scenario's folder and gives it forward slashes. manifest.json is then the same
+ * wherever the scenario is stored.
  */
 function pathFrom(folder: string, path: string): string {
   if (path === "-") return path;
@@ -193,8 +201,8 @@ function profileEntry({ schedulerName, plugins, args, ...settings }: ProfileSpec
     scores: Object.fromEntries(
       plugins.flatMap(({ name, scoreWeight }) => (scoreWeight === 0 ? [] : [[name, scoreWeight]])),
     ),
-    // `typicalPods` is left out, because it is derived from the listed files and can have thousands of
-    // entries.
+    // The plugin argument `typicalPods` is left out. It can have thousands of entries, and it is derived from
+    // input files whose hashes are already recorded.
     args: JSON.parse(JSON.stringify(args, (key, value) => (key === "typicalPods" ? undefined : value))),
     ...settings,
   };

@@ -1,4 +1,7 @@
-/** Turns a scenario into a snapshot: its nodes, and the pods of its manifests, either Pending or placed. */
+/**
+ * Converts a scenario into a cluster snapshot. The snapshot holds the scenario's nodes and the pods of its
+ * manifests, which are either Pending or already scheduled.
+ */
 
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
@@ -14,7 +17,10 @@ import { BadInput, stopOrWarn, type Warn } from "./bad-input.js";
 import { declaredKind } from "./file-kind.js";
 import { writtenManifests } from "./written-manifests.js";
 
-/** Reads only the start of the file, because a snapshot may be too large to read twice. */
+/**
+ * Whether the file is a Scenario. Only the start of the file is read, because it may instead be a cluster
+ * snapshot that is too large to read twice.
+ */
 export function isScenario(path: string, from: FileSource): boolean {
   if (path === "-" || from.list(path) !== undefined) return false;
   for (const chunk of from.readChunks?.(path, { offset: 0, length: HEAD_BYTES }) ?? []) {
@@ -29,14 +35,20 @@ export interface OpenedSnapshot {
   /** Manifests to apply to the snapshot. */
   readonly added: ReadObjects;
   readonly profiles: readonly ProfileSpec[];
-  /** Whether the snapshot is known to contain every claim and volume. */
+  /**
+   * Whether the snapshot is known to contain all PersistentVolumeClaims and PersistentVolumes. If so, volume
+   * constraints are checked even if it has none.
+   */
   readonly volumes?: boolean;
 }
 
 export interface ScenarioState {
   /** If true, the scenario's first policy has placed the pods. Otherwise they are Pending. */
   readonly isSettled: boolean;
-  /** The time in the first run at which to take the snapshot. If it is undefined, nothing is simulated. */
+  /**
+   * The simulated time at which the snapshot is taken, in the scenario's first replication. If it is
+   * undefined, nothing is simulated.
+   */
   readonly atUs: Micros | undefined;
 }
 

@@ -19,7 +19,8 @@ export function shippedScenarios(): string[] {
 }
 
 /**
- * Expands each folder without a scenario.yaml into its YAML files. A shipped folder can be given by its name.
+ * Resolves the arguments of a layout comparison to scenario files. A folder without a scenario.yaml is
+ * replaced by the YAML files in it. A folder that ships with Seatrial can be given by its name alone.
  */
 export function layoutFiles(written: readonly string[], from: FileSource): string[] {
   return written.flatMap((name) => {

@@ -1,4 +1,7 @@
-/** How many nodes, pods and Services a scenario's address ranges hold, and how many it uses. */
+/**
+ * For a scenario's IP address ranges, reports how many nodes, pods and Services they have addresses for, and
+ * how many the scenario uses.
+ */
 
 import { wholeValue } from "../../base/units/quantity.js";
 import {

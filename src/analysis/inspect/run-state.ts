@@ -17,7 +17,11 @@ export interface InspectedRun {
   readonly replication: number;
 }
 
-/** How the kubelet, node controller, scheduler, proxies and users see a node: one row for each change. */
+/**
+ * Simulates the run and returns how a node appears to its kubelet, the node lifecycle controller, the
+ * scheduler, the service proxies and the users. There is one row for each time at which any of these views
+ * changes.
+ */
 export async function nodeViews(
   { model, policy, replication }: InspectedRun,
   name: string,

@@ -1,4 +1,7 @@
-/** Audits the isolation of a snapshot, without simulating. */
+/**
+ * Checks a cluster snapshot for violations of isolation rules, such as spread and anti-affinity requirements.
+ * Nothing is simulated.
+ */
 
 import type { IsolationRule } from "../../cluster/isolation/rules/rules.js";
 import {
@@ -18,7 +21,10 @@ import { openSnapshot } from "../input/open-snapshot.js";
 
 export interface AuditQuery {
   readonly snapshot: readonly string[];
-  /** A scenario whose `spec.isolation` is checked too. */
+  /**
+   * The path of a scenario file. If it is set, the snapshot is also checked against the rules in that
+   * scenario's `spec.isolation`.
+   */
   readonly rules?: string;
 }
 

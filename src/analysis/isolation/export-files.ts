@@ -28,7 +28,10 @@ export interface ExportInput {
   readonly objects: readonly KubernetesObject[];
   /** The original manifest of each object, in the order of the files. */
   readonly raw: ReadonlyMap<KubernetesObject, JsonObject>;
-  /** The node label that names racks, if it is not Seatrial's. */
+  /**
+   * The node label that names racks in the user's cluster. If it is set, it replaces Seatrial's own rack
+   * label in the output.
+   */
   readonly rackLabel?: string;
 }
 
@@ -49,8 +52,8 @@ export class IsolationExport {
   }
 
   /**
-   * Returns a kustomize component. `resources` names a file next to it that holds the output of {@link
-   * resources}.
+   * Returns the kustomization.yaml of a kustomize component that patches the manifests. If the argument is
+   * given, the component also includes that file, which must hold the output of {@link resources}.
    */
   component(resources?: string): string {
     const patches = this.#manifests
@@ -168,7 +171,10 @@ function specPath({ kind }: KubernetesObject): readonly string[] {
   return ["spec", "template", "spec"];
 }
 
-/** Returns JSON Patch operations (RFC 6902). `add` also replaces a member that already exists. */
+/**
+ * Converts the changes to JSON Patch operations (RFC 6902). Only `add` is needed, because it also replaces a
+ * field that already exists.
+ */
 function patchOperations(
   object: KubernetesObject,
   raw: JsonObject,

@@ -12,7 +12,10 @@ export interface IsolationExportOptions {
    * patches.
    */
   readonly manifests?: boolean;
-  /** The node label that names racks, if it is not Seatrial's. */
+  /**
+   * The node label that names racks in the user's cluster. If it is set, it replaces Seatrial's own rack
+   * label in the output.
+   */
   readonly rackLabel?: string;
 }
 
@@ -26,7 +29,7 @@ export interface ExportedIsolation {
   readonly warnings: readonly string[];
 }
 
-/** Holds the objects that a component needs besides its patches. */
+/** The file for the objects that the kustomize component adds: PriorityClasses and ResourceQuotas. */
 const RESOURCES = "resources.yaml";
 
 export async function exportIsolation(

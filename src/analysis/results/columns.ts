@@ -9,7 +9,10 @@ export type TableCell = string | number | boolean | null;
 export interface Table {
   readonly file: string;
   readonly header: readonly string[];
-  /** A string stands for whole rows that are already formatted as CSV. */
+  /**
+   * Each item is either one row as an array of fields, or a string with one or more rows that are already
+   * formatted as CSV.
+   */
   readonly rows: Iterable<readonly TableCell[] | string>;
 }
 
@@ -54,7 +57,10 @@ export function summaryCells(row: SummaryRow): TableCell[] {
   ];
 }
 
-/** `compared` names the column for what is compared with the baseline: a policy or a variant. */
+/**
+ * Returns the header of a comparison table. `compared` is the name of the column that identifies the policy
+ * or variant that is compared with the baseline.
+ */
 export function comparisonColumns(compared: string): string[] {
   return [
     "metric",
@@ -96,17 +102,22 @@ export function comparisonCells(row: ComparisonRow): TableCell[] {
   ];
 }
 
-/** The note that explains why a constant difference is not reported as significant. */
+/**
+ * The text of the `note` column if the difference from the baseline is identical in every replication. It
+ * explains why that difference is not reported as significant.
+ */
 const CONSTANT = "the same difference in every replication: no evidence beyond these inputs";
 
 export function seconds(us: number | null): number | null {
   return us === null ? null : us / SECOND;
 }
 
-/** Rounds a computed value to nine significant digits. Further digits are only floating-point error. */
+/**
+ * Rounds a computed value to nine significant digits, which hides floating-point error in the last digits.
+ */
 export function derived(value: number | null): number | null {
   if (value === null) return null;
   const isShort = Number.isInteger(value) && Math.abs(value) < 1e9;
-  // Adding 0 turns -0 into 0, as formatting does.
+  // Adding 0 turns -0 into 0, as `toPrecision` does in the other branch.
   return isShort ? value + 0 : Number(value.toPrecision(9));
 }

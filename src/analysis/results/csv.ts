@@ -45,7 +45,10 @@ export interface UnwrittenFile {
   readonly reason: string;
 }
 
-/** Thrown after all other files have been written. */
+/**
+ * Reports the result files that could not be written. It is thrown only after the remaining files have been
+ * tried.
+ */
 export class UnwrittenFilesError extends Error {
   override readonly name = "UnwrittenFilesError";
   /** Names of the written files, the manifest first if it is one of them. */
@@ -85,8 +88,9 @@ export function writeResult(
 }
 
 /**
- * Writes the tables and then the manifest, and returns their names, the manifest first. `stale` lists files
- * of earlier results to remove. Throws {@link UnwrittenFilesError} after the last file.
+ * Writes the tables and then manifest.json, and returns the file names with the manifest first. `stale` lists
+ * files of earlier results to remove. If some files cannot be written, the rest are still tried, and {@link
+ * UnwrittenFilesError} is thrown at the end.
  */
 export function writeTables(
   directory: string,
@@ -151,12 +155,16 @@ export function* rowChunks({ file, header, rows }: Table): Iterable<string> {
   if (batch.length > 0) yield batch.join("");
 }
 
-/** Matches every character that may need quoting, and some that do not. */
+/**
+ * Matches a field that may need CSV quoting. The check is conservative: it also matches some characters that
+ * need no quotes.
+ */
 const SPECIAL = /[^\w .:/+-]/;
 
 /**
- * Most rows hold only words and numbers, so they take a fast path, and the CSV library quotes the others. A
- * number is written in the shortest form that reads back as the same number, independent of the locale.
+ * Formats one row as a line of CSV. A row of plain words and numbers is simply joined with commas, which is
+ * faster; the CSV library formats all other rows. A number is written in the shortest form that parses back
+ * to the same value, independent of the locale.
  */
 function rowText(row: readonly TableCell[], place: (column: number) => string): string {
   let isPlain = row.length > 1;
@@ -170,7 +178,8 @@ function rowText(row: readonly TableCell[], place: (column: number) => string): 
 }
 
 /**
- * Describes the experiment and the outcome of each run. It holds no time or host name, so it is reproducible.
+ * Returns the content of manifest.json, which describes the experiment and the outcome of each run. It
+ * contains no timestamp or host name, so repeating the experiment gives the same file.
  */
 function manifestOf(
   result: CompactResult,
@@ -218,7 +227,7 @@ function writeAtomically(path: string, chunks: Iterable<string | Uint8Array>): v
     try {
       rmSync(partial, { force: true });
     } catch {
-      // The original error is the one to report.
+      // Ignore a failed cleanup, so that the original write error is the one that is reported.
     }
     throw error;
   }

@@ -24,8 +24,11 @@ export interface EtcdExperimentResult {
   readonly runs: readonly EtcdReplication[];
   readonly failed: readonly FailedEtcdRun[];
   readonly complete: boolean;
-  /** The statistics compare variants here, so `policy` holds the variant's name. */
+  /**
+   * The summary statistics of each variant. An etcd study has no policies, so the `policy` field of a row
+   * holds the variant's name.
+   */
   readonly summary: readonly SummaryRow[];
-  /** Each variant against the first. */
+  /** The comparison of each further variant with the first one, which is the baseline. */
   readonly comparison: readonly ComparisonRow[];
 }

@@ -131,7 +131,10 @@ function occurrencesTable(result: EtcdExperimentResult): Table {
   };
 }
 
-/** The columns for the variant's name and for its value on each axis. */
+/**
+ * Returns the CSV columns that identify a variant: `cell` for its name, and one column for each parameter
+ * (axis) that the study varies.
+ */
 function variantColumns({ study }: EtcdExperimentResult): string[] {
   return ["cell", ...study.axes.map(({ name }) => name)];
 }
@@ -152,7 +155,10 @@ function* rowsOf(
   }
 }
 
-/** Describes the study and the outcome of each run. It holds no time or host name, so it is reproducible. */
+/**
+ * Returns the content of manifest.json, which describes the study and the outcome of each run. It contains no
+ * timestamp or host name, so repeating the study gives the same file.
+ */
 function manifestOf(result: EtcdExperimentResult, version: string, files: readonly string[]): object {
   const { study, jobs, outcomes, failed, complete } = result;
   const nameOf = ({ cell }: EtcdJob): string => study.cells[cell]?.name ?? `cell ${cell}`;

@@ -1,4 +1,7 @@
-/** The result files of a comparison of layouts. */
+/**
+ * Writes the result files of a comparison of layouts, which are scenarios that arrange a cluster differently
+ * across centres and sites.
+ */
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import { REPORT_FILE } from "../../report/html.js";
@@ -10,7 +13,7 @@ import type { Table } from "./columns.js";
 import { writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 
-/** Returns the names of the files, the manifest first. */
+/** Writes the tables, the HTML report and manifest.json. Returns the file names, with the manifest first. */
 export function writeLayoutResults(
   folder: string,
   view: LayoutsView,

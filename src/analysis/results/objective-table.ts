@@ -1,4 +1,7 @@
-/** objectives.csv, which an experiment with several variants writes if it has objectives. */
+/**
+ * Builds objectives.csv, which says for each variant of an experiment whether its objectives were met. It is
+ * written only if there are objectives.
+ */
 import type { VariantVerdict } from "../experiments/kind.js";
 import { derived, type Table } from "./columns.js";
 

@@ -1,4 +1,4 @@
-/** The placements of `schedule` as CSV and as JSON. */
+/** Formats the pod placements that `seatrial schedule` computes as CSV and as JSON. */
 
 import type { PlacementReport, PlacementRow } from "../snapshot/queries/placement-report.js";
 import { csvChunks } from "./csv.js";

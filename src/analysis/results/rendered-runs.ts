@@ -1,7 +1,8 @@
 /**
- * Formats each run as CSV as soon as it ends, while the workers continue with other runs. That leaves little
- * work after the last run, when all cores but one are idle. Pods and events are kept only as text, which
- * takes less memory than their objects. The short tables are kept in both forms.
+ * Formats each run as CSV as soon as it ends, while the worker threads continue with other runs. Little
+ * formatting is then left for the end of the experiment, when only the main thread is busy. A run's pods and
+ * events are kept only as CSV text, which takes less memory than objects. Its smaller tables are kept both as
+ * text and as objects.
  */
 import type { Replication } from "../../base/metrics/replication.js";
 import type { RunIndex } from "../runner/runs.js";
@@ -9,9 +10,9 @@ import { rowChunks } from "./csv.js";
 import { type RenderedRun, runTablesOf } from "./scenario-tables.js";
 
 /**
- * Returns a function for the runs of one scenario, which may arrive in any order. It keeps the pods as
- * objects only for the earliest replication so far of the first policy, because the report draws that run. It
- * throws if a value is not finite.
+ * Returns a function that formats one run of a scenario as CSV. The runs may arrive in any order. The HTML
+ * report draws the pods of the first policy's lowest-numbered replication, so a run keeps its pod objects
+ * only if it is that run so far. The function throws if a value is not finite.
  */
 export function runRenderer(): (run: Replication, index: RunIndex) => RenderedRun {
   let first = Number.POSITIVE_INFINITY;

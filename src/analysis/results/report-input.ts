@@ -7,8 +7,9 @@ import type { CompactResult } from "../runner/experiment.js";
 import type { Verdict } from "../runner/objectives.js";
 
 /**
- * The summary treats a difference that is the same in every replication as significant, because it held in
- * these runs. A separate warning says that it may not hold for other inputs.
+ * Converts an experiment's result into the input of the reports. Unlike comparison.csv, the reports treat a
+ * difference between policies that is identical in every replication as significant, because it held in all
+ * of these runs. A separate warning says that it may not hold for other inputs.
  */
 export function reportInputOf(
   result: CompactResult,

@@ -1,6 +1,6 @@
 /**
- * Manages the results folder. Partial results never replace complete ones, and one unwritable file does not
- * affect the others.
+ * Helpers for the results folder. They keep partial results from replacing complete ones, and they report the
+ * files that could not be written.
  */
 import { accessSync, constants, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ export function makeFolder(folder: string, warn?: (line: string) => void): void 
   try {
     accessSync(folder, constants.W_OK);
   } catch (error) {
-    // This is only a warning, because the summary is still printed.
+    // A read-only folder is only a warning, because the experiment can still run and print its summary.
     warn?.(`warning: ${folder} cannot be written (${textOf(error)}), so no result files will be saved`);
   }
 }

@@ -23,7 +23,7 @@ export const ISOLATION_FILES = ["isolation.csv", "blast-radius.csv"] as const;
 export interface RenderedRun extends CompactRun {
   /** The chunks of CSV for each file. */
   readonly csv: ReadonlyMap<string, readonly string[]>;
-  /** Present if the report may draw this run. */
+  /** The run's pods as objects. They are kept only if the HTML report may draw this run's placement chart. */
   readonly pods?: readonly PodRow[];
 }
 
@@ -35,7 +35,10 @@ export function tablesOf(result: ExperimentResult<WritableRun>, events: boolean)
   return [first, summaryTable(result), comparisonTable(result), ...others];
 }
 
-/** The files in which each run has rows of its own. */
+/**
+ * Returns the tables that have separate rows for each run. These are all tables except summary.csv and
+ * comparison.csv.
+ */
 export function runTablesOf(replications: readonly WritableRun[], events: boolean): [Table, ...Table[]] {
   return [
     replicationsTable(replications),
@@ -119,7 +122,10 @@ function failuresTable(replications: readonly WritableRun[]): Table {
   });
 }
 
-/** One row for each stage of a recovery breakdown. A new stage adds rows, not columns. */
+/**
+ * Builds ledgers.csv, which splits each recovery from a failure into stages. Each stage is a row, so adding a
+ * stage does not change the columns.
+ */
 function breakdownsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "ledgers.csv",
@@ -278,7 +284,10 @@ function isolationTables(replications: readonly WritableRun[]): Table[] {
   return [rules, blastRadius];
 }
 
-/** Has the columns of all runs in order of first appearance. A column that a run lacks stays empty. */
+/**
+ * Builds timeseries.csv. Its columns are the union of the runs' columns, in order of first appearance. If a
+ * run lacks a column, that field stays empty.
+ */
 function timeseriesTable(replications: readonly WritableRun[]): Table {
   const file = "timeseries.csv";
   const columns = [...new Set(replications.flatMap((run) => run.series.columns))];
@@ -286,7 +295,8 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
     for (const run of replications) {
       const { series } = run;
       const indices = columns.map((column) => series.columns.indexOf(column));
-      // The formatted rows can be used only if the run has the same columns as the table.
+      // A run's preformatted CSV can be reused only if the run has the same columns as the table, in the same
+      // order.
       if ("csv" in run && indices.every((index, position) => index === position))
         yield* run.csv.get(file) ?? [];
       else {

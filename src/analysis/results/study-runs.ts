@@ -1,6 +1,7 @@
 /**
- * The two tables that hold every run of a study. cells.csv has one row for each run, which says how many rows the run has
- * in replications.csv. `merge` and `--resume` read the runs back from them.
+ * Writes and reads the two tables that hold the data of a study's runs. replications.csv has one row for each
+ * metric of each run. cells.csv has one row for each run, which includes the number of that run's rows in
+ * replications.csv. `seatrial merge` and `--resume` read the runs back from these tables.
  */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
@@ -35,7 +36,7 @@ export interface StudyRun extends Pick<Replication, "metrics" | "digest" | "step
 export interface RunRow extends RunId {
   readonly status: "done" | "failed";
   readonly warmUpSeconds: number;
-  /** The number of events handled. */
+  /** The number of simulation events that the run processed. */
   readonly steps: number | null;
   readonly digest: string | null;
   /** The number of the run's rows in replications.csv. */
@@ -71,7 +72,10 @@ export function runRowOf({ variant, policyIndex, replication }: RunId, run: Stud
   };
 }
 
-/** Returns replications.csv and cells.csv. The first reads one run at a time while it is written. */
+/**
+ * Returns the tables replications.csv and cells.csv. The rows of replications.csv are generated lazily, so
+ * only one run's metrics are read from disk at a time.
+ */
 export function runTables(
   { axes, labels, policies }: StudyNames,
   ended: readonly EndedRun<StudyRun>[],
@@ -111,7 +115,10 @@ export function runTables(
   ];
 }
 
-/** Lists the runs in a folder's two tables, up to the last one that is complete in both. Their metrics stay on disk. */
+/**
+ * Lists the runs stored in a folder's cells.csv and replications.csv. If a file is truncated, the list ends
+ * with the last run that is complete in both. A run's metrics stay on disk until they are requested.
+ */
 export function readStudyRuns(folder: string, names: StudyNames): EndedRun<StudyRun>[] {
   const [runsPath, metricsPath] = [join(folder, RUNS_TABLE), join(folder, METRICS_TABLE)];
   if (!existsSync(runsPath) || !existsSync(metricsPath)) return [];
@@ -221,7 +228,10 @@ function* csvRecords(
   }
 }
 
-/** Whitespace is kept, because merged tables must have the same bytes as the originals. */
+/**
+ * Splits CSV records into fields. The fields are not trimmed, because merged tables must have the same bytes
+ * as the originals.
+ */
 function fieldsOf(records: Iterable<CsvRecord>): string[][] {
   const texts = Array.from(records, ({ text }) => text);
   const csv = new CsvLines(texts, ",", { trim: false });

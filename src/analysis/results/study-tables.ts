@@ -15,13 +15,13 @@ import { writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 import { type RunRow, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
 
-/** The beginning of a study's manifest. */
+/** The first fields of a study's manifest.json, which identify the study and describe its design. */
 export interface StudyHead extends StudyPlan, ExperimentHead {
   readonly kind: "Study";
 }
 
 export interface StudyResults {
-  /** Every run, in table order. */
+  /** The runs that completed or failed, sorted by variant, then policy, then replication. */
   readonly ended: readonly EndedRun<StudyRun>[];
   readonly rows: readonly RunRow[];
   readonly summary: StudySummary;
@@ -32,7 +32,10 @@ export function namesOf(plan: StudyPlan): StudyNames {
   return { axes: plan.axes.map(({ name }) => name), labels: labelsOf(plan), policies: plan.policies };
 }
 
-/** Returns the names of the files, the manifest first. Throws `UnwrittenFilesError` after the last file. */
+/**
+ * Writes the study's result files and returns their names, with the manifest first. If some cannot be
+ * written, it still tries the rest and then throws `UnwrittenFilesError`.
+ */
 export function writeStudyResults(
   folder: string,
   head: StudyHead,

@@ -1,6 +1,7 @@
 /**
- * Measures the cost of a layout while nothing has failed: the latency of an etcd write from a client next to
- * the member in each centre. It uses the etcd model that is validated against a real etcd.
+ * Measures how a cluster's layout affects the latency of etcd writes when nothing has failed. In each centre
+ * with a voting member, a local client writes through a member in that centre. The measurement uses the
+ * detailed etcd model, which is validated against a real etcd.
  */
 
 import { quantileSorted } from "../../base/metrics/quantiles.js";
@@ -16,7 +17,7 @@ import { linkBetween } from "../../topology/topology.js";
 const WRITES = 200;
 const PAUSE_US = 10 * MILLISECOND;
 const TIMEOUT_US = 5 * SECOND;
-/** By this time a leader has been elected and its followers have caught up. */
+/** The simulated time to wait for a leader to be elected and for its followers to catch up. */
 const SETTLED_US = 10 * SECOND;
 
 export interface CommitLatency {
@@ -25,8 +26,8 @@ export interface CommitLatency {
 }
 
 /**
- * Returns one latency for each centre that has a voting member, in the order of the members. The first member
- * is the leader.
+ * Returns the median write latency for each centre that has a voting etcd member, in the order of the
+ * members. Leadership is moved to the first member before the measurement.
  */
 export function commitLatencies({ topology, controlPlane, seed }: Model): CommitLatency[] {
   const { members, heartbeatIntervalUs, electionTimeoutUs, preVote } = controlPlane.etcd;

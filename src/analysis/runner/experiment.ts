@@ -45,18 +45,18 @@ export interface ExperimentHeader {
   readonly seed: string;
   /** The first policy is the baseline. */
   readonly policies: readonly string[];
-  /** The planned number for each policy. */
+  /** The planned number of replications for each policy. */
   readonly replications: number;
   readonly warmUpUs: number;
   readonly horizonUs: number;
 }
 
-/** `Run` is what was kept of each run. */
+/** The results of one scenario. `Run` is the type of the data that is kept for each completed run. */
 export interface ExperimentResult<Run = Replication> {
   readonly study: ExperimentHeader;
-  /** Every run, in table order. */
+  /** The outcome of each run, sorted by policy and then by replication. */
   readonly outcomes: readonly ScenarioOutcome<Run>[];
-  /** The runs that completed, in table order. */
+  /** The runs that completed, sorted by policy and then by replication. */
   readonly replications: readonly Run[];
   readonly failed: readonly FailedScenarioRun[];
   /** Whether every run completed. */
@@ -97,7 +97,7 @@ export async function runScenario(
   return outcomes.map(scenarioOutcome);
 }
 
-/** A scenario is an experiment with one variant. */
+/** Describes a scenario's runs to the runner, as an experiment with a single variant. */
 export function scenarioPlan<Run>(
   scenario: ScenarioModel,
   runs: readonly RunIndex[],
@@ -124,7 +124,9 @@ export function scenarioOutcome<Run>(run: RunOutcome<Run>): ScenarioOutcome<Run>
   }
 }
 
-/** Summarises outcomes that are in table order. */
+/**
+ * Builds the experiment's result from the outcomes, which must be sorted by policy and then by replication.
+ */
 export function resultOf<Run extends CompactRun>(
   scenario: ScenarioModel,
   outcomes: readonly ScenarioOutcome<Run>[],

@@ -1,6 +1,8 @@
 /**
- * Keeps worker threads alive before a set of jobs and between two sets. A new worker must compile the simulator, which
- * takes as long as a few dozen short runs. A search that requests a few runs at a time would spend most of its time on that.
+ * Keeps idle worker threads alive, both before their first jobs and between two sets of jobs. Starting a
+ * worker is expensive, because V8 must compile the simulator again, which takes as long as a few dozen short
+ * runs. A search that requests only a few runs at a time would otherwise spend most of its time starting
+ * workers.
  */
 import type { Worker } from "node:worker_threads";
 
@@ -8,7 +10,10 @@ import type { Worker } from "node:worker_threads";
 const idle = new Map<Worker, number | undefined>();
 let keepers = 0;
 
-/** Reuses workers from one set of jobs for the next until `work` ends. They keep the modules that they have imported. */
+/**
+ * Runs `work`, and lets the sets of jobs that it starts reuse the same worker threads. A reused worker keeps
+ * the modules that it has imported. The idle workers are terminated when the last such call ends.
+ */
 export async function keepingWorkers<Result>(work: () => Promise<Result>): Promise<Result> {
   keepers++;
   try {
@@ -23,7 +28,10 @@ export async function endIdle(workers: readonly Worker[]): Promise<void> {
   await Promise.all(workers.filter((worker) => idle.delete(worker)).map((worker) => worker.terminate()));
 }
 
-/** Removes the listeners of a worker that has finished its jobs and keeps it. Returns false outside `keepingWorkers`. */
+/**
+ * Puts a worker that has finished its jobs on the idle list, and removes its event listeners. If no
+ * `keepingWorkers` call is active, it does nothing and returns false.
+ */
 export function keepWorker(worker: Worker, heapMiB: number | undefined): boolean {
   if (keepers === 0) return false;
   for (const event of ["message", "messageerror", "error", "exit"]) worker.removeAllListeners(event);
@@ -34,7 +42,8 @@ export function keepWorker(worker: Worker, heapMiB: number | undefined): boolean
 /** Keeps the worker until it is taken or terminated. */
 export function leaveIdle(worker: Worker, heapMiB: number | undefined): void {
   idle.set(worker, heapMiB);
-  // An idle worker can still die, during start-up or from a timer that a job left behind.
+  // Drop the worker from the idle list if it dies. That can happen during its start-up, or because of a timer
+  // that a job left behind.
   for (const event of ["error", "exit"]) worker.on(event, () => idle.delete(worker));
 }
 

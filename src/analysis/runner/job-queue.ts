@@ -1,10 +1,14 @@
 /**
- * Chooses the next job for a worker. V8 optimises code separately in each thread, and must optimise it again
- * when other plugins pass through it. A worker that sees fewer policies therefore reaches full speed sooner.
- * Results do not depend on which worker runs a job.
+ * Chooses the next job for each worker thread, and tries to give a worker the runs of only a few scheduling
+ * policies. V8 optimises code separately in each thread, and has to re-optimise the scheduler when it runs
+ * with different plugins. A worker that sees fewer policies therefore reaches full speed sooner. Results do
+ * not depend on which worker runs a job.
  */
 
-/** Jobs of the same kind run the same code, like the runs of one policy. */
+/**
+ * Groups jobs into kinds that execute the same code. For example, all runs of one scheduling policy are one
+ * kind.
+ */
 export interface JobKinds {
   readonly count: number;
   /** Returns the kind of a job, from 0 to `count` - 1. */
@@ -12,8 +16,8 @@ export interface JobKinds {
 }
 
 /**
- * How many rounds a lane may run ahead of the first waiting job. A round is as many jobs as there are kinds
- * or lanes, whichever is larger.
+ * Limits how far past the first waiting job a worker may look for a job of a kind that it prefers. The limit
+ * is this many times the number of job kinds or of workers, whichever is larger.
  */
 const LEAD_ROUNDS = 2;
 
@@ -32,8 +36,9 @@ export class JobQueue {
   #first = 0;
 
   /**
-   * `order` lists the indices of the jobs. It is followed to within {@link LEAD_ROUNDS}, so a stopped
-   * experiment has few incomplete replications.
+   * `order` lists the job indices in their intended start order. The queue deviates from that order only as
+   * far as {@link LEAD_ROUNDS} allows. An experiment that is stopped early therefore has few replications in
+   * which only some policies have run.
    */
   constructor(order: readonly number[], lanes: number, kinds: JobKinds = ONE_KIND) {
     this.#order = [...order];
@@ -45,7 +50,10 @@ export class JobQueue {
     return this.#first === this.#order.length;
   }
 
-  /** Returns the index of the lane's next job, or undefined if none is waiting. */
+  /**
+   * Removes the next job for the worker in slot `lane` from the queue, and returns the job's index. Returns
+   * undefined if no job is waiting.
+   */
   take(lane: number): number | undefined {
     if (this.isEmpty) return undefined;
     const position = this.#preferredPosition(lane) ?? this.#first;
@@ -57,7 +65,8 @@ export class JobQueue {
 
   #preferredPosition(lane: number): number | undefined {
     const { count } = this.#kinds;
-    // The range is rounded outwards, so a kind on the boundary belongs to both lanes.
+    // Each worker slot (lane) prefers an equal share of the job kinds. The range is rounded outwards, so a
+    // kind on the boundary between two shares is preferred by both slots.
     const from = Math.floor((lane * count) / this.#lanes);
     const to = Math.ceil(((lane + 1) * count) / this.#lanes);
     const end = Math.min(this.#order.length, this.#first + LEAD_ROUNDS * Math.max(count, this.#lanes));

@@ -31,14 +31,17 @@ import { type EndedRun, type FailedRun, heldRun, type RunId, storedRun } from ".
 
 export const RUNS_FILE = "runs.bin";
 const HEAD_FILE = "study.json";
-/** Version 0.1 journalled a study in these two files. */
+/** The files in which Seatrial 0.1 stored the finished runs of an unfinished study. */
 const CSV_JOURNAL_FILES = ["cells.csv", "replications.csv"];
 const RECORD_HEADER_BYTES = 8;
 
 export type RunRecord<Result> = FailedRun | (RunId & { readonly status: "done"; readonly result: Result });
 
 export interface JournalOptions {
-  /** Keeps the runs that are already in the journal. The caller must have checked {@link journalHead}. */
+  /**
+   * If true, the runs that are already in the journal are kept. The caller must first check with {@link
+   * journalHead} that they belong to the same experiment.
+   */
   readonly resume: boolean;
   /** Reads results back from the file instead of holding them in memory. */
   readonly keepOnDisk: boolean;
@@ -50,7 +53,7 @@ export class FileJournal<Result> implements Journal<Result> {
   readonly ended: EndedRun<Result>[] = [];
   readonly #path: string;
   readonly #options: JournalOptions;
-  /** Undefined after `close` or a failed write. */
+  /** The file descriptor of `runs.bin`. It is undefined after `close` or a failed write. */
   #file: number | undefined;
   #sizeBytes = 0;
 
@@ -70,7 +73,7 @@ export class FileJournal<Result> implements Journal<Result> {
     });
   }
 
-  /** False if a write failed, so that some runs may be in memory only. */
+  /** False after `close` or a failed write. After a failed write, further runs are kept only in memory. */
   get isWritable(): boolean {
     return this.#file !== undefined;
   }
@@ -120,23 +123,31 @@ export function journalFolder(resultsFolder: string): string {
   return join(resultsFolder, "unfinished");
 }
 
-/** The head of the experiment that is unfinished in the folder, or undefined if there is none. */
+/**
+ * Reads the identity (head) of the unfinished experiment from the journal in this results folder. Returns
+ * undefined if there is no journal.
+ */
 export function journalHead(resultsFolder: string): unknown {
   const path = join(journalFolder(resultsFolder), HEAD_FILE);
   if (!existsSync(path)) return undefined;
   try {
     return JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {
-    // The process was killed while it wrote the head, before any run had ended.
+    // Invalid JSON means that the process was killed while it wrote this file. No run had ended by then, so
+    // there is nothing to resume.
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
 }
 
-/** Removes only the journal's own files, because the user chooses the results folder. */
+/**
+ * Deletes the journal. Only the journal's own files are removed, because the user chooses the results folder
+ * and may keep other files there.
+ */
 export function removeJournal(resultsFolder: string): void {
   const folder = journalFolder(resultsFolder);
-  // The head goes first: without it, the other files are never resumed.
+  // Delete `study.json` first. If the deletion is interrupted, the remaining files are then not mistaken for
+  // a journal that can be resumed.
   for (const file of [HEAD_FILE, RUNS_FILE, ...CSV_JOURNAL_FILES])
     rmSync(join(folder, file), { force: true });
   if (existsSync(folder) && readdirSync(folder).length === 0) rmdirSync(folder);
@@ -185,7 +196,10 @@ export function* readRecords(
   }
 }
 
-/** A separate function, so that the closure does not keep the result in memory. */
+/**
+ * Returns a function that reads a run's result back from the journal file. It is created here, outside the
+ * caller's scope, so that the closure does not keep the result in memory.
+ */
 function resultReader<Result>(path: string, offset: number): () => Result {
   return () => {
     const [record] = readRecords(path, offset);

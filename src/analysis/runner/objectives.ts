@@ -1,4 +1,8 @@
-/** Evaluates objectives: each bounds a metric's mean over the replications. In its `of`, `*` matches any characters. */
+/**
+ * Evaluates objectives. An objective sets a lower or upper limit on the mean of a metric over the
+ * replications. Its `of` field selects what is measured, such as a workload, and may contain the wildcard
+ * `*`.
+ */
 
 import { assert } from "../../base/assert.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
@@ -15,16 +19,21 @@ export interface Verdict {
   readonly met: boolean;
   /** False if no run of the policy finished. `met` is then false as well. */
   readonly judged?: false;
-  /** The mean. Null if values are censored, if no run produced the metric, or if no failure affected the subject. */
+  /**
+   * The metric's mean over the replications. It is null if a run ended before the value could be measured (a
+   * censored value), if no run produced the metric, or if no failure affected the subject.
+   */
   readonly value: number | null;
   readonly unit: string;
-  /** The value and the bound as a sentence without a full stop. */
+  /** The measured value and the objective's limit, as a sentence without a full stop. */
   readonly detail: string;
 }
 
 /**
- * Returns a verdict for each objective, policy and matching subject. An objective is missed if its metric has censored
- * values, and therefore no mean, or if no run produced the metric. A policy without a finished run is not evaluated.
+ * Returns a verdict for each objective, each policy, and each subject (such as a workload) that the
+ * objective's `of` matches. An objective counts as missed if no run produced its metric. It also counts as
+ * missed if a run ended before the metric could be measured, because there is then no mean. A policy without
+ * a finished run gets a verdict with `judged: false`.
  */
 export function evaluateObjectives(
   objectives: readonly Objective[],
@@ -43,7 +52,10 @@ export function evaluateObjectives(
   });
 }
 
-/** Whether the objective is about the effect of a failure, and no failure had that effect in these runs. */
+/**
+ * Whether the objective could not be tested. That is the case if its metric exists only after a failure, like
+ * a recovery time, and none of these runs produced the metric.
+ */
 export function isUntested(
   { metric, of }: Objective,
   summary: readonly SummaryRow[],

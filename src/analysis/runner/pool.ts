@@ -27,18 +27,30 @@ export type JobOutcome<Result> =
   | { readonly status: "failed"; readonly error: string }
   | { readonly status: "skipped" };
 
-/** Jobs and their shared data must be plain data. A function in their place is called when the job starts. */
+/**
+ * A set of jobs and the data that they share. Both are sent to worker threads, so they must be plain data.
+ * Either can be given as a function of the job's index, which is called when that job starts.
+ */
 export interface JobSet<Common, Job, Result> {
-  /** A worker receives a copy only if this is a different object from the one it received last. */
+  /**
+   * The data that the jobs share. It is copied to a worker only if it is a different object from the one that
+   * the worker received last.
+   */
   readonly common: Common | ((index: number) => Common);
   readonly jobs: readonly Job[] | ((index: number) => Job);
   /** The indices of the jobs in the order in which they start. */
   readonly order: readonly number[];
-  /** If given, each worker stays with a few kinds of job, and may run slightly ahead of `order` to do so. */
+  /**
+   * Groups the jobs by the code that they run, for example by policy. If it is set, each worker prefers a few
+   * of the groups, and may take jobs slightly ahead of `order` to stay with them.
+   */
   readonly kinds?: JobKinds;
   /** The file: URL of a {@link TaskModule}. The default is task.ts, the simulation. */
   readonly task?: string;
-  /** Loads the task when there are no workers. The default imports `task`. */
+  /**
+   * Loads the task module if the jobs run in this thread (`workers` is 0). By default, the URL in `task` is
+   * imported.
+   */
   readonly load?: () => Promise<TaskModule<Common, Job, Result>>;
   /** Terminates the workers afterwards, even within `keepingWorkers`. */
   readonly endsWorkers?: boolean;
@@ -46,7 +58,10 @@ export interface JobSet<Common, Job, Result> {
   readonly onOutcome: (index: number, outcome: JobOutcome<Result>) => void;
 }
 
-/** Runs every job. A failed job is reported to `onOutcome`. If a function of `set` throws, all jobs stop and this rejects. */
+/**
+ * Runs the jobs until all have ended or the signal aborts. A failed job is reported to `onOutcome` and does
+ * not stop the others. If a callback in `set` throws, all jobs stop and the promise is rejected.
+ */
 export async function runJobs<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
   options: PoolOptions,
@@ -59,10 +74,17 @@ export async function runJobs<Common, Job, Result>(
   else await runInWorkers(set, options);
 }
 
-/** Announces a lower bound for the number of runs. It can be called again when more is known. */
+/**
+ * Tells the pool that at least this many runs will follow, so that it can start worker threads early. It can
+ * be called again with a higher number.
+ */
 export type ExpectRuns = (runs: number) => void;
 
-/** Lets workers load the simulator while `work` is still reading its input. Workers that get no job end with `work`. */
+/**
+ * Runs `work`, and starts worker threads as soon as `work` calls `expectRuns`. The workers then load the
+ * simulator while `work` is still reading its input. Workers that never get a job are terminated when `work`
+ * ends.
+ */
 export async function withEarlyWorkers<Result>(
   { workers, workerHeapMiB }: PoolOptions,
   work: (expectRuns: ExpectRuns) => Promise<Result>,
@@ -110,12 +132,15 @@ async function runInline<Common, Job, Result>(
   }
 }
 
-/** What a worker needs from the pool. A lane is a sequence of workers: when one dies, the next one continues. */
+/**
+ * One worker slot (lane) of the pool, with the callbacks that its worker needs. If the worker dies, a new one
+ * takes over the slot.
+ */
 interface Lane {
   takeJob(): number | undefined;
   /** The functions that terminate each running worker. */
   readonly stops: Set<() => void>;
-  /** Runs `action`. If it throws, every lane stops. */
+  /** Runs `action`. If it throws, all workers of the pool are stopped. */
   guard(action: () => void): void;
 }
 
@@ -193,7 +218,8 @@ function runWorker<Common, Job, Result>(
       if (current === undefined) return;
       if ("error" in reply) {
         report(reply.index, { status: "failed", error: reply.error });
-        // An exception may have left the worker in any state, so the lane continues with a new one.
+        // The exception may have left the worker in an inconsistent state, so terminate it. A new worker
+        // takes over its slot.
         stop();
       } else {
         // The next job goes out first, so that the worker does not wait while its result is stored.
@@ -226,7 +252,10 @@ function newWorker(heapMiB: number | undefined, taskToPreload?: string): Worker 
   });
 }
 
-/** Worker threads load JavaScript only, so they use the bundle even when the tests run from source. */
+/**
+ * Returns the URL of the bundled simulation task. Worker threads cannot load TypeScript, so they use the
+ * bundle even when the tests run from source.
+ */
 function simulationTask(): string {
   return builtFile("workers/task.js").href;
 }

@@ -25,38 +25,57 @@ import { errorText } from "./worker-messages.js";
 /** Returns a run if it has ended. */
 export type FindRun<Result> = (id: RunId) => EndedRun<Result> | undefined;
 
-/** `Kind` is what the workers simulate, and `Result` is what is kept of each run. */
+/**
+ * Describes an experiment's runs to the runner. `Kind` selects the simulator that the workers use, and
+ * `Result` is the type of the data that is kept for each run.
+ */
 export interface RunPlan<Kind extends SimulationKind = SimulationKind, Result = unknown> {
   readonly variantCount: number;
-  /** What a worker needs to run the variant. It is requested when the variant's runs start, so it can be compiled late. */
+  /**
+   * Returns the data that a worker needs to run the variant. It is called only when the variant's runs start,
+   * so the variant can be compiled on demand.
+   */
   simulation(variant: number): Simulation<Kind>;
   /**
-   * The runs that the variant needs, in table order. The list may grow with the results, but it must depend only on the
-   * runs of this variant, and not on the order in which they ended.
+   * Returns the runs that the variant needs, sorted by policy and then by replication. The list may grow as
+   * results arrive. It must depend only on the results of this variant, and not on the order in which its
+   * runs ended.
    */
   runs(variant: number, findRun: FindRun<Result>): readonly RunIndex[];
-  /** Converts a worker's output as soon as it arrives. {@link BadInput} stops the experiment; other errors fail the run. */
+  /**
+   * Converts a worker's output into the result to keep, as soon as the output arrives. If it throws {@link
+   * BadInput}, the experiment stops. Any other error fails only this run.
+   */
   keep(output: SimulationOutputs[Kind], id: RunId): Result;
   /** Called once before the first run, with the variants that have runs in this shard. */
   prepare?(variants: readonly number[], findRun: FindRun<Result>, options: RunnerOptions): Promise<void>;
   /** The warm-up to record for a failed run of the variant. */
   warmUpUs?(variant: number): number;
   /**
-   * A shard gets whole variants instead of whole replications. Required if `runs` or `prepare` depends on
-   * results.
+   * If true, whole variants are distributed over the shards, instead of single replications. It must be set
+   * if `runs` or `prepare` depends on the results of other runs.
    */
   readonly shardByVariant?: boolean;
-  /** Starts replication 0 of every variant before replication 1 of any. Suits variants that are cheap to send. */
+  /**
+   * If true, replication 0 of every variant starts before replication 1 of any. Workers then switch between
+   * variants often, so use it only if a variant's data is cheap to send to a worker.
+   */
   readonly interleave?: boolean;
-  /** Workers are not reused afterwards, because the modules that a user's policy file imports may keep state. */
+  /**
+   * If true, the worker threads are terminated after these runs instead of being reused. It is set if a
+   * user's policy file is loaded, because the modules that it imports may keep state.
+   */
   readonly endsWorkers?: boolean;
 }
 
 /** Stores runs as they end, so that an experiment can be resumed. */
 export interface Journal<Result> {
-  /** The runs that had ended before this attempt. */
+  /** The runs that had already ended when the experiment was resumed. */
   readonly ended: readonly EndedRun<Result>[];
-  /** Returns the run to hold in memory, which may read its result back from disk. */
+  /**
+   * Stores a run that has ended. Returns the object to keep in memory for it, which may read the run's result
+   * back from disk on demand.
+   */
   add(run: EndedRun<Result>): EndedRun<Result>;
 }
 
@@ -64,7 +83,7 @@ export interface RunProgress {
   /** Runs that have completed or failed, including the resumed ones. */
   readonly finished: number;
   readonly total: number;
-  /** Runs that had ended before this attempt. */
+  /** The number of runs that were taken from the journal when the experiment was resumed. */
   readonly resumed: number;
 }
 
@@ -81,7 +100,10 @@ export interface RunPlanOptions<Result> extends RunnerOptions {
   readonly onProgress?: (progress: RunProgress, run: EndedRun<Result>) => void;
 }
 
-/** Returns the outcome of every run of the shard, in table order. A run that fails does not reject the promise. */
+/**
+ * Executes the plan, or only the part in `options.shard`. Returns the outcome of each run, sorted by variant,
+ * then policy, then replication. A run that fails does not reject the promise.
+ */
 export async function runPlan<Kind extends SimulationKind, Result>(
   plan: RunPlan<Kind, Result>,
   options: RunPlanOptions<Result>,
@@ -106,7 +128,8 @@ export async function runPlan<Kind extends SimulationKind, Result>(
 }
 
 /**
- * Assigns replications to shards round-robin. All policies of a replication stay in one shard, so they can be
+ * Returns the runs that belong to one shard. Replications are assigned to the shards round-robin, or whole
+ * variants if `shardByVariant` is set. All policies of a replication stay in one shard, so they can be
  * compared there.
  */
 function runsOfShard<Kind extends SimulationKind, Result>(
@@ -135,7 +158,8 @@ async function runRound<Kind extends SimulationKind, Result>(
 ): Promise<void> {
   const idOf = (index: number): RunId => present(runs[index], "every job is a run");
   const policies = runs.reduce((count, { policyIndex }) => Math.max(count, policyIndex + 1), 0);
-  // The pool copies a simulation to a worker only when the object changes.
+  // Reuse the same object for consecutive runs of a variant, because the pool copies it to a worker again
+  // whenever its identity changes.
   let last: { readonly variant: number; readonly simulation: Simulation<Kind> } | undefined;
   await runJobs<Simulation<Kind>, RunIndex, SimulationOutputs[Kind]>(
     {
@@ -146,7 +170,8 @@ async function runRound<Kind extends SimulationKind, Result>(
       },
       jobs: runs.map(({ policyIndex, replication }) => ({ policyIndex, replication })),
       order: startOrder(runs, plan.interleave),
-      // With several variants, a worker that ran ahead to stay with its policies would cause repeated compilation.
+      // Let each worker prefer certain policies, but only if there is a single variant. Otherwise the jobs
+      // would start out of order, and the variants would be compiled repeatedly.
       ...(plan.variantCount === 1 && { kinds: { count: policies, of: (index) => idOf(index).policyIndex } }),
       ...(options.task !== undefined && { task: options.task }),
       endsWorkers: plan.endsWorkers === true,

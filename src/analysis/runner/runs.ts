@@ -43,7 +43,7 @@ export function parseShard(text: string): Shard | undefined {
   return { index: Number(part) - 1, count: Number(count) };
 }
 
-/** Every replication of every policy, in table order. */
+/** Lists one run for each policy and replication, sorted by policy and then by replication. */
 export function planRuns(policies: number, replications: number): RunIndex[] {
   assert(Number.isInteger(policies) && policies > 0, "an experiment has at least one policy");
   assert(Number.isInteger(replications) && replications > 0, "an experiment has at least one replication");
@@ -53,15 +53,19 @@ export function planRuns(policies: number, replications: number): RunIndex[] {
   }));
 }
 
-/** The order of rows in every result table: by variant, then policy, then replication. */
+/**
+ * Compares runs in table order, the order in which the result tables list them: by variant, then policy, then
+ * replication.
+ */
 export function compareTableOrder(a: RunId, b: RunId): number {
   return a.variant - b.variant || a.policyIndex - b.policyIndex || a.replication - b.replication;
 }
 
 /**
- * Returns the indices of the runs in the order in which they start: by variant, then replication, then policy. An
- * experiment that is stopped early then has mostly whole replications, which can be compared between policies. With
- * `interleave`, the replication comes before the variant, so that the same holds between variants.
+ * Returns the indices of the runs in the order in which they start: by variant, then replication, then
+ * policy. If the experiment is stopped early, most replications have then run under all policies, so the
+ * policies can be compared. With `interleave`, runs are sorted by replication first, so that the variants can
+ * be compared too.
  */
 export function startOrder(runs: readonly RunId[], interleave = false): number[] {
   return [...runs.entries()]

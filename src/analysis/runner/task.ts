@@ -1,6 +1,6 @@
 /**
- * What a worker does for one run, for every kind of experiment. Each simulator is imported when it is first needed, so a
- * worker that simulates etcd alone never loads the cluster.
+ * Executes one run in a worker thread, for any kind of experiment. Each simulator is imported when it is
+ * first needed, so an etcd run does not have to load the Kubernetes cluster simulator.
  */
 import { assert, present } from "../../base/assert.js";
 import type { MetricValue, Replication } from "../../base/metrics/replication.js";
@@ -30,7 +30,10 @@ export interface SimulationOutputs {
   readonly commitLatency: { readonly latencies: readonly CommitLatency[] };
 }
 
-/** A run of a cluster without its long tables, which are expensive to send between threads. */
+/**
+ * The result of a cluster run without its pods, events and full time series, which are expensive to send
+ * between threads.
+ */
 export interface RunSummary extends Omit<Replication, "series" | "pods" | "events"> {
   /** The names of all columns of the time series, and the values of `seriesColumn`. */
   readonly series: { readonly columns: readonly string[]; readonly values: readonly number[] };
@@ -63,7 +66,10 @@ export function preload(): Promise<typeof import("./simulate-cluster.js")> {
   return import("./simulate-cluster.js");
 }
 
-/** A metric that is not finite is a bug. Detected here, it fails one run instead of every result file. */
+/**
+ * Asserts that all metrics of the run are finite; anything else is a bug. Checking here fails only this run,
+ * whereas the CSV writer would fail for the whole experiment.
+ */
 function checked<Run extends { readonly metrics: readonly MetricValue[] }>(run: Run): Run {
   for (const { metric, of, value } of run.metrics) {
     assert(Number.isFinite(value), `metric ${metric} of ${of} is ${value}`);

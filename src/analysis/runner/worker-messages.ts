@@ -25,7 +25,10 @@ export interface TaskModule<Common, Job, Result> {
   readonly runJob?: RunJob<Common, Job, Result>;
   /** The name of `runJob` in version 0.1. */
   readonly runCell?: RunJob<Common, Job, Result>;
-  /** Loads what the jobs will probably need. */
+  /**
+   * Imports the modules that the jobs will probably need. A worker that starts before its jobs are known
+   * calls it while it waits.
+   */
   readonly preload?: () => Promise<unknown>;
 }
 

@@ -14,7 +14,8 @@ const pool = present(parentPort, "worker.js runs in a worker thread only");
 const loadTask = (url: string): Promise<TaskModule<unknown, unknown, unknown>> => import(url);
 let shared: SharedData<unknown> | undefined;
 
-// A worker that starts ahead of its jobs is given a task to preload. If that fails, each job reports the error below.
+// A worker that is started early receives the URL of a task module to preload. An error is ignored here,
+// because the first job loads the module again and reports it.
 if (typeof workerData === "string") {
   loadTask(workerData)
     .then((task) => task.preload?.())

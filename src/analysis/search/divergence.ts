@@ -15,12 +15,12 @@ import { registryWith } from "../../policies/registry.js";
 
 export interface NodeScore {
   readonly node: string;
-  /** The sum of weight × normalised score. */
+  /** The node's total score: the sum over the score plugins of weight × normalised score. */
   readonly total: number;
   readonly scores: readonly ScoreDetail[];
 }
 
-/** One policy's side of the decision. */
+/** What one of the two policies did with the pod on which they first differ. */
 export interface Side {
   readonly policy: string;
   /** Undefined if the pod was never scheduled. */
@@ -107,8 +107,8 @@ class PolicyRun {
   }
 
   /**
-   * The scheduler's view of the nodes at the pod's last scheduling attempt up to `untilUs`, or up to the
-   * horizon.
+   * Returns the nodes' scores and filter rejections from the last attempt to schedule the pod `wanted`. The
+   * run is simulated up to `untilUs`, or to its end if that is undefined.
    */
   diagnose(wanted: string, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
     const cluster = this.#cluster();

@@ -1,7 +1,7 @@
 /**
- * Searches for the shortest schedule of failures that breaks an objective. It tries random schedules of one
- * failure, then of two, and so on, and shrinks the first one that breaks it. The caller evaluates the
- * schedules.
+ * Searches for a short sequence of failures (a schedule) that makes a scenario miss an objective. It tries
+ * random schedules with one failure, then with two, and so on. The first schedule that misses an objective is
+ * then reduced to fewer or milder failures. The caller simulates the schedules.
  */
 
 import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
@@ -17,7 +17,7 @@ export interface ScheduledFailure {
   readonly for?: string;
 }
 
-/** The names of everything that can fail. */
+/** The names of the components and failure domains into which the search can inject a failure. */
 export interface FailureTargets {
   readonly nodes: readonly { readonly name: string; readonly rack: string; readonly centre: string }[];
   readonly racks: readonly { readonly name: string; readonly centre: string }[];
@@ -31,7 +31,7 @@ export interface WorstOptions {
   /** The period in which failures may start. */
   readonly fromUs: Micros;
   readonly toUs: Micros;
-  /** The number of schedules of each length. `maxFailures` is the greatest length. */
+  /** How many random schedules to try for each number of failures, from 1 up to `maxFailures`. */
   readonly tries: number;
   readonly maxFailures: number;
   /** The number of schedules that are evaluated together. */
@@ -46,7 +46,10 @@ export interface Worst {
 
 const DURATIONS_US: readonly (Micros | undefined)[] = [MINUTE, 5 * MINUTE, undefined];
 
-/** `breaks` returns for each schedule whether it breaks an objective. `worst` is undefined if none did. */
+/**
+ * Runs the search. The `breaks` callback simulates a batch of failure schedules, and returns for each whether
+ * an objective was missed. `worst` in the result is undefined if no schedule caused a miss.
+ */
 export async function findWorst(
   targets: FailureTargets,
   options: WorstOptions,
@@ -73,7 +76,10 @@ export async function findWorst(
   return { worst: undefined, tried };
 }
 
-/** Repeatedly takes the first smaller schedule that still breaks an objective. */
+/**
+ * Reduces a failure schedule while it still causes a missed objective. Each step removes one failure, or
+ * makes one failure shorter or smaller in scope.
+ */
 async function shrink(
   found: readonly ScheduledFailure[],
   targets: FailureTargets,

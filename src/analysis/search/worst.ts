@@ -1,4 +1,7 @@
-/** Searches for the shortest schedule of failures that makes a scenario miss an objective. Each schedule is a variant. */
+/**
+ * Searches for a short sequence of failures (a schedule) that makes a scenario miss an objective. Each
+ * candidate schedule is simulated once, in place of the scenario's own failures.
+ */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
@@ -25,13 +28,16 @@ import { type SummaryRow, summarise } from "../statistics/summary.js";
 import { type FailureTargets, findWorst, type ScheduledFailure } from "./failure-schedules.js";
 
 export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {
-  /** The number of random schedules of each length. */
+  /** How many random failure schedules to try for each number of failures. */
   readonly tries: number;
   /** The largest number of failures in a schedule. */
   readonly maxFailures: number;
   /** If a schedule is found, it is written to this file as a Study. */
   readonly out?: string;
-  /** Called before each batch of schedules, with the number of failures in the first. */
+  /**
+   * Called before each batch of failure schedules is simulated. The argument is the number of failures in the
+   * batch's first schedule.
+   */
   readonly onBatch?: (failures: number) => void;
 }
 
@@ -49,11 +55,14 @@ export type WorstCase =
 
 type Schedule = readonly ScheduledFailure[];
 
-/** Schedules that run in parallel. The number is fixed, so that the result does not depend on the number of workers. */
+/**
+ * The number of random failure schedules that are simulated as one batch. It is fixed, so that the result
+ * does not depend on the number of workers.
+ */
 const BATCH_SIZE = 8;
 /**
- * The Study that is written needs a cluster-wide primary metric, so a metric of a single subject is replaced
- * by another.
+ * Chooses the primary metric of the Study file that the search writes. That metric must apply to the whole
+ * cluster, so a metric that does not (such as `rto`) is replaced by a cluster-wide one.
  */
 function primaryMetricFor(metric: string): string {
   if (metric === "rto") return "availability";
@@ -112,7 +121,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   return { kind: "found", failures, detail, tried };
 }
 
-/** Runs the first replication of each schedule and returns its metrics as a summary. */
+/** Simulates one replication for each failure schedule, and returns each run's metrics as summary rows. */
 async function runSchedules(
   opened: OpenedScenario,
   schedules: readonly Schedule[],

@@ -6,7 +6,10 @@ import { NO_REASONS, type PendingReasons, type ReasonCount } from "../../base/me
 import { failureParts } from "../../policies/framework/failure.js";
 import { type BindingConstraint, constraintsOf } from "./binding.js";
 
-/** Returns the constraints that keep pods Pending, given each pod's last message. The one with most pods comes first. */
+/**
+ * Returns the constraints that keep pods Pending, given each pod's last FailedScheduling message. The
+ * constraint that blocks the most pods comes first.
+ */
 export function bindingConstraints(
   pending: Iterable<{ readonly message: string; readonly pods?: number }>,
 ): BindingConstraint[] {
@@ -25,7 +28,10 @@ export function parseReasons(message: string): PendingReasons {
   };
 }
 
-/** A reason without a number applies to all nodes. */
+/**
+ * Parses a message of the form "0/N nodes are available: ..." into reasons with node counts. A reason without
+ * a count applies to all N nodes.
+ */
 function parseCounts(text: string): ReasonCount[] {
   const found = /^0\/(\d+) nodes are available: ?(.*?)\.?$/s.exec(text);
   if (found === null) return [{ nodes: 0, reason: text.replace(/\.$/, "") }];

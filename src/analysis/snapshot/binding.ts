@@ -1,6 +1,7 @@
 /**
- * Names the constraint that keeps a pod Pending, and its remedy, from the reasons that the scheduler's plugins gave. It
- * needs no cluster, so it also serves finished runs. When the cluster is available, `causes.ts` adds the amounts.
+ * Identifies the constraint that keeps a pod Pending (the "binding constraint"), and suggests a remedy. It
+ * uses only the rejection reasons of the scheduler's plugins, so it also works on finished runs, whose
+ * cluster state is gone. If the cluster state is available, `causes.ts` adds details such as the free CPU.
  */
 import { NO_REASONS, type PendingReasons, type ReasonCount } from "../../base/metrics/pending-reasons.js";
 
@@ -38,8 +39,9 @@ interface Rule {
   readonly kind: BindingKind;
   readonly matches: RegExp;
   /**
-   * If a pod has several reasons, the one with the highest rank is reported. Reasons that are specific to the
-   * pod rank above those that keep every pod off a node.
+   * If a pod is rejected for several reasons, the one with the highest rank is reported. Reasons such as
+   * insufficient resources rank above node selectors, cordons and taints, which rule a node out regardless of
+   * what runs on it.
    */
   readonly rank: number;
   readonly moreNodesHelp: boolean;
@@ -161,7 +163,7 @@ const RULES: readonly Rule[] = [
 
 const OTHER: Rule = { kind: "other", matches: /^/, rank: 0, moreNodesHelp: true, text: (reason) => reason };
 
-/** Returns the constraints that keep pods Pending. The one with most pods comes first. */
+/** Returns the constraints that keep pods Pending. The constraint that blocks the most pods comes first. */
 export function constraintsOf(
   pending: Iterable<{ readonly reasons?: PendingReasons | undefined; readonly pods?: number }>,
 ): BindingConstraint[] {
@@ -186,8 +188,10 @@ export function lacksCapacity({ filters }: PendingReasons): boolean {
 }
 
 /**
- * Filtering stops at a node's first rejection, so a full node can hide a second reason. Preemption's dry run shows that
- * reason, provided that it could free enough capacity on every node that it tried.
+ * Chooses the rejection reasons that best explain why a pod is Pending. The scheduler reports only the first
+ * filter that rejects each node, so a full node can hide a second reason. The preemption dry run reveals that
+ * reason, because it removes lower-priority pods and filters again. Its reasons are used only if no node was
+ * still full in the dry run.
  */
 function decisiveReasons({ filters, preemption }: PendingReasons): readonly ReasonCount[] {
   const staysFull = preemption.some(

@@ -75,8 +75,9 @@ class TrackedBudget {
   }
 
   /**
-   * A status in the snapshot takes precedence, because the real controller saw objects that the snapshot may lack. It
-   * then changes by one for each healthy pod that is removed or added.
+   * The PodDisruptionBudget's current status. If the snapshot records `disruptionsAllowed`, that value is the
+   * starting point, because the real controller saw objects that the snapshot may lack. The value is then
+   * adjusted by one for each healthy pod that has been removed or added since.
    */
   get status(): BudgetStatus {
     const computed = this.#computed();
@@ -112,7 +113,11 @@ function isHealthy(pod: Pod): boolean {
   return pod.status.ready && !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined;
 }
 
-/** See {@link budgetStatus}. An owner that the snapshot lacks is assumed to want the pods that it has. */
+/**
+ * Returns the total desired replicas of the workloads that own these pods, as {@link budgetStatus} needs it.
+ * If an owner is missing from the snapshot, its non-terminal pods are counted instead. Returns undefined if
+ * an owner is of a kind that has no replica count.
+ */
 function expectedScale(pods: readonly Pod[], scalable: ScalableWorkloads): number | undefined {
   const scales = new Map<string, number>();
   for (const pod of pods) {

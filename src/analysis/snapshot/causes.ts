@@ -13,12 +13,15 @@ import type { Sandbox } from "./sandbox.js";
 
 type Refused = Extract<NodeAnswer, { kind: "refused" }>;
 
-/** The number of names to list before "and n more". */
+/**
+ * The number of names to list before "and n more". A list with only one name more than this is shown in full.
+ */
 const NAMES_MAX = 3;
 
 /**
- * Returns one sentence without a full stop for each cause: resources, then spread constraints, then volumes.
- * `answers` are the scheduler's rejections.
+ * Explains why the pod is unschedulable, with one sentence (without a full stop) for each cause. Resource
+ * shortages come first, then topology spread constraints, then volumes. `answers` holds the scheduler's
+ * result for each node.
  */
 export function causesOf(sandbox: Sandbox, answers: readonly NodeAnswer[]): string[] {
   const { cluster, info } = sandbox;
@@ -32,8 +35,9 @@ export function causesOf(sandbox: Sandbox, answers: readonly NodeAnswer[]): stri
 }
 
 /**
- * Compares the request with the total and the largest free amount on the nodes that NodeResourcesFit
- * rejected, which shows fragmentation.
+ * Describes resource shortages on the nodes that NodeResourcesFit rejected. It compares the pod's request
+ * with the total free amount and with the most that any one node has free. If the total would be enough, the
+ * free capacity is fragmented.
  */
 function fragmentationCauses(cluster: PlacementCluster, info: PodInfo, full: readonly Refused[]): string[] {
   const { cache } = cluster;
@@ -60,7 +64,9 @@ function fragmentationCauses(cluster: PlacementCluster, info: PodInfo, full: rea
 }
 
 /**
- * Finds the domain with the fewest pods that blocks the other domains, and why it cannot take a pod itself.
+ * Explains why a DoNotSchedule topology spread constraint blocks the pod. The usual cause is that the domain
+ * with the fewest matching pods has no usable node, so that maxSkew limits all other domains. The function
+ * also reports a missing topology label, or fewer domains than minDomains.
  */
 function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
   const hard = info.shape.spreadConstraints.filter(
@@ -91,15 +97,16 @@ function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
 interface Domain {
   pods: number;
   /**
-   * Whether any of its nodes is up, uncordoned and free of untolerated taints. `closed` has the reasons for
-   * the others.
+   * Whether at least one node of the domain is up, uncordoned and free of taints that the pod does not
+   * tolerate. `closed` says why each of the other nodes is unusable.
    */
   open: boolean;
   readonly closed: string[];
 }
 
 /**
- * Returns the domains that the constraint counts, with their matching pods (like countHard in the plugin).
+ * Returns the topology domains that the spread constraint takes into account, each with its number of
+ * matching pods. It mirrors `countHard` in the PodTopologySpread plugin.
  */
 function domainsOf(
   cluster: PlacementCluster,

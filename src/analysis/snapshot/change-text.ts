@@ -1,4 +1,4 @@
-/** Describes changes for people. */
+/** Describes in words the suggested changes that would make a Pending pod schedulable. */
 
 import type { PodAffinityTerm, Taint, Toleration } from "../../kube/api/objects.js";
 import { NODE_TAINT_PREFIX } from "../../kube/api/well-known.js";

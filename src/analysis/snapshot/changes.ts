@@ -177,8 +177,9 @@ export function changeNode(node: Node, change: NodeChange): Node {
       return { ...node, metadata: { ...metadata, labels: Object.fromEntries(labels) } };
     }
     case "removeTaint": {
-      // Removing one of these taints stands for repairing the node. The node lifecycle controller then removes
-      // not-ready and unreachable, and the operator removes out-of-service.
+      // Removing a not-ready, unreachable or out-of-service taint means that the node is repaired, so all
+      // three are removed. In a real cluster, the node lifecycle controller removes the first two and the
+      // operator removes the third.
       if (isNodeDownTaint(change.taint)) {
         return { ...node, taints: node.taints.filter((taint) => !isNodeDownTaint(taint)), ready: true };
       }
@@ -264,8 +265,8 @@ function withoutTerm(affinity: Affinity, rule: AffinityRule, term: PodAffinityTe
 }
 
 /**
- * The API allows each topology key only once among the DoNotSchedule constraints. If a file repeats one, all
- * are changed.
+ * Updates the pod's DoNotSchedule spread constraint with this topology key. The Kubernetes API allows only
+ * one such constraint for each key, but if a manifest has several, all of them are updated.
  */
 function withSpread(
   spec: PodSpec,
@@ -282,7 +283,10 @@ function withSpread(
   };
 }
 
-/** Rounds an amount such as bytes up to a readable value: whole MiB from 1 MiB on. */
+/**
+ * Rounds an amount up to a readable quantity. Amounts of 1 MiB or more are rounded up to whole MiB, and
+ * smaller ones are unchanged.
+ */
 export function roundedUp(units: number): Quantity {
   const mebi = 1024 * 1024;
   return fromWhole(units < mebi ? units : Math.ceil(units / mebi) * mebi);

@@ -1,6 +1,6 @@
 /**
- * A static cluster: the objects of a snapshot in a scheduler cache, with one scheduling framework for each
- * profile.
+ * A cluster in which no time passes, for scheduling pods on a snapshot. It holds the snapshot's objects in a
+ * scheduler cache, and has one scheduling framework for each scheduler profile.
  */
 
 import { assert } from "../../base/assert.js";
@@ -32,13 +32,19 @@ import { ShapesByContent } from "./shapes.js";
 
 export interface ClusterOptions {
   readonly profiles: readonly ProfileSpec[];
-  /** The seed for breaking ties and for the node at which preemption starts. */
+  /**
+   * The random seed for breaking ties between nodes, and for choosing the node at which preemption starts its
+   * search.
+   */
   readonly seed?: string;
   /** The plugins that the profiles can name. Defaults to the built-in plugins. */
   readonly registry?: ReadonlyMap<string, PluginFactory>;
   /** @deprecated Use `registry`. */
   readonly shelf?: ReadonlyMap<string, PluginFactory>;
-  /** If true, claims are checked even if there are no volume objects. */
+  /**
+   * If true, the pods' PersistentVolumeClaims are checked even if the snapshot has no claims, volumes or
+   * StorageClasses.
+   */
   readonly volumes?: boolean;
 }
 
@@ -66,8 +72,9 @@ export function hasEnded({ status }: Pod): boolean {
 }
 
 /**
- * Nodes and pods can be added, replaced and removed. A pod that is bound to a node outside the snapshot uses
- * no resources and is not Pending. Ties are broken by the order of the objects.
+ * The nodes and pods of a snapshot, which can be added, replaced and removed. A pod that is bound to a node
+ * that the snapshot lacks uses no resources and does not count as Pending. Nodes and pods keep the order of
+ * the input objects, which decides ties in sorting.
  */
 export class PlacementCluster {
   readonly cache: SchedulerCache;
@@ -142,7 +149,10 @@ export class PlacementCluster {
     return cluster;
   }
 
-  /** Returns a copy for experiments. Changes to its nodes and pods do not affect this cluster. */
+  /**
+   * Returns a copy on which changes can be tried out. Changes to the copy's nodes and pods do not affect this
+   * cluster, but the two share their volume table.
+   */
   copy(): PlacementCluster {
     const { resources } = this.cache;
     const copy = new PlacementCluster(
@@ -242,8 +252,9 @@ export class PlacementCluster {
   }
 
   /**
-   * Adds a pod, which is bound if it has spec.nodeName and Pending otherwise. Set `single` for a one-off pod,
-   * to skip the search for pods of the same shape.
+   * Adds a pod, which is bound if it has spec.nodeName and Pending otherwise. Pods with the same scheduling
+   * requirements normally share one compiled spec (a shape). Set `single` for a one-off pod to skip that
+   * lookup.
    */
   addPod(object: Pod, { single = false }: { readonly single?: boolean } = {}): PlacedPod {
     const key = podKey(object);
@@ -261,8 +272,8 @@ export class PlacementCluster {
     };
     const pod: PlacedPod = { key, object, info, node: nodeName };
     this.#insertPod(pod);
-    // A pod that has not passed through an API server has no claims yet, so create them as its controllers
-    // would.
+    // A pod without a UID comes from a manifest and not from a live cluster, so its PersistentVolumeClaims
+    // may not exist yet. Create them as the controllers would.
     if (this.#volumes !== undefined && nodeName === undefined && object.metadata.uid === "") {
       const { version } = this.#volumes;
       ensureClaims(this.#volumes, object.metadata, object.spec);
@@ -273,7 +284,10 @@ export class PlacementCluster {
     return pod;
   }
 
-  /** Replaces a pod's object, possibly under another name. The pod keeps its node and its shape. */
+  /**
+   * Replaces a pod's API object, possibly with one of another name. The pod stays on its node, and keeps its
+   * compiled scheduling requirements (its shape).
+   */
   relist(key: string, object: Pod): void {
     const { info, node } = this.removePod(key);
     const { name, deletionTimestamp } = object.metadata;
@@ -290,8 +304,9 @@ export class PlacementCluster {
   }
 
   /**
-   * The cache keeps host ports as a set. Pods with spec.nodeName can share a port, so the remaining pods are
-   * added again to keep it marked as used.
+   * Removes a pod from its node in the scheduler cache. The cache keeps a node's host ports as a set, so this
+   * frees the pod's ports. Pods that bypassed the scheduler with spec.nodeName can share a host port, so the
+   * other pods with host ports are added again to keep theirs marked as used.
    */
   #removeFromNode({ info }: PlacedPod, node: number): void {
     this.cache.removePod(info, node);
@@ -397,7 +412,10 @@ export const VOLUME_KINDS: readonly KubernetesObject["kind"][] = [
   "StorageClass",
 ];
 
-/** A budget with an empty selector protects no pod from preemption (filterPodsWithPDBViolation). */
+/**
+ * Converts a PodDisruptionBudget for use in preemption. A budget with an empty selector matches no pod here,
+ * as in kube-scheduler's `filterPodsWithPDBViolation`.
+ */
 function budgetOf(budget: PodDisruptionBudget): DisruptionBudget {
   const { selector, disruptionsAllowed = 0, disruptedPods, metadata } = budget;
   const empty = selector === undefined || isEmptySelector(selector);

@@ -1,6 +1,6 @@
 /**
- * Creates the pods that workloads lack in a snapshot. The simulated controllers follow the same rules but take time.
- * Here all pods appear at once, including those of an OrderedReady StatefulSet.
+ * Creates the pods that a snapshot's workloads are missing, as their controllers would. Unlike in a
+ * simulation, no time passes: all pods appear at once, including those of an OrderedReady StatefulSet.
  */
 
 import type {
@@ -45,7 +45,7 @@ export class Existing {
   readonly nodes: readonly Node[];
   /** The `namespace/name` of all pods. */
   readonly names = new Set<string>();
-  /** By the controller's `Kind/namespace/name`. */
+  /** The pods, keyed by the `Kind/namespace/name` of their controller. */
   readonly #pods = new Map<string, Pod[]>();
   readonly #replicaSets = new Map<string, ReplicaSet[]>();
 
