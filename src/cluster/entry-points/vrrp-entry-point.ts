@@ -1,6 +1,7 @@
 /**
- * A virtual IP address that keepalived moves between hosts. Each centre has its own view of the master.
- * During a partition between two hosts, both hold the address and users reach the one on their side.
+ * Models a virtual IP address that keepalived moves between hosts. The current master is tracked separately
+ * for each centre. During a network partition between two hosts, both hold the address and users reach the
+ * one on their side.
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
@@ -18,9 +19,15 @@ import {
 
 interface CentreState {
   readonly centre: number;
-  /** For each host, the index of the view that tracks whether it is available. */
+  /**
+   * For each host, an index into `context.views`. That entry records whether the host is considered available
+   * from this centre.
+   */
   readonly hosts: readonly number[];
-  /** The index of the view that tracks whether the routers' ARP entry for the address is correct. */
+  /**
+   * An index into `context.views`. That entry records whether the routers' ARP entry for the virtual IP
+   * address is correct.
+   */
   readonly arpView: number;
   owner: number;
 }
@@ -109,7 +116,8 @@ export class VrrpEntryPoint implements EntryPoint {
   }
 
   /**
-   * A host that was only partitioned has remained master. A restarted host starts as a backup and must wait.
+   * Returns the time until a recovered host can hold the virtual IP address again. A host that was only
+   * partitioned has remained master, so it needs no time. A restarted host starts as a backup and must wait.
    */
   #recoveryDelayUs(state: CentreState, hostIndex: number): Micros {
     const { check } = this.#model;

@@ -1,4 +1,4 @@
-/** Slow disks of etcd members, which take longer for each fsync of the log. */
+/** Models slow disks of etcd members, on which each fsync of the write-ahead log takes longer. */
 import { assert, present } from "../../base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { scaled } from "../../engine/variates.js";
@@ -6,13 +6,16 @@ import type { EtcdGroup } from "../../etcd/group.js";
 import type { Model } from "../model.js";
 
 /**
- * The minimum interval between simulated renewals. One fsync covers all entries that arrived meanwhile, so
- * more frequent writes would make no difference.
+ * The minimum interval between simulated Lease renewals. One fsync covers all entries that arrived meanwhile,
+ * so more frequent writes would make no difference.
  */
 const RENEWAL_GAP_MIN_US = 100 * MILLISECOND;
 /** client-go's timeout for a lease renewal, which is half of the renew deadline. */
 const RENEWAL_TIMEOUT_US = 5 * SECOND;
-/** The first proposal id of lease renewals. The ids of API requests start at 1. */
+/**
+ * The first Raft proposal id for simulated Lease renewals. It is far above the proposal ids of API requests,
+ * which start at 1.
+ */
 export const FIRST_RENEWAL_ID = 2 ** 52;
 
 export class SlowDisks {
@@ -21,11 +24,14 @@ export class SlowDisks {
   readonly #changed: () => void;
   /** The slowdown factors that currently apply to each member's disk. */
   readonly #factors: readonly number[][];
-  /** Renewals that are not applied yet, oldest first, each with its time and the leader at that time. */
+  /**
+   * The Lease renewals that etcd has not applied yet, oldest first. Each has the time at which it was
+   * proposed and the etcd leader at that time.
+   */
   readonly #renewals = new Map<number, { readonly atUs: Micros; readonly leader: number }>();
   #renewalCount = 0;
   isAnySlow = false;
-  /** There is a leader, but writes take longer than clients wait for them. */
+  /** True if etcd has a leader, but slow disks make writes take longer than clients are willing to wait. */
   isStuck = false;
 
   /** `changed` is called when {@link isStuck} changes. */
@@ -50,9 +56,9 @@ export class SlowDisks {
   }
 
   /**
-   * Proposes lease renewals periodically while any disk is slow. Renewals normally get no log entries because
-   * they have no effect. Here they matter: they keep the slow disk busy, and a leader that waits for its disk
-   * sends no heartbeats.
+   * Proposes Lease renewals to etcd periodically while any disk is slow. Renewals are normally not simulated
+   * as log entries, because they change nothing in the model. With a slow disk they matter, because they keep
+   * the disk busy, and a leader that waits for its disk sends no heartbeats.
    */
   renewLeases(): void {
     this.isAnySlow = this.#factors.some((factors) => factors.length > 0);
@@ -75,7 +81,10 @@ export class SlowDisks {
     clock.after(gapUs, clock.kinds["etcd-planned"], 0);
   }
 
-  /** Records that a renewal was applied. Renewals proposed before it have either been applied or are lost. */
+  /**
+   * Records that etcd has applied a Lease renewal. Earlier renewals are no longer waited for, because they
+   * have either been applied or been lost.
+   */
   renewed(renewal: number): void {
     if (!this.#renewals.has(renewal)) return;
     for (const earlier of this.#renewals.keys()) if (earlier <= renewal) this.#renewals.delete(earlier);

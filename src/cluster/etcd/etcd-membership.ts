@@ -14,7 +14,7 @@ import type { ClusterCore } from "../core.js";
 
 export type MemberChange = MemberAddRequest | MemberPromoteRequest | MemberRemoveRequest;
 
-/** The API servers' view of the log, which a restore has to roll back. */
+/** The API servers' view of etcd's log, which has to be rolled back when etcd is restored. */
 export type AppliedLog = Pick<ApiServers, "continueFrom" | "writesAfter" | "written" | "writtenUs">;
 
 /** The writes that are lost when etcd continues from an earlier state. */
@@ -46,7 +46,7 @@ export class EtcdMembership {
   /** Members that were added but have not started yet. They start with an empty data directory. */
   readonly #newlyAdded = new Set<number>();
   #backup: SavedState | undefined;
-  /** Members that a failure keeps down. */
+  /** The members that must stay down because an injected failure is still active. */
   readonly #failed = new Set<number>();
 
   /** `changed` is called when the set of voting members changes. */
@@ -62,7 +62,10 @@ export class EtcdMembership {
     return this.#voters;
   }
 
-  /** Sets whether a failure keeps the member down, and starts the member if nothing else prevents that. */
+  /**
+   * Sets whether an injected failure keeps the member down. Once no failure does, the member is started,
+   * unless it has been removed from the cluster.
+   */
   setFailed(member: number, isFailed: boolean): void {
     if (isFailed) this.#failed.add(member);
     else this.#failed.delete(member);
@@ -70,8 +73,8 @@ export class EtcdMembership {
   }
 
   /**
-   * Sends a membership change to the leader. `done` is called once, with an error message or with undefined
-   * on success, unless the leader is lost meanwhile.
+   * Sends a membership change to the etcd leader. `done` is called with an error message, or with undefined
+   * on success. It may never be called if the leader is lost before it responds.
    */
   change(request: MemberChange, done: (error: string | undefined) => void): void {
     const leader = this.#group.leader();
@@ -102,8 +105,8 @@ export class EtcdMembership {
   }
 
   /**
-   * Stops all other members and restarts this one with --force-new-cluster. Returns an error message, or the
-   * lost writes, which are those that the member did not know to be committed.
+   * Stops all other members and restarts this one with --force-new-cluster. Returns an error message if that
+   * is not possible. Otherwise returns the lost writes, which are those that this member had not applied.
    */
   forceNewCluster(id: number): string | LostWrites {
     const { etcd, network } = this.#core;
@@ -136,9 +139,9 @@ export class EtcdMembership {
   }
 
   /**
-   * Creates a new cluster of `members` from the last backup, as `etcdutl snapshot restore` does. The other
-   * members are stopped and stay removed until they are added again. Returns an error message, or the writes
-   * made since the backup.
+   * Creates a new etcd cluster of `members` from the last backup, as `etcdutl snapshot restore` does. The
+   * other members are stopped and stay removed until they are added again. Returns an error message if that
+   * is not possible, and otherwise the writes that are lost because they came after the backup.
    */
   restore(members: readonly number[]): string | LostWrites {
     const saved = this.#backup;

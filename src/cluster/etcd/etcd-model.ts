@@ -7,15 +7,17 @@ import type { Model } from "../model.js";
 import type { NetworkState } from "../network/network.js";
 
 /**
- * Only the network and the disk take time in this model. The cost of handling a request belongs to the API
- * server ({@link ApiServerModel}).
+ * Builds the etcd model for a cluster. Only the network and the disk add latency to a request here, because
+ * the time to handle a request is accounted for by the API server ({@link ApiServerModel}). `skips` enables
+ * the fast-forwarding of idle periods.
  */
 export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, skips: boolean): EtcdModel {
   const { topology } = model;
   const { etcd } = model.controlPlane;
   return {
     skips,
-    // V8 deoptimises readers of a literal that begins with a spread (docs/internals/performance.md).
+    // The spread comes second because V8 deoptimises code that reads an object whose literal begins with a
+    // spread (docs/internals/performance.md).
     ...ETCD_MODEL_DEFAULTS,
     hosts: etcd.members.map(({ name, centre }) => ({
       name,

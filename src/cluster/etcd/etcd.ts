@@ -1,12 +1,12 @@
 /**
- * The cluster's etcd, which runs the member model of `src/etcd` (validated against real etcd) as a nested
- * simulation.
+ * The cluster's etcd. It runs the member model of `src/etcd`, which is validated against real etcd, as a
+ * nested simulation.
  *
  * Simulating every Raft tick and heartbeat would dominate the run time, so the members have their own event
- * list. While they are busy, the cluster simulation wakes them for each event, so that effects are observed
- * at the right time. While a stable group only exchanges heartbeats, the members are not woken and their
- * clock falls behind. The next access brings them up to the current time, and the idle period is computed
- * instead of simulated (`etcd/idle-fast-forward.ts`).
+ * queue and clock. While they are busy, the cluster simulation wakes them for each event, so that effects are
+ * observed at the right time. While the members only exchange heartbeats, they are not woken and their clock
+ * falls behind. The next access brings them up to the current time, and their state after the idle period is
+ * computed instead of simulated (`etcd/idle-fast-forward.ts`).
  */
 import { present } from "../../base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
@@ -41,7 +41,10 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   readonly #group: EtcdGroup;
   readonly #appliedListeners: ((member: number, index: number, data: number) => void)[] = [];
   readonly #unoptimised: boolean;
-  /** How far the members' clock is ahead of the cluster's, which is the duration of the bootstrap phase. */
+  /**
+   * How far the clock of the nested etcd simulation is ahead of the cluster's clock. This is the time that
+   * the members took to elect a leader before the run began.
+   */
   #clockOffsetUs: Micros = 0;
   /** The time of the members' next event on the cluster's clock, or Infinity if there is none. */
   nextUs: Micros = Number.POSITIVE_INFINITY;
@@ -49,13 +52,19 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   #changed = false;
   /** Members that have installed a snapshot about which the apply listeners have not been notified yet. */
   #installed: number[] = [];
-  /** True during the bootstrap phase, when process starts and per-member leader changes are not tracked. */
+  /**
+   * True while the members elect their first leader before the run begins. Process starts and each member's
+   * leader are not tracked during that phase.
+   */
   #isBootstrapping = false;
-  /** The state of each link as last passed to the TCP model, at index `from × members + to`. */
+  /**
+   * The state of each network link between two members, as last passed to the TCP model. The index is `from ×
+   * number of members + to`.
+   */
   readonly #links: { isCut: boolean; path: PathModel }[];
   readonly #disks: SlowDisks;
   readonly #membership: EtcdMembership;
-  /** For each member, the number of active failures that expire its peer certificate. */
+  /** For each member, the number of active injected failures that make its peer certificate expire. */
   readonly #expired: number[];
   /** For each member, whether it has a leader and since when. Undefined while the member is not running. */
   readonly #leaderStates: ({ readonly isLed: boolean; readonly sinceUs: Micros } | undefined)[] = [];
@@ -68,7 +77,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   readonly #running = new Set<number>();
   #leaderTerm = 0;
   #leaderMember = -1;
-  /** When the group lost its leader. Undefined while it has one. */
+  /** The time at which etcd lost its leader, or undefined while it has one. */
   #leaderlessUs: Micros | undefined;
 
   /**
@@ -134,8 +143,9 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   }
 
   advance(): void {
-    // The idle period is computed only once the next event is due, because a write usually arrives before
-    // that.
+    // If the members are only exchanging heartbeats, they can sleep until their next real activity. That time
+    // is computed here, when an event is already due, and not in advance, because an API write usually
+    // arrives first and would make the result obsolete.
     const idleUntilUs = this.#unoptimised ? undefined : this.#group.ticks.nextActivityUs();
     if (idleUntilUs !== undefined && idleUntilUs - this.#clockOffsetUs > this.#core.sim.now) {
       this.nextUs = idleUntilUs - this.#clockOffsetUs;
@@ -193,7 +203,10 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     this.#appliedListeners.push(listener);
   }
 
-  /** Registers a callback that runs after every event of the members. Call it before {@link start}. */
+  /**
+   * Registers a callback that runs after each event of the nested etcd simulation. Call this method before
+   * {@link start}.
+   */
   observe(callback: () => void): void {
     this.#sim.observe(callback);
   }
@@ -204,9 +217,9 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   }
 
   /**
-   * Kills the member's process, or powers off its machine. A machine without power cannot reset its
-   * connections, but that makes no difference here: leadership depends only on heartbeats, and a restarted
-   * member dials its peers itself.
+   * Kills the member's process. This is also used when its machine loses power. A machine without power would
+   * not reset its connections, but that makes no difference here, because leadership depends only on
+   * heartbeats and a restarted member dials its peers itself.
    */
   crash(id: number): void {
     this.#catchUp();
@@ -264,7 +277,8 @@ export class EtcdMembers implements Etcd, NestedSimulation {
 
   readonly handlers = {
     /**
-     * Fires when a member may have had, or lacked, a leader for long enough that API servers switch members.
+     * Fires when a member may have been without a leader, or with one again, for long enough that API servers
+     * should reconsider which member they use.
      */
     "etcd-no-leader": () => this.#core.api.availabilityMayHaveChanged(),
   };
@@ -282,7 +296,10 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     return known?.isLed === isLed && this.#core.sim.now - known.sinceUs >= forUs;
   }
 
-  /** Records since when each running member has had, or lacked, a leader. */
+  /**
+   * Records for each running member whether it has a leader and since when. After a change, it schedules a
+   * check of whether the API servers should switch members.
+   */
   #trackLeaders(): void {
     const { sim, model } = this.#core;
     for (const { number, server } of this.#group.members) {
@@ -310,8 +327,8 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   }
 
   /**
-   * The time until which etcd accepted writes. It can be slightly late, because a leader takes some time to
-   * notice that it has lost its quorum.
+   * The last time at which etcd could accept writes, which is the current time if it has a leader. The value
+   * can be slightly late, because a leader takes some time to notice that it has lost its quorum.
    */
   get writtenUntilUs(): Micros {
     return this.#leaderlessUs ?? this.#core.sim.now;

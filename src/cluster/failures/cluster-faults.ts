@@ -1,6 +1,7 @@
 /**
- * Applies faults to the components of a cluster. Failures can overlap, so faults are counted, here or by the affected
- * component: something is up again only when every failure that took it down has been repaired.
+ * Applies injected failures to the components of a cluster. Failures can overlap, so the active ones are
+ * counted, either here or by the affected component. A node, link or process is up again only when all
+ * failures that took it down have been repaired.
  */
 import { assert, fail, present } from "../../base/assert.js";
 import type { ClockSkew, FaultInjector, Slowdown } from "../../base/failures/fault-injector.js";
@@ -24,7 +25,10 @@ interface Processes {
   renew(id: number): void;
 }
 
-/** Processes that take part in a leader election are identified by their centre. */
+/**
+ * The instances of a component that uses leader election, such as kube-scheduler. Each instance is identified
+ * by the id of its centre.
+ */
 interface Candidates extends Processes {
   terminate(centre: number): void;
 }
@@ -38,7 +42,9 @@ export interface FallibleParts {
   readonly schedulerElection: Candidates;
   readonly kubelets: Kubelets;
   readonly leases: NodeLeases;
-  /** undefined: the scenario has no entry points. */
+  /**
+   * The load balancers and other entry points in front of the cluster, or undefined if the scenario has none.
+   */
   readonly entryPoints: EntryPointChain | undefined;
   readonly kubectl: Kubectl;
 }
@@ -49,7 +55,10 @@ export class ClusterFaults implements FaultInjector {
   readonly #onShutdownComplete: () => void;
   readonly #killed = new FaultCounts();
   readonly #paused = new FaultCounts();
-  /** For each node that is shutting down but still has power: the number of failures that want it off. */
+  /**
+   * For each node that is shutting down gracefully but still has power, the number of shutdowns that have
+   * been requested.
+   */
   readonly #pendingShutdowns = new Map<number, number>();
 
   constructor(core: ClusterCore, parts: FallibleParts, onShutdownComplete: () => void) {
@@ -213,14 +222,20 @@ export class ClusterFaults implements FaultInjector {
     if (this.#parts.network.powerOnNode(node)) this.#parts.kubelets.powerOn(node);
   }
 
-  /** Ends a graceful shutdown, either because the pods have stopped or because a power loss or a start interrupts it. */
+  /**
+   * Powers the node off if it is shutting down gracefully. This is called when its pods have stopped, or
+   * earlier if the node loses power or is started again.
+   */
   #completeShutdown(node: number): void {
     const pending = this.#pendingShutdowns.get(node) ?? 0;
     this.#pendingShutdowns.delete(node);
     for (let count = 0; count < pending; count++) this.#powerOffNode(node);
   }
 
-  /** What must be disconnected to isolate the target: the outside links of a centre or site, otherwise its nodes. */
+  /**
+   * Returns what must be disconnected to isolate the target from the network. For a centre or a site, these
+   * are its links to all other centres. For any other target, they are its nodes.
+   */
   #boundaryOf(target: FailureTarget): { links: Link[]; nodes: number[] } {
     const { topology } = this.#core.model;
     const inside = centresOf(topology, target);
@@ -267,16 +282,25 @@ function endsOf(target: FailureTarget): Link {
   return [target.from, target.to];
 }
 
-/** Counts the active failures that cause one sort of fault in each process. */
+/**
+ * Counts, for each process, the active failures that put it in one particular state, such as killed or
+ * paused.
+ */
 class FaultCounts {
   readonly #counts = new Map<string, number>();
 
-  /** Returns true for the first failure. */
+  /**
+   * Counts one more failure of the process. Returns true if it is the only active one, so that the fault must
+   * now be applied.
+   */
   add(kind: FailureTarget["kind"], id: number): boolean {
     return this.#change(`${kind}/${id}`, 1) === 1;
   }
 
-  /** Returns true for the last repair. */
+  /**
+   * Counts one failure of the process as repaired. Returns true if no active failure remains, so that the
+   * fault must now be undone.
+   */
   remove(kind: FailureTarget["kind"], id: number): boolean {
     return this.#change(`${kind}/${id}`, -1) === 0;
   }

@@ -1,6 +1,6 @@
 /**
- * Expands a failure's target into centres, nodes and processes. Fault injection and recovery accounting both
- * use these functions, so they agree on what a failure affects.
+ * Expands a failure's target into centres, nodes and processes. The code that injects failures and the code
+ * that measures recovery both use these functions, so they agree on what a failure affects.
  */
 
 import type { Topology } from "../../topology/topology.js";
@@ -33,7 +33,10 @@ export function podKey({ namespace, name }: PodRecord): string {
   return `pod/${namespace}/${name}`;
 }
 
-/** Returns the centres that the target covers completely. */
+/**
+ * Returns the ids of the centres that make up a centre or site target. For any other kind of target, the list
+ * is empty.
+ */
 export function centresOf({ centres }: Topology, target: FailureTarget): number[] {
   if (target.kind === "centre") return [target.centre];
   if (target.kind !== "site") return [];

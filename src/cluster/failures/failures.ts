@@ -1,4 +1,7 @@
-/** Decides when each failure of the scenario begins and ends. The table of failure kinds says what it does. */
+/**
+ * Decides when each failure of the scenario begins and ends. The effect of each kind of failure is defined in
+ * `FAILURE_KINDS`.
+ */
 import { assert, present } from "../../base/assert.js";
 import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import type { Micros } from "../../base/units/time.js";
@@ -10,14 +13,22 @@ import type { FailureModel, FailureTarget } from "../model.js";
 import { ClusterFaults, type FallibleParts } from "./cluster-faults.js";
 import { resolveTargets } from "./failure-targets.js";
 
-/** Longer than any run. A heavy-tailed distribution can yield times that the clock cannot represent. */
+/**
+ * The upper limit for a sampled time to failure or repair, which is longer than any run. Without it, a
+ * heavy-tailed distribution could yield times that the clock cannot represent.
+ */
 const NEVER_US = 2 ** 52;
 
-/** The two random numbers of each occurrence. */
+/**
+ * Each occurrence of a failure uses two random numbers. These are their indices in the failure's random
+ * stream.
+ */
 const TIME_TO_FAILURE = 0;
 const TIME_TO_REPAIR = 1;
 
-/** Failures are identified by their index in the model. */
+/**
+ * Receives notifications about injected failures. A failure is identified by its index in `model.failures`.
+ */
 export interface FailureListener {
   /** Called before the failure is injected. */
   failureBegan(failure: number): void;
@@ -33,7 +44,10 @@ export class Failures {
   readonly #listener: FailureListener;
   readonly #faults: ClusterFaults;
   readonly #random: readonly CounterBasedStream[];
-  /** By "failure/occurrence": the targets that were resolved only when the failure began. */
+  /**
+   * The actual targets of failures whose targets are known only when they begin, such as the node that runs a
+   * workload. The key is `<failure index>/<occurrence>`.
+   */
   readonly #resolvedTargets = new Map<string, readonly FailureTarget[]>();
 
   constructor(core: ClusterCore, parts: FallibleParts, listener: FailureListener) {
@@ -66,7 +80,10 @@ export class Failures {
     },
   };
 
-  /** Lets an operator shut nodes down and start them. It shares its counts with failures that overlap in time. */
+  /**
+   * Lets an operator shut nodes down and start them. These actions are counted together with injected
+   * failures, so a node that is affected by both stays off until both have ended.
+   */
   readonly machines = {
     shutDown: (node: number): void => {
       this.#faults.shutDown({ kind: "node", node });
@@ -114,7 +131,10 @@ export class Failures {
     if (at <= model.horizonUs) sim.schedule(at, sim.kinds["failure-begin"], index, occurrence);
   }
 
-  /** Returns at least 1 µs, so that a failure and its repair never share an instant. */
+  /**
+   * Samples a time to failure or to repair. The result is at least 1 µs, so that a failure and its repair
+   * never happen at the same time.
+   */
   #sampleUs(index: number, variate: Variate, occurrence: number, purpose: number): Micros {
     const random = present(this.#random[index], "each failure has a random stream");
     const sampleUs = Math.round(quantile(variate, random.uniform(occurrence, purpose)));

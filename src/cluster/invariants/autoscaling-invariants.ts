@@ -24,7 +24,10 @@ export class AutoscalingInvariants {
 
   constructor(cluster: CheckedAutoscaling) {
     this.#cluster = cluster;
-    /** Targets that their autoscaler last scaled to zero. Only these may be scaled up from zero. */
+    /**
+     * The workloads that their HorizontalPodAutoscaler last scaled to zero. An autoscaler may scale a
+     * workload up from zero only in this case.
+     */
     const scaledToZero = new Set<AutoscalerState>();
     cluster.horizontal?.onScaling((scaled, from, to) => {
       const { autoscaler, target } = scaled;

@@ -13,14 +13,15 @@ import type { CheckedCluster } from "./checked-cluster.js";
 /** A write can still commit this long after the quorum is lost, because acknowledgements may be in flight. */
 const IN_FLIGHT_US = SECOND;
 /**
- * The time allowed between the loss of the last Ready node and a monitor pass that notices it, including
- * taints that were already queued.
+ * The time that the node lifecycle controller is allowed to take to notice that no node is Ready any more and
+ * to stop adding NoExecute taints. It includes taints that were already queued.
  */
 const DETECTION_US = 30 * SECOND;
 
 /**
- * Returns whether a paused process resumed recently. Such a process acts on its stale view until its renew
- * deadline, and its requests may arrive even later.
+ * Returns whether a paused process resumed recently. Such a process acts on its stale view of the cluster
+ * until its leader election renew deadline has passed, and its requests may arrive even later. Some
+ * invariants are relaxed during that time.
  */
 export function hasRecentlyResumedProcess({ model, now }: CheckedCluster): boolean {
   const { renewDeadlineUs } = model.controlPlane.controllerManager.leaderElection;
@@ -35,8 +36,8 @@ export function hasRecentlyResumedProcess({ model, now }: CheckedCluster): boole
 }
 
 /**
- * Returns whether a member's disk is slow or was slow recently. Writes that were issued over time may then be
- * applied in a burst.
+ * Returns whether an etcd member's disk is slow or was slow recently. Writes that were sent at different
+ * times may then be applied in a burst.
  */
 function isDiskSlow({ model, now }: CheckedCluster): boolean {
   return model.failures.some(({ kind, targets, occurrence, repairUs }) => {
@@ -51,15 +52,21 @@ export class ControlPlaneInvariants {
   readonly #cluster: CheckedCluster;
   #quorumLostUs: Micros | undefined;
   #noneReadyUs: Micros | undefined;
-  /** The position of each change in the store's order. */
+  /** The sequence number of each API change, in the order in which the store applied the changes. */
   readonly #order = new WeakMap<ApiChange, number>();
   #changes = 0;
-  /** The position of the last change delivered to each centre. */
+  /** The sequence number of the last API change that was delivered to each centre's watchers. */
   readonly #delivered = new Map<number, number>();
-  /** The tokens of each centre's eviction rate limiter. */
+  /**
+   * A token bucket for each centre (zone), which mirrors the node lifecycle controller's rate limiter for
+   * NoExecute taints.
+   */
   readonly #tokens = new Map<number, { readonly left: number; readonly atUs: Micros }>();
   #leader = -1;
-  /** The time of the last write, and the length of the gap without writes before it. */
+  /**
+   * `#writtenUs` is the time of the last API write, and `#writeGapUs` is the length of the period without
+   * writes before it.
+   */
   #writtenUs: Micros = 0;
   #writeGapUs: Micros = 0;
 
@@ -76,7 +83,8 @@ export class ControlPlaneInvariants {
     if (now() > this.#writtenUs) this.#writeGapUs = now() - this.#writtenUs;
     this.#writtenUs = now();
     if (model.controlPlane.mode === "ideal") return;
-    // A member that was restarted with --force-new-cluster applies its log while it boots.
+    // Check the quorum again, because it may have just returned. An etcd member that was restarted with
+    // --force-new-cluster already applies writes while it boots.
     if (this.#quorumLostUs !== undefined) this.checkQuorum();
     assert(
       this.#quorumLostUs === undefined || now() - this.#quorumLostUs <= IN_FLIGHT_US,
@@ -92,26 +100,30 @@ export class ControlPlaneInvariants {
     if (store.nodes.some(({ exists, ready }) => exists && ready === "True")) this.#noneReadyUs = undefined;
     else this.#noneReadyUs ??= now();
     const leader = elections[0]?.leaders()[0] ?? -1;
-    // A new leader has new rate limiters.
+    // A new controller-manager leader starts with fresh eviction rate limiters.
     if (leader !== this.#leader) this.#tokens.clear();
     this.#leader = leader;
   }
 
-  /** Also called after each of etcd's own events. */
+  /**
+   * Updates the time since which etcd has had no quorum. It is called after each event of the cluster and of
+   * the nested etcd simulation.
+   */
   checkQuorum(): void {
     if (this.#hasMajority()) this.#quorumLostUs = undefined;
     else this.#quorumLostUs ??= this.#cluster.now();
   }
 
   /**
-   * Returns whether some member is connected in both directions to a majority of the voters, counting itself.
+   * Returns whether some running etcd member can reach a majority of the voting members, counting itself. The
+   * network must work in both directions.
    */
   #hasMajority(): boolean {
     const { parts, etcd } = this.#cluster;
     const voters = etcd.voters();
     const up = voters.flatMap((member) => (etcd.memberUp(member) ? [etcd.memberCentre(member)] : []));
-    // This checks the links rather than the members' connections, which take a while to recover after a
-    // partition heals.
+    // This checks the network links rather than the members' TCP connections, which take a while to recover
+    // after a partition heals.
     const isCut = (from: number, to: number): boolean =>
       parts !== undefined && (parts.network.isCut(from, to) || parts.network.isCut(to, from));
     const reached = (from: number): number => up.filter((to) => !isCut(from, to)).length;
@@ -133,8 +145,8 @@ export class ControlPlaneInvariants {
   }
 
   /**
-   * Checks a zone's rate limit on NoExecute taints: a burst of one node, then the eviction rate
-   * (RateLimitedTimedQueue in nodelifecycle).
+   * Checks a zone's rate limit on NoExecute taints (RateLimitedTimedQueue in nodelifecycle). The first node
+   * may be tainted at once, and further nodes no faster than --node-eviction-rate.
    */
   #checkEvictionRate(node: number): void {
     const { store, model, now } = this.#cluster;
@@ -145,7 +157,8 @@ export class ControlPlaneInvariants {
       ).length;
     const before = this.#taintCounts.get(node) ?? 0;
     this.#taintCounts.set(node, taintCount);
-    // Swapping one of the two taints for the other does not take a token.
+    // Only a node's first NoExecute taint is rate-limited. Swapping not-ready for unreachable, or the
+    // reverse, is not.
     if (taintCount !== 1 || before !== 0) return;
     assert(
       this.#noneReadyUs === undefined ||
@@ -157,8 +170,9 @@ export class ControlPlaneInvariants {
     const { nodeEvictionRate } = model.controlPlane.controllerManager;
     const last = this.#tokens.get(centre) ?? { left: 1, atUs: now() };
     const left = Math.min(1, last.left + ((now() - last.atUs) / SECOND) * nodeEvictionRate) - 1;
-    // Request latency varies, so two taints can be applied closer together than they were sent. A process
-    // that has resumed from a pause also has its own rate limiter.
+    // The check needs some slack. Request latency varies, especially with a slow etcd disk, so two taints can
+    // be applied closer together than they were sent. A former leader that has resumed from a pause also adds
+    // taints, using its own rate limiter.
     const stalledUs = isDiskSlow(this.#cluster) ? this.#writeGapUs : 0;
     const allowance =
       (stalledUs / SECOND) * nodeEvictionRate + (hasRecentlyResumedProcess(this.#cluster) ? 1 : 0);
@@ -169,7 +183,7 @@ export class ControlPlaneInvariants {
     this.#tokens.set(centre, { left, atUs: now() });
   }
 
-  /** The number of the controller's NoExecute taints on each node. */
+  /** The number of not-ready and unreachable NoExecute taints on each node. */
   readonly #taintCounts = new Map<number, number>();
 }
 

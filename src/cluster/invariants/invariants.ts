@@ -20,8 +20,9 @@ import { PodInvariants, STALE_US } from "./pod-invariants.js";
 import { TrafficInvariants } from "./traffic-invariants.js";
 
 /**
- * The controller adds one NoExecute taint before it removes the other (SwapNodeControllerTaint). Even with
- * retries, a node has both for at most this long.
+ * When a node changes between not-ready and unreachable, the node lifecycle controller adds the new NoExecute
+ * taint before it removes the old one (SwapNodeControllerTaint). Even with retries, a node may have both for
+ * at most this long.
  */
 const SWAP_MAX_US = 30 * SECOND;
 
@@ -31,11 +32,15 @@ export class Invariants {
   readonly #pods: PodInvariants;
   readonly #controlPlane: ControlPlaneInvariants;
   readonly #traffic: TrafficInvariants;
-  /** The change count of the pod addresses at the last check. */
+  /**
+   * The number of pod IP allocations and releases at the last check. It is used to skip the pod network check
+   * when nothing has changed.
+   */
   #addressChanges = -1;
   readonly #autoscaling: AutoscalingInvariants | undefined;
   /**
-   * The Raft node last seen for each member. A different object means that the member crashed and restarted.
+   * The `RaftNode` object last seen for each etcd member. A different object means that the member crashed
+   * and restarted.
    */
   readonly #raftNodes = new Map<number, RaftNode>();
   readonly #dirtyNodes = new Set<number>();
@@ -47,7 +52,10 @@ export class Invariants {
    */
   readonly #placedByName = new Set<number>();
   readonly #requests = new Map<object, Requests>();
-  /** Nodes that have both of the controller's NoExecute taints, and the time at which that began. */
+  /**
+   * The nodes that have both the not-ready and the unreachable NoExecute taint, each with the time at which
+   * it got the second one.
+   */
   readonly #swapping = new Map<number, Micros>();
   #revision: number;
   /** The number of checks so far, so that tests can verify that checks ran. */
@@ -144,8 +152,9 @@ export class Invariants {
   #podBound(pod: PodRecord): void {
     assert(!this.#boundTo.has(pod.id), `${pod.name}: spec.nodeName must be set at most once`);
     this.#boundTo.set(pod.id, pod.node);
-    // The scheduler may not have seen recent bindings. The kubelet rejects pods that overcommit a node for
-    // that reason (node-admission.ts).
+    // The scheduler may not have seen recent bindings to this node, so only older ones count towards its
+    // capacity here. If the node is overcommitted as a result, the kubelet rejects the pod
+    // (node-admission.ts).
     const bound = this.#cluster.now() - STALE_US;
     this.#checkCapacity(pod.node, (other) => other === pod || other.boundUs <= bound);
     assert(
@@ -179,7 +188,10 @@ export class Invariants {
     assert(objects === 1, `${pod.name}: a StatefulSet must have one pod per ordinal`);
   }
 
-  /** Checks that the running pods fit on the node, and tracks whether it has both NoExecute taints. */
+  /**
+   * Checks that the running pods fit on the node, and tracks whether the node has both the not-ready and the
+   * unreachable NoExecute taint.
+   */
   #checkNode(id: number): void {
     const { store, parts } = this.#cluster;
     if (parts !== undefined) this.#checkCapacity(id, (pod) => parts.kubelets.isServing(pod));
@@ -190,8 +202,8 @@ export class Invariants {
   }
 
   /**
-   * Checks that requests do not exceed allocatable. Only pods that a scheduler placed and that satisfy
-   * `counts` are summed.
+   * Checks that the resource requests of a node's pods do not exceed its allocatable resources. It sums only
+   * the non-terminal pods that a scheduler placed and for which `counts` returns true.
    */
   #checkCapacity(id: number, counts: (pod: PodRecord) => boolean): void {
     const { store, model } = this.#cluster;
@@ -215,7 +227,7 @@ export class Invariants {
     }
   }
 
-  /** Called after each of etcd's own events. */
+  /** Checks Raft's safety invariants. It is called after each event of the nested etcd simulation. */
   #checkRaft(): void {
     for (const node of this.#cluster.etcd.nodes()) {
       const before = this.#raftNodes.get(node.id);

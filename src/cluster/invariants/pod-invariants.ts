@@ -17,21 +17,24 @@ import type { CheckedCluster } from "./checked-cluster.js";
 import { hasRecentlyResumedProcess } from "./control-plane-invariants.js";
 
 /**
- * How stale a control-plane component's view, or a request based on it, may be. A request can wait in a rate
- * limiter and then be in flight for 10 s.
+ * How far a control-plane component's view of the cluster, or a request based on that view, may lag behind
+ * the API. It allows for a request that waits in a client's rate limiter and is then in flight for 10 s.
  */
 export const STALE_US = 30 * SECOND;
 /**
- * The time within which a kubelet's status reaches the API: either within the client timeout, or with the
- * next periodic status sync.
+ * The longest time that a kubelet may take to report a pod's status to the API. It covers the client timeout
+ * or the wait for the next periodic status sync.
  */
 const REPORT_US = 12 * SECOND;
 /**
- * A request that timed out but still took effect creates a surplus pod. A leading controller must delete that
- * pod within this time.
+ * How long a Deployment may have more pods than replicas plus maxSurge while the control plane has leaders.
+ * Such a surplus arises when a pod creation times out but still takes effect, and the controller repeats it.
  */
 const SURPLUS_US = 2 * MINUTE;
-/** The controller may miss a taint that is removed and added again within this time. */
+/**
+ * The taint eviction controller may not notice a taint that is removed and added again within this time, so
+ * evictions may be this much early.
+ */
 const UNOBSERVED_US = SECOND;
 const BACKOFF_FIRST_US = 10 * SECOND;
 const BACKOFF_MAX_US = 5 * MINUTE;
@@ -43,15 +46,18 @@ export class PodInvariants {
   readonly #ids = new Set<number>();
   /** The taints of each node, with the time at which each was added. */
   readonly #taints = new Map<number, Map<string, { readonly taint: Taint; readonly sinceUs: Micros }>>();
-  /** When each disconnected node lost the network. Connected nodes have no entry. */
+  /** The time at which each disconnected node lost its network connection. Connected nodes have no entry. */
   readonly #offSinceUs = new Map<number, Micros>();
   /** Nodes that have been without power at some point. */
   readonly #lostPower = new Set<number>();
-  /** The last time at which each pod was eligible as an endpoint. */
+  /**
+   * For each pod that was deleted while Ready, the time of the deletion, until which it was a valid endpoint.
+   */
   readonly #eligibleUntilUs = new Map<number, Micros>();
   /**
-   * For each pod, the last reported restart count and its time, and the count and time from which the
-   * back-off is measured.
+   * The container restarts of each pod. `restarts` is the last reported restart count, and `reportedUs` is
+   * the time of that report. `from` and `sinceUs` are the restart count and the time at which the current
+   * crash-loop back-off began.
    */
   readonly #restarts = new Map<
     number,
@@ -63,7 +69,10 @@ export class PodInvariants {
     }
   >();
   readonly #jobs = new Map<number, { readonly succeeded: number; readonly failed: number }>();
-  /** Since when each node has continuously had a NoExecute taint. Toleration times are measured from then. */
+  /**
+   * The time since which each node has continuously had a NoExecute taint. `tolerationSeconds` counts from
+   * then.
+   */
   readonly #noExecuteUs = new Map<number, Micros>();
   /** Deployments with more active pods than replicas plus maxSurge, and the time at which that began. */
   readonly #surplus = new Map<number, Micros>();
@@ -71,8 +80,9 @@ export class PodInvariants {
   readonly #volumes: AttachableVolumes;
 
   /**
-   * The longest network partition. A proposal that a member forwards to its leader across a partition arrives
-   * when the partition heals, so it can be this late.
+   * The duration of the scenario's longest network partition. An API write can be this late, because a
+   * proposal that an etcd member forwards to its leader across a partition arrives only when the partition
+   * heals.
    */
   readonly #longestPartitionUs: Micros;
 
@@ -127,7 +137,10 @@ export class PodInvariants {
     }
   }
 
-  /** Checks for surplus pods and records which nodes are off the network. Called after every event. */
+  /**
+   * Checks that no Deployment exceeds replicas plus maxSurge for too long, and records which nodes are off
+   * the network. Called after every event.
+   */
   check(): void {
     const { parts, now, model } = this.#cluster;
     for (const [id, sinceUs] of this.#surplus) {
@@ -213,12 +226,14 @@ export class PodInvariants {
     const before = this.#restarts.get(pod.id);
     assert(pod.restarts >= (before?.restarts ?? 0), `${pod.name}: the restart count must not decrease`);
     if (pod.restarts > (before?.restarts ?? 0)) {
-      // The back-off resets after a container has run for 10 minutes, so only later restarts count.
+      // The crash-loop back-off resets after a container has run for 10 minutes. If that much time may have
+      // passed since the previous restart, the earlier restarts are not counted.
       const isNew = before !== undefined && now - before.reportedUs >= BACKOFF_RESET_US - REPORT_US;
       const { from, sinceUs } = isNew
         ? { from: before.restarts, sinceUs: before.reportedUs }
         : (before ?? { from: 0, sinceUs: pod.boundUs });
-      // A kubelet that lost power has lost its back-off state.
+      // A kubelet forgets its crash-loop back-off when the node loses power, so no minimum applies on such a
+      // node.
       const minimumUs = this.#lostPower.has(pod.node) ? 0 : minimumBackoffUs(pod.restarts - from);
       assert(
         before === undefined || now - sinceUs >= minimumUs - REPORT_US,
@@ -246,8 +261,8 @@ export class PodInvariants {
     for (const other of store.pods) {
       if (other === pod || other.node < 0 || other.node === pod.node || !parts.kubelets.isServing(other))
         continue;
-      // The other pod's node is not Ready, so its volumes may be force-detached, or an operator has
-      // force-deleted the pod.
+      // An overlap is legitimate if the other pod's node is not Ready, because its volumes may then be
+      // force-detached, or if an operator has force-deleted the other pod.
       if (store.node(other.node).ready !== "True" || (other.removed && other.gracePeriodUs === 0)) continue;
       const isDuplicate =
         pod.owner.kind === "StatefulSet" &&
@@ -286,7 +301,8 @@ export class PodInvariants {
       const seconds = used.map(({ tolerationSeconds }) => tolerationSeconds ?? Number.POSITIVE_INFINITY);
       return sinceUs + (used.length === 0 ? 0 : Math.min(...seconds)) * SECOND;
     });
-    // If the taint has just been removed, the eviction was decided before that.
+    // If the node has no NoExecute taint any more, the eviction was decided before the taint was removed and
+    // cannot be checked. The check is also skipped after a paused process has resumed with a stale view.
     if (taints.length === 0 || hasRecentlyResumedProcess(this.#cluster)) return;
     assert(
       now >= Math.min(...dueUs) - UNOBSERVED_US,
@@ -333,8 +349,8 @@ export class PodInvariants {
   }
 
   /**
-   * Checks that an endpoint was Ready recently enough to be so in the EndpointSlice controller's possibly
-   * stale view.
+   * Checks that a pod that is published as an endpoint is Ready, or was Ready so recently that the
+   * EndpointSlice controller may not have seen the change yet.
    */
   #checkEndpoint(pod: PodRecord): void {
     if (pod.ready && isActive(pod)) return;
@@ -350,9 +366,9 @@ export class PodInvariants {
 }
 
 /**
- * Returns the minimum total back-off of containers that have exited `ends` times: none after the first exit,
- * then 10 s, doubling each time. Only the total can be checked, because exits before a pod was Ready are
- * reported late.
+ * Returns the minimum total crash-loop back-off between a container's first exit and its exit number `ends`.
+ * There is no back-off after the first exit, then 10 s, doubling up to 5 minutes. Only the total can be
+ * checked, because exits before a pod was Ready are reported late.
  */
 function minimumBackoffUs(ends: number): Micros {
   let sum = 0;

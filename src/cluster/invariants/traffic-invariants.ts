@@ -8,7 +8,10 @@ const TOLERANCE = 1e-9;
 
 export class TrafficInvariants {
   readonly #cluster: CheckedCluster;
-  /** For each Service, a pod that was serving at the last check. */
+  /**
+   * For each Service, a pod that was serving at the last check. It is tried first, which usually avoids
+   * scanning all pods.
+   */
   readonly #servingPods = new Map<number, PodRecord>();
 
   constructor(cluster: CheckedCluster) {
@@ -20,7 +23,8 @@ export class TrafficInvariants {
     if (parts?.traffic === undefined) return;
     const { traffic, network } = parts;
     const standby = model.network.standby ?? [];
-    // A standby cluster is not simulated, and is assumed to serve every request.
+    // A standby cluster is not simulated and is assumed to serve all requests that reach it. Such requests
+    // can succeed although no simulated pod is serving.
     let servedByStandby = false;
     for (const { id, name } of model.topology.centres) {
       let sum = 0;

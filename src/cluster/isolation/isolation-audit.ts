@@ -1,7 +1,7 @@
 /**
- * Runs the isolation audit during a simulation. It feeds API changes and failures into the audit, records
- * when each rule is violated and satisfied again, and produces the result tables. It only observes, and
- * exists only if there is something to audit.
+ * Runs the audit of isolation rules during a simulation. This component passes API changes and failures to
+ * the audit, records when each rule is violated and satisfied again, and produces the result tables. It does
+ * not affect the simulation, and is created only if there is something to audit.
  */
 
 import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../base/metrics/isolation.js";
@@ -64,7 +64,8 @@ export class IsolationAudit {
       ),
     );
     const rules = model.isolation?.rules ?? [];
-    // For an arrival stream that a rule names, the first pod class represents the whole stream.
+    // An arrival stream creates pods during the run from one or more templates (`classes`). If a rule names
+    // the stream, its first template represents the whole stream.
     const arriving = model.arrivals.flatMap(({ name, classes: [first] }) => {
       if (first === undefined || !rules.some(({ of }) => of.includes(`arrival/${name}`))) return [];
       return [arrivingWorkload(name, first.namespace, first.template)];
@@ -139,13 +140,16 @@ export class IsolationAudit {
     this.#record();
   }
 
-  /** There are metrics only if the scenario has isolation rules. */
+  /** Returns the isolation metrics, or an empty list if the scenario has no isolation rules. */
   metrics(): Measurement[] {
     const { isolation } = this.#core.model;
     return isolation === undefined ? [] : isolationMetrics(this.isolationTables(), isolation.rules);
   }
 
-  /** The first call closes the violation logs at the horizon. */
+  /**
+   * Returns the result tables of the audit. Call it only after the run, because the first call closes the
+   * violation logs at the run's end time and the result is cached.
+   */
   isolationTables(): IsolationTables {
     this.#finalTables ??= this.#tables();
     return this.#finalTables;
@@ -235,7 +239,10 @@ export class IsolationAudit {
     this.audit.setDesired(workload, replicas);
   }
 
-  /** Records the effect of the latest change in the violation logs and the blast radius trackers. */
+  /**
+   * Records the effect of the latest change on the rule violations and on each workload's blast radius, which
+   * is the largest fraction of its pods in a single failure domain.
+   */
   #record(): void {
     const { now } = this.#core.sim;
     const { touched, moved, checks, nodesUsed } = this.audit;

@@ -1,4 +1,6 @@
-/** Converts the audit's tables into metrics that objectives can refer to. */
+/**
+ * Converts the result tables of the isolation audit into metrics that a scenario's objectives can refer to.
+ */
 
 import type { IsolationTables } from "../../base/metrics/isolation.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
@@ -14,7 +16,8 @@ export function isolationMetrics(
     const of = `isolation/${name}`;
     const seconds = rows.reduce((sum, { violatedUs }) => sum + violatedUs, 0) / SECOND;
     if (level === "preferred") {
-      // Each of the rule's workloads is observed separately for the whole period.
+      // The violation time is summed over the rule's workloads, so it is compared with the observed period
+      // multiplied by their number.
       const workloads = new Set(rows.map(({ workload }) => workload)).size;
       const observed = (workloads * observedUs) / SECOND;
       const value = observed === 0 ? 1 : 1 - seconds / observed;

@@ -9,8 +9,9 @@ export interface PassiveHealth {
   readonly failures: number;
   readonly forMs: number;
   /**
-   * The maximum fraction of servers that may be ejected at once. Below 1, one server may always be ejected,
-   * and if none would remain, all are used.
+   * The maximum fraction of the servers that may be ejected at once. If it is below 1, two further rules
+   * apply. One server may be ejected even if that exceeds the fraction, and no server is ejected if none
+   * would remain.
    */
   readonly most: number;
 }
@@ -24,9 +25,9 @@ export function ejectedAfterMs({ failures }: PassiveHealth, requestsPerSecond: n
 }
 
 /**
- * Returns the time until all servers are ejected, if each one forwards to the same pods and the fraction
- * `refused` of those refuses connections. A request is retried on one server after another until it succeeds,
- * and counts as a failure on each server that it leaves.
+ * Returns the time until a proxy has ejected all its upstream servers. All servers forward to the same pods,
+ * of which the fraction `refused` refuses connections. A request is retried on one server after another until
+ * it succeeds, and each failed try counts against the server that handled it.
  */
 export function allEjectedAfterMs(
   { failures }: PassiveHealth,
@@ -46,7 +47,10 @@ export function ejectionDurationMs({ forMs }: PassiveHealth, random: number): nu
   return forMs + 1000 * random;
 }
 
-/** Returns how many of the `marked` servers are really ejected, given the maximum fraction. */
+/**
+ * Returns how many servers are actually ejected when `marked` of the `servers` have failed often enough, but
+ * at most `maxFraction` of them may be ejected.
+ */
 export function ejectedCount(servers: number, marked: number, maxFraction: number): number {
   if (maxFraction >= 1) return marked;
   const ejected = Math.min(marked, Math.max(1, Math.floor(maxFraction * servers)));
@@ -54,8 +58,8 @@ export function ejectedCount(servers: number, marked: number, maxFraction: numbe
 }
 
 /**
- * Returns the fraction of requests that fail on every try, if each try goes to a different server and
- * `failing` of the servers fail.
+ * Returns the fraction of requests that fail on all their tries. Each try goes to a different server, and
+ * `failing` is the number of servers that fail.
  */
 export function allTriesFailFraction(tries: number, failing: number, servers: number): number {
   if (failing === servers) return servers === 0 ? 0 : 1;

@@ -9,8 +9,8 @@ export interface VrrpSettings {
 }
 
 /**
- * Returns the skew time, which lets backups with a higher priority take over first. After a graceful shutdown
- * it is the entire failover time.
+ * Returns VRRP's skew time, a priority-dependent delay that lets backups with a higher priority take over
+ * first. If the master shuts down gracefully, the failover takes only the skew time.
  */
 export function skewMs({ advertMs, version }: VrrpSettings, priority: number): number {
   return ((version === 2 ? 1000 : advertMs) * (256 - priority)) / 256;
@@ -22,8 +22,8 @@ export function masterDownMs(settings: VrrpSettings, priority: number): number {
 }
 
 /**
- * Returns a host's priority by its index: 150 for the first, then descending from keepalived's default of
- * 100.
+ * Returns the VRRP priority of a host. The first host gets 150, and the others get 100 (keepalived's
+ * default), 99, 98 and so on.
  */
 export function priorityOf(hostIndex: number): number {
   return hostIndex === 0 ? 150 : Math.max(1, 101 - hostIndex);
@@ -41,17 +41,18 @@ export function takeOverMs(settings: VrrpSettings, priority: number, age: number
 }
 
 /**
- * Returns the time from a host's start until it has preempted a lower-priority master, which serves until
- * then.
+ * Returns the time from a host's start until it takes the virtual IP address from a master with a lower
+ * priority. That master keeps serving until then. `start` is a random number in [0, 1).
  */
 export function preemptMs(settings: VrrpSettings, priority: number, start: number): number {
   return START_MS * start + masterDownMs(settings, priority);
 }
 
 /**
- * Whether a master that rejoins the network black-holes the address. That happens if the backup receives the
- * master's advertisement before sending its own: it steps down silently, and no gratuitous ARP is sent. The
- * backup's advertisements lag by one skew time. `random` is in [0, 1).
+ * Returns whether traffic to the virtual IP address is lost when the old master rejoins after a partition.
+ * This happens if the backup, which took over meanwhile, receives the old master's advertisement before it
+ * sends its own. The backup then steps down, but no gratuitous ARP is sent, so neighbours keep sending to it.
+ * The backup's advertisements lag behind the master's by one skew time. `random` is in [0, 1).
  */
 export function stepsDownSilently(backupPriority: number, random: number): boolean {
   return random < backupPriority / 256;
@@ -62,16 +63,17 @@ const DELAY_MS = 5000;
 const PROBES_MS = 3000;
 
 /**
- * Linux rounds a timer up to the next slot of its timer wheel. Slots are 0.5 s wide up to 32.8 s ahead, and
- * 4.1 s wide beyond that.
+ * Returns the granularity of a Linux kernel timer of this length. Linux rounds a timer up to the next slot of
+ * its timer wheel. Slots are 0.5 s wide up to 32.8 s ahead, and 4.1 s wide beyond that.
  */
 function slotMs(timerMs: number): number {
   return timerMs < 32_768 ? 512 : 4096;
 }
 
 /**
- * Returns how long a Linux neighbour keeps sending to a stale MAC address if it receives no gratuitous ARP:
- * the reachable time, a delay and three probes. Both arguments are random numbers in [0, 1).
+ * Returns how long a Linux host keeps sending to a stale MAC address if it receives no gratuitous ARP. This
+ * is the sum of the ARP entry's reachable time (15 to 45 s), a delay of 5 s and three unanswered probes. Both
+ * arguments are random numbers in [0, 1).
  */
 export function staleNeighbourMs(reachable: number, slot: number): number {
   const [low, high] = REACHABLE_MS;

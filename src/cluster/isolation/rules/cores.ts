@@ -1,7 +1,8 @@
 /**
- * Models one node's static CPU manager and its topology manager with container scope, which decide from which
- * NUMA nodes a container's exclusive cores come (pkg/kubelet/cm/cpumanager, cm/topologymanager). Cores are
- * only counted, not identified. Hyperthreads, sockets and the memory manager are not modelled.
+ * Models one node's static CPU manager and its topology manager with container scope
+ * (pkg/kubelet/cm/cpumanager, cm/topologymanager). Together they choose the NUMA nodes that supply a
+ * container's exclusive cores. Cores are only counted, not identified. Hyperthreads, sockets and the memory
+ * manager are not modelled.
  */
 
 /** KubeletConfiguration topologyManagerPolicy. */
@@ -75,8 +76,9 @@ export class NodeCores {
   }
 
   /**
-   * Selects NUMA nodes without topology hints: entirely free ones while a whole one is needed, then those
-   * with the fewest free cores (cpu_assignment.go, takeByTopology).
+   * Selects the NUMA nodes to take cores from under topology manager policy `none` (cpu_assignment.go,
+   * takeByTopology). It takes entirely free NUMA nodes as long as the request needs a whole one. The
+   * remainder comes from the NUMA nodes with the fewest free cores.
    */
   #selectWithoutHints(cores: number): number[] {
     const order = this.#free.map((_, node) => node);

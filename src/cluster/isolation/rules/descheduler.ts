@@ -104,7 +104,10 @@ class Round {
     return true;
   }
 
-  /** Evaluates each distinct DoNotSchedule constraint once per namespace. */
+  /**
+   * Returns the pods to evict because they violate a topology spread constraint. Each distinct DoNotSchedule
+   * constraint is evaluated once per namespace.
+   */
   #skewed(): RunningPod[] {
     const seen = new Set<string>();
     const chosen = new Set<RunningPod>();
@@ -126,7 +129,10 @@ class Round {
   }
 }
 
-/** The DefaultEvictor's rules. PodDisruptionBudgets are enforced by the API server. */
+/**
+ * Returns whether the descheduler's DefaultEvictor allows the pod to be evicted. PodDisruptionBudgets are not
+ * checked here, because the API server enforces them.
+ */
 function mayEvict({ owner, daemon, spec }: RunningPod): boolean {
   return (
     owner !== "" &&
@@ -151,8 +157,8 @@ function accepts(node: NodeInfo, spec: PodSpec): boolean {
 }
 
 /**
- * Returns the pods by which a controller exceeds its even per-node count, computed over the nodes that would
- * accept its pods.
+ * Implements RemoveDuplicates. For each controller, it computes how many pods each node would have if they
+ * were spread evenly over the nodes that accept them, and returns the pods above that number.
  */
 function duplicates(nodes: readonly NodeInfo[], pods: readonly RunningPod[]): RunningPod[] {
   const byOwner = new Map<string, RunningPod[]>();
@@ -201,7 +207,8 @@ function podsToRebalance(
     return domain;
   });
   for (const pod of pods) if (matches(pod.labels)) domainOf[pod.node]?.push(pod);
-  // Pods are taken from the end, so the lowest priorities are sorted last and non-evictable pods first.
+  // Pods to evict are taken from the end of each list. Pods that cannot be evicted are therefore sorted
+  // first, and those with the lowest priority last.
   const order = (pod: RunningPod): number =>
     mayEvict(pod) ? (pod.spec.priority ?? 0) : Number.MAX_SAFE_INTEGER;
   const sorted = [...domains.values()].sort((a, b) => a.length - b.length);

@@ -1,4 +1,7 @@
-/** The dimensions of isolation, from coarse to fine, and the failure domains among them. */
+/**
+ * The dimensions along which workloads can be isolated from each other, from coarse (site) to fine (container
+ * runtime). The first four are also failure domains.
+ */
 import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../../topology/topology.js";
 
 /** Four failure domains, followed by four kinds of shared resource. */
@@ -27,8 +30,8 @@ export const TOPOLOGY_KEYS: Readonly<Record<Domain, string>> = {
 };
 
 /**
- * Returns the failure domain for a manifest's topology key. A custom key is treated as a rack, which lies
- * between centre and node.
+ * Returns the kind of failure domain that a manifest's topology key stands for. An unknown key is treated as
+ * a rack, which is the level between centre (zone) and node.
  */
 export function domainOfKey(key: string): Domain {
   return DOMAINS.find((domain) => TOPOLOGY_KEYS[domain] === key) ?? "rack";

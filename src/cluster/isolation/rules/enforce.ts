@@ -14,7 +14,10 @@ import { fieldsOf, type PodFields, taintOf, withFields } from "./fields.js";
 import type { IsolationRule } from "./rules.js";
 import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.js";
 
-/** An arrival stream's workload and the template from which its pods are created. */
+/**
+ * A stream of pods that are created during the run (an arrival stream), described as a workload, with its pod
+ * template.
+ */
 export interface Arriving {
   readonly workload: Workload;
   readonly template: PodTemplate;
@@ -22,7 +25,8 @@ export interface Arriving {
 
 export class Enforcement {
   /**
-   * RuntimeClass rules come first, because kernel isolation rules depend on which workloads are sandboxed.
+   * The isolation rules, with the RuntimeClass rules first. The order matters because a rule that forbids
+   * sharing a kernel depends on which workloads run in a sandbox.
    */
   readonly #rules: readonly IsolationRule[];
   readonly #fields = new Map<string, readonly PodFields[]>();

@@ -22,7 +22,7 @@ import { type Domain, TOPOLOGY_KEYS } from "./dimensions.js";
 import { fewestDomains, type IsolationRule } from "./rules.js";
 import type { Workload } from "./workloads.js";
 
-/** The fields that one rule adds to the pods of one workload. */
+/** The pod spec fields that one isolation rule adds to the pods of one workload. */
 export interface PodFields {
   readonly spread?: readonly TopologySpreadConstraint[];
   readonly apart?: readonly PodAffinityTerm[];
@@ -33,14 +33,17 @@ export interface PodFields {
   /** Sets limits equal to requests, which gives the Guaranteed QoS class. */
   readonly guaranteed?: true;
   readonly runtimeClass?: RuntimeClass;
-  /** A PriorityClass with the same priority and preemptionPolicy Never. */
+  /** A PriorityClass that keeps the workload's priority but has `preemptionPolicy: Never`. */
   readonly priorityClass?: PriorityClass;
 }
 
 /** The weight (1 to 100) of a preferred rule that specifies none. */
 export const DEFAULT_WEIGHT = 100;
 
-/** An `exclusive` rule's taint key is this prefix followed by the rule's name. */
+/**
+ * An `exclusive` rule dedicates nodes to some workloads by tainting them. The taint's key is this prefix
+ * followed by the rule's name.
+ */
 const TAINT_PREFIX = "isolation.seatrial.dev/";
 
 export function fieldsOf(rule: IsolationRule, workload: Workload): PodFields {
@@ -77,7 +80,8 @@ export function fieldsOf(rule: IsolationRule, workload: Workload): PodFields {
       return required ? { guaranteed: true } : {};
     case "runtimeClass":
       return required ? { runtimeClass: demand.runtimeClass } : {};
-    // These are enforced by other objects: quotas, claims and the namespace's Pod Security admission.
+    // These rules add no pod spec fields. They are enforced by a ResourceQuota, by the access mode of a
+    // PersistentVolumeClaim, and by the namespace's Pod Security admission, respectively.
     case "atMost":
     case "writer":
     case "security":
@@ -93,8 +97,8 @@ export function fieldsOf(rule: IsolationRule, workload: Workload): PodFields {
 }
 
 /**
- * The preemption policy must come from a PriorityClass, because admission rejects a pod that sets a different
- * one itself.
+ * Returns a PriorityClass with this priority that never preempts. The policy cannot be set on the pod alone,
+ * because admission rejects a pod whose `preemptionPolicy` differs from that of its PriorityClass.
  */
 function nonPreemptingClass(value: number): PriorityClass {
   const name = `never-preempts-${value < 0 ? "minus-" : ""}${Math.abs(value)}`;
@@ -124,7 +128,8 @@ function spreadFields(
   minDomains: number | undefined,
 ): PodFields {
   if (selector === undefined) return {};
-  // Spread constraints have no weight, so a rule with a weight becomes preferred anti-affinity instead.
+  // Topology spread constraints have no weight, so a spread rule with a weight is expressed as preferred pod
+  // anti-affinity instead.
   if (weight !== undefined) return antiAffinityFields([antiAffinityTerm(over, selector, [])], false, weight);
   const required = level === "required";
   return {
@@ -251,8 +256,9 @@ function mergedTerms(
 }
 
 /**
- * The API server allows one constraint per topologyKey and whenUnsatisfiable, so colliding constraints are
- * merged into the stricter one.
+ * Adds topology spread constraints to a pod's own. The API server allows only one constraint for each pair of
+ * topologyKey and whenUnsatisfiable, so two such constraints are merged, with the smaller maxSkew and the
+ * larger minDomains.
  */
 function mergedSpread(
   own: readonly TopologySpreadConstraint[],

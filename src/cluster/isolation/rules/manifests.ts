@@ -1,4 +1,7 @@
-/** Converts the fields that rules add to a pod spec into manifest form. Default values are omitted. */
+/**
+ * Converts the fields that isolation rules add to a pod spec into the form used in Kubernetes manifests.
+ * Default values are omitted.
+ */
 
 import { formatQuantity } from "../../../base/units/quantity.js";
 import type {
@@ -41,7 +44,8 @@ export function changesOf(plain: PodSpec, enforced: PodSpec): SpecChange[] {
   if (tolerations.length > 0) {
     changes.push({ path: ["tolerations"], change: { append: tolerations.map(tolerationManifest) } });
   }
-  // Only the name is written, because admission adds the RuntimeClass's overhead and node selector.
+  // Only `runtimeClassName` is written to the manifest, because admission adds the RuntimeClass's overhead
+  // and node selector.
   if (enforced.runtimeClassName !== plain.runtimeClassName)
     set(enforced.runtimeClassName, "runtimeClassName");
   if (enforced.priorityClassName !== plain.priorityClassName) {

@@ -17,8 +17,8 @@ export interface IsolationRule {
   /** For a preferred rule, its weight in the scheduler's scoring, from 1 to 100. */
   readonly weight?: number;
   /**
-   * The keys of the workloads to which the rule applies. Except for `exclusive` and `atMost`, it applies to
-   * each separately.
+   * The keys of the workloads to which the rule applies. `exclusive` and `atMost` rules apply to these
+   * workloads together, and other rules apply to each workload separately.
    */
   readonly of: readonly string[];
   readonly demand: Demand;
@@ -26,15 +26,21 @@ export interface IsolationRule {
 
 /** The requirement that a rule imposes. */
 export type Demand =
-  /** The pod counts of the fullest and the emptiest domain differ by at most `skew`. */
+  /** The failure domains with the most and the fewest pods of the workload differ by at most `skew` pods. */
   | { readonly kind: "spread"; readonly over: Domain; readonly skew: number }
-  /** At least `least` pods survive the loss of any one domain. */
+  /**
+   * At least `least` of the workload's pods survive the loss of any one failure domain of the kind `over`,
+   * such as a centre.
+   */
   | { readonly kind: "survivors"; readonly over: Domain; readonly least: SurvivorMinimum }
-  /** No two pods of the workload share a domain. */
+  /** No two pods of the workload share a failure domain of the kind `in`, such as a node. */
   | { readonly kind: "apart"; readonly in: Domain }
-  /** No pod of the workload shares a domain with a pod of the others. */
+  /** No pod of the workload shares a failure domain of the kind `in` with a pod that `others` selects. */
   | { readonly kind: "apartFrom"; readonly in: Domain; readonly others: readonly PodSelection[] }
-  /** No pod of the workload shares a kernel with a pod of the others. */
+  /**
+   * No pod of the workload shares a Linux kernel with a pod that `others` selects. They must run on different
+   * nodes unless one is in a sandbox.
+   */
   | { readonly kind: "kernel"; readonly others: readonly PodSelection[] }
   /** The workload runs only on these nodes. */
   | { readonly kind: "only"; readonly where: readonly NodeSelectorRequirement[] }
@@ -58,7 +64,10 @@ export type Demand =
   /** The workload's pods meet at least this Pod Security level. */
   | { readonly kind: "security"; readonly least: SecurityLevel };
 
-/** A minimum, as a fraction of the desired pods or as a number of pods. */
+/**
+ * The minimum number of pods that must survive a failure, given as a fraction of the desired pods (`share`)
+ * or as a count (`pods`).
+ */
 export type SurvivorMinimum = { readonly share: number } | { readonly pods: number };
 
 /** Selects the pods of other workloads by namespace and labels. */
@@ -96,8 +105,8 @@ export function minSurvivors(least: SurvivorMinimum, desired: number): number {
 }
 
 /**
- * Returns the smallest number of domains over which evenly spread pods satisfy the minimum, or undefined if
- * no number is enough.
+ * Returns the smallest number of failure domains over which the `desired` pods must be spread evenly so that
+ * `least` pods survive the loss of one domain. Returns undefined if no number of domains is enough.
  */
 export function fewestDomains(least: SurvivorMinimum, desired: number): number | undefined {
   const maxPerDomain = desired - minSurvivors(least, desired);

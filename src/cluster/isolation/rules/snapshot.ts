@@ -1,6 +1,6 @@
 /**
- * Audits a cluster snapshot: which rules are violated, by which pods, and how many pods the loss of one
- * domain would take down.
+ * Audits a cluster snapshot. It finds the isolation rules that are violated and the pods that violate them,
+ * and counts how many pods the loss of one failure domain would take down.
  */
 import type { KubernetesObject, Labels, Node, Pod } from "../../../kube/api/objects.js";
 import { isTerminal } from "../../../kube/api/pods.js";
@@ -13,7 +13,10 @@ import { DOMAINS, type Domain } from "./dimensions.js";
 import type { IsolationRule } from "./rules.js";
 import { type Workload, WorkloadResolver, workloadsOf } from "./workloads.js";
 
-/** Labels that are unique to each pod of a StatefulSet. They are ignored when pods are grouped into kinds. */
+/**
+ * Labels that are unique to each pod of a StatefulSet. They are ignored so that the StatefulSet's pods can be
+ * treated as one group.
+ */
 const LABEL_POD_NAME = "statefulset.kubernetes.io/pod-name";
 const LABEL_POD_INDEX = "apps.kubernetes.io/pod-index";
 
@@ -148,8 +151,8 @@ function workloadKeyOf(pod: Pod, homes: WorkloadResolver): string {
 }
 
 /**
- * Returns the workloads among the objects, plus those known only from their pods. The desired replica count
- * of the latter is their current number of pods.
+ * Returns the workloads in a cluster snapshot. If a pod's owner is missing from the snapshot, its workload is
+ * inferred from the pods, and their current number is taken as the desired replica count.
  */
 export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workload[] {
   const pods = placedPods(objects);

@@ -1,13 +1,16 @@
-/** Accumulates the audit's findings over time. States with zero duration are ignored. */
+/**
+ * Accumulates the findings of the isolation audit over time. A state that lasts for no simulated time is
+ * ignored.
+ */
 import type { Micros } from "../../../base/units/time.js";
 
-/** The violations of one rule that are attributed to one cause. */
+/** The violations of one isolation rule that began after the same injected failure. */
 export interface ViolationSummary {
   violations: number;
   lastedUs: Micros;
   worst: number;
   fromUs: Micros;
-  /** When the latest violation ended, or -1 if it is ongoing. */
+  /** The time at which the latest violation ended, or -1 if it is ongoing. */
   untilUs: Micros;
 }
 
@@ -16,10 +19,15 @@ export class ViolationLog {
   readonly #beginsUs: Micros;
   #extent = 0;
   #sinceUs: Micros = 0;
-  /** The cause at the time when the current violation began. */
+  /**
+   * The index of the failure that had been injected most recently when the current violation began, or -1.
+   */
   #cause = -1;
   #current: ViolationSummary | undefined;
-  /** Keyed by cause: the failure injected most recently before the violation began, or -1. */
+  /**
+   * The violations grouped by their presumed cause. The key is the index of the failure that was injected
+   * most recently before the violation began, or -1 if there was none.
+   */
   readonly byCause = new Map<number, ViolationSummary>();
 
   /** Time before `beginsUs` is not counted. */
@@ -82,8 +90,8 @@ export class PeakTracker<Detail> {
   }
 
   /**
-   * Sets the value from `now` on. `detail` is called only for a possible new peak. Periods with the value 0
-   * are not counted.
+   * Sets the value from `now` on. `detail` describes the current state, and is called only if the value
+   * exceeds the peak so far. Periods in which the value is 0 do not count towards the mean.
    */
   set(now: Micros, value: number, detail: () => Detail): void {
     this.#accumulate(now);

@@ -1,6 +1,6 @@
 /**
- * Lists the workloads among a set of objects, under the keys that results use, and finds the workload to
- * which an object belongs.
+ * Lists the workloads among a set of Kubernetes objects, and finds the workload to which an object belongs. A
+ * workload is identified by the same key as in the results, such as `deployment/shop/web`.
  */
 import type {
   KubernetesObject,
@@ -23,7 +23,7 @@ import {
 const JOB_NAME = "batch.kubernetes.io/job-name";
 
 export interface Workload {
-  /** For example `deployment/shop/web` or `arrival/batch`. */
+  /** The identifier of the workload, for example `deployment/shop/web` or `arrival/batch`. */
   readonly key: string;
   /** Other keys that select this workload, such as `cronjob/shop/report` for each Job of that CronJob. */
   readonly aliases: readonly string[];
@@ -32,7 +32,10 @@ export interface Workload {
   readonly labels: Labels;
   /** The selector that distinguishes its pods within the namespace, or undefined if there is none. */
   readonly selector: LabelSelector | undefined;
-  /** The desired replica count, or undefined for DaemonSets and arrival streams. */
+  /**
+   * The desired replica count. It is undefined for DaemonSets and for streams of pods that are created during
+   * the run (arrival streams).
+   */
   readonly replicas: number | undefined;
   readonly spec: PodSpec;
   /** Whether its pods run in a sandbox with their own kernel. */
@@ -40,8 +43,8 @@ export interface Workload {
 }
 
 /**
- * Returns the workloads in input order: the objects that no other listed object owns, and the Jobs of
- * CronJobs.
+ * Returns the workloads in input order. A workload is a pod or a controller object that no other object in
+ * the list owns. As an exception, each Job of a CronJob is a workload of its own.
  */
 export function workloadsOf(objects: readonly KubernetesObject[]): Workload[] {
   const resolver = new WorkloadResolver(objects);
@@ -113,7 +116,10 @@ export class WorkloadResolver {
     return this.#ownersOf(object).map(subjectOf);
   }
 
-  /** The search stops at an ownership cycle, which an input file may contain. */
+  /**
+   * Returns the object's chain of owners, starting with the direct one. The search stops at an ownership
+   * cycle, which an input file may contain.
+   */
   #ownersOf(object: KubernetesObject): KubernetesObject[] {
     const owners: KubernetesObject[] = [];
     for (let owner = this.#ownerOf(object); owner !== undefined; owner = this.#ownerOf(owner)) {

@@ -1,6 +1,6 @@
 /**
- * Checks a pod anti-affinity term against running pods: no pod of the workload may share a domain with
- * another pod that the term matches.
+ * Checks a pod anti-affinity term against running pods. No pod of the workload may share a topology domain
+ * with another pod that the term matches.
  */
 import type { Labels } from "../../../../kube/api/objects.js";
 import type { AffinityTerm } from "../../../../policies/framework/types.js";
@@ -10,11 +10,18 @@ import type { DomainColumn } from "./topology.js";
 
 const OWN = 1;
 const MATCHED = 2;
-/** A role is the OWN and MATCHED bits plus this value times the revision. */
+/**
+ * `roleOf` encodes a pod in one number. The OWN bit means that the pod belongs to the workload, and the
+ * MATCHED bit means that the term matches it. This constant times the id of the pod's matchLabelKeys group
+ * (its revision) is added to those bits.
+ */
 const REVISION = 4;
 
 interface DomainPods {
-  /** The number of the workload's pods that the term does not match, and (`matched`) that it does. */
+  /**
+   * `plain` counts the workload's own pods that the anti-affinity term does not match, and `matched` counts
+   * those that it matches.
+   */
   plain: number;
   matched: number;
   /** The number of other workloads' pods that the term matches. */
@@ -30,7 +37,10 @@ export class AntiAffinityCheck implements Check {
   /** Selects the pods that count. All others are ignored. */
   readonly #isRelevant: (kind: PodKind) => boolean;
   readonly #revisions: Revisions;
-  /** Keyed by the domain plus the revision times the number of domains. */
+  /**
+   * The pod counts for each topology domain and matchLabelKeys group (revision). The key is `domain +
+   * revision × number of domains`.
+   */
   readonly #podsByDomain = new Map<number, DomainPods>();
   /** The number of the workload's pods that share a domain with another matching pod. */
   extent = 0;

@@ -1,7 +1,7 @@
 /**
- * An incremental audit of isolation rules. Re-evaluating every rule after each change would be too slow, so
- * the audit is notified of each pod and node change and updates only the checks that concern that kind of
- * pod. It therefore knows at all times which rules are violated.
+ * An incremental audit of isolation rules. Re-evaluating every rule after each change would be too slow. The
+ * audit is therefore notified of each pod and node change, and updates only the checks that the change
+ * affects. This way it knows at all times which rules are violated.
  */
 import type { Labels, Taint } from "../../../../kube/api/objects.js";
 import { claimNameOf, podVolumesOf } from "../../../../policies/framework/volumes.js";
@@ -21,9 +21,11 @@ import { WriterCheck } from "./writer-check.js";
 export interface AuditSetup {
   readonly nodes: readonly AuditedNode[];
   readonly rules: readonly IsolationRule[];
-  /** The workloads as they run, including the fields that rules add. */
+  /**
+   * The workloads as they run, including the pod spec fields that isolation rules add, such as anti-affinity.
+   */
   readonly workloads: readonly Workload[];
-  /** The workloads as their manifests define them, without the fields that rules add. */
+  /** The workloads as their manifests define them, without the pod spec fields that isolation rules add. */
   readonly written: readonly Workload[];
   readonly namespaceLabels: (namespace: string) => Labels;
   /** The names of the sandboxed RuntimeClasses, whose pods have their own kernel. */
@@ -32,7 +34,10 @@ export interface AuditSetup {
   readonly coreManager: boolean;
 }
 
-/** The checks that concern one kind of pod, with the pod's role in each. */
+/**
+ * The checks that a group of identical pods affects. `role` is the code that {@link Check.roleOf} returned
+ * for these pods.
+ */
 interface Roles {
   readonly checks: readonly { readonly index: number; readonly role: number }[];
   readonly distribution: PodDistribution | undefined;
@@ -46,11 +51,20 @@ interface Placed {
 
 export class Audit {
   readonly checks: readonly Check[];
-  /** The pod distribution by workload key, for workloads that have a replica count. */
+  /**
+   * The distribution of each workload's pods over the failure domains, by workload key. It covers the
+   * workloads that have a replica count.
+   */
   readonly distributions: ReadonlyMap<string, PodDistribution>;
-  /** The indices of checks whose extent may have changed. The caller clears this set after reading it. */
+  /**
+   * The indices of the checks whose violation size (`extent`) may have changed. The caller clears this set
+   * after reading it.
+   */
   readonly touched = new Set<number>();
-  /** The distributions that may have changed. The caller clears this set after reading it. */
+  /**
+   * The workloads whose distribution of pods over the failure domains may have changed. The caller clears
+   * this set after reading it.
+   */
   readonly moved = new Set<PodDistribution>();
   readonly #topology: AuditTopology;
   readonly #capacity: Capacity;
@@ -63,7 +77,10 @@ export class Audit {
   readonly #writers = new Map<number, WriterCheck>();
   /** The number of pods on each occupied node, excluding DaemonSet pods. */
   readonly #podCounts = new Map<number, number>();
-  /** For each distribution, the indices of the survivors checks that depend on it. */
+  /**
+   * For each workload's pod distribution, the indices of the {@link SurvivorsCheck} instances that read it.
+   * Such a check tests whether enough pods would survive the loss of one failure domain.
+   */
   readonly #survivors = new Map<PodDistribution, number[]>();
 
   constructor(setup: AuditSetup) {

@@ -5,11 +5,14 @@ import type { Check, PodKind } from "./check.js";
 const ANY_POD = "";
 
 /**
- * Finds the checks that may concern a kind of pod without scanning all checks, since there can be several for
- * each of many workloads.
+ * Finds the isolation checks that a pod may affect, from its workload and labels. This avoids scanning all
+ * checks, of which there can be several for each of many workloads.
  */
 export class CheckIndex {
-  /** Each check is indexed by its workloads and by one of the labels that it requires. */
+  /**
+   * Each check is indexed under the workloads that it covers, and under one of the labels that its pod
+   * selector requires.
+   */
   readonly #checks = new LabelIndex();
 
   constructor(checks: readonly Check[]) {
@@ -20,7 +23,10 @@ export class CheckIndex {
     });
   }
 
-  /** Returns the check indices in ascending order. */
+  /**
+   * Returns the indices of the checks that pods with this workload and these labels may affect, in ascending
+   * order.
+   */
   of({ workload, labels }: PodKind): readonly number[] {
     const texts = Object.entries(labels).map(([key, value]) => labelText(key, value));
     const found = [ANY_POD, workload, ...texts].flatMap((label) => this.#checks.since(label, 0));

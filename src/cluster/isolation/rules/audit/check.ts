@@ -1,11 +1,14 @@
-/** The interface of the audit's checks. There is one check for each rule and workload. */
+/** The interface of the isolation audit's checks. A check evaluates one rule, usually for one workload. */
 import type { Labels, PodSpec } from "../../../../kube/api/objects.js";
 import type { Dimension, Level } from "../dimensions.js";
 
-/** A class of pods that all checks treat identically. */
+/**
+ * Describes a group of pods that have the same workload, labels and spec, so that the isolation checks treat
+ * them identically.
+ */
 export interface PodKind {
   readonly namespace: string;
-  /** The workload's key. */
+  /** The key of the pods' workload, such as `deployment/shop/web`. */
   readonly workload: string;
   readonly labels: Labels;
   readonly spec: PodSpec;
@@ -21,7 +24,7 @@ export interface CheckedRule {
   readonly source: "scenario" | "manifest";
   readonly dimension: Dimension;
   readonly level: Level;
-  /** "" if the rule applies to all its workloads together. */
+  /** The key of the workload that is checked, or "" if the rule applies to all its workloads together. */
   readonly workload: string;
 }
 
@@ -31,7 +34,10 @@ export interface CheckedRule {
  */
 export interface CheckScope {
   readonly workloads?: readonly string[];
-  /** If absent, no further pods are included. If empty, all pods are. */
+  /**
+   * The labels that a pod outside `workloads` must have to be in scope. If this field is absent, no such pod
+   * is in scope. If the list is empty, all pods are.
+   */
   readonly labels?: readonly string[];
 }
 
@@ -39,9 +45,15 @@ export interface Check {
   readonly ruling: CheckedRule;
   /** If absent, the check may concern any pod. */
   readonly scope?: CheckScope;
-  /** Returns a check-specific code for how pods of this kind affect the check, or 0 if they do not. */
+  /**
+   * Returns a check-specific code, called the role, for how these pods affect the check, or 0 if they do not.
+   * The code is later passed to {@link move}.
+   */
   roleOf(kind: PodKind): number;
-  /** Records that a pod with this role was added to a node (1) or removed from it (-1). */
+  /**
+   * Records that a pod was added to a node (`delta` is 1) or removed from it (-1). `role` is the code that
+   * {@link roleOf} returned for the pod.
+   */
   move(role: number, node: number, delta: 1 | -1): void;
   /** The size of the violation: the number of misplaced or missing pods. 0 means that the rule holds. */
   readonly extent: number;

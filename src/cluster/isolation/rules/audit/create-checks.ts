@@ -27,7 +27,10 @@ import { WriterCheck } from "./writer-check.js";
 export interface CheckContext {
   readonly places: AuditTopology;
   readonly namespaceLabels: (namespace: string) => Labels;
-  /** Returns the workload's pod distribution, creating it if necessary. */
+  /**
+   * Returns the tracker of how the workload's pods are distributed over the failure domains, creating it if
+   * necessary.
+   */
   readonly distributionOf: (workload: Workload) => PodDistribution;
   readonly capacity: Capacity;
   /** The names of the sandboxed RuntimeClasses, whose pods have their own kernel. */
@@ -94,9 +97,9 @@ export function checksOfRule(
 }
 
 /**
- * Creates checks for the constraints in a workload's manifest: topology spread, pod anti-affinity and node
- * affinity. Terms with mismatchLabelKeys are skipped. `running` is the same workload with the fields that
- * rules add, and determines which nodes are eligible.
+ * Creates checks for the topology spread, pod anti-affinity and node affinity constraints in a workload's
+ * manifest. Terms with mismatchLabelKeys are skipped. `running` is the same workload after the isolation
+ * rules have added their pod spec fields. It determines which nodes are eligible for a spread constraint.
  */
 export function checksOfManifest(workload: Workload, running: Workload, context: CheckContext): Check[] {
   const { topologySpreadConstraints, affinity = {}, nodeSelector } = workload.spec;
@@ -131,8 +134,9 @@ export function checksOfManifest(workload: Workload, running: Workload, context:
 }
 
 /**
- * Returns the coarsest topology key that the pod requires of its node, or else the first label that it
- * requires.
+ * Returns the node label under which a pod's node selector and required node affinity are reported. This is
+ * the coarsest topology key that they use (region, zone, rack or hostname), or else the first label that they
+ * use.
  */
 function requiredTopologyKey({ nodeSelector, affinity }: PodSpec): string {
   const terms = affinity?.nodeAffinity?.required ?? [];

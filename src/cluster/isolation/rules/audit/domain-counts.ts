@@ -1,4 +1,7 @@
-/** Counts pods per domain, and provides the minimum and maximum without scanning all domains. */
+/**
+ * Counts pods per topology domain, such as a zone or a node, and provides the minimum and maximum without
+ * scanning all domains.
+ */
 import { assert } from "../../../../base/assert.js";
 
 export class DomainCounts {
@@ -37,7 +40,8 @@ export class DomainCounts {
   }
 
   /**
-   * Returns the smallest pod count among `domains` domains, which must include every domain that has pods.
+   * Returns the smallest pod count of any topology domain. `domains` is the total number of domains,
+   * including those without pods.
    */
   min(domains: number): number {
     if (this.#counts.size < domains || domains === 0) return 0;

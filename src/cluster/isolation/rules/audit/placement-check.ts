@@ -12,7 +12,7 @@ export class PlacementCheck implements Check {
   readonly ruling: CheckedRule;
   readonly scope: CheckScope;
   readonly #allowed: readonly boolean[];
-  /** The number of pods on other nodes. */
+  /** The number of the workload's pods that run on nodes that are not allowed. */
   extent = 0;
 
   /** `allowed` is indexed by node id. */
@@ -41,7 +41,8 @@ export class ExclusiveCheck implements Check {
   readonly #nodes: readonly boolean[];
   readonly #taint: Taint;
   /**
-   * The number of the owners' pods on other nodes, plus the number of foreign pods on the dedicated nodes.
+   * The number of pods that violate the rule. These are the owning workloads' pods outside the dedicated
+   * nodes, plus other workloads' pods on the dedicated nodes.
    */
   extent = 0;
 

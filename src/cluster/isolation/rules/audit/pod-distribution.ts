@@ -1,6 +1,6 @@
 /**
- * Tracks how a workload's pods are distributed over nodes, racks, centres and sites, and how many would
- * survive the loss of one.
+ * Tracks how a workload's pods are distributed over nodes, racks, centres and sites, and how many pods would
+ * survive the loss of one such failure domain.
  */
 
 import { DOMAINS, type Domain } from "../dimensions.js";
@@ -17,7 +17,10 @@ export class PodDistribution {
   #desired: number;
   /** The number of running pods. */
   total = 0;
-  /** Whether the workload has ever had all its desired pods. It is not evaluated before that. */
+  /**
+   * Whether the workload has ever had all its desired pods. Its distribution is not evaluated before then, so
+   * that the initial rollout does not count as a violation.
+   */
   complete = false;
 
   constructor(workload: string, desired: number, columns: Readonly<Record<Domain, DomainColumn>>) {
@@ -51,14 +54,17 @@ export class PodDistribution {
     this.#updateComplete();
   }
 
-  /** Returns the largest number of pods in any one domain of this kind. */
+  /**
+   * Returns the largest number of the workload's pods in any one site, centre, rack or node, as selected by
+   * `domain`.
+   */
   maxPods(domain: Domain): number {
     return this.#counts[domain].max;
   }
 
   /**
-   * Returns that number as a fraction of the desired pods, or of the running pods if there are more. Returns
-   * 0 until the workload has been complete.
+   * Returns {@link maxPods} as a fraction of the desired pods, or of the running pods if there are more of
+   * those. Returns 0 until the workload has had all its desired pods at least once.
    */
   maxFraction(domain: Domain): number {
     return this.complete ? this.maxPods(domain) / Math.max(1, this.#desired, this.total) : 0;
@@ -74,7 +80,10 @@ export class PodDistribution {
   }
 }
 
-/** Checks that enough pods would survive the loss of any one domain. */
+/**
+ * Checks that enough of a workload's pods would survive the loss of any one failure domain, such as a node or
+ * a centre.
+ */
 export class SurvivorsCheck implements Check {
   readonly ruling: CheckedRule;
   readonly scope: CheckScope = {};
@@ -89,14 +98,20 @@ export class SurvivorsCheck implements Check {
     this.#minimum = minimum;
   }
 
-  /** This check reads the distribution, which is updated separately, so no pod has a role. */
+  /**
+   * Always returns 0, which means that no pod is passed to `move`. This check reads the workload's pod
+   * distribution instead, which the audit updates separately.
+   */
   roleOf(): number {
     return 0;
   }
 
   move(): void {}
 
-  /** How many pods the workload would be short of its minimum. */
+  /**
+   * How many pods the workload would be short of its required minimum after losing the failure domain that
+   * has the most of its pods.
+   */
   get extent(): number {
     const { complete, desired, total } = this.distribution;
     if (!complete) return 0;

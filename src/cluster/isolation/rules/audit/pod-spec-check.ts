@@ -31,7 +31,7 @@ export class PodSpecCheck implements Check {
 export class PreemptionCheck implements Check {
   readonly ruling: CheckedRule;
   readonly scope: CheckScope = {};
-  /** The number of such pods that still exist. */
+  /** The number of the workload's pods that have preempted others and still exist. */
   extent = 0;
 
   constructor(ruling: CheckedRule) {
@@ -50,7 +50,8 @@ export class PreemptionCheck implements Check {
 }
 
 /**
- * Checks a CPU guarantee. NUMA alignment is known only to the kubelet, which reports it through `scattered`.
+ * Checks that a workload's pods get a CPU guarantee, such as Guaranteed QoS or exclusive cores. NUMA
+ * alignment cannot be seen in the pod spec, so the kubelet reports misaligned pods through {@link scattered}.
  */
 export class ComputeCheck extends PodSpecCheck {
   readonly guarantee: ComputeGuarantee;

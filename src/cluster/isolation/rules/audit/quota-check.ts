@@ -1,6 +1,6 @@
 /**
- * Checks tenant limits: the combined requests of some workloads against a fixed amount or a fraction of the
- * cluster's capacity.
+ * Checks a tenant's limits. The combined resource requests of its workloads must stay within a fixed amount
+ * or a fraction of the cluster's capacity.
  */
 
 import { milliValue, type Quantity, wholeValue } from "../../../../base/units/quantity.js";
@@ -31,7 +31,7 @@ export class Capacity {
     return total;
   }
 
-  /** Includes or excludes a node, and returns whether that was a change. */
+  /** Includes a node in the capacity totals or excludes it, and returns whether that was a change. */
   set(node: number, counts: boolean): boolean {
     if (this.#counts[node] === counts) return false;
     this.#counts[node] = counts;
@@ -49,7 +49,10 @@ export class QuotaCheck implements Check {
   readonly #of: readonly string[];
   readonly #bounds: readonly Bound[];
   readonly #capacity: Capacity;
-  /** For each role, one pod's requests in the order of the bounds. */
+  /**
+   * The resource requests of one pod for each group of identical pods, in the order of `#bounds`. The index
+   * is the code that `roleOf` returned for the group, minus 1.
+   */
   readonly #requests: number[][] = [];
   readonly #used: number[];
   #pods = 0;
@@ -76,7 +79,10 @@ export class QuotaCheck implements Check {
     }
   }
 
-  /** The number of excess pods, assuming that all pods have the average request. */
+  /**
+   * The number of pods that would have to go for the workloads to be within their limits, assuming that all
+   * pods have the average request.
+   */
   get extent(): number {
     let extent = 0;
     this.#bounds.forEach(({ resource, amount, share }, i) => {

@@ -13,12 +13,15 @@ export class Revisions {
     this.#keys = keys;
   }
 
-  /** The number of revisions seen so far, and at least 1. */
+  /** The number of distinct combinations of matchLabelKeys values (revisions) seen so far, and at least 1. */
   get count(): number {
     return Math.max(1, this.#ids.size);
   }
 
-  /** Returns the revision id, starting at 0, of pods with these labels. */
+  /**
+   * Returns the id, starting at 0, of the group of pods (revision) that have the same values for the
+   * matchLabelKeys as these labels.
+   */
   of(labels: Labels): number {
     if (this.#keys.length === 0) return 0;
     const name = JSON.stringify(this.#keys.map((key) => labelOf(labels, key) ?? null));

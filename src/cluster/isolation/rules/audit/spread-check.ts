@@ -16,7 +16,10 @@ export class SpreadCheck implements Check {
   readonly #constraint: SpreadConstraint;
   readonly #namespace: string;
   readonly #revisions: Revisions;
-  /** The pod counts, indexed by revision. */
+  /**
+   * The pod counts per topology domain, kept separately for each group of pods with the same matchLabelKeys
+   * values.
+   */
   readonly #counts: DomainCounts[] = [];
 
   /** `constraint` must be compiled without its matchLabelKeys, which this class handles itself. */
@@ -46,7 +49,8 @@ export class SpreadCheck implements Check {
   }
 
   /**
-   * Adds or removes a pod without checking its node's eligibility. Also called when that eligibility changes.
+   * Adds a pod to its topology domain's count or removes it, without checking that its node is eligible for
+   * the constraint. The audit calls this directly when a node's eligibility changes.
    */
   recount(role: number, node: number, delta: 1 | -1): void {
     let counts = this.#counts[role - 1];

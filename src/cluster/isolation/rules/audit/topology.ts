@@ -66,7 +66,7 @@ export class AuditTopology {
     return eligibleNodes;
   }
 
-  /** All instances created so far. They must be updated when a node changes. */
+  /** All {@link EligibleNodes} instances created so far. The caller must update them when a node changes. */
   get allEligibleNodes(): Iterable<EligibleNodes> {
     return this.#eligibleNodes.values();
   }

@@ -15,7 +15,10 @@ export class WriterCheck implements Check {
     this.ruling = ruling;
   }
 
-  /** Pod placement in the API is irrelevant to this check. */
+  /**
+   * Always returns 0, which means that no pod is passed to `move`. This check counts running containers, not
+   * pod bindings in the API.
+   */
   roleOf(): number {
     return 0;
   }
