@@ -1,7 +1,7 @@
 /**
- * Rebuilds the workloads of a recording from its initial pods and their owners' names. Apart from the
- * Deployment `web`, an owner is a StatefulSet if its pods have ordinals, a Job if its name starts with "job",
- * and otherwise a DaemonSet.
+ * Rebuilds the workloads of a recording from its initial pods and the names of their owners. The recordings
+ * do not state an owner's kind, so it is inferred. `web` is a Deployment. Any other owner is a StatefulSet if
+ * its pods' names end in ordinals, a Job if its name starts with "job", and otherwise a DaemonSet.
  */
 import { NODE_TAINT_PREFIX } from "../../../src/kube/api/well-known.js";
 import type { TimelineRow } from "./recording.js";
@@ -10,7 +10,7 @@ import type { TimelineRow } from "./recording.js";
 export interface InitialPod {
   readonly name: string;
   readonly node: string;
-  /** Undefined for a bare pod. */
+  /** The name of the pod's controller, or undefined if it has none. */
   readonly owner: string | undefined;
 }
 
@@ -35,13 +35,19 @@ export function initialPods(
 export interface WorkloadOptions {
   /** The replicas of the Deployment `web`. */
   readonly replicas: number;
-  /** For the not-ready and unreachable taints. Undefined means the admission default. */
+  /**
+   * The pods' tolerationSeconds for the not-ready and unreachable taints. Undefined means the default that
+   * admission adds.
+   */
   readonly tolerationSeconds: number | undefined;
   /** Additional Deployments with one replica each. */
   readonly others?: readonly string[];
 }
 
-/** Returns the Deployment `web`, the other owners, and the pods on their nodes. */
+/**
+ * Returns the Kubernetes objects for the recorded workloads: the Deployment `web`, the other controllers, and
+ * their pods bound to the recorded nodes.
+ */
 export function ownedWorkloads(pods: readonly InitialPod[], options: WorkloadOptions): object[] {
   const { tolerationSeconds, others = [] } = options;
   const podSpec = {

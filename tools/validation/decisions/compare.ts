@@ -28,7 +28,7 @@ export function compareDiagnosis(
     "",
     step.preFilter?.plugin ?? preFilter?.plugin,
   );
-  // This is not recorded if only the nominated node was evaluated.
+  // The recording omits the nodes that PreFilter selected if only the pod's nominated node was evaluated.
   if (step.nominatedOnly !== true) {
     differences.same("preFilterNodes", limited?.nodeNames, step.preFilterNodes, "", limited?.plugins[0]);
   }
@@ -138,7 +138,10 @@ function compareNode(
   differences.same("total", ours.total, recorded.total, name);
 }
 
-/** Compares the chosen node, or else the failure message and the preemption result. */
+/**
+ * Compares the simulator's decision with the recorded one. For a scheduled pod it compares the chosen node,
+ * and otherwise the failure message and the preemption result.
+ */
 export function compareDecision(
   decision: Decision,
   step: RecordedStep,
@@ -185,7 +188,10 @@ function comparePreemption(
   }
 }
 
-/** Compares every preemption candidate, its victims in order, and the best candidates. */
+/**
+ * Compares the results of the preemption dry run: the candidate nodes, the victims on each node in order, and
+ * the best candidates.
+ */
 export function compareDryRun(
   found: DryRun,
   recorded: RecordedPreemption,
@@ -218,7 +224,7 @@ export function keyOf(pod: PodInfo): string {
   return `${pod.shape.namespace}/${pod.name}`;
 }
 
-/** Strips the prefix, which some fields of the recording omit from preemption messages. */
+/** Strips the prefix "preemption: " from a message, because some fields of the recording omit it. */
 function withoutPrefix(text: string): string {
   return text.replace(/^preemption: /, "");
 }

@@ -1,6 +1,6 @@
 /**
- * Differences between recorded and simulated decisions. They are counted as distinct (step, node, plugin)
- * triples.
+ * Collects the differences between recorded and simulated decisions. Differences with the same step, node and
+ * plugin count as one in the totals.
  */
 
 export interface Difference {
@@ -38,12 +38,15 @@ export class Differences {
     return this.#differingSteps.size;
   }
 
-  /** The number of distinct (step, node, plugin) triples that differ. */
+  /** The number of differences, counting those with the same step, node and plugin as one. */
   get triples(): number {
     return this.#triples.size;
   }
 
-  /** Compares two values as JSON. */
+  /**
+   * Compares a simulated value (`ours`) with the recorded one as JSON, and stores a difference if they are
+   * not equal.
+   */
   same(what: string, ours: unknown, recorded: unknown, node = "", plugin = ""): void {
     this.compared++;
     if (ours === recorded || JSON.stringify(ours) === JSON.stringify(recorded)) return;

@@ -1,4 +1,6 @@
-/** A preemption plugin that also reports all its candidates. */
+/**
+ * A wrapper for the DefaultPreemption plugin that reports all the candidate nodes of each preemption attempt.
+ */
 import { present } from "../../../src/base/assert.js";
 import type { PluginFactory } from "../../../src/policies/framework/types.js";
 import {
@@ -7,12 +9,15 @@ import {
   dryRun,
 } from "../../../src/policies/kubernetes/default-preemption.js";
 
-/** Evaluates all candidates, because the ones that upstream finds first depend on a random offset. */
+/**
+ * DefaultPreemption arguments that make it evaluate all nodes. Otherwise kube-scheduler stops after a sample
+ * that starts at a random offset, which cannot be reproduced.
+ */
 export const ALL_CANDIDATES = { minCandidateNodesPercentage: 100, minCandidateNodesAbsolute: 100 };
 
 /**
- * Wraps DefaultPreemption and passes the candidates of each attempt to `onDryRun`. This runs the search
- * twice.
+ * Wraps DefaultPreemption and passes the candidate nodes of each attempt to `onDryRun`. This searches for
+ * victims twice per attempt.
  */
 export function watchedPreemption(onDryRun: (found: DryRun) => void): PluginFactory {
   return {

@@ -96,7 +96,8 @@ export class RecordedCluster {
   }
 
   /**
-   * Combines the selectors of the pod's Services and its controller, like upstream's helper.DefaultSelector.
+   * Returns the selector for the pod's default topology spread constraints. It combines the selectors of the
+   * pod's Services and its controller, like kube-scheduler's helper.DefaultSelector.
    */
   #defaultSpreadSelector(pod: Pod): LabelPredicate | undefined {
     const { namespace, labels, ownerReferences } = pod.metadata;
@@ -119,7 +120,10 @@ export class RecordedCluster {
   }
 }
 
-/** Reads only the controller's selector, so the rest of the object may be incomplete. */
+/**
+ * Returns the selector of the named controller. It reads the raw JSON, because the recorded object may be
+ * incomplete.
+ */
 function selectorOf(owners: readonly Json[], namespace: string, name: string | undefined): unknown {
   const found = owners.find(({ metadata }) => {
     const { name: itsName, namespace: itsNamespace } = metadata as Json;
@@ -156,8 +160,8 @@ function objects(items: readonly Json[]) {
   const data = { apiVersion: "v1", kind: "List", items };
   const document = { file: "objects", data, positionOf: () => ({ line: 1, column: 1 }) };
   const read = readManifests([document], problems, { isSnapshot: true });
-  // The recorded pods were not validated. Some with hostNetwork have host ports that the API server would
-  // reject.
+  // Ignore errors about host ports. The recorded pods were not validated, and some with hostNetwork have host
+  // ports that the API server would reject.
   const errors = problems
     .list()
     .filter(({ severity, path }) => severity === "error" && !path.endsWith(".hostPort"));

@@ -1,6 +1,6 @@
 /**
- * Format 1 of recorded kube-scheduler decisions, with one scenario per file. Fields that are not declared
- * here are ignored.
+ * The file format (version 1) of recorded kube-scheduler decisions. Each file holds one cluster and a
+ * sequence of pods. Fields that are not declared here are ignored.
  */
 import { gunzipSync } from "node:zlib";
 
@@ -14,7 +14,10 @@ export interface RecordedRejection {
 
 export interface RecordedScores {
   readonly total: number;
-  /** Normalised scores before weighting. Plugins that skipped in PreScore are omitted. */
+  /**
+   * The normalised score of each plugin, before weighting. Plugins that returned Skip from PreScore are
+   * omitted.
+   */
   readonly scores: Readonly<Record<string, number>>;
 }
 
@@ -23,9 +26,9 @@ export type RecordedNode = RecordedRejection | RecordedScores;
 export interface RecordedPreemption {
   readonly eligible: boolean;
   readonly reason?: string;
-  /** Present only if the recording's `detail` is "full". */
+  /** The victims on each candidate node, by node name. Present only if the recording's `detail` is "full". */
   readonly candidates?: Readonly<Record<string, RecordedCandidate>>;
-  /** The nodes that tie on all documented criteria. */
+  /** The candidate nodes that tie for best under kube-scheduler's criteria for choosing where to preempt. */
   readonly best?: readonly string[];
   readonly nominated?: string;
   readonly victims?: readonly string[];
@@ -75,7 +78,7 @@ export interface Recording {
   readonly name: string;
   readonly family: string;
   readonly detail: "full" | "summary";
-  /** The number of further arrivals after which a nominated pod is retried. */
+  /** After a pod has preempted others, it is retried once this many further pods have arrived. */
   readonly preemptionRetry: number;
   readonly schedulerConfig: Json;
   readonly cluster: {
@@ -160,7 +163,10 @@ function parse(bytes: Uint8Array): unknown {
   }
 }
 
-/** Validates the fields that are needed to apply a step. The others are optional and compared if present. */
+/**
+ * Validates the fields that are needed to replay a step. Its other fields are optional and are compared only
+ * if present.
+ */
 function stepOf(step: unknown, position: number): RecordedStep {
   const at = `steps[${position}]`;
   if (!isObject(step)) throw new UnreadableRecording(`${at}: expected an object`);
@@ -177,8 +183,8 @@ function stepOf(step: unknown, position: number): RecordedStep {
 }
 
 /**
- * Returns the items of a List or array, or none if the field is missing or null. `kind` is the default for
- * items without one.
+ * Returns the Kubernetes objects in a field, which may be a List or an array. A missing or null field gives
+ * an empty array. Objects without a kind get `kind`.
  */
 function objects(parent: Json, key: string, kind: string): Json[] {
   const value = parent[key];

@@ -1,7 +1,8 @@
 /**
- * The two ways to replay a recording (see "Comparing" in the recordings' README). The stepwise replay starts
- * each step from the recorded state and compares everything. The other applies the simulator's own choices,
- * which must match the recorded ones to the end.
+ * The two ways to replay recorded kube-scheduler decisions (see "Comparing" in the recordings' README). The
+ * stepwise replay starts each step from the recorded cluster state, and compares the filter results, scores
+ * and decision. The "own choices" replay continues from the simulator's own decisions, which must match the
+ * recorded ones to the end.
  */
 import type { Decision, PodInfo } from "../../../src/policies/framework/types.js";
 import { compareDecision, compareDiagnosis, compareDryRun, keyOf } from "./compare.js";
@@ -96,13 +97,13 @@ function nodeOf({ cluster }: RecordedScheduler, name: string | undefined): numbe
 interface Retry {
   readonly pod: PodInfo;
   readonly attempt: number;
-  /** The index of the arrival after which the retry is due. */
+  /** The retry is due after the pod with this index has arrived. */
   readonly due: number;
 }
 
 /**
- * Applies the simulator's own choices from the first arrival to the last retry. Stops if the order of
- * attempts diverges.
+ * Replays the whole recording, applying the simulator's own decisions instead of the recorded ones. Stops
+ * early if the simulator attempts a different pod than the recording does.
  */
 export function replayOwn(recording: Recording, referenceScan = false): Differences {
   return new OwnReplay(recording, referenceScan).run();
@@ -136,7 +137,10 @@ class OwnReplay {
     return this.#differences;
   }
 
-  /** Returns false if the recording continues with a different pod or attempt. */
+  /**
+   * Schedules the pod and compares the decision with the next recorded step. Returns false if that step is
+   * for a different pod or attempt.
+   */
   #attempt(pod: PodInfo, attempt: number, arrival: number): boolean {
     const step = this.#recording.steps[this.#next++];
     const ours = `${keyOf(pod)} attempt ${attempt}`;

@@ -15,7 +15,10 @@ import { type Recording, UnreadableRecording } from "./recording.js";
 /** 2025-06-01T00:00:00Z in seconds, the base of the start times that the replay assigns. */
 const START_SECONDS = 1_748_736_000;
 
-/** A pod that is nominated in this attempt is not retried. */
+/**
+ * The maximum number of scheduling attempts per pod. A pod that preempts others in its last attempt is not
+ * retried.
+ */
 export const LAST_ATTEMPT = 4;
 
 export class RecordedScheduler {
@@ -26,9 +29,9 @@ export class RecordedScheduler {
   dryRun: DryRun | undefined;
 
   /**
-   * `dryRuns` keeps the preemption candidates, which runs that search twice. `referenceScan` runs each plugin
-   * on each node. Without it, the optimised best-node search is used wherever it applies, even in small
-   * clusters.
+   * With `dryRuns`, the candidate nodes of each preemption are kept, which searches for victims twice. With
+   * `referenceScan`, each plugin runs on each node. Otherwise the scheduler's optimised search for the best
+   * node is used wherever it applies, even in small clusters.
    */
   constructor(
     recording: Recording,
@@ -75,8 +78,8 @@ export class RecordedScheduler {
 }
 
 /**
- * Returns the recorded profile with the recordings' tie-breaking rule, which picks the bytewise smallest
- * name.
+ * Returns the recording's scheduler profile. Ties between nodes go to the first name in byte order, as in the
+ * recordings.
  */
 function profileOf(recording: Recording): ProfileSpec {
   const problems = new Problems();
@@ -89,7 +92,8 @@ function profileOf(recording: Recording): ProfileSpec {
   const [profile] = configuration?.profiles ?? [];
   if (profile === undefined) throw new UnreadableRecording(problems.list().map(formatProblem).join("\n"));
   const args = { ...profile.args, [defaultPreemption.name]: ALL_CANDIDATES };
-  // The recorded messages omit the text that DynamicResources adds to each of them.
+  // Disable DynamicResources, because it appends text to FailedScheduling messages that the recorded messages
+  // do not have.
   const plugins = profile.plugins.filter(({ name }) => name !== dynamicResources.name);
   return { ...profile, plugins, args, tieBreak: "name" };
 }

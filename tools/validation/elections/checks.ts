@@ -1,4 +1,7 @@
-/** Simulates the published election experiments and compares the results with the published values. */
+/**
+ * Simulates the Raft leader election experiments of the Raft paper and dissertation, and compares the results
+ * with the published values.
+ */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -7,7 +10,7 @@ import { simulateElection } from "./election.js";
 import { type PublishedRow, type PublishedSplit, splitSetting } from "./published.js";
 import { splitVoteProbability } from "./split-vote.js";
 
-/** The allowed relative deviations. */
+/** The allowed relative deviation of the mean election time and of its upper quantile (`tail`). */
 export interface Tolerance {
   readonly mean: number;
   readonly tail: number;
@@ -15,9 +18,12 @@ export interface Tolerance {
 
 export interface StatisticCheck {
   readonly statistic: string;
-  /** In milliseconds. */
+  /** The published value in milliseconds. */
   readonly published: number;
-  /** In milliseconds. Infinity if an election that determines the statistic timed out. */
+  /**
+   * The simulated value in milliseconds. It is Infinity if it depends on an election that did not finish
+   * within the time limit.
+   */
   readonly simulated: number;
   /** The tolerance, such as "8 %", or "above" if only a lower bound was published. */
   readonly rule: string;
@@ -60,7 +66,10 @@ function sampleMs(row: PublishedRow, trials: number): Float64Array {
   return samples.sort();
 }
 
-/** Uses the nearest rank instead of interpolating, because samples may be infinite. */
+/**
+ * Returns a quantile of sorted samples. It uses the nearest rank instead of interpolating, because samples
+ * may be infinite.
+ */
 function quantile(samples: Float64Array, fraction: number): number {
   return samples[Math.max(0, Math.ceil(fraction * samples.length) - 1)] as number;
 }
@@ -84,7 +93,10 @@ export interface SplitResult {
   readonly pass: boolean;
 }
 
-/** The confidence level of the two-sided interval that must contain the formula's value. */
+/**
+ * The confidence level of the interval around the simulated split-vote rate. The probability from the
+ * dissertation's formula must lie in that interval.
+ */
 const CONFIDENCE = 0.99;
 
 export function checkSplit(split: PublishedSplit, trials: number): SplitResult {

@@ -2,11 +2,11 @@
  * Simulates a single leader election among RaftNodes without clients or log traffic, as in the published
  * election experiments (Raft paper §9.3, dissertation chapter 9).
  *
- * RaftNode counts ticks and, like etcd's library, resets its timer at every term change. The paper's servers
- * have continuous timers and reset them only when they receive a message from the current leader, grant a
- * vote or start an election (figure 2, "Rules for Servers"). This module therefore owns the timers. It never
- * ticks the nodes, detects the three events from their inputs and effects, and calls {@link
- * RaftNode.campaign} when a timer fires.
+ * RaftNode's election timer differs from the paper's. Like etcd's library, it counts ticks and resets at
+ * every term change. The paper's servers have continuous timers, which they reset only when they hear from
+ * the current leader, grant a vote or start an election (figure 2, "Rules for Servers"). This module
+ * therefore runs the timers itself and never ticks the nodes. It resets a timer in those three cases, and
+ * calls {@link RaftNode.campaign} when the timer fires.
  */
 import { assert, present } from "../../../src/base/assert.js";
 import type { Micros } from "../../../src/base/units/time.js";
@@ -33,31 +33,34 @@ export interface ElectionSetting {
    */
   readonly logLengths: readonly number[];
   readonly electionTimeout: Span;
-  /** Timeouts are rounded to a multiple of this. 1 disables rounding. */
+  /** Election timeouts are rounded to a multiple of this. 1 disables rounding. */
   readonly timerStepUs: Micros;
   /** The one-way latency, sampled for each message. */
   readonly oneWay: Span;
   /**
-   * The duration of one durable write, or 0 for no disk. {@link writesOf} gives the writes per step. While a
-   * server writes, it processes no input and sends no messages.
+   * The duration of one durable write, or 0 to ignore the disk. {@link writesOf} gives the number of writes
+   * needed for one message or timeout. While a server writes, it processes no input and sends no messages.
    */
   readonly diskWriteUs: Micros;
   /**
-   * The leader broadcasts one heartbeat and crashes at a uniformly random time within this interval. If
-   * undefined, there was no leader and all timers start at time zero.
+   * The old leader broadcasts one heartbeat at time zero and crashes at a uniformly random time within this
+   * interval. If undefined, there is no old leader, and all election timers start at time zero.
    */
   readonly heartbeatIntervalUs: Micros | undefined;
   /** Elections that last longer than this are abandoned. */
   readonly limitUs: Micros;
 }
 
-/** Times are measured from the crash, or from time zero if there was no leader. */
+/**
+ * The result of one election. Times are measured from the old leader's crash, or from time zero if there was
+ * no old leader.
+ */
 export interface ElectionOutcome {
   /** When the final leader was elected, or Infinity if the election was abandoned. */
   readonly electedUs: Micros;
   /** When all other running members knew the new leader, or Infinity if the election was abandoned. */
   readonly announcedUs: Micros;
-  /** The number of new terms, up to and including the leader's. */
+  /** The number of terms that the election took, including the new leader's term. */
   readonly terms: number;
 }
 
@@ -68,7 +71,7 @@ const EVENT_KINDS: readonly ElectionEvent[] = ["timer", "arrival", "diskFree"];
 const TERM_BEFORE = 1;
 /** An upper bound on member IDs, used to give each member distinct random stream counters. */
 const MEMBERS_MAX = 16;
-/** RaftNode's own timer is never used. */
+/** Placeholder settings for RaftNode's own election timer, which this module does not use. */
 const UNUSED_TIMER = { electionTicks: 2, heartbeatTicks: 1, sampleElectionTicks: () => 2 } as const;
 
 interface Server {
@@ -79,8 +82,8 @@ interface Server {
   /** True until the `diskFree` event. */
   isWriting: boolean;
   /**
-   * The inputs that arrived during a write, in order. Each is a message or the generation of a timer that
-   * fired.
+   * The inputs that arrived while the server was writing to disk, in order. Each is a message, or the
+   * `timerGeneration` of an election timer that fired.
    */
   readonly waiting: (Message | number)[];
   /** The messages to send when the write completes. */
@@ -88,8 +91,8 @@ interface Server {
 }
 
 /**
- * Simulates one election. Random numbers are indexed by trial, member and sample count, so trials are
- * independent.
+ * Simulates one election. Each trial number has its own random numbers, so its result does not depend on
+ * which other trials are run.
  */
 export function simulateElection(
   setting: ElectionSetting,
@@ -171,8 +174,8 @@ class Election {
   }
 
   /**
-   * Applies the effects of a step that began in the given role and term: resets timers, starts the write, and
-   * sends messages after it.
+   * Carries out the effects that a node returned for one input. It resets the election timer if needed,
+   * starts any disk write, and sends the messages once that write is done.
    */
   #applyEffects(server: Server, effects: Effects, roleBefore: Role, termBefore: number): void {
     const { node, outbox } = server;
@@ -260,9 +263,10 @@ class Election {
 }
 
 /**
- * Returns the number of durable writes in one step, as LogCabin made them when the paper's data was measured.
- * A candidate writes its term and vote together. A follower writes a new term and a granted vote separately.
- * A log change writes the entry and then the list of entries.
+ * Returns the number of durable writes that a server makes for one input. The numbers follow LogCabin, the
+ * implementation on which the paper's data was measured. A candidate writes its term and vote together. A
+ * follower writes a new term and a granted vote separately. A log change writes the entry and then the list
+ * of entries.
  */
 export function writesOf(node: Pick<RaftNode, "role">, isNewTerm: boolean, grantsVote: boolean): number {
   if (isNewTerm && node.role === "candidate") return 1;
@@ -270,7 +274,10 @@ export function writesOf(node: Pick<RaftNode, "role">, isNewTerm: boolean, grant
   return 2;
 }
 
-/** A heartbeat in the paper is an AppendEntries without entries (§5.2). */
+/**
+ * Returns the old leader's last heartbeat. In the paper, a heartbeat is an AppendEntries without entries
+ * (§5.2).
+ */
 function lastHeartbeat(from: MemberId, to: MemberId): Message {
   return {
     type: "AppendEntries",

@@ -15,11 +15,14 @@ import { checkRow, checkSplit, type RowResult, type SplitResult, type StatisticC
 import { BROADCAST_US, FIGURE_16, type PublishedRow, SPLIT_VOTES, WAN } from "./published.js";
 
 const TRIALS = 10_000;
-/** The 99.9th percentile needs more trials to keep its sampling error well below its tolerance. */
+/**
+ * The WAN experiments run this many times more trials, because their 99.9th percentile needs a larger sample
+ * to stay within its tolerance.
+ */
 const WAN_TRIALS_FACTOR = 5;
 /**
- * The row in which elections rarely end is slow to simulate. The paper also used a tenth of its usual trials
- * for it.
+ * The experiment with a fixed 150 ms timeout runs a tenth of the trials, because its elections rarely end and
+ * are slow to simulate. The paper also used a tenth of its usual trials for it.
  */
 const ENDLESS_TRIALS_DIVISOR = 10;
 
@@ -33,8 +36,8 @@ Simulates Raft's published election experiments with N elections per row (defaul
 the published and simulated values.`;
 
 /**
- * Checks all rows. `trials` applies to figure 16 and the split votes. The WAN rows use more, and the 150-150
- * row fewer.
+ * Simulates and checks all the published experiments. `trials` is the number of elections per experiment. The
+ * WAN experiments use five times as many, and the one with a fixed 150 ms timeout uses a tenth.
  */
 export function validateRaftPaper(trials: number): {
   figure16: RowResult[];

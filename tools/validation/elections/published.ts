@@ -7,7 +7,10 @@ import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.j
 import type { ElectionSetting, Span } from "./election.js";
 import type { SplitVoteCase } from "./split-vote.js";
 
-/** One published curve. Times are in milliseconds. */
+/**
+ * One published distribution of election times, with the settings that produced it. Times are in
+ * milliseconds.
+ */
 export interface PublishedRow {
   readonly name: string;
   readonly setting: ElectionSetting;
@@ -21,17 +24,23 @@ export interface PublishedRow {
 }
 
 /**
- * The paper's broadcast time, "network round trip plus disk write of roughly 15 ms", is the only constant
- * fitted to its results. Here it is the time from a candidate's timeout until the others know it as leader,
- * in an uncontested election.
+ * The time from a candidate's timeout until the other members know it as leader, in an uncontested election.
+ * It corresponds to the paper's broadcast time ("network round trip plus disk write of roughly 15 ms"). It is
+ * the only constant that was fitted to the paper's results.
  */
 export const BROADCAST_US: Micros = 13 * MILLISECOND;
 
 /** An assumed latency for an RPC over Gigabit Ethernet. It is small compared with a disk write. */
 const LAN: Span = { fromUs: 50, toUs: 150 };
-/** RequestVote, its response and the first AppendEntries. */
+/**
+ * An uncontested election takes three consecutive messages: RequestVote, its response and the first
+ * AppendEntries.
+ */
 const MESSAGES_PER_ELECTION = 3;
-/** One write by the candidate, two by the voter and two by the new leader (see `writesOf`). */
+/**
+ * An uncontested election takes five consecutive disk writes: one by the candidate, two by a voter and two by
+ * the new leader (see `writesOf`).
+ */
 const WRITES_PER_ELECTION = 5;
 const LAN_DISK_WRITE_US: Micros = Math.round(
   (BROADCAST_US - (MESSAGES_PER_ELECTION * (LAN.fromUs + LAN.toUs)) / 2) / WRITES_PER_ELECTION,
@@ -40,8 +49,9 @@ const LAN_DISK_WRITE_US: Micros = Math.round(
 function lanSetting(fromMs: number, toMs: number, limitUs: Micros): ElectionSetting {
   return {
     servers: 5,
-    // The four logs differ. The longest can win with any two other votes, the second needs both shorter ones,
-    // and the other two cannot win.
+    // The four surviving members have logs of different lengths. The member with the longest log can win with
+    // any two other votes. The second needs the votes of both members with shorter logs, and those two cannot
+    // win.
     logLengths: [4, 3, 2, 1],
     electionTimeout: { fromUs: fromMs * MILLISECOND, toUs: toMs * MILLISECOND },
     // LogCabin's RaftConsensus::setElectionTimer rounds the timeout to whole milliseconds.
@@ -64,7 +74,10 @@ function lanRow(fromMs: number, toMs: number, meanMs: number, p95Ms: number): Pu
   };
 }
 
-/** Both graphs of figure 16. The curve for 150-300 appears in both. */
+/**
+ * The curves in both graphs of the Raft paper's figure 16, named by their election timeout range in ms. The
+ * 150-300 curve appears in both graphs.
+ */
 export const FIGURE_16: readonly PublishedRow[] = [
   {
     name: "150-150",
@@ -106,9 +119,10 @@ function wanRow(failed: number, meanMs: number, p999Ms: number): PublishedRow {
 }
 
 /**
- * The dissertation's simulated WAN. The last curve leaves the left-hand plot at 2.3 s. Its mean is the value
- * marked on the curve, and its 99.9th percentile comes from the logarithmic right-hand plot. The text rounds
- * these to "about 650 ms" and "3 s".
+ * The dissertation's simulated WAN elections with 0, 1 and 2 failed servers. The curve for two failures runs
+ * off the left-hand plot at 2.3 s, so its mean is the value marked on the curve, and its 99.9th percentile
+ * comes from the logarithmic right-hand plot. The dissertation's text rounds these to "about 650 ms" and "3
+ * s".
  */
 export const WAN: readonly PublishedRow[] = [
   wanRow(0, 429.9, 1021.7),
@@ -133,8 +147,8 @@ export const SPLIT_VOTES: readonly PublishedSplit[] = [
 const SPLIT_RANGE_US: Micros = SECOND;
 
 /**
- * A setting that simulates a single term. It ends once the votes that follow the first timeouts have had time
- * to arrive.
+ * Returns the settings for measuring split votes in a single term. The simulation ends once the latest
+ * possible first timeout and one round trip have passed.
  */
 export function splitSetting({ servers, alive, latency }: SplitVoteCase): ElectionSetting {
   const oneWayUs = Math.round(latency * SPLIT_RANGE_US);

@@ -1,8 +1,8 @@
 /** The probability of a split vote with a fixed one-way latency (Ongaro's dissertation, §9.2). */
 
 /**
- * A cluster of `servers` members, of which `alive` are running with uniform timeouts. `latency` is a fraction
- * of the timeout range, at most 1.
+ * A cluster of `servers` members, of which `alive` are running with uniformly distributed election timeouts.
+ * `latency` is the one-way latency as a fraction of the timeout range, and is at most 1.
  */
 export interface SplitVoteCase {
   readonly servers: number;
@@ -11,8 +11,9 @@ export interface SplitVoteCase {
 }
 
 /**
- * Returns the probability that a term ends without a leader. This happens when enough members time out within
- * one latency of the first that the remaining votes cannot give it a majority.
+ * Returns the probability that a term ends without a leader. A member that times out before the first
+ * candidate's RequestVote arrives votes for itself. The vote is split if too few members remain to give the
+ * first candidate a majority.
  */
 export function splitVoteProbability({ servers, alive, latency }: SplitVoteCase): number {
   const candidatesMin = alive - Math.floor(servers / 2) + 1;

@@ -1,4 +1,7 @@
-/** Simulates what clients observe when an address that several hosts can serve moves between them. */
+/**
+ * Simulates what clients observe when a shared IP address, such as a keepalived virtual IP or an address
+ * announced by BGP, moves between hosts.
+ */
 import { type EntryPoint, type RandomSource, type Reply, simulateClients, stallsOf } from "./client.js";
 import type { EntryPointModel } from "./model.js";
 import type { EntryPointCase } from "./recording.js";
@@ -11,14 +14,16 @@ export interface AddressRouting {
    * identified by its hash in [0, 1).
    */
   holder(flow: number, atMs: number): string;
-  /** A host that stays up while its server process is dead from `fromMs` on. */
+  /**
+   * If set, this host's server process is dead from `fromMs` on. The host stays up and refuses connections.
+   */
   refuses?: { readonly host: string; readonly fromMs: number };
   /** Whether the router hashes all of a client's connections to the same next hop. */
   readonly oneFlow?: boolean;
   /**
-   * Whether retransmissions are hashed again. This happens when sender and router share one Linux machine,
-   * because the router reuses the socket's hash, which changes with each retransmission. A separate router
-   * hashes addresses and ports, which do not change.
+   * Whether a retransmitted packet may be routed to a different host. This happens when the sender and the
+   * router are on the same Linux machine, because the router then uses the socket's hash, which changes with
+   * each retransmission. A separate router hashes addresses and ports, which do not change.
    */
   readonly rehashes?: boolean;
   readonly marks: Readonly<Record<string, number | undefined>>;
@@ -26,13 +31,13 @@ export interface AddressRouting {
 
 const CONNECT_TIMEOUT_MS = 1000;
 /**
- * Linux retransmits a lost SYN at the moment when the client times out. This is the probability that the
- * retransmission wins the race. It always wins if the client is stalled.
+ * Linux retransmits a lost SYN after 1 s, which is also the client's connect timeout. This is the probability
+ * that the retransmission comes first. It always comes first if the machine is stalled at that moment.
  */
 const RACE_WON = 0.02;
 /**
- * When Linux transmits an unacknowledged request: immediately, after 200 ms, and then with exponential
- * backoff.
+ * The times at which Linux sends and retransmits an unacknowledged request: immediately, after 200 ms, and
+ * then with exponential backoff.
  */
 const RESENT_MS = [0, 200, 600, 1400, 3000] as const;
 
@@ -80,8 +85,8 @@ function addressEntryPoint(
   const refuses = (host: string, atMs: number) =>
     host === routing.refuses?.host && atMs >= routing.refuses.fromMs;
   /**
-   * Sends a request on an established connection. It is answered by the connection's host, reset by any other
-   * host, and retransmitted while packets are dropped.
+   * Sends a request on an established connection. If it reaches the host that holds the connection, it is
+   * answered. Any other host resets the connection. If its packets are dropped, it is retransmitted.
    */
   const reuse = (link: Connection, atMs: number): Reply<Connection> => {
     if (refuses(link.host, atMs + serviceMs))

@@ -1,4 +1,7 @@
-/** Models how a recording's event affects the backend servers b1, b2, … of an entry point. */
+/**
+ * Models how the injected failure of a recording affects the backend servers (b1, b2, …) behind a load
+ * balancer.
+ */
 import type { Condition, ConditionChange } from "../../../src/cluster/entry-points/rules/backend.js";
 import type { RandomSource } from "./client.js";
 import { NotModelled } from "./model.js";
@@ -19,13 +22,17 @@ const LATE_PROBABILITY = 1 / 6;
 const LATE_MS = 800;
 
 /**
- * Samples the delay with which killed processes sometimes closed their sockets on the busy recording machine.
+ * Samples how long a killed process takes to close its sockets. This is usually 0, but the busy recording
+ * machine delayed it by up to 800 ms in about one trial out of six.
  */
 export function lateDeathMs(random: RandomSource): number {
   return random() < LATE_PROBABILITY ? LATE_MS * random() : 0;
 }
 
-/** Returns the state timeline of each of `count` backends for one trial. The event always affects b1. */
+/**
+ * Returns the state changes of each of `count` backends during one trial. The failure affects only the first
+ * backend (b1), unless it kills all of them.
+ */
 export function backendTimelines(
   { event, graceMs, downForMs }: EntryPointCase,
   count: number,

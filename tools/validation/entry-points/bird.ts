@@ -1,5 +1,6 @@
 /**
- * Models an address that the hosts d1, d2, … announce by BGP to a router, which distributes flows among them.
+ * Models an IP address that several hosts (d1, d2, …) announce to a router using BIRD's BGP. The router
+ * distributes flows among the hosts by ECMP.
  */
 import {
   closingMs,
@@ -20,7 +21,10 @@ import type { EntryPointCase } from "./recording.js";
  * A killed or stopped routing process closes its TCP session, and the route is withdrawn within this time.
  */
 const CLOSED_MS = 50;
-/** In about one trial out of 24, the recording machine stalled the process for up to half a second. */
+/**
+ * The probability that a stall of the recording machine delays BFD's detection of a failure, by up to
+ * `LATE_MS`. This happened in about one trial out of 24.
+ */
 const LATE_PROBABILITY = 1 / 24;
 const LATE_MS = 500;
 /** BIRD's default `scan time`. */
@@ -89,8 +93,8 @@ function routingOf(
     case "kill door process":
       return { holder: route(hosts, 0, hosts), refuses: { host: "d1", fromMs: 0 }, oneFlow, marks: {} };
     case "heal": {
-      // The network recovered `downForMs` after the router dropped the session. The announcing host dropped
-      // it at about the same time.
+      // The network recovers at time 0, `downForMs` after the router dropped the BGP session. The announcing
+      // host dropped the session at about the same time as the router.
       const routerMs = -downForMs;
       const hostMs = routerMs + expiresMs() - expiresMs();
       const side = (lostMs: number) => ({ lostMs, wait: random() });

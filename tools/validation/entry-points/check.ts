@@ -1,4 +1,7 @@
-/** Rebuilds a recorded case from its fields, simulates it and compares the results. */
+/**
+ * Simulates one recorded failure of a load balancer, router or DNS resolver, and compares the results with
+ * the recording.
+ */
 import { RandomStreams } from "../../../src/engine/random.js";
 import { birdModel } from "./bird.js";
 import type { RandomSource } from "./client.js";
@@ -22,7 +25,10 @@ const MODELS: readonly (readonly [RegExp, (recorded: EntryPointCase) => EntryPoi
   [/^(?:glibc|unbound|dnsmasq)/, dnsModel],
 ];
 
-/** How many of a trial's first random numbers are stratified. They determine the phases of its timers. */
+/**
+ * The first this many random numbers of each trial are spread evenly across the trials (stratified sampling).
+ * They determine where periodic timers, such as health checks, are in their cycle.
+ */
 const STRATIFIED_SAMPLES = 16;
 
 /**

@@ -1,7 +1,8 @@
 /**
- * Simulates the two open-loop clients of the recordings. Each sends one request at a random time in every
- * interval, without waiting for earlier ones. `new` opens a connection for each request, and `kept` reuses
- * the least recently used of a pool of ten. Both use the same entry point.
+ * Simulates the two clients that the recordings use. Each sends one request at a random time in every
+ * interval, without waiting for earlier responses. The client called `new` opens a connection for each
+ * request. The client called `kept` has a pool of ten connections and reuses the one that has been idle
+ * longest. Both connect to the same load balancer or address.
  */
 import { Stalls } from "./stalls.js";
 
@@ -21,15 +22,18 @@ export interface Reply<Connection> {
   readonly link: Connection | undefined;
 }
 
-/** An entry point during one trial. Calls must be made in time order. */
+/**
+ * The load balancer or address that the clients connect to during one trial. Its methods must be called in
+ * order of simulated time.
+ */
 export interface EntryPoint<Connection> {
   /** Opens a connection and sends its first request. */
   open(atMs: number): Reply<Connection>;
   /** Sends another request on an open connection. */
   reuse(link: Connection, atMs: number): Reply<Connection>;
   /**
-   * Returns when the peer closes a connection that has been idle since `sinceMs`, or Infinity if it never
-   * does.
+   * Returns the time at which the peer closes a connection that has been idle since `sinceMs`, or Infinity if
+   * it never does.
    */
   closedMs(link: Connection, sinceMs: number): number;
 }
@@ -37,10 +41,13 @@ export interface EntryPoint<Connection> {
 export interface ClientSettings {
   readonly intervalMs: number;
   readonly observeMs: number;
-  /** The median response time before the event. */
+  /** The median response time before the injected failure. */
   readonly normalMs: number;
   readonly kept: boolean;
-  /** The machine's stalls. They are sampled here unless the entry point also depends on them. */
+  /**
+   * The periods in which the recording machine is paused. Pass them if the entry point uses them too. By
+   * default they are sampled for this trial.
+   */
   readonly stalls?: Stalls;
 }
 
@@ -48,25 +55,30 @@ export interface ClientSettings {
 export interface ClientResult {
   readonly requests: number;
   readonly failed: number;
-  /** The failures that ended after the event, counted by result code. */
+  /**
+   * The number of failed requests that ended after the injected event, by result code (see {@link Reply}).
+   */
   readonly kinds: Readonly<Record<string, number>>;
   readonly firstFailMs: number | undefined;
   readonly lastFailMs: number | undefined;
   readonly slow: number;
-  /** The successes after the event, counted by server. */
+  /** The number of successful responses after the injected event, by server. */
   readonly okBy: Readonly<Record<string, number>>;
   /** The time of each server's last successful response. */
   readonly lastOkMs: Readonly<Record<string, number>>;
 }
 
 const POOL = 10;
-/** How long before the event the clients start. */
+/** The clients start this long before the injected event. */
 const WARM_UP_MS = 400;
 const SLOW_MS = 100;
-/** After a stall, a client sends its overdue requests at this interval. */
+/** After a pause of the machine, a client sends its overdue requests this far apart. */
 const APART_MS = 1;
 
-/** Samples the machine's stalls for one trial, starting before the clients do. */
+/**
+ * Samples the periods in which the recording machine is paused during one trial, including the clients'
+ * warm-up.
+ */
 export function stallsOf(observeMs: number, random: RandomSource): Stalls {
   return new Stalls(-2 * WARM_UP_MS, observeMs, random);
 }

@@ -35,7 +35,7 @@ export function dnatModel(recorded: EntryPointCase): EntryPointModel {
   };
 }
 
-/** A connection is represented by the index of its endpoint. */
+/** Models the Service during one trial. Each connection is represented by the index of its endpoint. */
 function serviceEntryPoint(
   recorded: EntryPointCase,
   timelines: readonly (readonly ConditionChange[])[],

@@ -36,11 +36,12 @@ function changedRecord(
     throw new NotModelled(`event "${event}"`);
   const oldDies = event.endsWith("dead");
   const ttlMs = 1000 * settings.number(created ? "negative_ttl_s" : "ttl_s");
-  // The clients were already querying before the event, so the cached answer has a uniformly random remaining
-  // lifetime.
+  // The clients were already querying before the record changed, so the cached answer has a uniformly random
+  // remaining lifetime.
   const staleMs = recordCachedMs(ttlMs, 0, /dnsmasq/.test(software) ? "dnsmasq" : "unbound") * random();
-  // A server that dies with unread requests resets their connections. Several are in flight only after a
-  // stall, and then all fail in the same way.
+  // Requests in flight when the old server dies are either reset ("R"), if it had not read them, or closed
+  // ("x"). Choose one outcome for the whole trial, because several requests are in flight only after a
+  // machine stall, and then all fail in the same way.
   const failureCode = random() < 0.5 ? "R" : "x";
   const answer = (server: string, atMs: number): Reply<string> => ({
     letter: "o",

@@ -1,14 +1,19 @@
 /**
- * Compares recorded and simulated trials, using the tolerances in the recordings' documentation. A dozen
- * trials estimate a median only to about 15% of the timer's range, so a correct model sometimes misses the
- * required 10%. Such a check still fails, and reports how often sampling error alone would cause it.
+ * Compares recorded and simulated trials, using the tolerances in the recordings' documentation.
+ *
+ * A recording has only about a dozen trials, so its median can be off by about 15 % of the range of the
+ * values, while the tolerance is 10 %. A correct model therefore sometimes fails a median check. The check is
+ * still reported as failed, with the probability that sampling error alone causes such a deviation.
  */
 import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
 import type { ClientResult, RandomSource } from "./client.js";
 import type { EntryPointModel, SimulatedTrial } from "./model.js";
 import type { RecordedClientResult, RecordedTrial } from "./recording.js";
 
-/** Fewer failures of one kind than this are attributed to requests that were in flight at the event. */
+/**
+ * A kind of failure is ignored if it occurs fewer times than this in a trial, because it may only have hit
+ * requests that were in flight during the injected event.
+ */
 const FEW = 3;
 /** Up to this many slow responses in a trial are attributed to machine noise. */
 const SLOW_NOISE = 5;
@@ -17,9 +22,15 @@ const MEDIAN_SLACK_MS = 100;
 const MEDIAN_SLACK_FRACTION = 0.1;
 const FRACTION_SLACK = { roundRobin: 0.05, random: 0.1 } as const;
 const COUNT_SLACK = 2;
-/** With at least this many failures, their rate is compared instead of their count. */
+/**
+ * If a trial typically has at least this many failed requests, the failure rate is compared instead of the
+ * number of failures.
+ */
 const MANY = 12;
-/** An outcome with a lower probability than this may be absent from a recording. */
+/**
+ * The probability below which something counts as rare. It is used for outliers, and for the chance that a
+ * simulated outcome is missing from all recorded trials.
+ */
 const RARE = 0.01;
 const RESAMPLES = 2000;
 
@@ -29,12 +40,16 @@ export interface EntryPointCheck {
   readonly simulated: string;
   readonly pass: boolean;
   /**
-   * The fraction of simulated samples of the recorded size that deviate at least as much as the recording.
+   * For a failed median check, the probability that sampling error alone causes such a deviation. It is
+   * estimated by resampling the simulated trials.
    */
   readonly pValue?: number;
 }
 
-/** Returns all checks for a case with clients. */
+/**
+ * Compares the recorded and simulated results of both clients, and the times of the events in the software's
+ * log.
+ */
 export function evaluateTrials(
   model: EntryPointModel,
   recorded: readonly RecordedTrial[],
@@ -70,8 +85,8 @@ function checkClient(
   const failing = recorded.filter(hasFailures);
   if (failing.length >= FEW) {
     const ours = simulated.filter(hasFailures);
-    // A failure at the end of the observation is permanent. Cap the time, because the recorded clients ran
-    // slightly longer.
+    // If requests still fail at the end of the observation, the outage is permanent. Cap the time of the last
+    // failure there, because the recorded clients ran slightly longer than the simulated ones.
     const lastFailOf = ({ lastFailMs = 0 }: ClientResult) => Math.min(lastFailMs, observeMs - intervalMs);
     checks.push(
       ...checkTimes(`${client}: last failure`, failing.map(lastFailOf), ours.map(lastFailOf), random),
@@ -114,7 +129,8 @@ function failureRate({ failed, firstFailMs = 0, lastFailMs = 0 }: ClientResult, 
 }
 
 /**
- * Every recorded name must occur in the simulation, and every frequently simulated name must occur in the
+ * Compares the kinds of failure, or the responding servers, that occur in the trials. Each one in the
+ * recording must occur in the simulation. Each one that is common in the simulation must occur in the
  * recording.
  */
 function checkNames(
@@ -160,7 +176,7 @@ function checkTimes(
   return [range, checkMedian(`${what}, median ms`, recorded, simulated, slack, random, 0)];
 }
 
-/** Returns the range of the values, excluding rare outliers. */
+/** Returns the width of the range that contains the middle 99 % of the values. */
 function usualSpan(values: readonly number[]): number {
   const sorted = Float64Array.from(values).sort();
   const at = (fraction: number) => quantileSorted(sorted, fraction) ?? 0;

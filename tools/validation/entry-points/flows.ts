@@ -1,16 +1,22 @@
 /**
- * Checks how many connections through the unchanged next hops break when an ECMP next hop is added or
- * removed.
+ * When an ECMP next hop is added or removed, rehashing also breaks some connections through the other next
+ * hops. This module compares the recorded and simulated fraction of such connections.
  */
 import { fillBuckets, nextHop, rebalance } from "../../../src/cluster/entry-points/rules/ecmp.js";
 import type { RandomSource } from "./client.js";
 import type { EntryPointCheck } from "./evaluate.js";
 import type { EntryPointCase } from "./recording.js";
 
-/** The allowed difference in the fraction of broken connections, which depends on a hash. */
+/**
+ * The allowed difference between the recorded and simulated fraction of broken connections. The fraction
+ * varies with the connections' hashes.
+ */
 const SLACK = 0.1;
 
-/** Compares separately for each changed next hop, because the result depends on its position in the list. */
+/**
+ * Returns one check for each next hop that was added or removed, because the result depends on that hop's
+ * position in the route.
+ */
 export function checkFlows(
   recorded: EntryPointCase,
   trials: number,
@@ -61,7 +67,8 @@ function brokenFraction(
       };
     }
     const buckets = fillBuckets(before, settings.numberOr("buckets", 128));
-    // Flows pause for quiet_ms before the change. Without a pause, every bucket is in use.
+    // The connections are idle for `quietMs` before the change. If that exceeds the idle timer of resilient
+    // hashing, all buckets may be reassigned. Otherwise they all count as in use.
     const idle = settings.numberOr("idle_timer_s", 120) * 1000 < quietMs;
     const moved = rebalance(buckets, after, () => idle);
     return {

@@ -83,7 +83,7 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyEnvironment {
   readonly #case: EntryPointCase;
   readonly #settings: HaproxySettings;
   readonly #timelines: readonly (readonly ConditionChange[])[];
-  /** The time of each server's first health check after the event. */
+  /** The time of each server's first health check after the injected event. */
   readonly #checksMs: readonly number[];
   readonly #downPeriods: DownPeriod[][];
   readonly #credits: number[];
@@ -164,7 +164,8 @@ class HaproxyTrial implements EntryPoint<Connection>, HaproxyEnvironment {
     this.#errors[server] = errors % errorLimit;
     const downPeriods = this.#downPeriods[server];
     if (errors < errorLimit || downPeriods?.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)) return;
-    // The health checks must be passing, or the server would already be out of rotation.
+    // Too many errors mark the server down. Its health checks are still passing (or it would already be
+    // down), so it returns after `rise` checks.
     downPeriods?.push({ fromMs: atMs, toMs: this.#checkMs(server, atMs) + (rise - 1) * interMs });
   }
 

@@ -1,4 +1,6 @@
-/** Models a keepalived virtual IP address shared by d1 (the preferred master) and d2 (the backup). */
+/**
+ * Models a keepalived virtual IP address shared by the hosts d1 (the preferred master) and d2 (the backup).
+ */
 import {
   masterDownMs,
   skewMs,
@@ -33,7 +35,8 @@ function routingOf(recorded: EntryPointCase, random: RandomSource): AddressRouti
   const owners = ownersOf(recorded, random);
   const holder = (_: number, atMs: number) => owners.findLast(([fromMs]) => fromMs <= atMs)?.[1] ?? "";
   const since = (host: string) => owners.find(([fromMs, name]) => name === host && fromMs > 0)?.[0];
-  // A client that ignores gratuitous ARP switches long after the log entry, so the log is not compared.
+  // Do not compare the times of keepalived's log entries if the client ignores gratuitous ARP, because the
+  // client then switches hosts long after the entry.
   const marks = recorded.ignoresGratuitousArp ? {} : { "d1 master": since("d1"), "d2 master": since("d2") };
   return { holder, marks };
 }
@@ -60,7 +63,8 @@ function ownersOf(
     case "kill parent":
       return [first, [0, ""], [clientSwitchMs(skewMs(settings, backup)), "d2"]];
     case "kill all":
-      // The host of the dead keepalived keeps the address and serves until the backup announces itself.
+      // When all keepalived processes are killed, d1 keeps the address. It serves until the backup sends a
+      // gratuitous ARP, or indefinitely if the client ignores that.
       return ignoresGratuitousArp ? [first] : [first, [takesOverMs, "d2"]];
     case "kill vrrp process": {
       const backMs = startedMs(RESPAWN_MS, random()) + masterDownMs(settings, master);

@@ -1,8 +1,10 @@
 /**
- * `npm run validate:entry-points -- FOLDER [--only PATTERN] [--trials N]` rebuilds each recorded entry point
- * failure from its fields, simulates it many times and compares the results.
+ * `npm run validate:entry-points -- FOLDER [--only PATTERN] [--trials N]` compares the simulator with
+ * recorded failures of real load balancers, routers and DNS resolvers. It simulates each recorded failure
+ * many times with the recorded settings.
  *
- * Exit codes: 0 everything is within tolerance, 1 a check failed, 2 invalid arguments or files.
+ * The exit code is 0 if everything is within tolerance, 1 if a check failed, and 2 for invalid arguments or
+ * files.
  */
 
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
@@ -28,8 +30,8 @@ Compares recorded failures of real load balancers, routers and resolvers (*.json
   --all           print every check, not only the failed ones`;
 
 /**
- * A failed check is attributed to sampling error if at least this fraction of simulated samples deviate as
- * much.
+ * A failed check is labelled "within sampling error" if its p-value is at least this. It still counts as
+ * failed.
  */
 const SAMPLING_ERROR_LEVEL = 0.01;
 

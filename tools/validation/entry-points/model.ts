@@ -1,17 +1,29 @@
-/** The interface that each kind of entry point implements for validation. */
+/**
+ * The interface through which the validation simulates each kind of entry point, such as HAProxy, keepalived
+ * or DNS.
+ */
 import type { ClientResult, RandomSource } from "./client.js";
 
 export interface SimulatedTrial {
   readonly new: ClientResult | undefined;
   readonly kept: ClientResult | undefined;
-  /** The times of the events that the software logs, keyed like {@link EntryPointModel.marks}. */
+  /**
+   * The simulated time of each event that the real software would log, under the same names as in {@link
+   * EntryPointModel.marks}.
+   */
   readonly marks: Readonly<Record<string, number | undefined>>;
 }
 
 export interface EntryPointModel {
-  /** The pattern that identifies each event in a recording's log. */
+  /**
+   * For each event to compare, such as a server being marked down, the pattern that finds it in the recorded
+   * log.
+   */
   readonly marks: Readonly<Record<string, RegExp>>;
-  /** Whether the failure rate depends on a random choice or a hash. */
+  /**
+   * Whether requests are distributed randomly or by hash rather than round-robin. The failure rate then gets
+   * a wider tolerance.
+   */
   readonly isRandomized: boolean;
   readonly intervalMs: number;
   readonly observeMs: number;

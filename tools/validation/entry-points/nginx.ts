@@ -41,7 +41,8 @@ export function nginxModel(recorded: EntryPointCase): EntryPointModel {
   const { config, intervalMs, observeMs, serviceMs: normalMs } = recorded;
   const settings = readNginxConfig(config);
   const count = [...config.matchAll(/^\s*server \d/gm)].length;
-  // With a shared memory zone, all workers have the same view of the backends.
+  // With a shared memory `zone`, all nginx workers share the state of the backends, so they are modelled as
+  // one worker.
   const workers = /[;{\s]zone\s/.test(config) ? 1 : Number(wordAfter(config, "worker_processes") ?? 1);
   return {
     marks: {},
@@ -59,16 +60,25 @@ export function nginxModel(recorded: EntryPointCase): EntryPointModel {
   };
 }
 
-/** A connection is represented by the index of its worker. */
+/**
+ * Models nginx during one trial. Each client connection is represented by the index of the nginx worker that
+ * handles it.
+ */
 class NginxTrial implements EntryPoint<number> {
   readonly #case: EntryPointCase;
   readonly #settings: NginxSettings;
   readonly #timelines: readonly (readonly ConditionChange[])[];
   readonly #random: RandomSource;
   readonly #workers: readonly (readonly NginxPeer[])[];
-  /** The workers' clock at the time of the event. nginx counts failures in whole seconds. */
+  /**
+   * The value of nginx's clock at simulated time 0. Its fraction of a second is random, because nginx records
+   * the times of failures in whole seconds.
+   */
   readonly #clockMs: number;
-  /** Pending failures in time order. An attempt counts against its peer only at the moment when it fails. */
+  /**
+   * Upstream attempts that will fail in the future, sorted by time. A failure counts towards `max_fails` only
+   * once that time is reached.
+   */
   readonly #failing: { readonly atMs: number; readonly peer: NginxPeer }[] = [];
 
   constructor(
@@ -109,7 +119,8 @@ class NginxTrial implements EntryPoint<number> {
       tried.add(peer);
       const index = peers.indexOf(peer);
       const tries = attempt(this.#settings, this.#timelines[index] ?? [], now, serviceMs);
-      // The client times out first, so nginx drops the attempt without counting it.
+      // If the client times out first, nginx abandons the attempt and does not count it as a failure of the
+      // backend.
       if (tries.atMs >= limitMs) return { letter: "t", endMs: limitMs, server: "", link: undefined };
       now = tries.atMs;
       const server = `b${index + 1}`;

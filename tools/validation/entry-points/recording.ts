@@ -1,4 +1,7 @@
-/** Reads recorded failures of real entry points. Times are in milliseconds since the event. */
+/**
+ * Reads recorded failures of real load balancers, routers and DNS resolvers. Times are in milliseconds since
+ * the injected event.
+ */
 import { Fields } from "../etcd/fields.js";
 import type { ClientResult } from "./client.js";
 
@@ -7,8 +10,8 @@ export interface RecordedTrial {
   readonly kept: RecordedClientResult | undefined;
   readonly log: readonly (readonly [ms: number, text: string])[];
   /**
-   * For a change of next hops, the hop that was added or removed and the fraction of flows through the other
-   * hops that broke.
+   * Set if the event adds or removes an ECMP next hop. `nextHop` is that hop, and `broken` is the fraction of
+   * connections through the other hops that broke.
    */
   readonly flows: { readonly nextHop: number; readonly broken: number } | undefined;
 }
@@ -18,7 +21,10 @@ export interface RecordedClientResult extends ClientResult {
   readonly normalMs: number;
 }
 
-/** One file, which records one event for one configuration of one program. */
+/**
+ * The contents of one recording: repeated trials of one injected event against one configuration of a program
+ * such as HAProxy.
+ */
 export interface EntryPointCase {
   readonly name: string;
   readonly software: string;
@@ -34,12 +40,15 @@ export interface EntryPointCase {
   readonly downForMs: number;
   readonly answerTimeoutMs: number;
   readonly ignoresGratuitousArp: boolean;
-  /** For a change of next hops, how long the open connections had been idle. */
+  /** If the event changes the ECMP next hops, how long the open connections had been idle before it. */
   readonly quietMs: number;
   readonly trials: readonly RecordedTrial[];
 }
 
-/** Throws an UnusableFile with all validation errors. */
+/**
+ * Parses the JSON text of a recording. If it is invalid, throws an UnusableFile that lists all validation
+ * errors.
+ */
 export function readEntryPointCase(text: string): EntryPointCase {
   return Fields.read(text, (file) => ({
     name: file.text("case"),

@@ -1,12 +1,16 @@
 /**
- * The recording machine sometimes stalled, pausing clients and servers alike. Work that was due during a
- * stall happens in a burst afterwards, and timeouts are detected late. As a result, connection pools run out
- * and a few attempts succeed that would have timed out.
+ * Models stalls of the machine on which the recordings were made. During a stall, both the clients and the
+ * servers on that machine were paused. Requests that became due were sent together when the stall ended,
+ * which could exhaust a connection pool. Timeouts also fired late, so a few requests succeeded that would
+ * otherwise have timed out.
  */
 import type { RandomSource } from "./client.js";
 
 const MEAN_INTERVAL_MS = 4000;
-/** Most stalls last up to 150 ms. The recordings' documentation treats gaps below 250 ms as noise. */
+/**
+ * A simulated stall lasts 50 to 230 ms, and short ones are more likely. Most recorded stalls lasted up to 150
+ * ms, and the recordings' documentation treats gaps below 250 ms as noise.
+ */
 const SHORTEST_MS = 50;
 const LONGEST_MS = 230;
 
@@ -27,7 +31,10 @@ export class Stalls {
     }
   }
 
-  /** Returns when an event that is due at `ms` actually happens. */
+  /**
+   * Returns the time at which something due at `ms` actually happens. That is the end of the stall if `ms`
+   * falls within one, and otherwise `ms`.
+   */
   heldMs(ms: number): number {
     let low = 0;
     let high = this.#toMs.length;

@@ -1,16 +1,22 @@
-/** The interface of a measured etcd experiment: its measurements and the plan for simulating it. */
+/**
+ * Describes an experiment that was measured on a real etcd cluster: the measured values, and the plan for
+ * simulating it.
+ */
 import type { Columns, Statistic } from "./statistic.js";
 
 /**
- * A file that can be compared. `plan` is serialisable, because it is sent to worker threads. Its shape
- * depends on `kind`.
+ * One recorded experiment that can be compared with the simulation. `plan` holds the inputs of the
+ * simulation, and its type depends on `kind`. It must be serialisable, because it is sent to worker threads.
  */
 export interface MeasuredCase<Plan = unknown> {
   /** Selects the function that simulates the case. */
   readonly kind: CaseKind;
   readonly plan: Plan;
   readonly statistics: readonly Statistic[];
-  /** The number of trials that one run produces, which determines how many runs are needed. */
+  /**
+   * The number of trials that one simulation run performs. It determines how many runs are needed for the
+   * requested number of trials.
+   */
   readonly trialsPerRun: number;
   /** A one-line description for the report. */
   readonly summary: string;

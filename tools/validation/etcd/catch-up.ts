@@ -12,7 +12,10 @@ import { BUSY_LOAD, column } from "./trials.js";
 interface CatchUpRun {
   /** The number of entries that the follower misses. */
   readonly entries: number;
-  /** How long the measuring program took to write them. The simulation waits at least this long. */
+  /**
+   * How long the measuring program took to write the missed entries. In the simulation, the follower stays
+   * down for at least this long.
+   */
   readonly bulkMs: number;
   /** The pause before the follower is killed. */
   readonly restMs: number;
@@ -24,25 +27,28 @@ export interface CatchUpPlan {
   readonly follower: number;
   readonly valueBytes: number;
   readonly runs: readonly CatchUpRun[];
-  /** Whether each entry of `runs` uses a new cluster instead of the database that earlier ones left. */
+  /**
+   * Whether each of `runs` starts a new cluster, instead of continuing with the data that the earlier runs
+   * wrote.
+   */
   readonly isFresh: boolean;
 }
 
 const POLL_MS = 2;
 /**
- * The time from the kill to the restart when nothing is written in between, spent waiting for the old process
- * to exit. It fixes the phase of the peers' redials, which occur every 100 ms after the kill. With this
- * value, a member that missed nothing responds 187 ms after its start.
+ * The time from killing the follower to restarting it when nothing is written in between. The measuring
+ * program spent it waiting for the old process to exit. It matters because the peers try to reconnect every
+ * 100 ms after the kill. With this value, a member that missed no entries responds 187 ms after its start.
  */
 const START_MS = 13.5;
 /**
- * The duration of a bulk write is unpredictable, so the restart after it has a random phase relative to the
- * redials.
+ * The interval at which peers try to reconnect. Writing the missed entries takes an unpredictable time, so
+ * the restart is delayed by a random part of this interval.
  */
 const REDIAL_MS = 100;
 const REST_MS = 31_000;
 const TIMEOUT_MS = 60_000;
-/** The number of concurrent writers in the bulk write. */
+/** The number of concurrent clients that write the entries that the follower misses. */
 const WRITERS = 50;
 const WRITER_TIMEOUT_MS = 5000;
 
@@ -60,8 +66,8 @@ export function readCatchUp(fields: Fields): MeasuredCase<CatchUpPlan> {
       : memberOf(leaderName, setup, fields, "leader");
   const behind = runs.map((run) => run.number("entries_behind"));
   const levels = [...new Set(behind)];
-  // Transferring a snapshot is bound by disk and CPU, so times from a busy machine get the tolerance of
-  // latencies.
+  // The time to transfer a snapshot depends on the disk and CPU. If the measuring machine was busy, use the
+  // looser "latency" test for the times.
   const isBusy = runs.some((run) => run.flagOr("by_snapshot", false) && run.numberOr("load", 0) > BUSY_LOAD);
   const rule = isBusy ? "latency" : "time";
   const statistics = levels.flatMap((level) => {
@@ -91,8 +97,9 @@ export function readCatchUp(fields: Fields): MeasuredCase<CatchUpPlan> {
 }
 
 /**
- * etcd does not compact the log for 30 s after sending a snapshot (releaseDelayAfterSnapshot). Two
- * consecutive runs that both used a snapshot must therefore have been at least that far apart.
+ * Plans the runs, with a pause between two consecutive runs that both needed a snapshot. etcd does not
+ * compact its log for 30 s after sending a snapshot (releaseDelayAfterSnapshot), so the real runs must have
+ * been at least that far apart.
  */
 function plansOf(runs: readonly Fields[], behind: readonly number[]): CatchUpRun[] {
   const isBySnapshot = runs.map((run) => run.flagOr("by_snapshot", false));
@@ -146,7 +153,7 @@ export function simulateCatchUp(plan: CatchUpPlan, seed: string): Columns {
   return columns;
 }
 
-/** Sends `entries` concurrent puts to the leader from its own centre. */
+/** Writes about `entries` entries through the leader, using concurrent clients in the leader's centre. */
 function write(harness: Harness, { leader, valueBytes }: CatchUpPlan, entries: number): void {
   if (entries === 0) return;
   let left = entries;

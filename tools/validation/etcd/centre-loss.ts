@@ -30,8 +30,8 @@ export interface CentreLossPlan {
   readonly attemptTimeoutMs: number;
   readonly holdMs: number;
   /**
-   * Each client's measured write latency before the event, which shows how busy the measuring machine was
-   * (see {@link machineDelayMs}).
+   * Each client's measured write latency before the centre is lost. It shows how busy the measuring machine
+   * was (see {@link machineDelayMs}).
    */
   readonly beforeMs: readonly number[];
   readonly trials: number;
@@ -39,11 +39,14 @@ export interface CentreLossPlan {
 
 /** The default time from the partition until it is healed and the members restart. */
 const HOLD_MS = 3800;
-/** In this experiment, clients pause equally long after a success and after a failure. */
+/**
+ * The clients' pause between two writes. In this experiment it is the same after a success and after a
+ * failure.
+ */
 const PAUSE_MS = 5;
-/** How long the clients write before the event to measure the baseline latency. */
+/** How long the clients write before the centre is lost, to measure the baseline latency. */
 const BEFORE_MS = 1200;
-/** The event occurs at a random time within this window after the baseline. */
+/** The centre is lost at a random time within this many milliseconds after the baseline measurement. */
 const MOMENT_MS = 300;
 
 export function readCentreLoss(fields: Fields): MeasuredCase<CentreLossPlan> {
@@ -89,10 +92,13 @@ export function readCentreLoss(fields: Fields): MeasuredCase<CentreLossPlan> {
 }
 
 /**
- * Returns how much slower the measured writes were than simulated writes on a healthy cluster. It takes the
- * minimum over the clients, because any further delay is due to etcd. The simulated clients pause this much
- * longer so that their write rate matches. The rate matters because a restarted member's messages travel as
- * individual peer requests for several seconds.
+ * Estimates the delay that the measuring machine added to each write, from the measured and simulated
+ * latencies on a healthy cluster. It takes the smallest difference among the clients, because any more is
+ * attributed to etcd.
+ *
+ * The simulated clients pause this much longer, so that they write at the measured rate. The rate affects the
+ * recovery, because for several seconds after a restart a member's Raft messages are sent as individual HTTP
+ * requests.
  */
 function machineDelayMs(
   harness: Harness,

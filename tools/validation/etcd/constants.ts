@@ -1,7 +1,7 @@
 /**
- * Model parameters that the recordings do not contain. Request handling and fsync ({@link COSTS}) are fitted
- * to the latency cases only, and the others are derived from recorded values. All cases use the same
- * parameters.
+ * Parameters of the etcd model that the recordings do not contain. The costs of request handling and fsync
+ * ({@link COSTS}) are fitted only to the latency experiments, and the network overhead is derived from
+ * recorded round trips. All experiments are simulated with the same parameters.
  */
 
 import type { Micros } from "../../../src/base/units/time.js";
@@ -9,10 +9,10 @@ import { MEASURED_COSTS } from "../../../src/etcd/defaults.js";
 import type { EtcdCosts } from "../../../src/etcd/model.js";
 
 /**
- * Returns the overhead that the network emulator and the kernels add to a nominal one-way delay: half the
- * recorded TCP connect time minus the nominal delay. The recorded round trips are 0.33 ms within a centre,
- * 2.5 ms for a 1 ms delay and 30.7 ms for a 15 ms delay. The result is linear between these points and
- * constant beyond them.
+ * Returns the delay that the network emulator and the kernels add to a configured one-way delay. It is half
+ * the recorded TCP connect time minus the configured delay. The recorded round trips are 0.33 ms within a
+ * centre, 2.5 ms for a 1 ms delay and 30.7 ms for a 15 ms delay. The result is interpolated linearly between
+ * these points and constant beyond them.
  */
 export function overheadUs(nominalMs: number): Micros {
   const points: readonly (readonly [number, number])[] = [
@@ -31,5 +31,8 @@ export function overheadUs(nominalMs: number): Micros {
   return belowUs;
 }
 
-/** The fitted values are defined in the library, so that etcd studies can use them too. */
+/**
+ * The fitted costs of request handling and fsync. They are defined in the library, so that etcd studies can
+ * use them too.
+ */
 export const COSTS: EtcdCosts = MEASURED_COSTS;

@@ -1,8 +1,11 @@
 /**
- * Compares measured and simulated trials with a bootstrap test. A statistic of n measured trials must lie in
- * the band that contains 99% of the same statistic over resamples of n simulated trials. The comparisons of
- * one file are corrected together by Holm's method (Scandinavian Journal of Statistics 6, 1979), so a correct
- * model fails a file at most once in a hundred.
+ * Compares measured and simulated trials with a bootstrap test. For n measured trials, it draws many samples
+ * of n simulated trials and computes an aggregate, such as the median, of each. The measured aggregate must
+ * lie in the band that contains 99 % of them.
+ *
+ * A recording has many such comparisons, so they are corrected together by Holm's method (Scandinavian
+ * Journal of Statistics 6, 1979). A correct model therefore fails a recording with a probability of at most 1
+ * %.
  */
 
 import { holmCorrected } from "../../../src/analysis/statistics/statistics.js";
@@ -11,17 +14,17 @@ import { counted } from "../../../src/base/text-table.js";
 import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
 import type { Columns, Invariant, Rule, Statistic, Value } from "./statistic.js";
 
-/** The probability that a correct model fails a file. */
+/** The significance level: the probability that a correct model fails the checks of one recording. */
 const ALPHA = 0.01;
 const RESAMPLES = 10_000;
 /**
- * A file with many statistics needs more resamples, or even the smallest possible p-value could not fail
- * after the correction.
+ * The number of resamples grows with the number of statistics in a recording. Otherwise even the smallest
+ * possible p-value would pass after Holm's correction.
  */
 const RESAMPLES_PER_STATISTIC = 600;
 /**
- * A median latency may differ by the larger of these, because the measurement includes a client and a busy
- * machine.
+ * A median latency passes if it is within 10 % or 1 ms of the measured one, whichever is larger. The
+ * measurement includes the overhead of the client and of a busy machine.
  */
 const LATENCY_FRACTION = 0.1;
 const LATENCY_MS = 1;
@@ -36,19 +39,24 @@ export interface Summary {
 }
 
 /**
- * The test of one aggregate (`figure`) of a statistic. "share" is a fraction of trials and "law" is an
- * invariant. This type is part of the --json output.
+ * The result of testing one aggregate of a statistic. `figure` names the aggregate, where "share" is a
+ * fraction of the trials and "law" stands for an invariant. This type is part of the --json output.
  */
 export interface Check {
   readonly figure: "mean" | "median" | "share" | "min" | "max" | "law";
   readonly measured: number;
-  /** The bounds of the 99% band before the correction. */
+  /**
+   * `low` and `high` bound the range that contains 99 % of the resampled values, before Holm's correction.
+   */
   readonly low: number;
   readonly high: number;
   /** The two-sided p-value from the resamples, or 1 for an invariant. */
   readonly p: number;
   readonly pass: boolean;
-  /** Why the check passes outside the band, or the description of the invariant. */
+  /**
+   * An explanation for the report, such as the description of an invariant or why a value outside the 99 %
+   * range passes.
+   */
   readonly note?: string;
 }
 
@@ -60,7 +68,9 @@ export interface Evaluation {
   readonly checks: readonly Check[];
 }
 
-/** Evaluates all statistics of a file. `address` seeds the resampling. */
+/**
+ * Compares each measured statistic of a recording with its simulated values. `address` seeds the resampling.
+ */
 export function evaluate(
   statistics: readonly Statistic[],
   simulated: Columns,
@@ -90,7 +100,10 @@ interface Resampling {
   readonly count: number;
 }
 
-/** A check before the correction. If `allowed` is set, it passes regardless of its p-value. */
+/**
+ * A check before Holm's correction for multiple comparisons. If `allowed` is set, it passes regardless of its
+ * p-value.
+ */
 interface Draft extends Omit<Check, "pass"> {
   readonly allowed: boolean;
   /** If set, the check fails regardless of its p-value. */
@@ -182,7 +195,8 @@ function compared(
   let below = 0;
   let above = 0;
   for (const one of resampled) {
-    // Summing the same values in a different order can change the last digits.
+    // Treat nearly equal values as ties, because summing the same numbers in a different order can change the
+    // last digits.
     if (one <= value + TIE) below++;
     if (one >= value - TIE) above++;
   }
@@ -215,7 +229,7 @@ function resamples(
   return results.sort();
 }
 
-/** `values` must be sorted for a median. */
+/** Computes the aggregate that `figure` names. For a median, `values` must be sorted. */
 function aggregate(figure: "mean" | "median" | "share" | "min" | "max", values: Float64Array): number {
   if (figure === "median") return quantileSorted(values, 0.5) ?? Number.NaN;
   let sum = 0;

@@ -10,7 +10,8 @@ export class UnusableFile extends Error {
 }
 
 /**
- * One object of a file. A missing or mistyped field is recorded as an error and read as a placeholder value.
+ * Reads the fields of one JSON object. For a missing or mistyped field, it records an error and returns a
+ * placeholder value, so that reading can continue.
  */
 export class Fields {
   readonly #data: Readonly<Record<string, unknown>>;
@@ -78,7 +79,8 @@ export class Fields {
   }
 
   /**
-   * Reads a number, or returns null if the field is null or absent, which means that the event did not occur.
+   * Reads a number. Returns null if the field is null or absent, which in a recording means that the measured
+   * event did not occur.
    */
   numberOrNull(key: string): number | null {
     return this.isAbsent(key) ? null : this.number(key);

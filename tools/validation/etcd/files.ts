@@ -13,12 +13,14 @@ import { readQuorumLoss, simulateQuorumLoss } from "./quorum-loss.js";
 import { readSlowFollower, simulateSlowFollower } from "./slow-follower.js";
 import type { Columns } from "./statistic.js";
 
-/** A case that can be compared, or the reason why the file is not one. */
+/**
+ * What a recording file contains: an etcd experiment that can be compared, or the reason why it cannot be.
+ */
 export type FileContent =
   | { readonly type: "case"; readonly measured: MeasuredCase }
   /** The file is not about etcd. */
   | { readonly type: "other"; readonly about: string }
-  /** The file is an etcd measurement of an unknown case. */
+  /** The file is an etcd measurement, but its kind of experiment is not supported. */
   | { readonly type: "unknown"; readonly about: string };
 
 /** Selects the reader by the file's `case` field. The first match wins. */
@@ -31,7 +33,8 @@ const READERS: readonly (readonly [RegExp, (fields: Fields) => MeasuredCase])[] 
   [/slow-follower|asymmetric|lossy|packet-loss/, readSlowFollower],
   [/write-read-latency|^latency/, readLatency],
   [/^leader-kill/, readLeaderKill],
-  // The file has either several variants on one cluster or a single kind of partition.
+  // A partition experiment with a `variants` field tries several sets of one-way link failures. Otherwise it
+  // isolates the leader.
   [
     /isolated|one-way|partition/,
     (fields) => (fields.has("variants") ? readOneWay(fields) : readLeaderIsolated(fields)),
@@ -51,7 +54,10 @@ const SIMULATORS: { readonly [Kind in CaseKind]: Simulator<never> } = {
   flapping: simulateFlapping,
 };
 
-/** Throws an UnusableFile with all validation errors. */
+/**
+ * Parses the JSON text of a recording. If it is invalid, throws an UnusableFile that lists all validation
+ * errors.
+ */
 export function readFile(text: string): FileContent {
   return Fields.read(text, (fields): FileContent => {
     const name = fields.text("case");
@@ -63,7 +69,7 @@ export function readFile(text: string): FileContent {
   });
 }
 
-/** Simulates one run of a case. `plan` must be the plan of a case of this `kind`. */
+/** Simulates one run of an experiment. `plan` must come from the reader for the same `kind`. */
 export function simulateRun(kind: CaseKind, plan: unknown, seed: string): Columns {
   return SIMULATORS[kind](plan as never, seed);
 }

@@ -21,7 +21,10 @@ export interface FlappingPlan {
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly trials: number;
-  /** The alternating down and up times of each measured trial, or an empty list if they were not recorded. */
+  /**
+   * For each measured trial, the times at which the links went down and up, alternately. The list is empty if
+   * a trial did not record them.
+   */
   readonly phasesMs: readonly (readonly number[])[];
 }
 
@@ -71,8 +74,8 @@ export function readFlapping(fields: Fields): MeasuredCase<FlappingPlan> {
 }
 
 /**
- * Returns the times of `[[ms, "down" | "up", member], …]` if they start with "down" and alternate, and
- * otherwise an empty list.
+ * Returns the times at which the links went down and up in a trial. The field has the form `[[ms, "down" |
+ * "up", member], …]`. Returns an empty list unless the entries start with "down" and alternate.
  */
 function phasesOf(trial: Fields): number[] {
   const phases = trial.raw("phases");
@@ -84,7 +87,10 @@ function phasesOf(trial: Fields): number[] {
   return times.every((ms, index) => ms >= (times[index - 1] ?? 0)) ? times : [];
 }
 
-/** Determines the member from the recorded phases (`[ms, "down", member]`), or else from the mode. */
+/**
+ * Returns the member whose links flap, or null if each partition isolates the current leader. It is read from
+ * the `mode` field and from the members named in the trials' `phases`.
+ */
 function flappingMember(fields: Fields, trials: readonly Fields[], setup: Setup): number | null {
   const mode = fields.textOr("mode", "");
   if (/follow/i.test(mode)) return null;
@@ -118,8 +124,8 @@ function simulateTrial(harness: Harness, plan: FlappingPlan, phasesMs: readonly 
   const startUs = harness.nowUs;
   const endUs = startUs + toUs(plan.durationMs);
   const clients = startClients(harness, plan);
-  // Prefer the recorded times. The measuring program drifted a few milliseconds per phase, so partitions hit
-  // writes at every stage.
+  // Use the recorded down and up times if there are any. They drift by a few milliseconds per cycle, so
+  // partitions hit writes at varying stages, which an exactly periodic schedule would miss.
   const scheduleMs = phasesMs.length > 0 ? phasesMs : regularPhases(plan);
   let lateUs = 0;
   for (let phase = 0; phase < scheduleMs.length; phase += 2) {
@@ -127,7 +133,7 @@ function simulateTrial(harness: Harness, plan: FlappingPlan, phasesMs: readonly 
     const waitedFromUs = harness.nowUs;
     const target = plan.member ?? leaderNow(harness, endUs);
     if (target === undefined || harness.nowUs >= endUs) break;
-    // Waiting for a leader delays all later phases.
+    // Time spent waiting for a leader delays the rest of the schedule.
     lateUs += harness.nowUs - waitedFromUs;
     const links = harness.linksAround([target]);
     harness.partition(links);

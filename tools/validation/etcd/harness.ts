@@ -1,7 +1,7 @@
 /**
- * Drives a simulated etcd cluster as the measuring program drove the real one. In one run the members start
- * together, and successive trials reuse the same processes, connections and disks. Times are in milliseconds
- * unless a name says otherwise.
+ * Drives a simulated etcd cluster in the same way as the measuring program drove the real one. The members
+ * start together, and successive trials then reuse the same processes, connections and disks. Times are in
+ * milliseconds unless a name says otherwise.
  */
 
 import { MILLISECOND, type Micros } from "../../../src/base/units/time.js";
@@ -19,7 +19,10 @@ import type { Request } from "../../../src/etcd/requests.js";
 import { EtcdSimulation } from "../../../src/etcd/simulation.js";
 import { clientHostOf, modelOf, pathOf, type Setup, toUs } from "./setup.js";
 
-/** A line of a member's log. "stepped down" means that a leader became a follower. */
+/**
+ * An election event, as a member would log it. "stepped down" means that a leader became a follower.
+ * "elected" and "lost" mean that the member learned of a leader or lost its leader.
+ */
 export interface LogLine {
   readonly us: Micros;
   readonly member: MemberNumber;
@@ -39,7 +42,7 @@ export class Harness {
   readonly world: EtcdSimulation;
   readonly model: EtcdModel;
   readonly setup: Setup;
-  /** The lines since the caller last cleared the log. */
+  /** The election events since the caller last cleared this log. */
   log: LogLine[] = [];
   readonly #random: CounterBasedStream;
   readonly #clients = new Map<string, ClientHost>();
@@ -158,7 +161,10 @@ export class Harness {
     );
   }
 
-  /** Restarts each follower after a random delay, which randomises the phases of the ticks. */
+  /**
+   * Kills each follower in turn and restarts it after a random delay, so that the members' Raft ticks are not
+   * synchronised.
+   */
   restartFollowers(leader: MemberNumber): void {
     for (const member of this.members) {
       if (member === leader) continue;
@@ -243,8 +249,8 @@ export class Attempts implements RecordSink {
   }
 
   /**
-   * Returns the milliseconds from `us` to the end of the first successful request that started at or after
-   * it.
+   * Returns the milliseconds from the time `us` until the end of the first successful request that started at
+   * or after that time, or null if there is none.
    */
   firstAfter(us: Micros): number | null {
     for (const { startUs, endUs } of this.successes) if (startUs >= us) return (endUs - us) / MILLISECOND;
@@ -284,8 +290,8 @@ export class Attempts implements RecordSink {
 }
 
 /**
- * Returns the milliseconds from `sinceUs` to the first line of this kind that one of the members logged by
- * `toUs`.
+ * Returns the milliseconds from `sinceUs` until one of the members first logged the event `what`, or null if
+ * none did so by `toUs`.
  */
 export function firstLine(
   log: readonly LogLine[],

@@ -25,8 +25,8 @@ export interface LatencyPlan {
 }
 
 /**
- * The pause between a response and the next request. It is inferred from the number of backend commits, which
- * occur every 100 ms while there are writes.
+ * The pause between a response and the next request. It was estimated from the number of etcd's backend
+ * commits, which occur every 100 ms while there are writes.
  */
 const PAUSE_MS = 10;
 const TIMEOUT_MS = 5000;

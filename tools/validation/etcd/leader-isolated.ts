@@ -39,8 +39,8 @@ const WATCHED_AFTER_REJOIN_MS = 2500;
 /** How long to wait for the old leader to rejoin. */
 const REJOIN_TIMEOUT_MS = 60_000;
 /**
- * Settings of the readers at the old leader, which give about 12 linearizable and 90 serializable attempts in
- * a 4 s partition.
+ * The timeout and pauses of the two clients that read from the old leader. They give about 12 linearizable
+ * and 90 serializable read attempts during a 4 s partition.
  */
 const LIN_TIMEOUT_MS = 300;
 const LIN_PAUSE_MS = 20;
@@ -97,7 +97,9 @@ export function readLeaderIsolated(fields: Fields): MeasuredCase<IsolatedPlan> {
 }
 
 /**
- * With pre-vote, healing never deposes the leader. Without it, a member that returns with a higher term does.
+ * Returns the test for the number of leader changes after the partition heals. With pre-vote there must be
+ * none. Without it, a member that returns with a higher term deposes the leader, so the count is compared
+ * with the measured one.
  */
 function leaderChanges(setup: Setup): Rule {
   return setup.preVote ? { description: "no leader change on heal with pre-vote", min: 0, max: 0 } : "count";
@@ -114,9 +116,9 @@ interface Partition {
 }
 
 /**
- * Reads explicit links (`[["m1", "m2"], …]` or `[{from, to}, …]`), or else `direction`. That is "both", a
- * pair of members or centres ("m1->m2", "leader->followers"), or a word such as "out" or "in", relative to
- * the leader.
+ * Reads which links go down. The recording either lists them (`[["m1", "m2"], …]` or `[{from, to}, …]`) or
+ * has a `direction` field. A direction is "both", a pair of members or centres ("m1->m2",
+ * "leader->followers"), or a word such as "out" or "in" as seen from the leader.
  */
 function partitionOf(fields: Fields, leader: number, setup: Setup): Partition {
   const others = [...setup.members.keys()].filter((member) => member !== leader);
@@ -195,7 +197,7 @@ export function simulateLeaderIsolated(plan: IsolatedPlan, seed: string): Column
       harness.log.every(({ what, member }) => member !== leader || what !== "lost");
     harness.waitFor(() => rejoined() !== null || keptLead(), REJOIN_TIMEOUT_MS);
     harness.run(WATCHED_AFTER_REJOIN_MS);
-    // The recordings continue until the cluster is ready for the next trial.
+    // Wait until all members agree on a leader, as the measuring program did before it ended a trial.
     harness.waitFor(() => harness.isAgreed(), REJOIN_TIMEOUT_MS);
     const elected = harness.log.filter(
       (line) => line.what === "elected" && line.member === leader && line.us >= healUs,

@@ -27,7 +27,7 @@ export interface LeaderKillPlan {
   readonly clients: readonly MeasuredClient[];
   readonly attemptTimeoutMs: number;
   readonly pauseMs: number;
-  /** An open-loop client, which sends without waiting for responses. */
+  /** An optional additional client that sends a write every `intervalMs` without waiting for responses. */
   readonly dense: {
     readonly client: MeasuredClient;
     readonly intervalMs: number;
@@ -36,11 +36,11 @@ export interface LeaderKillPlan {
   readonly trials: number;
 }
 
-/** The pause after a successful write in every experiment except the loss of a centre. */
+/** The clients' pause after a successful write, shared by the leader kill and partition experiments. */
 export const PAUSE_AFTER_OK_MS = 10;
 /**
- * The trial continues this long after the last client's first success, so that ending it does not affect the
- * results.
+ * A trial continues for this long after every client has completed a write again, so that ending the trial
+ * does not affect the results.
  */
 const AFTER_MS = 500;
 
@@ -155,7 +155,10 @@ function startDense(harness: Harness, { dense }: LeaderKillPlan) {
   return { seen, writer };
 }
 
-/** Extracts the statistics of the election after the event from these members' logs. */
+/**
+ * Returns the times and counts of the election that followed the injected failure, from the events that these
+ * members logged.
+ */
 export function electionOf(harness: Harness, members: readonly number[], eventUs: number, toUs?: number) {
   const { log, setup } = harness;
   const count = (what: string): number =>

@@ -1,10 +1,10 @@
 /**
- * `npm run validate:etcd -- [options] DIR…` rebuilds the cluster, timers, clients and failure of each
- * experiment that was measured on a real etcd. It simulates at least a thousand trials and prints the
- * measured and simulated statistics.
+ * `npm run validate:etcd -- [options] DIR…` compares the simulator with experiments that were measured on a
+ * real etcd. It rebuilds each experiment's cluster, timers, clients and failure, simulates at least a
+ * thousand trials by default, and prints the measured and simulated statistics.
  *
- * Exit codes: 0 everything is within its band, 1 a check failed or a case is unknown, 2 an invalid file or
- * argument.
+ * The exit code is 0 if all checks pass, 1 if a check failed or an experiment is not supported, and 2 for an
+ * invalid file or argument.
  */
 
 import { readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
@@ -57,7 +57,7 @@ interface Reading {
   readonly cases: CaseFile[];
   /** Messages about files that are not about etcd. */
   readonly skipped: string[];
-  /** Messages about etcd files with an unknown case. */
+  /** Messages about etcd recordings whose kind of experiment is not supported. */
   readonly unknown: string[];
   readonly errors: string[];
 }

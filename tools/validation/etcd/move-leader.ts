@@ -33,8 +33,9 @@ export function readMoveLeader(fields: Fields): MeasuredCase<MoveLeaderPlan> {
       column(`${name}: new leader`, "latency", trials, (trial) => trial.numberOrNull("became_leader_ms")),
       column(`${name}: API call`, "latency", trials, (trial) => trial.numberOrNull("api_ms")),
       column(`${name}: normal write`, "latency", trials, (trial) => trial.numberOrNull("normal_write_ms")),
-      // The gap after a lost write is just its timeout, so only the fraction of lost writes is tested. The
-      // other gaps are maxima of small latencies and mostly reflect stalls of the measuring machine.
+      // The longest gap between writes is printed but not tested. After a lost write it is just the write's
+      // timeout, so the fraction of trials with a lost write is tested instead. In other trials it mostly
+      // reflects stalls of the measuring machine.
       column(`${name}: longest gap between writes`, "printed", trials, (trial) =>
         trial.flagOr("write_lost", false) ? null : trial.numberOrNull("max_write_gap_ms"),
       ),
@@ -58,7 +59,10 @@ export function readMoveLeader(fields: Fields): MeasuredCase<MoveLeaderPlan> {
   };
 }
 
-/** By default the writer is in the second centre and uses that centre's first member. */
+/**
+ * Returns the client that writes during the transfer. By default it is in the second centre and uses that
+ * centre's first member.
+ */
 function writerOf(fields: Fields, setup: Setup): MeasuredClient {
   const centre = fields.textOr("client_dc", setup.centres[1] ?? setup.centres[0] ?? "");
   const named = fields.isAbsent("client_member") ? undefined : fields.text("client_member");

@@ -1,6 +1,6 @@
 /**
- * The experiment in which some links temporarily drop all packets in one direction. The variants run in
- * sequence on one cluster.
+ * The experiment in which some links temporarily drop all packets in one direction. Each variant chooses
+ * different links, and the variants run in sequence on one cluster.
  */
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { MeasuredCase } from "./case.js";
@@ -94,7 +94,8 @@ function statisticsOf(
       const isServed = (trial: Fields): Value => (own(trial).isAbsent("first_ok_ms") ? 0 : 1);
       return [
         of(`${name} is served`, "share", isServed),
-        // If there is an election, it determines this time. Otherwise this is the latency of one write.
+        // If there is an election, the time to the first write depends on election timers. Otherwise it is
+        // the latency of one write, which is not tested if the measuring machine was busy.
         of(`first write ${name}`, hasElection ? "time" : busy ? "printed" : "latency", (trial) =>
           own(trial).numberOrNull("first_ok_ms"),
         ),
@@ -113,7 +114,8 @@ function stepDownOf(trial: Fields): Value {
 }
 
 /**
- * `from` and `to` each name one or more members or centres. If one is missing, it means all other members.
+ * Returns the directed links that a variant takes down. Its `from` and `to` fields each name one or more
+ * members or centres. A missing field means all other members.
  */
 function linksOf(variant: Fields, setup: Setup): Link[] {
   const side = (key: string): number[] | undefined => {

@@ -1,7 +1,7 @@
 /**
- * The experiment in which the quorum is lost while clients write. The survivor becomes a single-member
- * cluster, through --force-new-cluster or a snapshot restore, and is then checked for the acknowledged
- * writes.
+ * The experiment in which the quorum is lost while clients write. The surviving member is then restarted as a
+ * single-member cluster, through --force-new-cluster or a snapshot restore. The experiment counts the
+ * acknowledged writes that are missing from it.
  */
 
 import { MILLISECOND, type Micros, SECOND } from "../../../src/base/units/time.js";
@@ -36,11 +36,11 @@ export interface QuorumLossPlan {
   readonly valueBytes: number;
 }
 
-/** The range of times for which the writers run before the loss. */
+/** The clients write for a random time in this range before the quorum is lost. */
 const WRITES_MS = [1200, 1700] as const;
 /**
- * The delay from the partition to the kill. The recordings contain a few acknowledgements up to 3 ms after
- * the partition.
+ * The delay between partitioning the members and killing them. It is not 0, because the recordings contain a
+ * few acknowledgements up to 3 ms after the partition.
  */
 const KILLED_AFTER_MS = 1;
 const PUTS_AFTER_LOSS = 3;
@@ -51,8 +51,8 @@ const RECOVERY_ATTEMPT_MS = 500;
 const RECOVERY_PAUSE_MS = 10;
 const RECOVERY_TIMEOUT_MS = 60_000;
 /**
- * How much the age of a lost acknowledgement may exceed the link delay to the survivor, to allow for handling
- * and delivering the response.
+ * A write can be lost only if it was acknowledged within one link delay before the partition, while it was
+ * still on its way to the survivor. This margin allows for handling and delivering the response.
  */
 const AGE_SLACK_MS = 0.5;
 
@@ -192,7 +192,10 @@ export function simulateQuorumLoss(plan: QuorumLossPlan, seed: string): Columns 
   return columns;
 }
 
-/** The fraction of the recorded trials that included a long put. */
+/**
+ * The fraction of the recorded trials that also sent a put with a 15 s timeout, to see when the server gives
+ * up without a quorum.
+ */
 const LONG_PUT_FRACTION = 0.15;
 
 function putsWithoutQuorum(harness: Harness, { survivor, setup }: QuorumLossPlan): number {
@@ -260,9 +263,9 @@ function startWriters(
 }
 
 /**
- * Writes new keys sequentially. The measured writers were limited by the machine more than by etcd. To match
- * their mean rate, each write starts an exponential time after the previous one started, or when it completes
- * if that is later.
+ * A client that writes new keys one at a time, at the measured mean rate. The real clients were limited more
+ * by their machine than by etcd, so the rate must be imposed. The time between the starts of two writes is
+ * exponentially distributed, but a write never starts before the previous one has completed.
  */
 class PacedWriter implements Sleeper {
   readonly acked: Acknowledged[] = [];

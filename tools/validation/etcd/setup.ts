@@ -16,18 +16,22 @@ export interface MeasuredMember {
   readonly name: string;
   readonly centre: string;
   /**
-   * The offset of the member's ticks from those of a reference member, or undefined if it was not recorded.
+   * How much later this member's Raft ticks occur than those of a reference member, or undefined if that was
+   * not recorded.
    */
   readonly phaseUs: Micros | undefined;
 }
 
-/** Must be serialisable, because it is sent to worker threads. */
+/**
+ * The measured cluster and its etcd settings. It must be serialisable, because it is sent to worker threads.
+ */
 export interface Setup {
   readonly members: readonly MeasuredMember[];
   /** The members' centres in order of first appearance. */
   readonly centres: readonly string[];
   /**
-   * The one-way delays between centres, indexed like `centres`. Each is measured, or nominal plus overhead.
+   * The one-way delays between centres, indexed like `centres`. Each is half a measured round trip, or else
+   * the configured delay plus the emulator's overhead.
    */
   readonly oneWayUs: readonly (readonly Micros[])[];
   readonly heartbeatUs: Micros;
@@ -39,7 +43,10 @@ export interface Setup {
   readonly snapshotCatchUpEntries: number;
 }
 
-/** A client, which the files name by its centre and member, such as `P->m1`. */
+/**
+ * A client of the measured cluster. The recordings name it by its own centre and the member that it contacts,
+ * such as `P->m1`.
+ */
 export interface MeasuredClient {
   readonly name: string;
   readonly centre: string;
@@ -92,7 +99,7 @@ function optionsOf(fields: Fields): Map<string, string> {
   return options;
 }
 
-/** Parses a client name such as "P->m1". An error is recorded at `key`. */
+/** Parses a client name such as "P->m1". If it is invalid, records an error for the field `key`. */
 export function clientOf(name: string, setup: Setup, fields: Fields, key: string): MeasuredClient {
   const [, centre, memberName] = /^(.+)->(.+)$/.exec(name) ?? [];
   const member = setup.members.findIndex((one) => one.name === memberName);
@@ -103,7 +110,10 @@ export function clientOf(name: string, setup: Setup, fields: Fields, key: string
   return { name, centre, member };
 }
 
-/** Returns the index of the named member. An error is recorded at `key`. */
+/**
+ * Returns the index of the named member. If there is no such member, records an error for the field `key` and
+ * returns 0.
+ */
 export function memberOf(name: string, setup: Setup, fields: Fields, key: string): number {
   const member = setup.members.findIndex((one) => one.name === name);
   if (member < 0)
@@ -140,8 +150,8 @@ function delaysOf(fields: Fields, centres: readonly string[]): Micros[][] {
 }
 
 /**
- * Returns the median round trips, keyed by the centres as "from>to". The file's keys have the form
- * `P->m1(P)`.
+ * Returns the median round-trip times between centres, keyed as "from>to". A key in the file, such as
+ * `P->m1(P)`, names the client's centre, the member, and the member's centre in parentheses.
  */
 function roundTripsOf(fields: Fields): Map<string, number[]> {
   const trips = new Map<string, number[]>();
@@ -165,8 +175,9 @@ function nominalMs(nominal: Fields, from: string, to: string): number {
 }
 
 /**
- * Returns each member's tick offset from the first member with recorded data, using the medians of the
- * recorded differences. The key "m1-m2" gives how much later m2 ticks than m1, modulo the tick interval.
+ * Returns the offset of each member's Raft ticks from those of a reference member, using the medians of the
+ * recorded differences. In the file, the key "m1-m2" gives how much later m2 ticks than m1, modulo the tick
+ * interval.
  */
 function phasesOf(fields: Fields, names: readonly string[]): (Micros | undefined)[] {
   const phases: (Micros | undefined)[] = names.map(() => undefined);
@@ -184,7 +195,8 @@ function phasesOf(fields: Fields, names: readonly string[]): (Micros | undefined
   });
   if (edges[0] === undefined) return phases;
   phases[edges[0].from] = 0;
-  // One round per member is enough to reach every member that is connected to the reference.
+  // Propagate the offsets along the recorded pairs. One iteration per member is enough to reach every member
+  // that is connected to the reference member.
   for (const _ of names) {
     for (const { from, to, us } of edges) {
       const [a, b] = [phases[from], phases[to]];
@@ -229,7 +241,7 @@ export function modelOf(setup: Setup, costs: EtcdCosts = COSTS): EtcdModel {
   };
 }
 
-/** Rounds to whole microseconds. */
+/** Converts milliseconds to whole microseconds. */
 export function toUs(ms: number): Micros {
   return Math.round(ms * MILLISECOND);
 }

@@ -1,6 +1,7 @@
 /**
- * The experiment that measures latency in the leader's centre while followers are delayed, lose packets or
- * are killed. The variants run in sequence.
+ * The experiment that measures request latency in the leader's centre while followers are delayed, lose
+ * packets or are killed. Each variant applies one set of such changes, and the variants run in sequence on
+ * one cluster.
  */
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { MeasuredCase } from "./case.js";
@@ -12,7 +13,7 @@ import { type MeasuredClient, memberOf, membersAt, readSetup, type Setup } from 
 import type { Columns, Statistic, Value } from "./statistic.js";
 
 interface PathChange extends Link {
-  /** Null leaves the delay unchanged. */
+  /** The new one-way delay, or null to leave the delay unchanged. */
   readonly oneWayUs: number | null;
   readonly loss: number;
 }
@@ -53,7 +54,8 @@ export function readSlowFollower(fields: Fields): MeasuredCase<SlowFollowerPlan>
     kind: "slow-follower",
     plan: { setup, leader, client, variants },
     statistics,
-    // Each run gives only one sample of a variant's counts, so it counts as only a few trials.
+    // A run gives many latencies but only one value for counts such as elections. Count it as at most five
+    // trials, so that enough runs are simulated.
     trialsPerRun: Math.min(requests, TRIALS_PER_RUN),
     summary: `leader ${leaderName}, ${variants.length} variants`,
   };
@@ -71,8 +73,8 @@ function readVariant(variant: Fields, index: number, setup: Setup, statistics: S
     variant.isAbsent(key) ? [] : variant.numbers(key).map((ms) => (ms < 0 ? null : ms));
   const puts = series("raw_put_ms");
   const reads = series("raw_lin_ms");
-  // A request goes unanswered only after the cluster has lost its leader. That is a single event rather than
-  // a latency sample, so it is tested through the number of unanswered requests.
+  // A request goes unanswered only if the cluster has lost its leader, which distorts the latencies. In that
+  // case, test the number of unanswered requests and the latency of the answered puts instead.
   const isSettled = [...puts, ...reads].every((value) => value !== null);
   const latency = isSettled ? "latency" : "printed";
   statistics.push(
@@ -106,8 +108,8 @@ function failed(variant: Fields, key: string, values: readonly Value[]): number 
 }
 
 /**
- * Reads one-way changes between members or centres. `ms` is the delay and `loss` the fraction of packets
- * lost.
+ * Reads a change to the links from one member or centre to another. In the file, `ms` is the new one-way
+ * delay and `loss` is the fraction of packets lost.
  */
 function changesOf(change: Fields, setup: Setup): PathChange[] {
   const ms = change.numberOrNull("ms");

@@ -1,7 +1,7 @@
 /**
- * The per-trial statistics of an experiment and the rules for testing them. A case's reader provides the
- * measured values, and its simulator provides values under the same names. The names seed the resampling and
- * appear in the --json output, so they must not change.
+ * The statistics that each trial of an experiment yields, and the rules for testing them. The measured and
+ * simulated values of a statistic are matched by its name. The names also seed the resampling and appear in
+ * the --json output, so they must not change.
  */
 
 /**
@@ -22,7 +22,9 @@ export interface Invariant {
   readonly max: number;
 }
 
-/** A trial's value, or null if the event did not occur during the observation. */
+/**
+ * The value of a statistic in one trial, or null if the measured event did not occur during the observation.
+ */
 export type Value = number | null;
 
 export interface Statistic {

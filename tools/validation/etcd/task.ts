@@ -1,10 +1,10 @@
-/** The job that a worker thread executes: one run of one case. */
+/** A job for a worker thread: one simulation run of one recorded experiment. */
 import type { CaseKind } from "./case.js";
 import { simulateRun } from "./files.js";
 import type { Columns } from "./statistic.js";
 
 export interface RunJob {
-  /** The index of the case in the list that all workers share. */
+  /** The index of the experiment in the list that all workers share. */
   readonly file: number;
   readonly run: number;
 }
@@ -14,7 +14,10 @@ export interface CasePlan {
   readonly plan: unknown;
 }
 
-/** The result depends only on the case's plan and the run number, not on the file name or the worker. */
+/**
+ * Simulates one run. The result depends only on the experiment's plan and the run number, not on the file
+ * name or the worker.
+ */
 export async function runJob(cases: readonly CasePlan[], { file, run }: RunJob): Promise<Columns> {
   const chosen = cases[file];
   if (chosen === undefined) throw new RangeError(`there is no case ${file}`);

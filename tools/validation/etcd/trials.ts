@@ -7,10 +7,13 @@ import { Attempts, type Harness } from "./harness.js";
 import { clientOf, type MeasuredClient, type Setup, toUs } from "./setup.js";
 import type { Rule, Statistic, Value } from "./statistic.js";
 
-/** The range of times for which clients write before the event. */
+/** The clients write for a random time in this range before the failure is injected. */
 export const WRITES_BEFORE_MS = [200, 1500] as const;
 
-/** Above this one-minute load average, stalls of the measuring machine distort individual requests. */
+/**
+ * If the measuring machine's one-minute load average was above this, it counts as busy, because its stalls
+ * then distort the latencies of individual requests.
+ */
 export const BUSY_LOAD = 8;
 
 /**
@@ -51,7 +54,10 @@ export function columnsByClient(
   );
 }
 
-/** Reads the time `t` of a field `{t, m}`, or returns null if the event did not occur. */
+/**
+ * Reads the time of a logged event from a field of the form `{t, m}` (time and member). Returns null if the
+ * event did not occur.
+ */
 export function lineTime(trial: Fields, key: string): Value {
   return trial.isAbsent(key) ? null : trial.fields(key).number("t");
 }
@@ -62,8 +68,8 @@ export function isMember(trial: Fields, key: string, name: string): Value {
 }
 
 /**
- * Returns the leader before the event. This is the one that the file names, or else the one in a "lost
- * leader" log line, or else the first member.
+ * Returns the member that was the leader before the failure. It is taken from a field of the recording if
+ * there is one, or else from a "lost leader" log line. It defaults to the first member.
  */
 export function initialLeader(fields: Fields, trials: readonly Fields[], setup: Setup): number {
   for (const key of ["leader", "initial_leader", "old_leader"]) {
@@ -112,7 +118,8 @@ export function stopAll(clients: readonly { readonly writer: { stop(): void } }[
 }
 
 /**
- * Returns the `first write …` values: the first success after the event, for each client and for any client.
+ * Returns the time from the failure to the first successful write, for each client and for the earliest
+ * client, keyed by statistic name.
  */
 export function firstWrites(clients: readonly RetryClient[], eventUs: Micros): Record<string, Value> {
   const values: Record<string, Value> = {};

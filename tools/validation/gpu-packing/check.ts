@@ -6,7 +6,7 @@ import { type Checkpoint, type PackingRecording, type PackingTrace, POLICY_OF } 
 
 export interface CheckedRun extends Checkpoint {
   readonly ours: { readonly scheduled: number; readonly usedGpuMilli: number; readonly sha256: string };
-  /** Whether every pod was placed on the same node and GPUs. */
+  /** Whether every pod was placed on the same node and GPUs as in the recording. */
   readonly equal: boolean;
 }
 
@@ -28,8 +28,9 @@ function hashOf(placed: readonly PackedPod[]): string {
 }
 
 /**
- * Returns the percentage of GPU capacity in use at the end under the Random policy, averaged over `runs` runs
- * that cycle through the recorded arrival orders. The published runs' random numbers cannot be reproduced.
+ * Returns the mean percentage of GPU capacity that the Random policy has allocated at the end of a run. The
+ * `runs` runs cycle through the recorded arrival orders. Only this mean can be compared, because the random
+ * numbers of the published runs cannot be reproduced.
  */
 export function randomAllocation(recording: PackingRecording, trace: PackingTrace, runs: number): number {
   const orders = [...recording.orders.values()];

@@ -129,7 +129,10 @@ function rowOf({ policy, seed, scheduled, usedGpuMilli, ours, equal }: CheckedRu
   return [equal ? "ok" : "MISSED", policy, seed, ...counts];
 }
 
-/** Compares with the published mean if its table is next to the recordings, and otherwise returns true. */
+/**
+ * Returns whether the Random policy's mean GPU allocation is close to the published value. Returns true if
+ * the published table is not next to the recordings or has no such value.
+ */
 function randomAgrees(
   folder: string,
   recording: PackingRecording,

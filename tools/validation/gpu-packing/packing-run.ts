@@ -31,8 +31,8 @@ export interface PackingInput {
   /** Indexes into `pods` in order of arrival. A pod may appear several times. */
   readonly order: readonly number[];
   /**
-   * The rank of each node by name. The lowest rank breaks ties. By default the ranks are derived from the
-   * seed.
+   * The rank of each node by name. Among nodes with equal scores, the lowest rank wins. By default the ranks
+   * are derived from the seed.
    */
   readonly nodeRanks?: Readonly<Record<string, number>>;
   /** Seeds the random streams. */
@@ -45,7 +45,10 @@ export interface PackedPod {
   readonly cards: readonly number[];
 }
 
-/** A profile with the scoring policy and only the filters that affect a trace's pods. */
+/**
+ * Returns a scheduler profile that scores with the GPU policy and has only the filters that affect a trace's
+ * pods.
+ */
 function profileOf(policy: string, args: GpuPolicyArgs): ProfileSpec {
   const plugins = ["NodeAffinity", "NodeResourcesFit", policy].map((name) => ({
     name,
@@ -128,7 +131,7 @@ function podOf(pod: OpenbPod, id: number, shapes: Map<string, PodShape>, resourc
   };
 }
 
-/** Thousandths of GPU that the placed pods hold. */
+/** Returns the GPU allocated to the placed pods, in thousandths of a GPU. */
 export function gpuMilliInUse(input: PackingInput, placed: readonly PackedPod[]): number {
   return placed.reduce((sum, { node }, event) => {
     const { gpus, gpuMilli } = input.pods[input.order[event] as number] as OpenbPod;

@@ -23,8 +23,8 @@ export interface Checkpoint {
   readonly unscheduled: number;
   readonly usedGpuMilli: number;
   /**
-   * The hash of one line per pod, `node row:card-card` followed by a newline. The row is -1 for an
-   * unschedulable pod.
+   * The SHA-256 of all placements, written as one line per pod. A line has the node's row in the node list
+   * (-1 if the pod is unschedulable), a colon, and the GPU numbers joined by hyphens, such as `12:0-1`.
    */
   readonly sha256: string;
 }
@@ -62,7 +62,7 @@ const CHECKPOINT_COLUMNS = [
   "sha256",
 ] as const;
 
-/** Reads the three tables; `folder` names them in messages. */
+/** Parses the three CSV files of a recording. `folder` is used only in error messages. */
 export function readPackingRecording(
   files: RecordingFiles,
   folder: string,
@@ -91,7 +91,7 @@ export function readPackingRecording(
     new Map(seeds.map((seed) => [seed, make(`seed${seed}`)]));
   return {
     checkpoints,
-    // The sequences of different seeds have different lengths.
+    // Skip empty cells, because the arrival orders of different seeds have different lengths.
     orders: bySeed((column) =>
       order.flatMap((row) => {
         const at = row.optionalCount(column);

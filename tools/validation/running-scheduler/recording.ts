@@ -1,6 +1,7 @@
 /**
- * The format that `npm run record:scheduler` writes: small clusters as the API server shows them, and a
- * running kube-scheduler's decision for each pod. Each file holds one family.
+ * The format that `npm run record:scheduler` writes. A file holds the test cases of one category (`family`),
+ * such as preemption. Each case is a small cluster as the API server showed it, with a running
+ * kube-scheduler's decision for each pod.
  */
 import { isObject, type Json, UnreadableRecording } from "../decisions/recording.js";
 
@@ -49,15 +50,15 @@ export interface RecordedAttempt extends Step {
   readonly victims?: readonly string[];
 }
 
-/** A write to one object while pods were in the unschedulable pool. */
+/** The creation, update or deletion of one object while some pods were waiting as unschedulable. */
 export interface RecordedEvent extends Step {
-  /** Absent if the object was created. */
+  /** The object before the change. Absent if the object was created. */
   readonly before?: Json;
-  /** Absent if the object was deleted. */
+  /** The object after the change. Absent if the object was deleted. */
   readonly after?: Json;
   /**
-   * For each pod, the plugins that had rejected it and whether each event requeued it. Events for which no
-   * plugin is registered are omitted.
+   * For each unschedulable pod, the plugins that had rejected it, and whether each resulting cluster event
+   * requeued it. Events for which no plugin is registered are omitted.
    */
   readonly waiting: Readonly<
     Record<

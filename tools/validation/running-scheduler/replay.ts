@@ -19,7 +19,10 @@ import type { RecordedAttempt, RecordedEvent, RunningRecording } from "./recordi
 import { compareRequeues } from "./requeues.js";
 import { withoutTaintNames } from "./wording.js";
 
-/** Steps are numbered consecutively across all cases. Throws {@link UnreadableRecording}. */
+/**
+ * Replays all test cases of a recording and returns the differences. Steps are numbered consecutively across
+ * the cases. Throws {@link UnreadableRecording} if the recording is invalid.
+ */
 export function replayRunning(recording: RunningRecording): Differences {
   const differences = new Differences();
   const replay = new Replay(recording, differences);
@@ -28,7 +31,7 @@ export function replayRunning(recording: RunningRecording): Differences {
     const objects = new Map(recording.namespaces.map((namespace) => [keyOf(namespace), namespace]));
     for (const step of steps) {
       for (const object of step.set ?? []) {
-        // A changed pod moves to the end of its node's list, as in the scheduler's cache.
+        // Move a changed pod to the end of the list, as kube-scheduler's cache does with the pods of a node.
         if (object.kind === "Pod") objects.delete(keyOf(object));
         objects.set(keyOf(object), object);
       }
@@ -84,8 +87,8 @@ class Replay {
 }
 
 /**
- * Checks that the recorded node is one of the simulator's best, and that the feasible nodes and their scores
- * match.
+ * Checks that the node that kube-scheduler chose is among the simulator's top-scoring nodes, and that the
+ * feasible nodes and their scores match.
  */
 function compareScores(
   { verdict, nodes }: Explanation,
@@ -109,7 +112,8 @@ function compareScores(
 }
 
 /**
- * Checks that the nominated node is one of the simulator's least harmful candidates and has the same victims.
+ * Checks that the node that kube-scheduler nominated is among the simulator's best preemption candidates, and
+ * that the victims on it are the same.
  */
 function comparePreemption(
   { verdict }: Explanation,

@@ -1,6 +1,6 @@
 /**
- * Compares the pods that an event moved out of the unschedulable pool with the queueing hints of the
- * simulated plugins.
+ * Checks that the queueing hints of the simulated plugins requeue the same unschedulable pods as the real
+ * kube-scheduler did after each recorded change.
  */
 
 import { type PlacementCluster, podKey } from "../../../src/analysis/snapshot/cluster.js";
@@ -19,8 +19,9 @@ const NODE_UPDATES = {
 } as const;
 
 /**
- * Evaluates each waiting pod's queueing hints for the events that the change produced, until one requeues it.
- * An event that the recording does not list for a pod did not requeue it.
+ * Compares which waiting pods are requeued by a change to one object. The change can produce several cluster
+ * events, and for each pod they are compared up to the first that requeued it in the recording. An event that
+ * the recording does not list for a pod counts as not requeuing it.
  */
 export function compareRequeues(
   cluster: PlacementCluster,
@@ -32,7 +33,7 @@ export function compareRequeues(
   const happened = eventsOf(cluster, before, after);
   for (const [key, { refusedBy, events }] of Object.entries(waiting)) {
     const pod = cluster.find(key)?.info;
-    // Skip preemptors, which are held back for other reasons.
+    // Skip pods with a nominated node, because their requeueing also depends on the preemption in progress.
     if (pod === undefined || pod.nominatedNode >= 0) continue;
     for (const [label, event] of happened) {
       const ours = cluster.framework(pod)?.mayRequeue(pod, refusedBy, event);

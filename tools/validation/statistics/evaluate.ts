@@ -14,14 +14,17 @@ export interface RateCheck {
 }
 
 /**
- * The expected rates and their tolerances for a thousand studies. With fewer studies the tolerance widens to
- * four standard deviations.
+ * The expected rates of false positives and of confidence interval coverage, each with its tolerance for a
+ * thousand studies. With fewer studies, the tolerance widens to four standard deviations.
  */
 const [FALSE_ALARMS, FALSE_ALARMS_OFF] = [0.05, 0.02];
 const [COVERED, COVERED_OFF] = [0.95, 0.015];
 const FOUND_MIN = 0.95;
 
-/** `batches` must be in study order. */
+/**
+ * Checks the rates of false positives, of detected differences and of confidence interval coverage. `batches`
+ * must be in study order.
+ */
 export function evaluateTrials(batches: readonly TrialCounts[]): RateCheck[] {
   const sum = (of: (batch: TrialCounts) => number): number =>
     batches.reduce((total, batch) => total + of(batch), 0);
@@ -50,8 +53,8 @@ export function evaluateTrials(batches: readonly TrialCounts[]): RateCheck[] {
 }
 
 /**
- * Counts the studies that detect a difference after the second policy's values are increased by one standard
- * deviation of the first's.
+ * Injects a difference by adding one standard deviation of the first policy's values to the second policy's
+ * values. Returns the number of studies that detect it.
  */
 function countDetected(values: readonly (readonly [number, number])[]): number {
   const mean = values.reduce((total, [first]) => total + first, 0) / values.length;

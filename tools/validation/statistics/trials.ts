@@ -1,6 +1,7 @@
 /**
- * Studies with known answers for testing the statistics: two policies with identical distributions, the same
- * pair with an injected difference, and a queue whose mean length is given by a formula.
+ * Studies with known answers, which test the simulator's statistical analysis. One compares two equivalent
+ * policies, where no difference should be found. The same results are reused with an injected difference,
+ * which should be found. Another simulates a queue whose mean length is given by a formula.
  */
 
 import type { StudyPlan } from "../../../src/analysis/experiments/study-plan.js";
@@ -35,7 +36,10 @@ export interface TrialBatch {
   readonly to: number;
 }
 
-/** The number of replications in a policy study and in a queue study. */
+/**
+ * The number of replications in each comparison of two policies (`POLICY_REPLICATIONS`) and in each study of
+ * the queue (`QUEUE_REPLICATIONS`).
+ */
 export const POLICY_REPLICATIONS = 8;
 export const QUEUE_REPLICATIONS = 10;
 const PRIMARY = "podsPending";
@@ -129,7 +133,10 @@ const centre = (count: number, cpu: number): string =>
   topology:
     sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: web, count: ${count}, allocatable: { cpu: "${cpu}", memory: 16Gi } }] }] }]`;
 
-/** Large and small pods on few nodes, so that each placement affects whether the next pod fits. */
+/**
+ * The scenario that compares the two random policies. It has large and small pods on few nodes, so that each
+ * placement affects whether later pods fit.
+ */
 const COINS = `${HEAD}metadata: { name: coins }
 spec:
   warmUp: 5m
@@ -146,9 +153,9 @@ ${centre(8, 4)}
 `;
 
 /**
- * The horizon is long enough for the means to be nearly normal. Queue length is skewed, so Student's t
- * interval has too little coverage in short runs. Jobs last hours so that the scheduler's backoff is
- * negligible.
+ * A scenario that behaves as an M/M/2 queue. Queue length is skewed, so the run must be long for its mean to
+ * be nearly normal, as Student's t interval assumes. Jobs last an hour on average, so that the scheduler's
+ * backoff is negligible.
  */
 const QUEUE = `${HEAD}metadata: { name: queue }
 spec:
