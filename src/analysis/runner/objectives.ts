@@ -5,7 +5,7 @@
  */
 
 import { assert } from "../../base/assert.js";
-import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -56,12 +56,8 @@ export function evaluateObjectives(
  * Whether the objective could not be tested. That is the case if its metric exists only after a failure, like
  * a recovery time, and none of these runs produced the metric.
  */
-export function isUntested(
-  { metric, of }: Objective,
-  summary: readonly SummaryRow[],
-  metrics: MetricTable = METRICS.Scenario,
-): boolean {
-  if (metrics.find(metric)?.onlyAfterFailure !== true) return false;
+export function isUntested({ metric, of }: Objective, summary: readonly SummaryRow[]): boolean {
+  if (METRICS.Scenario.find(metric)?.onlyAfterFailure !== true) return false;
   const pattern = namePattern(of);
   return !summary.some((row) => row.metric === metric && pattern.test(row.of));
 }

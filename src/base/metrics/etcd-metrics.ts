@@ -106,7 +106,6 @@ export const ETCD_METRICS = {
     description:
       "The number of acknowledged writes that are missing after disaster recovery. Only runs that force a new etcd cluster from one member's data or from a backup have it.",
     better: "lower",
-    onlyAfterFailure: true,
   },
   lostAge: {
     unit: "ms",
@@ -115,7 +114,6 @@ export const ETCD_METRICS = {
     description:
       "The time from the acknowledgement of the oldest lost write until quorum was lost. Only runs that force a new etcd cluster from one member's data or from a backup have it.",
     better: "lower",
-    onlyAfterFailure: true,
   },
 
   // Metrics of each client.
@@ -203,7 +201,6 @@ export const ETCD_METRICS = {
     description:
       "The mean time from the event until a leader has a quorum. An occurrence that does not affect the leader counts as 0.",
     better: "lower",
-    onlyAfterFailure: true,
   },
   timeToLeaderMax: {
     unit: "s",
@@ -212,7 +209,6 @@ export const ETCD_METRICS = {
     description:
       "The longest time from the event until a leader has a quorum. Only events that happen more than once have it.",
     better: "lower",
-    onlyAfterFailure: true,
   },
   timeToWrite: {
     unit: "s",
@@ -220,7 +216,6 @@ export const ETCD_METRICS = {
     label: "Time to write (mean)",
     description: "The mean time from the event until a write that began after it is acknowledged.",
     better: "lower",
-    onlyAfterFailure: true,
   },
   timeToWriteMax: {
     unit: "s",
@@ -229,6 +224,5 @@ export const ETCD_METRICS = {
     description:
       "The longest time from the event until a write that began after it is acknowledged. Only events that happen more than once have it.",
     better: "lower",
-    onlyAfterFailure: true,
   },
 } satisfies Record<string, MetricDefinition>;

@@ -262,7 +262,7 @@ export class NetworkState implements Network {
   /** Handles a `link-restored` event, which ends the TCP back-off that follows a repaired partition. */
   carriesAgain(linkIndex: number): void {
     const link = this.#links[linkIndex];
-    assert(link !== undefined && link.blockingPartitions > 0, "a link-carries event follows a partition");
+    assert(link !== undefined && link.blockingPartitions > 0, "a link-restored event follows a partition");
     link.blockingPartitions--;
   }
 
