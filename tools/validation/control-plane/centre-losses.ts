@@ -28,8 +28,9 @@ const BURST_MS = 4000;
 /** How much varying watch latency can distort the observed time between two events. */
 const WATCH_JITTER_MS = 50;
 /**
- * After the partition heals, the reconnected centre's watches resume within 17 s. Its nodes are Ready after
- * the kubelets' next status update, or a minute later if the centre stays degraded (`DEGRADED_MS`).
+ * After the partition heals, the reconnected centre's watches resume within 17 s. Its nodes usually become
+ * Ready at the kubelets' next status update. That can take up to a minute if the centre's etcd member is slow
+ * to recover, which `DEGRADED_MS` allows for.
  */
 const WATCH_RESUME_MS = 17_000;
 const DEGRADED_MS = 60_000 + WATCH_RESUME_MS;
