@@ -91,10 +91,11 @@ const NO_PODS: Expansion = { pods: [], replicaSets: [], surplus: 0 };
 export interface Expansion {
   readonly pods: readonly Pod[];
   /**
-   * The ReplicaSets that a Deployment creates. Default spread constraints and budgets look pods up by owner.
+   * The new ReplicaSet of a Deployment that had none. It is needed because default spread constraints and
+   * PodDisruptionBudgets look up a pod's owner.
    */
   readonly replicaSets: readonly ReplicaSet[];
-  /** The number of pods above the workload's replicas. They are not removed. */
+  /** How many more pods the workload has than its desired replicas. The surplus pods are not removed. */
   readonly surplus: number;
 }
 
@@ -115,7 +116,10 @@ export function expandWorkload(object: WorkloadObject, existing: Existing): Expa
   }
 }
 
-/** Returns the workload with one replica, neither paused nor suspended, so that it shows what its pods look like. */
+/**
+ * Returns the workload changed so that it creates at least one sample pod. A paused or suspended workload is
+ * resumed, and a scalable one gets one replica.
+ */
 export function withSamplePod(object: KubernetesObject): KubernetesObject {
   const job = managedBy("Job", object);
   if (job !== undefined) return { ...job, suspend: false, status: { succeeded: 0, failed: 0 } };
@@ -176,7 +180,8 @@ function expandStatefulSet(set: ManagedBy<"StatefulSet">, existing: Existing): E
 function expandJob(job: ManagedBy<"Job">, existing: Existing): Expansion {
   const unended = existing.podsOf(job).filter((pod) => !hasEnded(pod)).length;
   const active = podsOf(job, existing).length;
-  // The status also counts pods that were deleted after they succeeded, but a manifest has no status.
+  // Count the succeeded pods from the Job's status or from the pod objects, whichever gives more. The status
+  // includes pods that have since been deleted, but a Job from a manifest has no status.
   const succeeded = Math.max(
     job.status.succeeded,
     existing.podsOf(job).filter(({ status }) => status.phase === "Succeeded").length,

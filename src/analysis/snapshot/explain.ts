@@ -41,8 +41,9 @@ export type Verdict =
   /** The nodes are full, and removing a single pod would not free enough on any of them. */
   | { readonly kind: "untilCapacity"; readonly preemption: Preemption }
   /**
-   * An affinity, spread or port constraint blocks the pod, and the conflicting pods have the same controller.
-   * If one of them were removed, its replacement would be Pending instead.
+   * An affinity, spread or host port constraint blocks the pod, and evicting other pods would not help.
+   * Typically the conflicting pods have the same controller as this one, so the replacement of an evicted pod
+   * would be Pending instead.
    */
   | { readonly kind: "untilRuleChanges"; readonly preemption: Preemption }
   /** The pod fits on some node once another pod leaves it, through preemption or otherwise. */
@@ -63,7 +64,7 @@ export interface Explanation {
   readonly verdict: Verdict;
   /** kube-scheduler's FailedScheduling message; undefined if the pod fits. */
   readonly message: string | undefined;
-  /** In node order. */
+  /** The scheduler's result for each node, in the scheduler's node order. */
   readonly nodes: readonly NodeAnswer[];
   /** The blocking constraints with their amounts, each as one sentence without a full stop. */
   readonly causes: readonly string[];
@@ -78,7 +79,10 @@ export interface ExplainOptions {
   readonly suggestions?: boolean;
 }
 
-/** The number of candidate nodes for each pod when several pods are explained at once. */
+/**
+ * The number of nodes on which to search for suggested changes, if several different Pending pods are
+ * explained at once. It is lower than the default, to save time.
+ */
 const CANDIDATES_PER_GROUP = 4;
 
 /** Explains the pods of a cluster without changing it. */
@@ -95,7 +99,10 @@ export class Explainer {
     return this.#explain(this.#cluster.pod(key), [key], options);
   }
 
-  /** Explains all Pending pods. Pods with the same shape and nominated node share one explanation. */
+  /**
+   * Explains all Pending pods. Pods with the same scheduling requirements and the same nominated node share
+   * one explanation.
+   */
   explainPending(options: ExplainOptions = {}): Explanation[] {
     const groups = new Map<string, PlacedPod[]>();
     for (const pod of pendingPods(this.#cluster)) {
@@ -141,8 +148,8 @@ export class Explainer {
       const all = answersOf(sandbox);
       const gate = sandbox.gate();
       const fits = all.some(({ kind }) => kind === "feasible");
-      // A full scheduling attempt is made only if it will fail, because a successful one changes the state of
-      // plugins.
+      // Run a full scheduling cycle, which yields the failure message and the preemption result, only if no
+      // node is feasible. A successful cycle would change the state of the scheduler's plugins.
       const decision = gate !== undefined || fits ? undefined : this.#attempt(pod, sandbox);
       return {
         ...head,
@@ -193,7 +200,10 @@ function answersOf(sandbox: Sandbox): NodeAnswer[] {
   });
 }
 
-/** Returns the PreFilter rejection of the nodes that no Filter plugin examined. */
+/**
+ * Returns the rejection that applies to the nodes that a PreFilter plugin excluded before the Filter plugins
+ * ran. Returns undefined if none were excluded.
+ */
 function preFilterRejection({ preFilter, limited }: Diagnosis): Rejection | undefined {
   return preFilter ?? (limited && excludedByPreFilter(limited.plugins));
 }
@@ -232,12 +242,15 @@ function verdictOf(
   return { kind: full.length > 0 ? "untilCapacity" : "untilRuleChanges", preemption };
 }
 
-/** The number of nodes to examine for each plugin that rejected the pod. */
+/**
+ * When checking whether evicting pods would help, at most this many nodes are examined for each plugin that
+ * rejected the pod.
+ */
 const NODES_PER_PLUGIN = 2;
 
 /**
- * Whether removing other pods would resolve an affinity, spread, port or volume conflict. Siblings do not
- * count, because their replacements would conflict again.
+ * Whether evicting other pods would resolve an affinity, spread, host port or volume conflict. Pods with the
+ * same controller as the Pending pod are not considered, because their replacements would conflict again.
  */
 function isResolvableByEviction(
   sandbox: Sandbox,
@@ -254,7 +267,10 @@ function isResolvableByEviction(
   });
 }
 
-/** The plugins for which Seatrial can tell which pods would have to be removed. */
+/**
+ * The plugins for which Seatrial can work out which pods would have to be evicted. For other plugins, it
+ * assumes that an eviction would help.
+ */
 const KNOWN_EVICTIONS: ReadonlySet<string> = new Set(["NodePorts", "PodTopologySpread", "InterPodAffinity"]);
 
 function best(answers: readonly NodeAnswer[]): Verdict {

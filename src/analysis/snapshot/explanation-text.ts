@@ -1,4 +1,4 @@
-/** Formats an explanation for the terminal. */
+/** Formats the explanation of a pod's scheduling result, such as why it is Pending, for the terminal. */
 
 import { counted, listLines, tableBlocks } from "../../base/text-table.js";
 import { formatQuantity, parseQuantity } from "../../base/units/quantity.js";
@@ -150,7 +150,10 @@ function reasonText({ reasons, shortages }: Refused): string {
   return lacks.length === 0 ? reasons.join(", ") : `${reasons.join(", ")} (${lacks.join("; ")})`;
 }
 
-/** If no node is feasible, says what the full nodes lack: `needs 200m more cpu on any of 3 nodes`. */
+/**
+ * If no node is feasible, describes the resources that the full nodes lack, for example "needs 200m more cpu
+ * on any of 3 nodes".
+ */
 function needsText(nodes: readonly NodeAnswer[]): string[] {
   if (nodes.some(({ kind }) => kind === "feasible")) return [];
   const groups = new Map<string, Refused[]>();

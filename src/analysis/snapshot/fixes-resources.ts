@@ -11,9 +11,9 @@ import type { Sandbox } from "./sandbox.js";
 
 /** The resource name of a node's pod limit. */
 const PODS = "pods";
-/** No fix that removes more pods than this is proposed. */
+/** A suggested fix may evict at most this many pods. */
 const EVICTIONS_MAX = 5;
-/** A request is never reduced below this fraction of its value. */
+/** A suggested fix never lowers a resource request below this fraction of its original value. */
 const REQUEST_FRACTION_MIN = 0.5;
 
 /**
@@ -27,7 +27,10 @@ export interface Shortage {
   readonly by: number;
 }
 
-/** Returns what the node lacks. Pods of equal or higher priority that are nominated to it count as bound. */
+/**
+ * Returns the resources that the node lacks for the pod, with the missing amounts. Pods of equal or higher
+ * priority that are nominated to the node count as if they already ran there.
+ */
 export function shortagesOf(cluster: PlacementCluster, pod: PodInfo, node: number): Shortage[] {
   const { cache } = cluster;
   const waiting = cluster
@@ -85,7 +88,10 @@ export function resourceFixes(sandbox: Sandbox, node: string): Fix[] {
   return fixes;
 }
 
-/** Returns undefined if the request would have to fall below `REQUEST_FRACTION_MIN` of its value. */
+/**
+ * Returns the change that lowers the pod's request enough to fit. Returns undefined if the node is at its pod
+ * limit, or if the request would fall below `REQUEST_FRACTION_MIN` of its value.
+ */
 function reduction({ pod }: Sandbox, { resource, name, requested, by }: Shortage): Change | undefined {
   const mebi = 1024 * 1024;
   const left = requested - by;
@@ -106,8 +112,8 @@ export function isMovable({ object }: PlacedPod): boolean {
 }
 
 /**
- * Proposes to remove the lowest-priority pod that frees enough by itself, or otherwise the largest pods until
- * enough is free.
+ * Proposes pods to evict from the node so that the Pending pod fits. If one pod is enough, it picks the one
+ * with the lowest priority. Otherwise it picks the largest pods until enough is free.
  */
 function evictions({ cluster, pod }: Sandbox, node: string, shortages: readonly Shortage[]): Change[] {
   const pods = cluster.podsOn(node).filter((other) => isMovable(other) && !areSiblings(other.object, pod));

@@ -8,7 +8,7 @@ import type { Fix, Side } from "./fix.js";
 import { areSiblings } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
-/** No fix that removes more pods than this is proposed. */
+/** A suggested fix may evict at most this many pods. */
 const EVICTIONS_MAX = 5;
 
 // ── PodTopologySpread ──
@@ -70,7 +70,10 @@ function isLabelKnown({ cluster }: Sandbox, key: string): boolean {
   return cluster.nodes.some(({ metadata }) => labelOf(metadata.labels, key) !== undefined);
 }
 
-/** Puts all nodes into one placeholder domain, because only the operator knows their real topology. */
+/**
+ * Returns the change that adds a missing topology label to the nodes. All nodes get the same placeholder
+ * value, because only the operator knows their real topology.
+ */
 function labelNodes(key: string): Change {
   return { kind: "labelNodes", key, value: "one" };
 }
@@ -129,7 +132,8 @@ function skewChange(sandbox: Sandbox, node: string, constraint: SpreadConstraint
 const SKEW_STEP_MAX = 4096;
 
 /**
- * Proposes to label the node into the domain with the fewest matching pods, which can always take another.
+ * Proposes a value for the topology label that the node lacks. It picks the domain with the fewest matching
+ * pods, because one more pod there does not increase the skew beyond 1.
  */
 function domainLabel(sandbox: Sandbox, node: string, constraint: SpreadConstraint): Change[] {
   const counts = new Map<string, number>();
@@ -150,7 +154,10 @@ function isCounted(constraint: SpreadConstraint, incoming: PodInfo, pod: PodInfo
   return pod.shape.namespace === incoming.shape.namespace && constraint.matches(pod.shape.labels);
 }
 
-/** Removes matching pods from the node's domain, one at a time, until the node passes. */
+/**
+ * Finds pods to evict so that the node satisfies the spread constraints. It removes matching pods from the
+ * node's topology domain one at a time, and returns no changes if `EVICTIONS_MAX` pods are not enough.
+ */
 function spreadEvictions(sandbox: Sandbox, node: string, violated: readonly SpreadConstraint[]): Change[] {
   const changes: Change[] = [];
   const mark = sandbox.mark();
@@ -202,7 +209,10 @@ function existingAntiAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   return fewEvictions(changes);
 }
 
-/** Handles the incoming pod's own anti-affinity, by removing the matching pods or dropping the terms. */
+/**
+ * Proposes fixes for a node that the Pending pod's own required anti-affinity rejects: evict the matching
+ * pods, or drop the anti-affinity terms.
+ */
 function antiAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   const matched = matchedTerms(sandbox, node, sandbox.info.shape.requiredAntiAffinity);
   const evictions = new Map<string, Change>();
@@ -225,8 +235,8 @@ function antiAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
 }
 
 /**
- * Handles a pod affinity that no pod in this domain matches, by dropping one term or, if that is not enough,
- * all terms.
+ * Proposes a fix for a node that fails the Pending pod's required pod affinity. It drops one affinity term if
+ * that is enough, and otherwise all of them.
  */
 function dropAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   const terms = ownTerms(sandbox, "podAffinity");
@@ -248,7 +258,10 @@ function dropAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   return [{ side: "pod", changes: (single === undefined ? terms : [single]).map(removal) }];
 }
 
-/** Proposes to label a node that lacks the topology key into the domain of the matching pods. */
+/**
+ * Proposes a fix for a node that lacks the topology label of a required pod affinity term. The node gets the
+ * label value of a domain in which matching pods run.
+ */
 function joinDomainFixes(sandbox: Sandbox, node: string): Fix[] {
   const { cluster, info } = sandbox;
   const labels: Change[] = [];
@@ -267,7 +280,8 @@ function joinDomainFixes(sandbox: Sandbox, node: string): Fix[] {
 }
 
 /**
- * Whether the other pod has the same controller. Removing it would not help, because it would be replaced.
+ * Whether `other` has the same controller as the Pending pod. Evicting such a pod would not help, because its
+ * replacement would have the same conflict.
  */
 function isSibling({ cluster, pod }: Sandbox, other: PodInfo): boolean {
   const found = cluster.find(keyOfInfo(other));
@@ -309,8 +323,8 @@ function matchedTerms(
 }
 
 /**
- * Matches like kube-scheduler does for an incoming pod's terms, which are also tested against empty namespace
- * labels.
+ * Whether the Pending pod's affinity term selects the given pod. As in kube-scheduler, the term's namespace
+ * selector is also tested against an empty label set.
  */
 function selects({ cache }: PlacementCluster, term: AffinityTerm, { shape }: PodInfo): boolean {
   return term.matches(shape, cache.namespaceLabels(shape.namespace)) || term.matches(shape, {});
@@ -325,7 +339,10 @@ function domainWith(cluster: PlacementCluster, term: AffinityTerm): string | und
   return undefined;
 }
 
-/** Returns the pods by ascending priority, and in node order within one priority. */
+/**
+ * Returns the pods on the nodes that have the label `key=value`, lowest priority first. Pods of equal
+ * priority are in node order.
+ */
 function podsInDomain({ cache }: PlacementCluster, key: string, value: string): PodOn[] {
   const found: PodOn[] = [];
   for (const id of cache.nodeOrder) {

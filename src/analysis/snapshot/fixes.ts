@@ -22,16 +22,17 @@ import { areSiblings, isDaemonPod, isNodeDownTaint } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /**
- * Returns the fixes of one side for the rejection that `sandbox` has just reported for `node`. The list is
- * empty if no fix is known.
+ * Returns the fixes for the rejection that `sandbox` has just reported for `node`. `side` selects what a fix
+ * may do: change the pod, change the node, or evict other pods. The list is empty if no such fix is known.
  */
 export function fixesFor(sandbox: Sandbox, node: string, refusal: Rejection, side: Side): Fix[] {
   return proposals(sandbox, node, refusal, side).filter((fix) => fix.side === side);
 }
 
 /**
- * Returns the fixes of all sides if they are cheap to compute, and only those of `side` if they need
- * scheduler checks.
+ * Returns candidate fixes for the plugin that rejected the node. For most plugins, the list has all kinds of
+ * fix (changing the pod, changing the node, evicting pods). Spread and affinity fixes need scheduler checks,
+ * so `side` is passed on to skip the kinds that are not wanted.
  */
 function proposals(sandbox: Sandbox, node: string, { plugin, reasons }: Rejection, side: Side): Fix[] {
   switch (plugin) {
@@ -64,7 +65,10 @@ function cordonFixes(sandbox: Sandbox, node: string): Fix[] {
   ];
 }
 
-/** Handles all untolerated taints at once, although the plugin names only the first. */
+/**
+ * Proposes to tolerate or to remove the node's untolerated taints. Each fix covers all of them, although the
+ * TaintToleration plugin reports only the first.
+ */
 function taintFixes(sandbox: Sandbox, node: string): Fix[] {
   const { tolerations } = sandbox.pod.spec;
   const taints = (sandbox.cluster.node(node)?.taints ?? []).filter(
@@ -75,7 +79,8 @@ function taintFixes(sandbox: Sandbox, node: string): Fix[] {
   const fixes: Fix[] = [
     { side: "node", changes: removed.map((taint) => ({ kind: "removeTaint", node, taint })) },
   ];
-  // A pod that tolerated a failed node would be bound to it and never start.
+  // Do not suggest tolerating the taints of a failed node, because the pod would be bound to it and never
+  // start.
   if (dead.length === 0) {
     fixes.unshift({ side: "pod", changes: taints.map((taint) => tolerationChange(sandbox, taint)) });
   }
@@ -88,7 +93,10 @@ function tolerationChange(sandbox: Sandbox, { key, value, effect }: Taint): Chan
   return { kind: "addToleration", pod: podKey(sandbox.pod), toleration };
 }
 
-/** Covers the pod's own node affinity and the profile's addedAffinity. */
+/**
+ * Proposes fixes for a node that fails the pod's nodeSelector or required node affinity, or the
+ * `addedAffinity` of the scheduler profile.
+ */
 function nodeAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   const { pod } = sandbox;
   const info = sandbox.cluster.cache.node(sandbox.cluster.nodeId(node));
@@ -100,7 +108,10 @@ function nodeAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
   return fixes;
 }
 
-/** Returns the selectors and terms that the pod would have to drop. */
+/**
+ * Returns the changes that remove the pod's nodeSelector entries and required node affinity that the node
+ * does not match.
+ */
 function ownAffinityChanges({ pod }: Sandbox, info: NodeInfo): Change[] {
   const changes: Change[] = [];
   for (const [key, value] of Object.entries(pod.spec.nodeSelector)) {
@@ -133,7 +144,7 @@ function labelChanges({ pod, cluster }: Sandbox, info: NodeInfo): Change[] | und
     if (shortest === undefined) return undefined;
     changes.push(...shortest);
   }
-  // The hostname label cannot be changed, and one key cannot have two values.
+  // Give up if the changes would alter the hostname label, or would change the same label key twice.
   const keys = changes.map((change) => ("key" in change ? change.key : ""));
   return keys.includes("kubernetes.io/hostname") || new Set(keys).size < keys.length ? undefined : changes;
 }

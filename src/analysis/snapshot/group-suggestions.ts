@@ -4,16 +4,22 @@ import { keyOfInfo } from "./cluster.js";
 import type { Sandbox } from "./sandbox.js";
 import type { Suggestion } from "./suggestions.js";
 
-/** The maximum number of pods to try. `CHECKS_MAX` is the budget of one suggestion, in node checks. */
+/**
+ * Limits on the work for one suggested change. At most `PODS_MAX` pods of the group are tried. In a large
+ * cluster fewer are tried (but at least two), so that pods × nodes stays within `CHECKS_MAX`.
+ */
 const PODS_MAX = 50;
 const CHECKS_MAX = 10_000;
-/** No suggestion that adds more nodes than this is made. */
+/**
+ * An upper limit on the number of new nodes in a suggestion. The search doubles the number, so the most that
+ * it actually suggests is 16.
+ */
 const NODES_MAX = 20;
 
 /**
- * Adds to each suggestion how many of the pods it would schedule, and sorts the most helpful first. If one
- * new node is not enough for all pods, it proposes as many as are needed. `pods` are identical Pending pods,
- * starting with the sandbox's pod.
+ * Works out how many pods of a group each suggested change would make schedulable, and sorts the most helpful
+ * first. Suggestions that help no pod are dropped. If a suggestion adds one node and that is not enough, it
+ * tries adding several. `pods` are identical Pending pods, starting with the sandbox's current pod.
  */
 export function evaluateForGroup(
   sandbox: Sandbox,
@@ -62,7 +68,8 @@ function withMoreNodes(
 }
 
 /**
- * Counts how many of the pods can be scheduled in turn if the changes to the first pod are applied to each.
+ * Applies the changes and counts how many of the pods can then be scheduled, one after another. Changes to
+ * the first pod's spec are made to the other pods too. The sandbox is restored afterwards.
  */
 function placedWith(sandbox: Sandbox, pods: readonly string[], changes: readonly Change[]): number {
   const start = sandbox.mark();

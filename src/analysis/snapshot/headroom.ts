@@ -24,14 +24,20 @@ export interface Headroom {
   readonly nodes: ReadonlyMap<string, number>;
   /** The scheduler's message for the first copy that does not fit; undefined if the limit was reached. */
   readonly message: string | undefined;
-  /** The message as data. It is not written to JSON output. */
+  /** The rejection reasons of `message` in structured form. They are not written to JSON output. */
   readonly reasons?: PendingReasons;
 }
 
-/** Counting stops here, because a pod without requests might otherwise fit almost without end. */
+/**
+ * The default limit on the number of copies to count. Without a limit, counting could take very long for a
+ * pod that has no resource requests.
+ */
 export const HEADROOM_MAX = 100_000;
 
-/** Works on a copy, so the cluster is not changed. */
+/**
+ * Counts how many more copies of the pod can be scheduled. It works on a copy of the cluster, so `cluster`
+ * keeps its pods.
+ */
 export function headroomFor(cluster: PlacementCluster, pod: Pod, limit = HEADROOM_MAX): Headroom {
   const copy = cluster.copy();
   const nodes = new Map<string, number>();

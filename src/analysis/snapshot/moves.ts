@@ -8,20 +8,30 @@ import { isMovable, podsToRemove, shortagesOf } from "./fixes-resources.js";
 import { isNodeDown } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
-/** A moved pod may displace another pod, but the chain ends there. */
+/**
+ * The length limit for a chain of moves. A pod that is moved may make another pod move in turn, but that
+ * second pod must fit without further moves.
+ */
 const DEPTH = 2;
-/** The number of pod sets to try on one node. `TARGETS` is the number of nodes to try for each moved pod. */
+/**
+ * `SETS` is how many alternative sets of pods to try moving off one node. `TARGETS` is how many destination
+ * nodes to try for each moved pod.
+ */
 const SETS = 4;
 const TARGETS = 4;
-/** The budget of one search, in node checks (see Sandbox.work). */
+/**
+ * The search gives up after this much work, measured in checks of one pod against one node (see
+ * `Sandbox.work`).
+ */
 const WORK_MAX = 300;
 
 type Move = Extract<Change, { kind: "movePod" }>;
 
 /**
- * Returns moves, in a feasible order, after which the sandbox's pod fits on the node. The list is empty if it
- * fits already, and undefined if no moves were found. The scheduler checks each pod on its new node. The
- * moves stay applied in the sandbox, so the caller must roll back to a mark.
+ * Finds running pods to move so that the sandbox's Pending pod fits on `node`, and returns the moves in an
+ * order in which they can be carried out. The list is empty if the pod already fits, and the result is
+ * undefined if no moves were found. The scheduler's filters check each moved pod on its new node. The moves
+ * stay applied in the sandbox, so the caller must roll them back.
  */
 export function movesFor(sandbox: Sandbox, node: string): readonly Move[] | undefined {
   const until = sandbox.work + WORK_MAX;
@@ -74,8 +84,8 @@ function freeCapacity(
 }
 
 /**
- * Returns the pods that free enough by themselves, smallest first. If there are none, returns one set that
- * does so together.
+ * Returns alternative sets of pods whose removal would cover the node's resource shortages. Single pods are
+ * preferred, smallest first. If no single pod is enough, the result is at most one set of several pods.
  */
 function setsOf(pods: readonly PlacedPod[], shortages: ReturnType<typeof shortagesOf>): PlacedPod[][] {
   const alone = pods.filter((pod) => podsToRemove([pod], shortages).length === 1);

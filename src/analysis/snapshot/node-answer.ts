@@ -9,13 +9,13 @@ export type NodeAnswer =
       readonly plugin: string;
       readonly code: RejectionCode;
       readonly reasons: readonly string[];
-      /** Only filled if NodeResourcesFit rejected the node. */
+      /** The resources that the node lacks. The list is empty unless NodeResourcesFit rejected the node. */
       readonly shortages: readonly NodeShortage[];
     }
   | {
       readonly node: string;
       readonly kind: "feasible";
-      /** The sum of weight × normalised score. */
+      /** The node's total score: the sum over the score plugins of weight × normalised score. */
       readonly total: number;
       readonly scores: readonly ScoreDetail[];
     };

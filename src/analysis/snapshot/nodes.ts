@@ -29,7 +29,8 @@ export function nodeLike(like: Node, name: string, extraLabels: Labels = {}): No
       annotations,
       ownerReferences: [],
     },
-    // Controllers set these taints on unhealthy or cordoned nodes, so a new node has none.
+    // Drop the `node.kubernetes.io/` taints. Controllers set them on unhealthy or cordoned nodes, so a new
+    // node would not have them.
     taints: like.taints.filter(({ key }) => !key.startsWith(NODE_TAINT_PREFIX)),
     unschedulable: false,
     ready: true,
@@ -72,14 +73,17 @@ export function isDrained(pod: Pod): boolean {
   return isEvictedByDrain({ phase: pod.status.phase, annotations, ownedByDaemonSet: isDaemonPod(pod) });
 }
 
-/** Whether the pod exists only for its node, so that nothing replaces it on another node. */
+/**
+ * Whether the pod is a DaemonSet pod or a static (mirror) pod. Such a pod belongs to its node and is not
+ * replaced on another one.
+ */
 export function isTiedToNode(pod: Pod): boolean {
   return isDaemonPod(pod) || isMirrorPod(pod.metadata);
 }
 
 /**
- * Copies the DaemonSet pods of the node `like` to the node `name`. With `bound: false`, they are Pending and
- * pinned to it.
+ * Copies the DaemonSet pods of the node `like` for the new node `name`. With `bound: false`, the copies are
+ * Pending, with a node affinity for the new node.
  */
 export function daemonPodsFor(
   name: string,

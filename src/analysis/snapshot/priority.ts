@@ -4,9 +4,11 @@ import { keyOfInfo, podKey } from "./cluster.js";
 import { areSiblings, isDaemonPod } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
-/** The built-in class for pods that are essential to their node (pkg/apis/scheduling/v1/helpers.go). */
+/**
+ * The built-in PriorityClass for pods that are essential to their node (pkg/apis/scheduling/v1/helpers.go).
+ */
 const NODE_CRITICAL = { name: "system-node-critical", value: 2_000_001_000 };
-/** The highest value of a user-defined class (scheduling.HighestUserDefinablePriority). */
+/** The highest value that a user-defined PriorityClass may have (scheduling.HighestUserDefinablePriority). */
 const USER_PRIORITY_MAX = 1_000_000_000;
 const TRIES = 4;
 
@@ -17,8 +19,9 @@ export interface PriorityFound {
 }
 
 /**
- * Returns the lowest priority that helps. It tries the cluster's PriorityClasses first, and then values just
- * above those of other pods.
+ * Finds a priority at which the sandbox's Pending pod could be scheduled by preempting others. It first tries
+ * the cluster's higher PriorityClasses, and then values just above the priorities of other pods. In each
+ * group it tries the `TRIES` lowest values in ascending order, and returns the first that works.
  */
 export function priorityFor(sandbox: Sandbox): PriorityFound | undefined {
   const { cluster } = sandbox;
@@ -48,7 +51,8 @@ export function priorityFor(sandbox: Sandbox): PriorityFound | undefined {
     const preemption = decision?.kind === "unschedulable" ? decision.preemption : undefined;
     if (preemption?.kind !== "nominated") continue;
     const victims = preemption.victims.map(keyOfInfo);
-    // A preempted sibling would be recreated with the same priority and be Pending instead.
+    // Skip this priority if a victim has the same controller as the Pending pod. The victim's replacement
+    // would just be Pending instead.
     if (victims.some((key) => areSiblings(cluster.pod(key).object, sandbox.pod))) continue;
     return { change, node: cluster.cache.node(preemption.node).name, victims };
   }

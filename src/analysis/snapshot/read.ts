@@ -15,7 +15,7 @@ export interface ReadObjects {
   readonly objects: readonly KubernetesObject[];
   /** The same objects as written in their files. */
   readonly raw: ReadonlyMap<KubernetesObject, RawObject>;
-  /** The number of skipped objects of each kind that has no effect on placement. */
+  /** The number of objects, by kind, that were skipped because their kind does not affect scheduling. */
   readonly leftOut: ReadonlyMap<string, number>;
 }
 
@@ -80,7 +80,10 @@ class Unmodelled {
     this.#severity = severity;
   }
 
-  /** Records the object and returns true if its kind affects placement. */
+  /**
+   * Handles an object of a kind that Seatrial does not read. If its API group affects scheduling, it is
+   * recorded for a warning or error and the result is true.
+   */
   sawKind(object: Field, kind: string): boolean {
     const version = object.at("apiVersion").value;
     const group = typeof version === "string" ? (version.split("/")[0] ?? "") : "";

@@ -50,7 +50,10 @@ function withRequest(container: Container, resource: string, to: Quantity): Cont
   return { ...container, resources: lowered(container.resources, resource, to) };
 }
 
-/** Extended resources and huge pages cannot be overcommitted, so their limit must follow their request. */
+/**
+ * Sets one resource request to `to`. Extended resources and huge pages cannot be overcommitted, so their
+ * limit is set to the same value.
+ */
 function lowered({ requests, limits }: ResourceRequirements, resource: string, to: Quantity) {
   const fixed = limits[resource] !== undefined && !["cpu", "memory", "ephemeral-storage"].includes(resource);
   return {

@@ -15,27 +15,37 @@ import {
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { daemonPodsFor, nodeLike } from "./nodes.js";
 
-/** Counting this many pods takes about as long as one node check. */
+/**
+ * A cost estimate for the search budget. A plugin that counts this many pods for an affinity or spread
+ * constraint takes about as long as checking one pod against one node.
+ */
 const PODS_PER_CHECK = 700;
 
 /**
- * The sandbox works on one pod at a time, which is unbound in the copy and is checked with its own profile.
- * After a rollback, the order of nodes and pods may differ from the original cluster's, which does not affect
- * feasibility.
+ * The sandbox works on one pod at a time, called the current pod. That pod is unbound in the sandbox's copy
+ * of the cluster, and is checked with its own scheduler profile. After a rollback, the order of nodes and
+ * pods may differ from the original cluster's, which does not affect feasibility.
  */
 export class Sandbox {
   readonly cluster: PlacementCluster;
   #pod: PlacedPod | undefined;
   readonly #undo: (() => void)[] = [];
   #work = 0;
-  /** The current pod without its affinity and spread constraints. See {@link check}. */
+  /**
+   * A cached copy of the current pod without its pod affinity and spread constraints. {@link check} uses it
+   * for a cheap first check.
+   */
   #plain: { readonly of: PodInfo; readonly info: PodInfo } | undefined;
 
   constructor(cluster: PlacementCluster) {
     this.cluster = cluster.copy();
   }
 
-  /** The cost of all checks so far, in node checks. A check that has to count all pods costs more than 1. */
+  /**
+   * The cost of all feasibility checks so far, which searches use as their budget. Checking one pod against
+   * one node costs 1. A pod with affinity or spread constraints costs more, because the plugins count the
+   * cluster's pods.
+   */
   get work(): number {
     return this.#work;
   }
@@ -76,7 +86,7 @@ export class Sandbox {
     this.#pod = this.cluster.pod(key);
   }
 
-  /** Returns a mark to which {@link rollBack} can return. */
+  /** Returns a checkpoint. Passing it to {@link rollBack} undoes the changes made after this call. */
   mark(): number {
     return this.#undo.length;
   }
@@ -89,7 +99,8 @@ export class Sandbox {
   /** Returns why the node rejects the current pod, or undefined if it is feasible. */
   check(node: string): Rejection | undefined {
     const counting = this.#countingWork(this.info);
-    // Checks that involve only the node are cheap, and kube-scheduler also runs them first.
+    // First check the pod without its affinity and spread constraints, which are expensive to evaluate.
+    // kube-scheduler also runs the other filters first.
     const plain = counting > 0 ? this.#check(this.#withoutRules(), node) : undefined;
     if (plain !== undefined) return plain;
     this.#work += counting;
@@ -110,7 +121,9 @@ export class Sandbox {
     return framework.check(info, this.cluster.nodeId(node));
   }
 
-  /** Returns the current pod without its constraints on other pods. */
+  /**
+   * Returns a copy of the current pod without pod affinity, anti-affinity and topology spread constraints.
+   */
   #withoutRules(): PodInfo {
     if (this.#plain?.of !== this.info) {
       const { shape } = this.info;

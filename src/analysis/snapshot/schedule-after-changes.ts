@@ -1,6 +1,6 @@
 /**
- * Schedules the pods of a changed snapshot, and continues each drain as far as replacements and disruption
- * budgets allow.
+ * Schedules the Pending pods of a snapshot to which changes have been applied. Node drains proceed in rounds:
+ * once a replacement pod is scheduled, its PodDisruptionBudget may allow the next eviction.
  */
 import type { Pod } from "../../kube/api/objects.js";
 import { type PlacementCluster, podKey } from "./cluster.js";
@@ -42,7 +42,8 @@ export function scheduleAfterChanges(
     for (const [key, { node }] of waiting) {
       const pod = cluster.find(key);
       if (pod?.node !== node) {
-        // A pod of higher priority has preempted it in the meantime.
+        // The pod is no longer on the drained node, because a pod of higher priority has preempted it in the
+        // meantime.
         waiting.delete(key);
         continue;
       }

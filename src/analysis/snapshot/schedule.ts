@@ -54,7 +54,10 @@ class Scheduling {
   readonly #outcomes = new Map<string, Placement>();
   readonly #evicted = new Map<string, string>();
   readonly #lost = new Map<string, string>();
-  /** The last failure of each pod shape, with the cache version at which it happened. */
+  /**
+   * The last scheduling failure of each pod shape (a group of pods with the same scheduling requirements),
+   * with the scheduler cache's version at that time.
+   */
   readonly #failures = new Map<number, { readonly version: number; readonly outcome: PendingOutcome }>();
   /** The preemption victims that their controllers have recreated. */
   #recreated: string[] = [];
@@ -80,7 +83,9 @@ class Scheduling {
     return { placements: [...this.#outcomes.values()], evicted: this.#evicted, lost: this.#lost };
   }
 
-  /** Returns the pods that stay Pending. */
+  /**
+   * Tries to schedule the pods repeatedly until no more progress is made. Returns the pods that stay Pending.
+   */
   #placeAll(pods: readonly string[]): string[] {
     let waiting = [...pods];
     for (let progress = true; progress && waiting.length > 0; ) {
@@ -93,7 +98,10 @@ class Scheduling {
     return waiting;
   }
 
-  /** Tries each pod once, and returns those that can be retried. */
+  /**
+   * Makes one scheduling attempt for each pod, in queue order. Returns the pods that were unschedulable and
+   * may be retried.
+   */
   #pass(keys: readonly string[]): string[] {
     const moves = keys.some((key) => {
       const { info } = this.#cluster.pod(key);
@@ -160,7 +168,10 @@ class Scheduling {
     return false;
   }
 
-  /** Reuses the outcome of a pod of the same shape if nothing has changed since. Pods with claims are never reused. */
+  /**
+   * Returns the last failure of a pod with the same scheduling requirements, if the cluster has not changed
+   * since then. A pod with volumes or a nominated node never uses this cache.
+   */
   #cachedFailure({ shape, nominatedNode }: PodInfo): PendingOutcome | undefined {
     const failure = shape.volumes.length > 0 ? undefined : this.#failures.get(shape.id);
     return nominatedNode < 0 && failure?.version === this.#cluster.cache.version

@@ -1,6 +1,7 @@
 /**
- * Compiles the pod shapes of a snapshot, with their default spread selectors. Pods with the same scheduling
- * requirements share one shape.
+ * Compiles the pods of a snapshot into shapes. A shape is the part of a pod that matters for scheduling,
+ * including the selectors for its default spread constraints. Pods with the same scheduling requirements
+ * share one shape.
  */
 import type {
   Container,
@@ -22,10 +23,14 @@ export class ShapesByContent {
   readonly #compiler: PodShapes;
   readonly #selectors: SpreadSelectors;
   readonly #byKey = new Map<string, PodShape>();
-  /** A cache by object identity, because a sandbox removes and adds the same pods many times. */
+  /**
+   * Caches the shape of each Pod object, because the search for fixes (sandbox.ts) removes and adds the same
+   * pods many times.
+   */
   readonly #byObject = new WeakMap<Pod, PodShape>();
   /**
-   * A cache by spec identity, which the pods of a template share, and then by namespace, labels and owner.
+   * Caches shapes by `PodSpec` object, which all pods created from one template share. The inner map is keyed
+   * by namespace, labels and owner.
    */
   readonly #bySpec = new WeakMap<PodSpec, Map<string, PodShape>>();
 
@@ -45,8 +50,9 @@ export class ShapesByContent {
   }
 
   /**
-   * Returns undefined if the shape depends on more than the spec, labels and controller: volumes, a node or a
-   * resize.
+   * Looks up the shape through the `PodSpec` object that the pods of one template share. Returns undefined if
+   * the pod has volumes, is bound to a node or is being resized, because its shape then depends on more than
+   * its spec, labels and controller.
    */
   #ofTemplate(pod: Pod): PodShape | undefined {
     const { spec, metadata, status } = pod;
@@ -96,7 +102,10 @@ export class ShapesByContent {
     );
   }
 
-  /** The default spread selectors are part of the key only for unscheduled pods. */
+  /**
+   * Returns the key under which pods with the same scheduling requirements share a shape. The selectors for
+   * default spread constraints are included only if the pod is not yet scheduled.
+   */
   #keyOf(pod: Pod): string {
     const { namespace, labels } = pod.metadata;
     const key = `${keyOf(namespace, labels, countedSpec(pod))}${claimsKey(pod)}`;
@@ -109,9 +118,10 @@ export class ShapesByContent {
 }
 
 /**
- * Serialises everything that a shape is compiled from. Volume names (`kube-api-access-x7k2p`) are left out,
- * because they differ between otherwise identical pods. The fields are listed explicitly for speed, since
- * this runs for every pod of a large snapshot.
+ * Serialises the fields that determine a pod's shape (its compiled scheduling requirements), for use as a
+ * cache key. Volume names such as `kube-api-access-x7k2p` are left out, because they differ between otherwise
+ * identical pods. The fields are listed explicitly for speed, since this runs for every pod of a large
+ * snapshot.
  */
 function keyOf(namespace: string, labels: ObjectMeta["labels"], spec: PodSpec): string {
   const { resources, overhead, containers, initContainers } = spec;
@@ -135,8 +145,8 @@ function keyOf(namespace: string, labels: ObjectMeta["labels"], spec: PodSpec): 
 }
 
 /**
- * Returns the key of the pod's claims and disks. It includes the pod's name if a claim is named after the
- * pod.
+ * Returns the part of the cache key that describes the pod's volume claims and disks. It includes the pod's
+ * name if a claim's name is derived from it, as for an ephemeral volume.
  */
 function claimsKey({ metadata, spec }: Pod): string {
   const sources = spec.volumes.filter((volume) => Object.keys(volume).length > 1);

@@ -1,8 +1,7 @@
 /**
- * Searches for changes that would make a Pending pod schedulable. For a few promising nodes, it removes one
- * rejection after another until the node is feasible. It also tries adding a node, moving pods and raising
- * the priority. Every suggestion is verified on a copy of the cluster, and changes that are not needed are
- * dropped from it.
+ * Searches for changes that would make a Pending pod schedulable. For a few promising nodes, it fixes one
+ * filter rejection after another until the node is feasible. It also tries adding a node, moving running pods
+ * and raising the pod's priority. Each suggestion is verified on a copy of the cluster.
  */
 import type { Labels } from "../../kube/api/objects.js";
 import { isTolerated } from "../../kube/api/tolerations.js";
@@ -22,8 +21,8 @@ import type { Sandbox } from "./sandbox.js";
 export interface Suggestion {
   readonly changes: readonly Change[];
   /**
-   * The nodes that would then be feasible. If only the pod changes, these are all of them in node order;
-   * otherwise it is the node that the changes are for.
+   * The nodes on which the pod would fit after the changes. If the changes only relax the pod's spec, this
+   * lists all feasible nodes. Otherwise it holds the one node that the changes target.
    */
   readonly nodes: readonly string[];
   /** The pods that would be preempted. Only set for `setPriority`. */
@@ -47,16 +46,22 @@ const CANDIDATES = 12;
  * one.
  */
 const CANDIDATES_PER_REFUSAL = 3;
-/** The number of suggestions that add a copy of an existing node. */
+/** The maximum number of suggestions that add a copy of an existing node. */
 const NEW_NODES = 2;
 const SUGGESTIONS_MAX = 12;
 /** The maximum number of suggestions that differ only in the node or the amount. */
 const SIMILAR_MAX = 2;
 const ROUNDS_MAX = 8;
-/** The search budget for one pod, in node checks. */
+/**
+ * The search for one pod stops after this much work, measured in checks of one pod against one node (see
+ * `Sandbox.work`).
+ */
 const WORK_MAX = 2000;
 
-/** A rule for choosing among fixes: the order in which sides are tried, and which fix of a side to take. */
+/**
+ * Decides which fix to take if a rejection has several. `order` ranks the kinds of fix: changing the pod,
+ * changing the node, or evicting other pods. `fixIndex` picks one of the fixes of that kind.
+ */
 interface FixStrategy {
   readonly order: readonly Side[];
   /** The index of the fix to take, as for Array.at. If there is no such fix, the first is taken. */
@@ -169,7 +174,10 @@ class Search {
       .map(({ name }) => name);
   }
 
-  /** Estimates how far a node is from feasible, ignoring constraints on other pods. */
+  /**
+   * Estimates how far a node is from being feasible for the pod. `obstacles` counts the failed checks, and
+   * `lack` sums the missing fractions of the pod's requests. Pod affinity and spread constraints are ignored.
+   */
   #distance(name: string): { readonly obstacles: number; readonly lack: number } {
     const { cluster, info } = this.#sandbox;
     const { cache } = cluster;
@@ -214,7 +222,10 @@ class Search {
     return done && alive ? changes : undefined;
   }
 
-  /** Returns an untried fix from the first side that has one. */
+  /**
+   * Returns a fix that has not been tried yet. The kinds of fix (change the pod, change the node, evict pods)
+   * are searched in the strategy's order.
+   */
   #fix(
     node: string,
     refusal: Rejection,
@@ -231,8 +242,8 @@ class Search {
   }
 
   /**
-   * Tries copies of several candidate nodes, because they differ: only one may be in the volume's zone, for
-   * example.
+   * Tries adding a new node that is a copy of an existing one. Several existing nodes are tried, because they
+   * differ; for example, only one may be in the zone of the pod's volume.
    */
   #addNodes(gates: readonly Change[], candidates: readonly string[], ungatedMark: number): void {
     let added = 0;
@@ -291,7 +302,7 @@ class Search {
     this.#found.push({ changes: [...gates, change], node, evicts: victims });
   }
 
-  /** Records the changes, after dropping those that the node does not need. */
+  /** Records a suggestion, after dropping the changes that are not needed to make the pod fit on the node. */
   #add(gates: readonly Change[], changes: readonly Change[] | undefined, node: string): void {
     if (changes === undefined) return;
     let needed = changes;
@@ -334,8 +345,9 @@ function isAlive({ cluster }: Sandbox, name: string): boolean {
 }
 
 /**
- * Returns labels for a new topology domain, for the spread and anti-affinity constraints that can exclude all
- * existing domains.
+ * Returns labels that would put a new node into a topology domain of its own, such as a new zone. That helps
+ * if the pod's spread or anti-affinity constraints rule out all existing domains. Returns undefined if the
+ * pod has no such constraint on a label other than the hostname.
  */
 function newDomainOf({ cluster, info }: Sandbox, like: string): Labels | undefined {
   const { spreadConstraints, requiredAntiAffinity } = info.shape;
@@ -349,8 +361,8 @@ function newDomainOf({ cluster, info }: Sandbox, like: string): Labels | undefin
 }
 
 /**
- * Orders the results by number of changes. It drops duplicates, supersets of other results, and too many of
- * one kind.
+ * Sorts the suggestions by their number of changes, fewest first. It drops a suggestion that contains all the
+ * changes of an earlier one, and keeps at most `SIMILAR_MAX` that differ only in node or amount.
  */
 function simplestFirst(found: readonly Found[]): Found[] {
   const ordered = found
@@ -370,14 +382,14 @@ function simplestFirst(found: readonly Found[]): Found[] {
 }
 
 /**
- * Whether the suggestion weakens no constraint, because it only stops counting domains that cannot take a
- * pod.
+ * Whether the suggestion only sets `nodeTaintsPolicy: Honor`. That weakens no constraint, because it merely
+ * stops a spread constraint from counting nodes that the pod cannot use.
  */
 function isHarmless({ changes }: Found): boolean {
   return changes.every(({ kind }) => kind === "honorNodeTaints");
 }
 
-/** Returns the kind of a change, without its node and amount. */
+/** Returns a key that is the same for changes that differ only in their node or amount. */
 function kindOf(change: Change): string {
   const { kind } = change;
   if ("resource" in change) return `${kind} ${change.resource}`;

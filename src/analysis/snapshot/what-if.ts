@@ -15,11 +15,17 @@ import { Existing, expandWorkload } from "./expand.js";
 import { daemonPodsFor, isDaemonPod, isDrained, isTiedToNode, nodeLike } from "./nodes.js";
 
 export interface SnapshotChanges {
-  /** Nodes to add as copies of `like`. They are named after it. */
+  /**
+   * Adds `count` copies of the node named `like`. The copies are named after that node, with a numeric
+   * suffix.
+   */
   readonly addNodes?: { readonly count: number; readonly like: string };
   /** Nodes to cordon. Their pods are evicted as far as disruption budgets allow. */
   readonly drain?: readonly string[];
-  /** Zones to lose. Their Node objects remain and are tainted as unreachable. */
+  /**
+   * The zones whose nodes fail. Unless `nodesDeleted` is set, their Node objects remain and are tainted as
+   * unreachable.
+   */
   readonly withoutZones?: readonly string[];
   /** If true, the Node objects of the lost zones are deleted, as a cloud provider or an operator would do. */
   readonly nodesDeleted?: boolean;
@@ -39,15 +45,15 @@ export interface ChangedSnapshot {
   /** The pods that a drain cannot evict yet, with their node and the reason, by `namespace/name`. */
   readonly held: ReadonlyMap<string, HeldPod>;
   /**
-   * The node of each pod that is not replaced until its failed node's Node object is deleted, by
-   * `namespace/name`.
+   * The pods on failed nodes that are not replaced while the Node object exists, such as those of a
+   * StatefulSet. The map goes from a pod's `namespace/name` to its node.
    */
   readonly stranded: ReadonlyMap<string, string>;
   /** The disruption budgets after the evictions. */
   readonly budgets: Budgets;
   /**
-   * True if the manifests have volume objects or claims, so that claims are checked even if the snapshot has
-   * no volumes.
+   * True if the added manifests contain storage objects or pods with volume claims. Claims are then checked
+   * during scheduling, even if the original snapshot had no storage objects.
    */
   readonly volumes: boolean;
 }
@@ -77,11 +83,14 @@ export function whatIf(
 /** What happens to a pod on a failed node. */
 export interface FailedNodeEviction {
   /**
-   * The old pod as the API lists it from now on; undefined if it is unchanged because it was already
-   * terminating or terminal.
+   * The evicted pod as the API server lists it from now on, usually as Terminating. It is undefined if
+   * nothing changes because the pod was already terminating or had ended.
    */
   readonly listed: Pod | undefined;
-  /** The pod that its controller creates; undefined if there is none while the old pod's object exists. */
+  /**
+   * The replacement that the pod's controller creates. It is undefined if the pod has no controller, if it is
+   * not evicted, or if the controller waits until the old Pod object is gone.
+   */
   readonly replacement: Pod | undefined;
 }
 
@@ -200,7 +209,8 @@ class SnapshotEditor implements ChangedSnapshot {
     }
     const names = new Set(gone);
     for (const pod of this.#pods()) {
-      // This includes a Pending DaemonSet pod that is pinned to the node.
+      // A DaemonSet pod belongs to its target node even while it is Pending, so use the node that it is
+      // pinned to.
       const node = isDaemonPod(pod) ? targetNodeOf(pod.spec) : pod.spec.nodeName;
       if (node === undefined || !names.has(node)) continue;
       // A pod on a lost node is not Ready, so it no longer counts as healthy.
@@ -293,8 +303,9 @@ class SnapshotEditor implements ChangedSnapshot {
     this.volumes =
       add.some(({ kind }) => VOLUME_KINDS.includes(kind)) ||
       this.#pods().some((pod) => this.#isAddedWithClaim(pod));
-    // If the snapshot was taken without volume objects, the claims of its own pods are unknown and not
-    // missing, so they are dropped.
+    // Claims are about to be checked because the added manifests use volumes. If the snapshot was taken
+    // without storage objects, the claims of its own pods would all appear to be missing. Remove the claim
+    // volumes from those pods.
     if (!this.volumes) return;
     for (const pod of before) {
       const volumes = pod.spec.volumes.filter(
@@ -304,7 +315,10 @@ class SnapshotEditor implements ChangedSnapshot {
     }
   }
 
-  /** Removes those of the identical new pods that a quota would reject. */
+  /**
+   * Charges the new pods, which must be identical, to the namespace's ResourceQuotas. Pods that would exceed
+   * a quota are removed again, with a warning.
+   */
   #applyQuotas(quotas: Quotas, pods: readonly Pod[], what: string): void {
     const [first] = pods;
     if (first === undefined || !this.added.has(podKey(first))) return;
@@ -402,7 +416,8 @@ class SnapshotEditor implements ChangedSnapshot {
 export function recreated(pod: Pod): Pod | undefined {
   const { creationTimestamp, deletionTimestamp, ...metadata } = pod.metadata;
   const { nodeName, ...rest } = pod.spec;
-  // Reusing the spec object that a template's pods share lets the shape cache recognise it.
+  // Keep the same spec object if possible. The cache in shapes.ts recognises the pods of one template by that
+  // object's identity.
   const spec = nodeName === undefined ? pod.spec : rest;
   if (!metadata.ownerReferences.some(({ controller }) => controller)) return undefined;
   return { ...pod, metadata: { ...metadata, uid: "" }, spec, status: { phase: "Pending", ready: false } };

@@ -1,15 +1,15 @@
 /**
- * Finds the end of the warm-up with MSER-5 (White, Simulation 69, 1997; White, Cobb and Spratt, Winter
- * Simulation Conference 2000).
+ * Finds where the warm-up of a time series ends with MSER-5, the marginal standard error rule on batches of
+ * five values (White, Simulation 69, 1997; White, Cobb and Spratt, Winter Simulation Conference 2000).
  */
 import { assert } from "../../base/assert.js";
 
 const BATCH = 5;
 
 /**
- * Returns how many values to drop from the start of a series to minimise the standard error of the mean of
- * the rest, computed over batches of five. Returns undefined if that is half the series or more, which means
- * that it does not settle.
+ * Returns how many values to drop from the start of the series as warm-up. The number is chosen to minimise
+ * the standard error of the mean of the remaining values, computed over batches of five. Returns undefined if
+ * it would be half of the series or more, which means that the series does not settle.
  */
 export function mser5(series: readonly number[]): number | undefined {
   const batches = Math.floor(series.length / BATCH);
@@ -29,7 +29,8 @@ export function mser5(series: readonly number[]): number | undefined {
     mean += delta / count;
     squares += delta * (value - mean);
     const error = squares / (count * count);
-    // The last few batches are too often equal by chance, so the second half is not a candidate (White 1997).
+    // Only consider cut points in the first half of the series. Near the end, the few remaining batches are
+    // too often equal by chance, which gives a misleadingly small error (White 1997).
     if (dropped <= batches / 2 && error <= best.error) best = { left: dropped, error };
   }
   return best.left >= Math.floor(batches / 2) ? undefined : best.left * BATCH;

@@ -1,17 +1,22 @@
 /**
  * The sign-flip permutation test for paired differences (Fisher, The Design of Experiments, 1935, section
- * 21). If two policies were equal, each difference would be as likely to have the opposite sign. The test
- * holds for any distribution. Student's t misses effects when differences are mostly small and occasionally
- * large, as in queues.
+ * 21). If two policies performed equally, the difference in each replication would be as likely to be
+ * positive as negative. The test therefore compares the observed sum of the differences with the sums
+ * obtained by flipping their signs. It does not assume a normal distribution. Student's t-test does, and it
+ * misses effects when differences are mostly small and occasionally large, as with queueing delays.
  */
 import { RandomStreams } from "../../engine/random.js";
 
 /**
- * Up to this many pairs, all 32,768 or fewer sign patterns are enumerated. With more pairs they are sampled.
+ * With up to this many pairs, the test enumerates every combination of signs (at most 2¹⁵ = 32,768, because
+ * the first sign is fixed). With more pairs, it uses `SAMPLE` random combinations.
  */
 const ALL_PAIRS_MAX = 16;
 const SAMPLE = 9_999;
-/** With fewer pairs the p-value cannot be below 0.05: 2 of 2⁵ patterns give 0.0625. */
+/**
+ * The fewest pairs with which the permutation test can be significant at 0.05. With five pairs, the smallest
+ * possible p-value is 2/2⁵ = 0.0625.
+ */
 const PAIRS_MIN = 6;
 
 /**
@@ -20,8 +25,9 @@ const PAIRS_MIN = 6;
 const ROUNDING = 1e-9;
 
 /**
- * Returns the two-sided p-value of the mean difference. `tTestPValue` is the p-value from Student's t. It is
- * used if there are too few pairs, or if it is smaller and the permutation test has reached its resolution.
+ * Returns the two-sided p-value of the mean difference, from the sign-flip permutation test. With too few
+ * pairs, it returns `tTestPValue`, the p-value of Student's t-test, instead. If the permutation test gives
+ * the smallest p-value that it can produce, the smaller of the two p-values is returned.
  */
 export function differenceProbability(differences: readonly number[], tTestPValue: number): number {
   if (differences.length < PAIRS_MIN) return tTestPValue;
@@ -34,7 +40,10 @@ export function differenceProbability(differences: readonly number[], tTestPValu
   return probability <= resolution ? Math.min(probability, tTestPValue) : probability;
 }
 
-/** The first sign is fixed, because every pattern has a mirror image with the same absolute sum. */
+/**
+ * Returns the fraction of all sign combinations whose absolute sum reaches `threshold`. The first sign is
+ * kept fixed, because flipping all signs gives the same absolute sum.
+ */
 function exactPValue([first = 0, ...others]: readonly number[], threshold: number): number {
   const flips = 2 ** others.length;
   let total = others.reduce((sum, one) => sum + one, first);
@@ -43,7 +52,8 @@ function exactPValue([first = 0, ...others]: readonly number[], threshold: numbe
   for (let flip = 1; ; flip++) {
     if (Math.abs(total) >= threshold) extremeCount += 1;
     if (flip === flips) return extremeCount / flips;
-    // A Gray code changes one sign from each pattern to the next.
+    // Visit the sign combinations in Gray code order. Only one sign changes in each step, so the sum can be
+    // updated instead of recomputed.
     const index = 31 - Math.clz32(flip & -flip);
     const sign = -(signs[index] ?? 1);
     signs[index] = sign;
@@ -69,7 +79,8 @@ function sampledPValue(differences: readonly number[], threshold: number): numbe
 }
 
 /**
- * The signs of 32 pairs in every sample. They are the same for all comparisons, so they are generated once.
+ * Returns one 32-bit word for each random sample. Its bits are the signs of the 32 pairs that start at index
+ * `32 * word`. All comparisons use the same signs, so the words are generated once and cached.
  */
 function signsOf(word: number): Uint32Array {
   let signs = SIGNS[word];

@@ -42,7 +42,11 @@ export interface QuantileInterval {
   readonly high: number | null;
 }
 
-/** If some values are censored, only the quantiles that fall among the observed values are defined. */
+/**
+ * Computes the statistics of one metric over replications. If a run ended before its value could be measured
+ * (a censored value), the mean, standard deviation and maximum are null. A quantile is then defined only if
+ * it falls among the measured values.
+ */
 export function statisticsOf(observations: readonly Observation[]): SampleStatistics {
   const observed = observations.filter((one) => !one.censored).map((one) => one.value);
   const censored = observations.length - observed.length;
@@ -68,15 +72,17 @@ export function statisticsOf(observations: readonly Observation[]): SampleStatis
 }
 
 /**
- * The distribution-free interval of a quantile from two order statistics (David and Nagaraja, Order
- * Statistics, section 7.1). The median needs six values, and the upper end for the 95th percentile needs 72.
+ * Returns a confidence interval for the quantile `p` that assumes no particular distribution. Its ends are
+ * two of the sorted values (David and Nagaraja, Order Statistics, section 7.1). The interval of the median
+ * needs at least 6 values, and the upper end for the 95th percentile needs 72.
  */
 function quantileInterval(sorted: Float64Array, p: number): QuantileInterval {
   const n = sorted.length;
   const oneSidedConfidence = (1 + CONFIDENCE) / 2;
   /** The probability that at least `count` values lie below the quantile. */
   const below = (count: number): number => (count === 0 ? 1 : incompleteBeta(count, n - count + 1, p));
-  // The last rank that is below the quantile with enough confidence, and the first that is above it.
+  // `low` is the highest rank whose value lies below the true quantile with the required confidence. `high`
+  // is the lowest rank whose value lies above it with that confidence.
   const low = lastWhere(n, (rank) => below(rank) >= oneSidedConfidence);
   const high = lastWhere(n, (rank) => 1 - below(rank) < oneSidedConfidence) + 1;
   const finite = (value: number | undefined): number | null =>
@@ -118,11 +124,17 @@ export function meanInterval(values: readonly number[]): Interval | undefined {
 
 /** Differences between two policies on the same replications. */
 export interface Difference {
-  /** Pairs of observed values. */
+  /** The number of replications in which the value was measured under both policies. */
   readonly n: number;
-  /** Pairs in which either value is censored. */
+  /**
+   * The number of replications in which the run ended before the value could be measured, under at least one
+   * of the two policies.
+   */
   readonly censored: number;
-  /** The other policy minus the baseline. It is null if a pair is censored or there are no pairs. */
+  /**
+   * The mean difference: the other policy's value minus the baseline's. It is null if there are no pairs, or
+   * if a value could not be measured before its run ended.
+   */
   readonly mean: number | null;
   readonly ci95Low: number | null;
   readonly ci95High: number | null;
@@ -143,8 +155,8 @@ export interface Difference {
   /** The two-sided p-value of the paired t-test, or null if no test was possible. */
   readonly pValue: number | null;
   /**
-   * The smallest difference that this number of pairs detects with a power of 0.8. It is null without
-   * variance.
+   * The smallest true difference that a test with this many replications would detect with a probability
+   * (power) of 0.8. It is null if the differences have no variance.
    */
   readonly detectable: number | null;
 }
@@ -198,9 +210,10 @@ export function pairedDifference(
 }
 
 /**
- * The smallest true difference that a paired test of `n` values detects with a power of 0.8, computed from
- * the half-width of its interval. It is null for fewer than two values. The central t distribution
- * approximates the noncentral one, which keeps the power within 0.05 of 0.8 from four values on
+ * Returns the smallest true difference that a paired t-test of `n` values detects with a probability (power)
+ * of 0.8. `halfWidth` is the half-width of the confidence interval of the mean difference. The result is null
+ * if `n` is below 2 or `halfWidth` is 0. The formula uses the central t distribution in place of the
+ * noncentral one. For `n` of 4 or more, the resulting power is within 0.05 of 0.8
  * (test/tools/validation/statistics.test.ts).
  */
 export function detectableDifference(n: number, halfWidth: number): number | null {
@@ -230,9 +243,9 @@ function pairedProbability(differences: readonly number[]): number {
 }
 
 /**
- * Holm's correction for multiple tests (Scandinavian Journal of Statistics 6, 1979). It limits the
- * family-wise error rate under any dependence between the tests. A null, which marks an untested row, stays
- * null.
+ * Applies Holm's correction for multiple tests to the p-values (Scandinavian Journal of Statistics 6, 1979).
+ * It limits the probability of any false positive among all the tests, even if they depend on each other. A
+ * null entry stands for a comparison that was not tested, and stays null.
  */
 export function holmCorrected(probabilities: readonly (number | null)[]): (number | null)[] {
   const tested = probabilities.flatMap((p, index) => (p === null ? [] : [{ p, index }]));
@@ -266,7 +279,7 @@ export function studentProbability(degrees: number, t: number): number {
 
 /**
  * The inverse of {@link studentProbability} for 0 < p < 1. The Cornish-Fisher expansion about the normal
- * quantile (Abramowitz and Stegun, 26.7.5) gives a first estimate, and bisection refines it to machine
+ * quantile (Abramowitz and Stegun, 26.7.5) gives a starting range, and bisection refines it to machine
  * precision.
  */
 export function studentQuantile(degrees: number, p: number): number {
@@ -280,8 +293,8 @@ export function studentQuantile(degrees: number, p: number): number {
 }
 
 /**
- * A cache. The rows of a summary need the same few quantiles, and they are computed while all other cores are
- * idle.
+ * Caches the quantiles of Student's t. The rows of a summary need the same few quantiles, and summarising
+ * runs on one thread after all workers have finished, so it adds directly to the total time.
  */
 const knownQuantiles = new Map<string, number>();
 

@@ -28,7 +28,10 @@ export interface VariantComparison extends ComparisonRow {
   readonly baselineVariant: number;
 }
 
-/** The effect of changing one axis from its first value while all other axes keep theirs. */
+/**
+ * One bar of a tornado chart (a sensitivity analysis). It gives the effect of changing one study parameter
+ * (axis) from its first value to another, while all other parameters keep their first value.
+ */
 export interface TornadoRow {
   readonly policy: string;
   readonly axis: number;
@@ -38,13 +41,19 @@ export interface TornadoRow {
 
 export interface StudySummary {
   readonly rows: readonly VariantRow[];
-  /** Every metric, with p-values corrected for the number of rows. */
+  /**
+   * The comparisons for all metrics. Their p-values are corrected for multiple testing over all of these
+   * rows.
+   */
   readonly comparison: readonly VariantComparison[];
-  /** Only the primary metric, with the sign-flip test, corrected for the number of these rows. */
+  /**
+   * The comparisons for the study's primary metric only. They use the sign-flip permutation test, and the
+   * correction for multiple testing covers only these rows.
+   */
   readonly primary: readonly VariantComparison[];
   /**
-   * Covers the primary metric and those in `also`. Within each policy, the axis with the largest effect on
-   * the primary metric comes first.
+   * The effect of each study parameter (axis) on the primary metric and on the metrics in `also`. For each
+   * policy, the parameter with the largest effect on the primary metric comes first.
    */
   readonly tornado: readonly TornadoRow[];
 }
@@ -55,12 +64,15 @@ export interface VariantRun {
   readonly metrics: readonly MetricValue[];
 }
 
-/** Takes one variant at a time, so that the runs of at most two variants are in memory. */
+/**
+ * Builds a study's summary one variant at a time. Only the runs of the current variant and the values of the
+ * first (the baseline) have to be in memory.
+ */
 export class StudySummariser {
   readonly #plan: StudyPlan;
   readonly #rows: VariantRow[] = [];
   readonly #compared: Omit<VariantComparison, "pCorrected" | "significantCorrected">[] = [];
-  /** Keyed by the index in `#compared`. */
+  /** The p-values of the sign-flip test for the primary metric, keyed by the row's index in `#compared`. */
   readonly #primaryProbabilities = new Map<number, number>();
   #first: readonly Column[] = [];
 

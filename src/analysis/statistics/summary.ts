@@ -19,8 +19,9 @@ export interface SummaryRow extends SampleStatistics {
   readonly of: string;
   readonly unit: string;
   /**
-   * Set if nothing happened in any replication, meaning that every value is 0 or every fraction is 1. It is
-   * the 95 % upper bound for the probability that something happens in a replication.
+   * Set if the measured event occurred in no replication: the metric is always 0, or it is a fraction such as
+   * availability and is always 1. The value is the 95 % upper confidence bound for the probability that a
+   * replication has such an event.
    */
   readonly zeroFailureUpper95: number | null;
 }
@@ -36,8 +37,8 @@ export interface ComparisonRow {
   /** The p-value with Holm's correction over all rows of the comparison, or null if no test was possible. */
   readonly pCorrected: number | null;
   /**
-   * Whether the difference is significant after the correction. It is null if there is no evidence either
-   * way.
+   * Whether the difference is significant after the correction for multiple tests. It is null if no
+   * conclusion is possible, for example with too few replications.
    */
   readonly significantCorrected: boolean | null;
 }
@@ -71,12 +72,16 @@ export function summarise(policies: readonly string[], replications: readonly Me
 
 type UncorrectedRow = Omit<ComparisonRow, "pCorrected" | "significantCorrected">;
 
-/** Corrects over all rows, because a reader who looks for a difference considers every row. */
+/**
+ * Adds p-values that are corrected for multiple testing with Holm's method. The correction covers all rows,
+ * because a reader who looks for a significant difference scans the whole table.
+ */
 export function corrected<Row extends UncorrectedRow>(rows: readonly Row[]): (Row & ComparisonRow)[] {
   const probabilities = holmCorrected(rows.map(({ difference }) => difference.pValue));
   return rows.map((row, index) => {
     const pCorrected = probabilities[index] ?? null;
-    // There is no p-value if all differences are equal or there are too few pairs.
+    // There is no p-value if all differences are equal or there are too few pairs. The uncorrected
+    // significance is used in that case.
     const significantCorrected =
       pCorrected === null ? row.difference.significant : pCorrected < 1 - CONFIDENCE;
     return { ...row, pCorrected, significantCorrected };
@@ -97,7 +102,10 @@ export function constantWarnings(comparison: readonly ComparisonRow[]): string[]
   ];
 }
 
-/** The values of one metric of one subject, by policy and replication. */
+/**
+ * The values of one metric for one subject (such as a workload or the whole cluster), by policy and
+ * replication.
+ */
 export interface Column {
   readonly metric: string;
   readonly of: string;
@@ -105,7 +113,7 @@ export interface Column {
   readonly byPolicy: Map<string, Map<number, Observation>>;
 }
 
-/** All metrics, in the order in which they first occur in the replications. */
+/** Groups the runs' values by metric and subject. The groups are in the order in which they first occur. */
 export function collect(replications: readonly MeasuredRun[]): Column[] {
   const columns = new Map<string, Column>();
   for (const { policy, replication, metrics } of replications) {
@@ -117,7 +125,8 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
         !values.has(replication),
         `metric ${value.metric} of ${value.of} occurs twice in replication ${replication} of ${policy}`,
       );
-      // A run that the failure did not affect says nothing about the recovery time.
+      // Skip the value of a run in which the failure did not affect the subject, because it says nothing
+      // about the recovery time.
       if (value.untouched !== true)
         values.set(replication, { value: value.value, censored: value.censored === true });
     }

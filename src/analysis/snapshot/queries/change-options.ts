@@ -9,10 +9,10 @@ export interface ChangeOptions {
   /** Manifests to apply. */
   readonly add?: readonly string[];
   readonly addNodes?: number;
-  /** The node that the added ones copy. */
+  /** The name of an existing node. The nodes that `addNodes` adds are copies of it. */
   readonly like?: string;
   readonly drain?: readonly string[];
-  /** Zones that are lost. */
+  /** The names of zones whose nodes are treated as failed. */
   readonly withoutCentre?: readonly string[];
   /** true: the Node objects of the lost zones are deleted rather than left unreachable. */
   readonly nodesDeleted?: boolean;

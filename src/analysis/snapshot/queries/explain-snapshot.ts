@@ -1,4 +1,4 @@
-/** Explains why the pods of a snapshot are Pending, or why they go where they go. */
+/** Explains why the pods of a snapshot are Pending, or on which node the scheduler would place a pod. */
 
 import { unknownValue, type Warn } from "../../input/bad-input.js";
 import { openSnapshot, type SnapshotFiles } from "../../input/open-snapshot.js";
@@ -23,7 +23,11 @@ export interface ExplainedSnapshot {
   readonly stranded: ReadonlyMap<string, string>;
 }
 
-/** After changes, every pod that fits is placed first, so the pods that remain Pending show what the changes cost. */
+/**
+ * Explains one pod, or all Pending pods. If the query changes the cluster (for example by draining a node),
+ * the pods that still fit are scheduled first. The explanations then cover the pods that remain Pending after
+ * the change.
+ */
 export function explainSnapshot(query: ExplainQuery, warn: Warn): ExplainedSnapshot {
   const opened = openSnapshot({ ...query, settled: hasChanges(query) }, warn);
   const { profiles } = opened;

@@ -12,8 +12,9 @@ import { readObjects } from "../read.js";
 import { whatIf } from "../what-if.js";
 
 /**
- * Each pod is counted by itself, on top of what the cluster holds. `wanted` lists workloads of `objects`, or files with
- * a Pod or a workload.
+ * Counts how many more copies of each wanted pod fit into the cluster. The counts are independent: each
+ * starts from the cluster's current state. An entry of `wanted` is the name of a workload in `objects`, or
+ * the path of a file with a Pod or a workload.
  */
 export function headroomOfPods(
   cluster: PlacementCluster,
@@ -35,7 +36,8 @@ function podsFor(argument: string, cluster: PlacementCluster, objects: readonly 
   const problems = new Problems();
   const { objects: read } = readObjects([argument], files, problems);
   stopOnErrors(problems);
-  // One replica is enough as a template. Existing pods are left out, so that their names cannot collide with it.
+  // Expand each workload to a sample pod, which serves as the template for the copies. The cluster's existing
+  // pods are left out of the expansion, so that their names cannot collide with the sample's.
   const single = read.map(withSamplePod);
   const others = objects.filter(({ kind }) => kind !== "Pod");
   const { added, objects: after } = whatIf(others, { add: single }, problems);

@@ -15,11 +15,11 @@ export interface PlacementRow {
   /** undefined: the pod was not placed. */
   readonly node: string | undefined;
   readonly zone: string | undefined;
-  /** The node that it had to leave. */
+  /** The pod's previous node, if it was displaced by a drain, a zone failure or preemption. */
   readonly from: string | undefined;
   readonly origin: "pending" | "added" | "moved" | "evicted";
   readonly outcome: "placed" | "pending" | "gated" | "otherScheduler";
-  /** Pods that were evicted for it. */
+  /** The pods that were preempted so that this pod could be scheduled. */
   readonly evicted: readonly string[];
   readonly message: string | undefined;
 }
@@ -32,7 +32,7 @@ export interface PlacementReport {
   readonly held: ReadonlyMap<string, HeldPod>;
   /** Pods of lost nodes that are not replaced. */
   readonly stranded: ReadonlyMap<string, string>;
-  /** The constraints that keep pods Pending, by the scheduler's message. */
+  /** Explanations of the constraints that keep pods Pending, keyed by the scheduler's failure message. */
   readonly causes: ReadonlyMap<string, readonly string[]>;
   readonly before: readonly ZoneUtilisation[];
   readonly after: readonly ZoneUtilisation[];

@@ -21,7 +21,8 @@ export function podsYaml(
     const { object } = cluster.pod(`${namespace}/${name}`);
     const { labels, annotations } = object.metadata;
     const { nodeName, affinity, ...spec } = specs.of(object);
-    // A DaemonSet's pod is pinned by its node affinity, which nodeName makes superfluous.
+    // Drop the affinity of a DaemonSet pod. The pod is pinned to its node by node affinity, which is
+    // unnecessary once `nodeName` is set.
     const kept = affinity === undefined || isDaemonPod(object) ? {} : { affinity };
     return [
       {
@@ -43,7 +44,10 @@ export function podsYaml(
 /** The pod specs as written in the files: the pod's own, or the template of its workload. */
 class WrittenSpecs {
   readonly #specs = new Map<string, RawObject>();
-  /** The Deployment that owns each ReplicaSet and supplies its template. */
+  /**
+   * Maps each ReplicaSet to the Deployment that owns it. A generated ReplicaSet is in no file, so the
+   * Deployment's template is used for its pods.
+   */
   readonly #deployments = new Map<string, string>();
 
   constructor(objects: readonly KubernetesObject[], files: readonly ReadObjects[]) {

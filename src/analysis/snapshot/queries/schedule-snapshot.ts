@@ -13,11 +13,11 @@ import { causesByMessage, type PlacementReport, placementRows } from "./placemen
 import { podsYaml } from "./pods-yaml.js";
 
 export interface ScheduleQuery extends Omit<SnapshotFiles, "settled" | "at">, ChangeOptions {
-  /** Default: true. */
+  /** Whether a pod may preempt pods of lower priority. Default: true. */
   readonly preemption?: boolean;
-  /** Default: `random`. */
+  /** How to choose among nodes with the same score. Default: `random`. */
   readonly tieBreak?: ProfileSpec["tieBreak"];
-  /** Default: "1". */
+  /** The seed for the scheduler's random choices. Default: "1". */
   readonly seed?: string;
 }
 
