@@ -59,8 +59,8 @@ export const addresses = z.strictObject({
 export type AddressesInput = z.infer<typeof addresses>;
 
 /**
- * Parses and checks the address plan, and adds its errors to `problems`. `place` points to
- * `spec.network.addresses`.
+ * Parses the CIDR ranges and checks them, for example for overlaps. Errors are added to `problems`. `place`
+ * is the location of `spec.network.addresses` in the scenario file.
  */
 export function compileAddresses(input: AddressesInput, place: Place, problems: Problems): AddressPlan {
   const usedRanges: UsedRange[] = [];

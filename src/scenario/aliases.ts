@@ -1,4 +1,8 @@
-/** Translates between the spellings that a file may use (`spellings.ts`) and the stored names of its schema. */
+/**
+ * A file may spell some fields and values in several ways, such as `zone` for `centre` (see `spellings.ts`).
+ * This module translates between those spellings and the stored names, which are the names that the schema
+ * and the code use.
+ */
 import { z } from "zod";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
@@ -13,7 +17,7 @@ import {
   valueSpellings,
 } from "./spellings.js";
 
-/** A field that one mapping gives in two spellings. */
+/** A field that appears twice in one YAML mapping under different spellings, such as `zone` and `centre`. */
 export interface DuplicateField {
   /** The path of the later spelling. */
   readonly path: YamlPath;
@@ -21,7 +25,10 @@ export interface DuplicateField {
   readonly first: string;
 }
 
-/** The data with every key and enumerated value under its stored name. */
+/**
+ * Returns a copy of the data in which alternative spellings of keys and enum values are replaced by the names
+ * that the schema uses.
+ */
 export function withStoredNames(
   schema: z.ZodType,
   data: unknown,
@@ -41,7 +48,10 @@ export function withStoredNames(
   });
 }
 
-/** Parsed data as it should be written to a file: with the documented names, and the user's words for the topology. */
+/**
+ * Prepares parsed data for writing to a file. Keys and enum values get the names that the manual documents.
+ * If `terms` is given, "centre" and "site" are replaced by the user's words, such as "zone" and "region".
+ */
 export function withDocumentedNames(schema: z.ZodType, data: unknown, terms?: TopologyTerms): unknown {
   const inTerms = (name: string): string =>
     Object.entries(terms ?? {}).reduce((next, [word, term]) => replaceWord(next, word, term), name);
@@ -51,7 +61,10 @@ export function withDocumentedNames(schema: z.ZodType, data: unknown, terms?: To
   });
 }
 
-/** The words that a file uses for centres and sites; undefined if it uses no others. */
+/**
+ * Returns the words that a file uses for centres and sites, such as "zone" and "region". Returns undefined if
+ * the file uses only "centre" and "site".
+ */
 export function topologyTermsOf(schema: z.ZodType, data: unknown): TopologyTerms | undefined {
   const aliases: (readonly [written: string, stored: string])[] = [];
   const note = (written: string, stored: string | undefined): string => {
@@ -69,7 +82,10 @@ export function topologyTermsOf(schema: z.ZodType, data: unknown): TopologyTerms
   return centre === "centre" && site === "site" ? undefined : { centre, site };
 }
 
-/** The path with each field spelled as `data` already spells it, so that setting it does not add a second spelling. */
+/**
+ * Respells each field of the path to match the spelling that `data` already uses. Otherwise, setting a value
+ * at the path could add the same field a second time under another spelling.
+ */
 export function pathInData(schema: z.ZodType, data: unknown, path: YamlPath): YamlPath {
   let schemas = alternativesOf(schema);
   let here = data;
@@ -86,14 +102,14 @@ export function pathInData(schema: z.ZodType, data: unknown, path: YamlPath): Ya
   });
 }
 
-/** Names to suggest for a misspelled key: every spelling but the deprecated ones. */
+/** Returns the field names to suggest for a misspelled key. Deprecated spellings are left out. */
 export function suggestedKeys(schemas: Schemas): string[] {
   return fieldsOf(schemas).flatMap((key) =>
     documentedKey(key) === key ? keySpellings(key) : documentedKey(key),
   );
 }
 
-/** Values to suggest for a misspelled value: every spelling but the deprecated ones. */
+/** Returns the enum values to suggest for a misspelled value. Deprecated spellings are left out. */
 export function suggestedValues(stored: readonly string[]): string[] {
   return stored.flatMap((value) =>
     documentedValue(value) === value ? valueSpellings(value) : documentedValue(value),

@@ -187,7 +187,10 @@ function checkIdealMode(spec: ScenarioSpec, report: Report): void {
   }
 }
 
-/** The scopes for which published failure rates exist. */
+/**
+ * The failure scopes that may use `timeToFailure: published`, which takes its failure rates from
+ * `PUBLISHED_RATES`.
+ */
 const SCOPES_WITH_PUBLISHED_RATES = [
   "node",
   "eachNode",

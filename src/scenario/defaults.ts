@@ -11,10 +11,10 @@ type Defaults = Readonly<Record<string, DistributionSpec | string | number | boo
 
 export const SCENARIO_DEFAULTS = {
   seed: "1",
-  /** Enough for a useful 95 % confidence interval, and few enough to finish quickly. */
+  /** Eight runs are enough for a useful 95 % confidence interval, and few enough to finish quickly. */
   replications: 8,
   warmUp: "0s",
-  /** This date is a Monday. */
+  /** The calendar time at which a run starts, for CronJob schedules. This date is a Monday. */
   startsAt: "2026-01-05T00:00:00Z",
 } as const satisfies Defaults;
 
@@ -22,16 +22,19 @@ export const TOPOLOGY_DEFAULTS = {
   /** The default of kubelet --max-pods. */
   pods: 110,
   /**
-   * Half of the round-trip times in Pingmesh: a median of 0.22 to 0.27 ms and a p99 of 1.3 ms (Guo et al.,
-   * SIGCOMM 2015).
+   * The one-way latency within a centre. It is half of the round-trip times in Pingmesh, which have a median
+   * of 0.22 to 0.27 ms and a p99 of 1.3 ms (Guo et al., SIGCOMM 2015).
    */
   withinCentre: { logNormal: { median: "125us", p99: "650us" } },
   /**
-   * 50 to 100 km of fibre at 4.9 µs/km, plus network equipment, gives a round trip of 1 to 2 ms. The tail is
-   * assumed.
+   * The one-way latency between centres of one site. 50 to 100 km of fibre at 4.9 µs/km, plus network
+   * equipment, gives a round trip of 1 to 2 ms. The p99 is assumed.
    */
   sameSite: { logNormal: { median: "1ms", p99: "2ms" } },
-  /** A distance of 1000 km, with a fibre route 1.3 to 2 times as long, plus network equipment. */
+  /**
+   * The one-way latency between sites. It assumes a distance of 1000 km, a fibre route that is 1.3 to 2 times
+   * as long, and delays in network equipment.
+   */
   otherSite: "15ms",
   loss: 0,
 } as const satisfies Defaults;
@@ -48,8 +51,8 @@ export const ETCD_DEFAULTS = {
    */
   fsync: { logNormal: { median: "500us", p99: "5ms" } },
   /**
-   * Real members start at different times, so their ticks are not aligned. In measurements, synchronized
-   * ticks cause more split votes.
+   * Each member's Raft ticks get a random phase, because real members start at different times. In
+   * measurements, synchronized ticks cause more split votes.
    */
   tickPhase: "drawn",
   /**
@@ -62,11 +65,14 @@ export const ETCD_DEFAULTS = {
 } as const satisfies Defaults;
 
 export const API_SERVER_DEFAULTS = {
-  /** Measured: a pair of requests takes 10 to 35 ms on a busy machine, including etcd and the network. */
+  /**
+   * The time that an API server takes to handle a request. In measurements on a busy machine, a pair of
+   * requests took 10 to 35 ms, including etcd and the network.
+   */
   request: { logNormal: { median: "4ms", p99: "30ms" } },
   /**
-   * Derived from the measured reaction time of controllers, whose median of 20 to 50 ms includes the sync and
-   * the request.
+   * The delay of a watch event. It is derived from the measured reaction time of controllers. That time has a
+   * median of 20 to 50 ms and also includes the controller's sync and its API request.
    */
   watch: { logNormal: { median: "5ms", p99: "40ms" } },
   /** --default-not-ready-toleration-seconds, --default-unreachable-toleration-seconds. */
@@ -75,16 +81,22 @@ export const API_SERVER_DEFAULTS = {
   /** --max-requests-inflight, --max-mutating-requests-inflight. */
   maxRequestsInflight: 400,
   maxMutatingRequestsInflight: 200,
-  /** The kubelet's lease client times out after its renewal interval, nodeLeaseDurationSeconds × 0.25. */
+  /**
+   * The timeout of an API request. It is that of the kubelet's lease client, which times out after the
+   * renewal interval (nodeLeaseDurationSeconds × 0.25).
+   */
   clientTimeout: "10s",
   /** Measured from process start to the first write: 1.3 to 1.5 s. */
   start: { uniform: { min: "1300ms", max: "1500ms" } },
   /**
-   * With external etcd, kubeadm lists every member in --etcd-servers. With stacked etcd, each API server uses
-   * only its local member.
+   * Each API server connects to all etcd members, as kubeadm configures it for external etcd
+   * (--etcd-servers). With stacked etcd, each API server would use only its local member.
    */
   etcdMembers: "all",
-  /** This models a load balancer in front of all API servers. */
+  /**
+   * Kubelets and controllers can use the API servers of all centres, as if there were a load balancer in
+   * front of them.
+   */
   clients: "all",
   /**
    * Measured: a failed API server is removed from the `kubernetes` Service after 12 to 28 s. Its lease has a
@@ -100,7 +112,10 @@ export const LEADER_ELECTION_DEFAULTS = {
   renewDeadline: "10s",
   /** --leader-elect-retry-period. */
   retryPeriod: "2s",
-  /** Assumed. The kubelet notices the exit within its 1 s relist period and then restarts the container. */
+  /**
+   * The assumed time to restart a component whose process has exited. The kubelet notices the exit within its
+   * 1 s relist period and then restarts the container.
+   */
   restart: { uniform: { min: "1s", max: "3s" } },
 } as const satisfies Defaults;
 
@@ -120,11 +135,14 @@ export const CONTROLLER_MANAGER_DEFAULTS = {
   /** --kube-api-qps and --kube-api-burst. Each controller has its own rate limiter. */
   kubeAPIQPS: 20,
   kubeAPIBurst: 30,
-  /** Measured: with 100 nodes and a period of 5 s, the node monitor's passes start 5.010 to 5.055 s apart. */
+  /**
+   * The time that the node lifecycle controller spends on each node in one health check pass. In measurements
+   * with 100 nodes and a period of 5 s, the passes started 5.010 to 5.055 s apart.
+   */
   monitorPassPerNode: { uniform: { min: "100us", max: "550us" } },
   /**
-   * Derived from measurements: a replacement pod is created 1 to 500 ms after a deletion, with a median of 50
-   * ms. That includes the watch and the request.
+   * The duration of one controller sync. In measurements, a replacement pod was created 1 to 500 ms after a
+   * deletion, with a median of 50 ms. That time also includes the watch event and the API request.
    */
   sync: { logNormal: { median: "15ms", p99: "200ms" } },
   /** gcCheckPeriod in pkg/controller/podgc. */
@@ -139,7 +157,10 @@ export const CONTROLLER_MANAGER_DEFAULTS = {
   disableForceDetachOnTimeout: false,
   /** Measured: the Job controller batches pod events for 1 s. */
   jobSyncDelay: "1s",
-  /** The feature gate is beta, but disabled by default from 1.35.4 to 1.36 (kubernetes/kubernetes#137904). */
+  /**
+   * The MaxUnavailableStatefulSet feature gate is beta, but disabled by default from 1.35.4 to 1.36
+   * (kubernetes/kubernetes#137904).
+   */
   maxUnavailableStatefulSet: false,
   /** The HPAScaleToZero feature gate is alpha in 1.36. */
   scaleToZero: false,
@@ -150,14 +171,14 @@ export const SCHEDULER_DEFAULTS = {
   qps: 50,
   burst: 100,
   /**
-   * Together with `cyclePerNode`, this gives 680 pods per second on 5000 nodes, of which 500 are scored. That
-   * is scheduler_perf's threshold for basic pods. Measured: a decision on 100 nodes takes 1.3 ms, in the
-   * middle of a series of 1100.
+   * The fixed part of the duration of a scheduling cycle. Together with `cyclePerNode`, it gives about 680
+   * pods per second on 5000 nodes, of which 500 are scored. That rate is scheduler_perf's threshold for basic
+   * pods. For comparison, a typical cycle took 1.3 ms in a measured series of 1100 cycles on 100 nodes.
    */
   cycle: { logNormal: { median: "850us", p99: "2500us" } },
   /**
-   * The cost of filtering and scoring one node (see `cycle`). A decision takes 0.9 ms longer with 500 scored
-   * nodes than with 100.
+   * The time to filter and score one node, which is added to `cycle`. For comparison, a scheduling decision
+   * takes 0.9 ms longer with 500 scored nodes than with 100.
    */
   cyclePerNode: "1us",
   /** KubeSchedulerConfiguration podInitialBackoffSeconds, podMaxBackoffSeconds. */
@@ -187,7 +208,7 @@ export const KUBELET_DEFAULTS = {
   kubeAPIBurst: 100,
   /** The assumed time to create the sandbox and set up its network. */
   sandbox: { uniform: { min: "200ms", max: "1s" } },
-  /** Assumed. The real time depends on the image and the registry. */
+  /** The assumed time to pull an image. The real time depends on the image and the registry. */
   imagePull: { logNormal: { median: "2s", p99: "15s" } },
   /** The assumed time to create and start the containers. */
   container: { uniform: { min: "100ms", max: "500ms" } },
@@ -195,9 +216,12 @@ export const KUBELET_DEFAULTS = {
   relist: { uniform: { min: "0s", max: "1s" } },
   /** The assumed startup time of the application. */
   readiness: { logNormal: { median: "1s", p99: "4s" } },
-  /** Assumed. The real time depends on what the init container does. */
+  /** The assumed run time of an init container. The real time depends on what the container does. */
   initContainer: "1s",
-  /** Assumed. The pod's terminationGracePeriodSeconds limits it. */
+  /**
+   * The assumed time that containers take to exit after SIGTERM. It is capped at the pod's
+   * terminationGracePeriodSeconds.
+   */
   termination: { logNormal: { median: "1s", p99: "10s" } },
   /** Graceful node shutdown is disabled by default in KubeletConfiguration. */
   shutdownGracePeriod: "0s",
@@ -215,13 +239,13 @@ export const NETWORK_DEFAULTS = {
    */
   proxyMinSyncPeriod: "1s",
   /**
-   * This models a fast global load balancer: a health check every 10 s, three failed checks, and a DNS TTL of
-   * 30 s.
+   * The time until clients are redirected away from a failed centre. It models a fast global load balancer,
+   * with a health check every 10 s, three failed checks and a DNS TTL of 30 s.
    */
   entryFailover: "60s",
   /**
-   * Measured: after a partition heals, a TCP connection resumes at its next retransmission. With exponential
-   * backoff, that is 0.21 s × (2^k − 1) after the partition began.
+   * Measured: after a partition heals, a TCP connection resumes only at its next retransmission. With
+   * exponential backoff, retransmission k occurs 0.21 s × (2^k − 1) after the partition began.
    */
   healRetransmission: true,
 } as const satisfies Defaults;
@@ -247,7 +271,7 @@ export const ENTRY_POINT_DEFAULTS = {
   check: { every: "2s", failures: 3, successes: 2 },
   /** keepalived advert_int. */
   advert: "1s",
-  /** BIRD's default hold time. */
+  /** BIRD's default BGP hold time. */
   hold: "240s",
   /** A common BFD setting on routers. BIRD's default is 100 ms × 5. */
   bfdInterval: "300ms",
@@ -276,8 +300,8 @@ export const PUBLISHED_RATES = {
 export const METRICS_DEFAULTS = {
   seriesInterval: "10s",
   /**
-   * The project's definition of RTO: a workload has recovered once its success rate stays at or above 99 % of
-   * the level before the failure for 30 s.
+   * These values define the recovery time (RTO). A workload has recovered once its success rate has stayed,
+   * for 30 s, at or above 99 % of its level before the failure.
    */
   recoveryShare: 0.99,
   recoveryHold: "30s",

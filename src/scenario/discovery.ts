@@ -53,8 +53,9 @@ export const dns = z.strictObject({
 });
 
 /**
- * Returns undefined if the scenario has no calls, DNS settings, denied flows or Services that are created
- * later.
+ * Compiles the service discovery model. Returns undefined if the scenario does not need one: it has no calls
+ * between workloads, no DNS settings, no traffic that a NetworkPolicy denies, and no Services that are
+ * created during the run.
  */
 export function compileDiscovery(
   spec: ScenarioSpec,

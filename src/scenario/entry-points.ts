@@ -158,7 +158,7 @@ export const entryPoint = z.strictObject({
 export type EntryPointInput = z.infer<typeof entryPoint>;
 type Kind = EntryPointInput["kind"];
 
-/** The fields that each kind accepts, in addition to `name` and `kind`. */
+/** The fields that each kind of entry point accepts, in addition to `name` and `kind`. */
 const FIELDS: Readonly<Record<Kind, readonly (keyof EntryPointInput)[]>> = {
   dns: ["in", "check", "ttl"],
   vrrp: ["in", "nodes", "check", "advert", "preempt", "hostCapacity"],
@@ -169,7 +169,10 @@ const FIELDS: Readonly<Record<Kind, readonly (keyof EntryPointInput)[]>> = {
   ingress: ["workload", "connectTimeout", "tries", "ejection"],
 };
 
-/** Compiles the entry points, outermost first. `place` points to the list. */
+/**
+ * Compiles the entry points, which are listed in the order in which a request passes through them. `place` is
+ * the location of the list in the scenario file.
+ */
 export function compileEntryPoints(
   input: readonly EntryPointInput[],
   topology: Topology,

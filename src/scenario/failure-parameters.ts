@@ -4,9 +4,9 @@ import { durationUs, fractionOf } from "./scalars.js";
 import type { FailureInput } from "./schema/failures.js";
 
 interface ParameterGroup<Group extends keyof FailureParameters> {
-  /** A kind that uses the group needs at least one of these fields. */
+  /** A failure whose kind uses this group of parameters must set at least one of these fields. */
   readonly fields: readonly (keyof FailureInput)[];
-  /** The validation error for a failure that has none of them. */
+  /** The validation error for a failure that sets none of `fields`. */
   readonly missing: string;
   compile(failure: FailureInput): Required<Pick<FailureParameters, Group>>;
 }

@@ -7,8 +7,8 @@ import { z } from "zod";
 import { documentedKey, documentedValue } from "./spellings.js";
 
 /**
- * An optional field with its description and default. The default is only documented here; the compiler
- * applies it.
+ * Declares an optional field with its description and default. The default serves only as documentation here.
+ * It is applied later, when the scenario is compiled.
  */
 export function optional<Schema extends z.ZodType>(schema: Schema, description: string, fallback?: unknown) {
   return schema.meta({ description, ...(fallback === undefined ? {} : { default: fallback }) }).optional();

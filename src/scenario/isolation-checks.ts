@@ -4,7 +4,10 @@ import type { IsolationRuleInput } from "./schema/isolation.js";
 
 type Report = (path: YamlPath, message: string, more?: { readonly value?: unknown }) => void;
 
-/** The paths that are passed to `report` are relative to the list of rules. */
+/**
+ * Checks that rule names are unique and that the fields of each rule fit together. The paths that are passed
+ * to `report` are relative to `spec.isolation`.
+ */
 export function checkIsolation(rules: readonly IsolationRuleInput[], report: Report): void {
   const seen = new Set<string>();
   rules.forEach((rule, index) => {

@@ -93,8 +93,9 @@ function computeProblems(
 }
 
 /**
- * The API server accepts only one spread constraint per topology key and `whenUnsatisfiable`. An existing
- * constraint that selects other pods therefore conflicts with the rule's.
+ * Returns an error message for each of the rule's topology spread constraints that conflicts with one that
+ * the workload already has. The API server accepts only one constraint per topology key and
+ * `whenUnsatisfiable` value, so an existing constraint that selects other pods is a conflict.
  */
 function collisions(rule: IsolationRule, workload: Workload): string[] {
   const own = workload.spec.topologySpreadConstraints;

@@ -37,7 +37,10 @@ export class Subjects {
     this.#problems = problems;
   }
 
-  /** Returns the matching workloads. A DaemonSet matches only a pattern that names its kind. */
+  /**
+   * Returns the workloads that match a rule's name patterns or labels. A DaemonSet is included only if a
+   * pattern explicitly starts with `daemonset/`.
+   */
   find(input: SubjectsInput, place: Place): Workload[] {
     if (typeof input === "object" && !Array.isArray(input)) return this.#labelled(input, place);
     const patterns = typeof input === "string" ? [input] : input;

@@ -1,9 +1,15 @@
-/** Adds the spellings of `spellings.ts` to a JSON Schema that was generated with the stored names. */
+/**
+ * The generated JSON Schema contains only the internal names of fields and values. This module adds the
+ * alternative spellings from `spellings.ts` to it.
+ */
 import { documentedKey, documentedValue, keySpellings, valueSpellings } from "./spellings.js";
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** Only the documented name of each field and value: the input of the generated field tables. */
+/**
+ * Returns the schema with each field and enum value under its documented name only. The field tables of the
+ * manual are generated from it.
+ */
 export function documentedSchema(schema: JsonSchema): JsonSchema {
   return mapSchemas(schema, (node) => {
     const { properties, required, enum: values } = node as Keywords;
@@ -20,7 +26,10 @@ export function documentedSchema(schema: JsonSchema): JsonSchema {
   });
 }
 
-/** Accepts every spelling, but only one per field, and marks the replaced ones as deprecated. */
+/**
+ * Returns a schema that accepts all spellings of a field, but only one of them in the same mapping. Spellings
+ * that have been superseded are marked as deprecated.
+ */
 export function schemaWithAliases(schema: JsonSchema): JsonSchema {
   return mapSchemas(schema, (node) => withValueAliases(withKeyAliases(withDocumentedDefault(node))));
 }

@@ -116,8 +116,9 @@ function laterPolicies(
 }
 
 /**
- * `usersFrom` is the ingress workload that forwards external requests, or "" if there is none. `place` points
- * to `spec`.
+ * Lists the traffic flows of a scenario: external requests, calls between workloads, and their DNS lookups.
+ * `usersFrom` is the ingress workload that forwards external requests, or "" if there is none. `place` is the
+ * location of `spec` in the scenario file.
  */
 export function flowsOf(
   users: readonly ServiceUsers[],

@@ -1,4 +1,7 @@
-/** Validates and compiles objectives: bounds on any metric of the metric table. */
+/**
+ * Validates and compiles objectives (SLOs). An objective is a lower or upper bound on one of the result
+ * metrics.
+ */
 import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricTable } from "../base/metrics/metric-table.js";
 import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
@@ -9,10 +12,10 @@ import type { YamlPath } from "../kube/read/yaml-document.js";
 import { workloadPrefixes } from "../kube/rules/workload-kinds.js";
 import type { ObjectiveInput } from "./schema/scenario.js";
 
-/** A bound on the mean of a metric. Exactly one bound is given, in the metric's unit. */
+/** A bound on the mean of a metric. Exactly one of `atLeast` and `atMost` is set, in the metric's unit. */
 export interface Objective {
   readonly metric: string;
-  /** The subject, such as `cluster`, `service/shop/frontend` or `deployment/shop/*`. */
+  /** What the metric is measured for, such as `cluster`, `service/shop/frontend` or `deployment/shop/*`. */
   readonly of: string;
   readonly atLeast?: number;
   readonly atMost?: number;
@@ -25,7 +28,10 @@ type Report = (
   more: { readonly value?: unknown; readonly suggestion?: string | undefined },
 ) => void;
 
-/** Converts the bounds to their metrics' units. Leaves out the objectives that {@link checkObjectiveFields} rejects. */
+/**
+ * Converts the bound of each objective to the unit of its metric. An objective with an unknown metric or an
+ * invalid bound is left out; {@link checkObjectiveFields} reports those errors.
+ */
 export function compileObjectives(
   input: readonly ObjectiveInput[],
   metrics: MetricTable = METRICS.Scenario,
@@ -39,7 +45,10 @@ export function compileObjectives(
   });
 }
 
-/** Reports unknown metrics, bounds in the wrong unit, and subjects of a kind that the metric is not measured on. */
+/**
+ * Reports unknown metrics and bounds in the wrong unit. It also reports an `of` field that does not suit the
+ * metric, such as a node pool for a Service metric.
+ */
 export function checkObjectiveFields(
   input: readonly ObjectiveInput[],
   report: Report,
@@ -71,7 +80,10 @@ export function checkObjectiveFields(
   }
 }
 
-/** Whether one of the objectives is on a metric that exists only if this measurement is turned on. */
+/**
+ * Returns true if an objective uses a metric that exists only when this optional measurement, such as
+ * latency, is enabled.
+ */
 export function needsMeasurement(
   objectives: readonly { readonly metric: string }[],
   measurement: OptionalMeasurement,
@@ -79,7 +91,10 @@ export function needsMeasurement(
   return objectives.some(({ metric }) => METRICS.Scenario.find(metric)?.needs === measurement);
 }
 
-/** The words that an objective's `of` may begin with. The rest of it may contain `*`. */
+/**
+ * Returns the prefixes, such as `service` or `deployment`, with which an objective's `of` field may begin for
+ * this metric. The rest of the field may contain `*`.
+ */
 export function subjectPrefixes({ subjects }: Metric): string[] {
   return [...new Set(subjects.flatMap((kind) => SUBJECT_PREFIXES[kind]))];
 }
@@ -105,7 +120,7 @@ const SUBJECT_PREFIXES: Readonly<Record<SubjectKind, readonly string[]>> = {
   event: ["event"],
 };
 
-/** How a bound is written in a file. */
+/** The format in which an objective's threshold is written in a file, such as a duration or a percentage. */
 interface BoundFormat {
   /** Completes "expected ..." in a validation error. */
   readonly expected: string;

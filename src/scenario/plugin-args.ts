@@ -58,8 +58,8 @@ export function pluginArgs(plugin: string, input: object, place: Place, problems
 }
 
 /**
- * The remaining in-tree plugins take no arguments. The arguments of out-of-tree plugins are passed on
- * unchecked.
+ * Handles the plugins that have no schema for their arguments. An in-tree plugin of this kind takes no
+ * arguments, so any argument is an error. The arguments of out-of-tree plugins are passed on unchecked.
  */
 function otherPluginArgs(plugin: string, input: object, place: Place, problems: Problems): unknown {
   if (inTreePlugin(plugin) === undefined) return input;

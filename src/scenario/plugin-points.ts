@@ -68,8 +68,8 @@ const QUEUE_SORT_PLUGINS: ReadonlySet<string> = new Set(
 );
 
 /**
- * Returns true if the plugin implements the extension point. An out-of-tree plugin is assumed to filter,
- * score and reserve, unless it sorts the queue.
+ * Returns true if the plugin implements the extension point. An out-of-tree plugin is assumed to implement
+ * `QUEUE_POINTS` if it sorts the queue, and `OUT_OF_TREE_POINTS` otherwise.
  */
 export function implementsPoint(name: string, point: ExtensionPoint): boolean {
   const plugin = BY_NAME.get(name);

@@ -27,7 +27,10 @@ function text(pattern: RegExp, error: string) {
   return z.string({ error }).regex(pattern, { error, abort: true });
 }
 
-/** Simulated time is a number of microseconds in a double, which is exact for 285 years. */
+/**
+ * Returns true if the duration is short enough for simulated time. That time is a number of microseconds in a
+ * double, which is exact for up to 285 years.
+ */
 function isRepresentable(input: string): boolean {
   return parseDuration(input) !== undefined;
 }
@@ -108,7 +111,7 @@ export function fullReference(input: string): string {
   return rest.length > 1 ? input : `${kind}/default/${rest[0]}`;
 }
 
-/** Marks the fields that name files, so that `mapPaths` finds them. */
+/** The schema title that marks a field as a file path, so that `mapPaths` can find such fields. */
 export const FILE_PATH_TITLE = "path";
 
 /** A path, relative to the scenario file. */

@@ -158,7 +158,7 @@ function readProfile(
   const plugins = enabled.order.map((name) => ({
     name,
     scoreWeight: enabled.at.score.includes(name) ? (enabled.weights.get(name) ?? 1) : 0,
-    // An extension point that the plugin does not implement cannot be disabled.
+    // These flags are false only if the plugin implements the extension point and is not enabled there.
     filter: enabled.at.filter.includes(name) || !implementsPoint(name, "filter"),
     postFilter: enabled.at.postFilter.includes(name) || !implementsPoint(name, "postFilter"),
   }));
@@ -214,8 +214,8 @@ function isKnown(name: string, pluginNames: ReadonlySet<string>): boolean {
 }
 
 /**
- * A name that is close to a known one is reported as a typo. Any other name is assumed to be a plugin of a
- * custom scheduler.
+ * Reports an unknown plugin. A name that is close to a known one is reported as a typo. Any other name is
+ * assumed to belong to a custom scheduler and is reported as not simulated.
  */
 function addUnknownPlugin(
   place: Place,
@@ -261,13 +261,13 @@ function expandMultiPoint(sets: PluginSets): EnabledPlugins {
       return [point, [...inherited, ...given]];
     }),
   ) as Record<ExtensionPoint, string[]>;
-  // kube-scheduler requires PrioritySort to be disabled if another queue sort plugin is enabled. Here,
-  // enabling another one replaces it.
+  // kube-scheduler requires PrioritySort to be disabled if another queue sort plugin is enabled. The
+  // simulator is more lenient: a queue sort plugin that is enabled at MultiPoint replaces PrioritySort.
   const otherSorters = at.queueSort.filter((name) => name !== "PrioritySort");
   if (sets.queueSort === undefined && otherSorters.length > 0) at.queueSort = otherSorters;
   const weights = new Map<string, number>();
-  // An entry at `score` overrides the one at MultiPoint, even if it has no weight. A weight that is 0 or
-  // missing counts as 1 (getScoreWeights).
+  // A plugin's entry at the `score` extension point overrides its MultiPoint entry, even if it sets no
+  // weight. A weight that is 0 or missing counts as 1 (getScoreWeights in kube-scheduler).
   for (const { name, weight } of [...(sets.score?.enabled ?? []), ...multiPoint]) {
     if (!weights.has(name)) weights.set(name, weight || 1);
   }
@@ -285,8 +285,9 @@ interface Enabled {
 }
 
 /**
- * An enabled plugin replaces the default plugin of the same name in its position. Other plugins are appended
- * (mergePluginSet).
+ * Merges a profile's MultiPoint plugins with the default plugins, like mergePluginSet in kube-scheduler. An
+ * enabled plugin takes the position of the default plugin with the same name. Other enabled plugins are
+ * appended.
  */
 function mergeWithDefaults(set: PluginSetInput | undefined): Enabled[] {
   const given = set?.enabled ?? [];

@@ -12,12 +12,18 @@ export function alternativesOf(schema: z.core.$ZodType): Schemas {
   return [schema];
 }
 
-/** The stored names of the fields of these schemas. Records, whose keys are the user's own, have none. */
+/**
+ * Returns the field names that these object schemas declare. A record schema contributes none, because the
+ * user chooses its keys.
+ */
 export function fieldsOf(schemas: Schemas): string[] {
   return schemas.flatMap((schema) => (schema instanceof z.ZodObject ? Object.keys(schema.shape) : []));
 }
 
-/** The schemas of one field (in any spelling), list item or record entry. */
+/**
+ * Returns the schemas of the child that `step` selects: an object field (in any accepted spelling), a list
+ * item or a record entry.
+ */
 export function schemasBelow(schemas: Schemas, step: string | number): Schemas {
   return schemas.flatMap((schema) => {
     if (schema instanceof z.ZodArray) return alternativesOf(schema.element);
@@ -28,7 +34,7 @@ export function schemasBelow(schemas: Schemas, step: string | number): Schemas {
   });
 }
 
-/** The schemas of the value at `path`; none if the format has no such place. */
+/** Returns the schemas of the value at `path`, or an empty list if the schema has no such path. */
 export function schemasAt(schema: z.core.$ZodType, path: YamlPath): Schemas {
   return path.reduce(schemasBelow, alternativesOf(schema));
 }

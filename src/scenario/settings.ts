@@ -33,8 +33,9 @@ export function withSettings(
 }
 
 /**
- * Returns a function that maps a path in a variant to where the user wrote that value. This is inside the
- * last setting that covers the path, or the path itself if there is none.
+ * Returns a function that finds where the user wrote the value at a given path, for error messages. If
+ * settings override that path, the result points into the last of those settings. Otherwise the path is
+ * returned unchanged.
  */
 export function writtenAt(settings: readonly Setting[]): (path: YamlPath) => YamlPath {
   return (path) => {

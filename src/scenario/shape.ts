@@ -16,8 +16,8 @@ export interface Place {
   readonly document: Pick<YamlDocument, "file" | "positionOf"> & Partial<Pick<YamlDocument, "data">>;
   readonly at: YamlPath;
   /**
-   * Maps a path from the root to where the user wrote that value, if a study has overridden it from
-   * elsewhere.
+   * Maps a path from the document's root to the path at which the user wrote that value. The two differ if a
+   * study's `vary` field has overridden the value.
    */
   readonly writtenAt?: ((path: YamlPath) => YamlPath) | undefined;
 }
@@ -94,8 +94,8 @@ export function placeBelow(place: Place, ...steps: YamlPath): Place {
 
 /**
  * Runs a reader of Kubernetes objects on data that is embedded in a document, and reports its problems at
- * their positions in that document. `wrapped` is the number of levels that the caller has added around the
- * data at `place`.
+ * their positions in that document. If the caller has wrapped the data at `place` in extra objects to suit
+ * the reader, `wrapped` is the number of those levels.
  */
 export function readBelow<Read>(
   data: unknown,
@@ -169,7 +169,7 @@ interface ShapeError {
   readonly suggestion?: string | undefined;
   /** True if the field at `path` is required but absent. */
   readonly isMissing?: true;
-  /** The keys of which the mapping at `path` must have exactly one, if it breaks that rule. */
+  /** Set if the mapping at `path` must have exactly one of several keys but does not. It lists those keys. */
   readonly alternatives?: readonly string[] | undefined;
 }
 
@@ -237,8 +237,8 @@ function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, abo
 }
 
 /**
- * An undefined value is reported as missing. If a rule about a whole mapping or list fails, the value is not
- * shown, because it would not help.
+ * Creates a validation error. An undefined value is reported as missing. If a rule about a whole mapping or
+ * list fails, the value is left out of the error, because printing all of it would not help.
  */
 function shapeError(path: YamlPath, message: string, value: unknown, custom = false): ShapeError {
   if (value === undefined) return { path, message: `${message}, but it is missing`, isMissing: true };
@@ -247,7 +247,8 @@ function shapeError(path: YamlPath, message: string, value: unknown, custom = fa
 }
 
 /**
- * Returns the issues of the alternative that has the value's type and the fewest issues, or undefined if no
+ * For a value that matches no alternative of a union, returns the zod issues of the closest alternative. That
+ * is the one with the fewest issues among those that have the value's type. Returns undefined if no
  * alternative has that type.
  */
 function fittingBranch(issue: z.core.$ZodIssueInvalidUnion): readonly z.core.$ZodIssue[] | undefined {

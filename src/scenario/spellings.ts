@@ -7,7 +7,10 @@
  */
 import type { YamlPath } from "../kube/read/yaml-document.js";
 
-/** Stored keys that are deprecated in files, with the key that is documented in their place. */
+/**
+ * Maps field names that are deprecated in files to the names that are documented in their place. The schemas
+ * and the code still use the deprecated names.
+ */
 export const RENAMED_KEYS: ReadonlyMap<string, string> = new Map([
   ["asks", "endpoint"],
   ["atOnce", "concurrency"],
@@ -24,7 +27,7 @@ export const RENAMED_KEYS: ReadonlyMap<string, string> = new Map([
   ["takes", "duration"],
 ]);
 
-/** The same for enumerated values. */
+/** Maps enum values that are deprecated in files to the values that are documented in their place. */
 export const RENAMED_VALUES: ReadonlyMap<string, string> = new Map([
   ["balancer", "loadBalancer"],
   ["cut", "linkDown"],
@@ -39,7 +42,10 @@ export const RENAMED_VALUES: ReadonlyMap<string, string> = new Map([
   ["together", "synchronized"],
 ]);
 
-/** Words that are equally valid wherever they occur in a key or an enumerated value: `eachCentre`, `eachZone`. */
+/**
+ * Synonyms that are accepted anywhere in a field name or an enum value. For example, `eachZone` means the
+ * same as `eachCentre`.
+ */
 export const SYNONYMS = { centre: ["zone", "center"], site: ["region"] } as const;
 
 export function documentedKey(stored: string): string {
@@ -50,22 +56,25 @@ export function documentedValue(stored: string): string {
   return RENAMED_VALUES.get(stored) ?? stored;
 }
 
-/** Every spelling of a stored key, the documented one first. */
+/** Returns all accepted spellings of a schema field's name, with the documented one first. */
 export function keySpellings(stored: string): string[] {
   return [...new Set([documentedKey(stored), stored, ...synonymsOf(stored)])];
 }
 
-/** Every spelling of a stored value, the documented one first. */
+/** Returns all accepted spellings of a schema's enum value, with the documented one first. */
 export function valueSpellings(stored: string): string[] {
   return [...new Set([documentedValue(stored), stored, ...synonymsOf(stored)])];
 }
 
-/** The one of `stored` that a key means. An exact match wins, so an alias never hides a real field. */
+/**
+ * Returns the schema field in `stored` that the key `written` refers to, or undefined if there is none. An
+ * exact match wins, so an alias never hides a real field.
+ */
 export function storedKey(written: string, stored: readonly string[]): string | undefined {
   return stored.includes(written) ? written : stored.find((key) => keySpellings(key).includes(written));
 }
 
-/** The one of `stored` that a value means. */
+/** Returns the enum value in `stored` that `written` is a spelling of, or undefined if there is none. */
 export function storedValue<Value extends string>(
   written: string,
   stored: readonly Value[],
@@ -76,7 +85,7 @@ export function storedValue<Value extends string>(
   );
 }
 
-/** Whether two path steps can name the same field. */
+/** Returns true if two path segments are equal or are different spellings of the same field name. */
 export function isSameStep(a: string | number | undefined, b: string | number | undefined): boolean {
   return a === b || (typeof a === "string" && typeof b === "string" && spellingsOfAnyKey(a).includes(b));
 }
@@ -95,7 +104,7 @@ export function pathAsWritten(data: unknown, path: YamlPath): YamlPath {
   });
 }
 
-/** Every spelling of the field that `key` names, whichever spelling `key` itself is. */
+/** Returns all accepted spellings of a field name. `key` may be any one of those spellings. */
 function spellingsOfAnyKey(key: string): string[] {
   const renamed = [...RENAMED_KEYS].find(([, documented]) => documented === key)?.[0];
   const stored = Object.entries(SYNONYMS).reduce(

@@ -4,7 +4,10 @@ import type { Problems } from "../kube/read/problems.js";
 import type { Topology } from "../topology/topology.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
-/** Returns the ids of the centres. `place` points to the list. */
+/**
+ * Returns the ids of the standby centres. `place` is the location of `spec.network.standby` in the scenario
+ * file.
+ */
 export function compileStandby(
   input: readonly string[],
   { centres, nodes }: Topology,

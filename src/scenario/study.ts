@@ -1,6 +1,7 @@
 /**
- * Reads a Study and derives each variant's scenario from its base. All validation errors are reported together, each at the
- * position where the author wrote the value, in the study or in the scenario.
+ * Reads a Study (a parameter sweep) and derives the scenario of each variant from the base scenario. All
+ * validation errors are reported together. Each points to where the author wrote the value, either in the
+ * study file or in the scenario file.
  */
 import { formatPath } from "../kube/read/field.js";
 import type { FileSource } from "../kube/read/files.js";
@@ -53,7 +54,10 @@ export interface StudyFile {
   readonly variants: readonly Variant[];
 }
 
-/** Reads the study and its base. Returns undefined if the errors in `problems` leave nothing more to validate. */
+/**
+ * Reads the study file and its base scenario. Returns undefined if either has errors that make further
+ * validation impossible. Errors are added to `problems`.
+ */
 export function parseStudy(file: string, from: FileSource, problems: Problems): StudyFile | undefined {
   const text = from.readFile(file);
   if (text === undefined) {
@@ -106,7 +110,10 @@ export function parseStudy(file: string, from: FileSource, problems: Problems): 
   };
 }
 
-/** Adds the study's objectives to those of the base, because some metrics are measured only if an objective needs them. */
+/**
+ * Returns an override that adds the study's objectives to those of the base scenario. This is needed because
+ * some metrics are measured only if an objective of the scenario uses them.
+ */
 function objectiveSettings(
   { spec }: StudyInput,
   base: ScenarioFile,
@@ -135,7 +142,8 @@ export function variantScenario(
     const message = `expected a path that exists in ${base.file}`;
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });
-  // Positions refer to the base. `relocateToStudy` moves a problem to the study if the study set the field.
+  // Error positions refer to the base scenario's file at first. `relocateToStudy` then moves an error to the
+  // study file if the study set the field.
   const varied: YamlDocument = {
     ...base.document,
     data,
@@ -148,7 +156,10 @@ export function variantScenario(
   return localProblems.hasErrors || problems.hasErrors ? undefined : parsed;
 }
 
-/** Moves a variant's problem to the study's file if one of the settings caused it. */
+/**
+ * If a problem concerns a field that the study overrides, returns the problem with its position moved to that
+ * override in the study file. Other problems are returned unchanged.
+ */
 export function relocateToStudy(
   { document, base }: StudyFile,
   settings: readonly Setting[],

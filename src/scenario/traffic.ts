@@ -34,15 +34,19 @@ export function hasLoadSettings({ input }: ServiceUsers): boolean {
 }
 
 /**
- * `missing` holds placeholder Services without pods. They receive the requests that the proxies reject, so
- * that those count as failed.
+ * The traffic entries, resolved to Services. `missing` holds a placeholder Service without pods for each
+ * route backend that does not exist. Requests for such a backend are sent to the placeholder, so that they
+ * count as failed.
  */
 export interface CompiledUsers {
   readonly users: readonly ServiceUsers[];
   readonly missing: readonly Service[];
 }
 
-/** `place` points to `spec`. */
+/**
+ * Resolves each entry of `workload.traffic` to the Services that receive its requests. `place` is the
+ * location of `spec` in the scenario file.
+ */
 export function usersOfServices(
   spec: ScenarioSpec,
   { objects, complete }: ScenarioObjects,
@@ -114,7 +118,8 @@ export function usersOfServices(
 }
 
 /**
- * Returns the reason why the proxies route no requests to an existing Service, or "" if they do route to it.
+ * Returns an error message if no Ingress or HTTPRoute routes requests to a valid port of this Service.
+ * Returns "" otherwise.
  */
 function routingError(
   service: string,

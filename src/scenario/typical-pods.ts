@@ -1,4 +1,7 @@
-/** Derives the typical pods that the Fgd plugin needs from the scenario's arrival streams. */
+/**
+ * The Fgd (fragmentation gradient descent) scoring plugin needs a list of typical pod sizes to measure GPU
+ * fragmentation. This module derives that list from the pods that arrive during the scenario.
+ */
 
 import type { ArrivalModel, PolicyModel } from "../cluster/model.js";
 import type { PodTemplate } from "../kube/api/objects.js";

@@ -1,4 +1,4 @@
-/** Collects the problems of all variants of one file. */
+/** Collects the validation errors and warnings of all variants of one study file, without duplicates. */
 import { type Problem, Problems } from "../kube/read/problems.js";
 
 /** Reports a problem only once, even if several variants have it. */

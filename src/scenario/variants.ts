@@ -1,4 +1,7 @@
-/** Turns the `vary` field of a Study or an EtcdStudy into axes, and axes into variants. */
+/**
+ * Expands the `vary` field of a Study or an EtcdStudy. Each entry of `vary` becomes an axis, which is one
+ * varied parameter with its values. A variant is a combination of one value from each axis.
+ */
 import type { z } from "zod";
 import { formatPath } from "../kube/read/field.js";
 import { closestOf, type Problems, showValue } from "../kube/read/problems.js";
@@ -14,23 +17,23 @@ const VARIANTS_MAX = 10_000;
 export type StudyDesign = "factorial" | "oneAtATime";
 
 export interface Axis {
-  /** The axis's column in the result tables. */
+  /** The name of the varied parameter, which is used as a column header in the result tables. */
   readonly name: string;
   readonly values: readonly AxisValue[];
 }
 
 export interface AxisValue {
-  /** What the axis's column shows. */
+  /** The value as it is shown in the result tables. */
   readonly text: string;
   /** How the value appears in a variant's name: `timeout=5s`, or the label that the author chose. */
   readonly label: string;
-  /** Paths start at the root of the document. */
+  /** The fields to override for this value. Their paths start at the root of the document. */
   readonly settings: readonly Setting[];
 }
 
-/** One value of each axis. */
+/** One point of a parameter sweep, with one value for each varied parameter (axis). */
 export interface Variant {
-  /** The labels of its values, or "base" if there are no axes. */
+  /** The labels of the variant's values, joined by commas. The name is "base" if the study varies nothing. */
   readonly name: string;
   readonly texts: readonly string[];
   readonly settings: readonly Setting[];
@@ -45,11 +48,17 @@ export interface VariedDocument {
   readonly examplePath: string;
   /** Fields of `spec` that apply to the whole study and cannot be varied. */
   readonly fixedFields: readonly string[];
-  /** Columns of the result tables, which an axis must not be named after. */
+  /**
+   * The fixed columns of the result tables. Each varied parameter gets its own column, so it must not have
+   * one of these names.
+   */
   readonly columns: readonly string[];
 }
 
-/** `place` is the root of the document that holds `vary`. Validation errors are added to `problems`. */
+/**
+ * Converts each entry of `vary` to an axis (a varied parameter with its values). `place` is the root of the
+ * document that holds `vary`. Validation errors are added to `problems`.
+ */
 export function readAxes(
   vary: Readonly<Record<string, AxisInput>>,
   varied: VariedDocument,
@@ -81,7 +90,10 @@ export function readAxes(
   });
 }
 
-/** An axis that gives one field each of a list of values. `at` is where the list is written. */
+/**
+ * Creates an axis that sets the field at `path` to each of the listed values in turn. `at` is the location of
+ * the list in the file.
+ */
 export function listAxis(
   name: string,
   path: YamlPath | undefined,
@@ -113,7 +125,11 @@ export function checkDistinct(
   }
 }
 
-/** The first variant has the first value of every axis. If there are too many, this reports an error at `place` and returns none. */
+/**
+ * Combines the values of the axes (varied parameters) into variants. The first variant has the first value of
+ * every axis. If there would be more than `VARIANTS_MAX` variants, this reports an error at `place` and
+ * returns an empty list.
+ */
 export function variantsOf(
   axes: readonly Axis[],
   design: StudyDesign,
@@ -157,7 +173,10 @@ function hasPath(axis: AxisInput): axis is Extract<AxisInput, { path: string }> 
   return "path" in axis && typeof axis.path === "string";
 }
 
-/** Returns undefined and reports an error if the format has no such field. */
+/**
+ * Parses the path of a varied field. If the field does not exist or cannot be varied, this reports an error
+ * and returns undefined.
+ */
 function fieldPath(
   text: string,
   at: YamlPath,
@@ -215,7 +234,10 @@ export function childOf(data: unknown, step: string | number): unknown {
     : undefined;
 }
 
-/** Names each column after the last step of its path, and adds earlier steps until the name is unique. */
+/**
+ * Chooses a result column name for each varied field. The name is the last segment of the field's path.
+ * Earlier segments are added until the name is unique and not reserved.
+ */
 function columnNames(keys: readonly string[], reserved: readonly string[]): string[] {
   const steps = keys.map((key) => key.split("."));
   return steps.map((own, index) => {

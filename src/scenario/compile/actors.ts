@@ -1,4 +1,7 @@
-/** Compiles `spec.actors`, the operators and runbooks of a scenario. It resolves the names in their steps. */
+/**
+ * Compiles `spec.actors`, which describes the human operators and runbooks of a scenario. The names of nodes,
+ * workloads and etcd members in their steps are resolved here.
+ */
 import type { ActorModel, ActorStep, PolicyModel, TriggerKind } from "../../cluster/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import {
@@ -17,7 +20,7 @@ import type { ScenarioObjects } from "./objects.js";
 /** Looks up a policy by name. If there is none, it reports an error at `place`. */
 export type PolicyLookup = (name: string, place: Place) => PolicyModel | undefined;
 
-/** `place` points to `spec`. */
+/** Compiles the actors. `place` is the location of `spec` in the scenario file, for error messages. */
 export function compileActors(
   input: readonly ActorInput[],
   cluster: ScopeContext & { readonly policyOf: PolicyLookup },
@@ -164,7 +167,10 @@ function memberOf(
   return undefined;
 }
 
-/** Finds the scalable workload that `written` names, optionally only among those of one controller. Reports errors at `field`. */
+/**
+ * Finds the scalable workload that `input` names. If `controller` is given, only the workloads that this
+ * controller manages are searched. An unknown name is reported at `field` below `place`.
+ */
 function scalableOf(
   input: string,
   controller: WorkloadController | undefined,

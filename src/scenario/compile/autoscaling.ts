@@ -1,4 +1,7 @@
-/** Compiles the autoscalers of a scenario and its manifests. Returns undefined if nothing can scale. */
+/**
+ * Compiles the autoscalers of a scenario and its manifests. Returns undefined if there is no autoscaler to
+ * simulate and no node pool has a price.
+ */
 
 import { SCALE_DOWN_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
 import { SCALE_UP_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
@@ -77,8 +80,8 @@ function compileHorizontal(
 }
 
 /**
- * Returns true if the target has a request cost. Otherwise it warns, because the target's pods report no
- * usage and the autoscaler has no metrics to act on.
+ * Returns true if `workload.load` defines the CPU cost of a request for the HPA's target workload. Otherwise
+ * it adds a warning, because the target's pods report no usage and the HPA has no metrics to act on.
  */
 function checkHasLoad(
   { metadata, spec }: HorizontalPodAutoscaler,

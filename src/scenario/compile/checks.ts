@@ -1,5 +1,6 @@
 /**
- * Checks that need the compiled model, such as whether scheduler names and the subjects of objectives exist.
+ * Validation that needs the compiled model. For example, it checks that the schedulers that pods name exist,
+ * and that each objective refers to an existing workload or Service.
  */
 
 import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.js";
@@ -50,7 +51,10 @@ export function checkSchedulerNames(
   }
 }
 
-/** Checks that every entry of a policy's `without` list exists. */
+/**
+ * Checks the `without` list of each policy, which names the autoscalers, workloads or isolation rules to
+ * leave out of that policy's runs. Unknown names are reported as errors.
+ */
 export function checkWithout(
   { scenario }: ScenarioFile,
   model: Model | undefined,
@@ -95,7 +99,10 @@ export function checkFeatureGates(model: Model | undefined, place: Place, proble
   }
 }
 
-/** Checks that the subject of each objective exists. */
+/**
+ * Checks that the subject of each objective (the workload, Service or other item in its `of` field) exists.
+ * It also rejects a cost objective if no node pool has a price.
+ */
 export function checkObjectives(
   { scenario }: ScenarioFile,
   model: Model | undefined,
@@ -122,7 +129,8 @@ export function checkObjectives(
 }
 
 /**
- * Returns the result subjects of the same kind as `of`, and a description of that kind for error messages.
+ * Returns the valid values for an objective's `of` field that have the same prefix as `of`, such as
+ * `service/`. Also returns a description of those values for error messages.
  */
 function subjectsOf(
   of: string,
@@ -136,7 +144,7 @@ function subjectsOf(
     const named = input.map((service) => (service.includes("/") ? service : `default/${service}`));
     const services = [...new Set([...named, ...byHost])];
     const centres = model.topology.centres.map(({ name }) => name);
-    // The subject for the clients in one centre is the Service's subject followed by the centre's name.
+    // Results for the clients in one centre are named `service/<namespace>/<name>/<centre>`.
     const perCentre = services.flatMap((service) => centres.map((centre) => `service/${service}/${centre}`));
     const isPerCentre = of.split("/").length > 3;
     return [

@@ -68,7 +68,7 @@ export interface CompileOverrides {
   readonly nodePoolCounts?: readonly NodePoolCount[];
   /** The folder that holds the scenario's trace files. */
   readonly tracesFolder?: string;
-  /** The names of the plugins that the user's policy files add to the registry. */
+  /** The names of the custom scheduler plugins that the user's policy files define. */
   readonly ownPlugins?: readonly string[];
   readonly options?: RunOptions;
 }

@@ -34,8 +34,8 @@ import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 
 /**
- * `place` points to `spec`. `standby` lists the centres of a standby cluster, where nothing is placed by
- * default.
+ * Compiles `spec.controlPlane`. `place` is the location of `spec` in the scenario file. `standby` lists the
+ * centres that belong to a standby cluster; by default, they get no control plane components.
  */
 export function compileControlPlane(
   input: ControlPlaneInput,
@@ -125,7 +125,10 @@ function membersByCentre(
   return instancesByCentre(input ?? counts, "etcd", topology, place, problems);
 }
 
-/** Learners are numbered after the voting members of their centre. */
+/**
+ * Lists the etcd learners. In each centre, the ordinals in their names continue after those of the voting
+ * members.
+ */
 function learnersOf(
   input: Readonly<Record<string, number>>,
   members: readonly Instance[],
@@ -210,8 +213,8 @@ function compileControllerManager(
       leaseDurationUs: durationUs(election.leaseDuration ?? LEADER_ELECTION_DEFAULTS.leaseDuration),
       renewDeadlineUs: durationUs(election.renewDeadline ?? LEADER_ELECTION_DEFAULTS.renewDeadline),
       retryPeriodUs: durationUs(election.retryPeriod ?? LEADER_ELECTION_DEFAULTS.retryPeriod),
-      // The feature gate that releases the lease on exit is alpha and off. In measurements, a failover after
-      // SIGTERM takes as long as one after a crash.
+      // kube-controller-manager does not release its lease on exit, because the feature gate for that is
+      // alpha and disabled. In measurements, a failover after SIGTERM takes as long as one after a crash.
       releaseOnCancel: false,
       restartUs: variateUs(input.restart ?? LEADER_ELECTION_DEFAULTS.restart),
     },
@@ -278,7 +281,7 @@ function compileScheduler(
   };
 }
 
-/** `place` is the scenario's document at `spec`. */
+/** Compiles `spec.kubelet`. `place` is the location of `spec` in the scenario file, for error messages. */
 export function compileKubelet(
   input: NonNullable<ScenarioSpec["kubelet"]>,
   topology: Topology,

@@ -1,4 +1,7 @@
-/** Expands each CronJob ahead of time into one suspended Job for every time that it is due during the run. */
+/**
+ * Expands CronJobs before the run starts. One suspended Job is created for each scheduled time that falls
+ * within the run.
+ */
 
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { CronJobModel } from "../../cluster/model.js";

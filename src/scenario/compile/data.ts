@@ -8,7 +8,9 @@ import type { DataInput } from "../schema/data.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { ScenarioObjects } from "./objects.js";
 
-/** `place` points to `spec.data`. */
+/**
+ * Compiles the data items. `place` is the location of `spec.data` in the scenario file, for error messages.
+ */
 export function compileData(
   input: readonly DataInput[],
   topology: Topology,

@@ -24,7 +24,7 @@ interface TargetGroup {
   readonly targets: readonly FailureTarget[];
 }
 
-/** The parts of the cluster that a scope can refer to. */
+/** The parts of the cluster that the `scope` of a failure can refer to. */
 export interface ScopeContext {
   readonly topology: Topology;
   readonly controlPlane: ControlPlaneModel;
@@ -32,7 +32,7 @@ export interface ScopeContext {
   readonly entryPointHosts: readonly EntryPointHost[];
 }
 
-/** `place` points to `spec`. */
+/** Compiles the failures. `place` is the location of `spec` in the scenario file, for error messages. */
 export function compileFailures(
   input: readonly FailureInput[],
   cluster: ScopeContext,
@@ -74,7 +74,10 @@ function failureModel(failure: FailureInput, group: TargetGroup): Omit<FailureMo
   };
 }
 
-/** Targets without published rates get those of a node. Validation has already rejected such scopes. */
+/**
+ * Returns the published failure and repair times for a kind of target. Other kinds of target fall back to the
+ * times of a node, but validation has already rejected them.
+ */
 function ratesOf(target: FailureTarget | undefined): (typeof PUBLISHED_RATES)[keyof typeof PUBLISHED_RATES] {
   const kind = target?.kind ?? "node";
   return kind === "rack" || kind === "centre" || kind === "link"
@@ -108,11 +111,17 @@ interface NamedTarget {
   readonly target: FailureTarget;
 }
 
-/** A kind of target that a scope selects, either one by name or all of them. */
+/**
+ * A kind of failure target, such as nodes or racks. A scope selects either one target by name or all targets
+ * of the kind.
+ */
 interface TargetKind {
-  /** The kind in words. It is part of the default failure names in the results, so it must not change. */
+  /**
+   * The name of the kind, such as "etcd member". It is part of the default failure names in the results, so
+   * it must not change.
+   */
   readonly what: string;
-  /** Replaces `what` in error messages. */
+  /** If set, error messages show this text instead of `what`. */
   readonly label?: string;
   readonly targetsOf: (
     topology: Topology,

@@ -11,7 +11,8 @@ import { addUnknown, placeBelow } from "../shape.js";
 import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./objects.js";
 
 /**
- * `jobs` are the Jobs that the CronJobs create. Returns an empty object if the scenario sets no durations.
+ * Returns the duration of each configured init container, or an empty object if the scenario sets none.
+ * `jobs` are the Jobs that the CronJobs create.
  */
 export function compileInitContainers(
   input: readonly InitContainerInput[],

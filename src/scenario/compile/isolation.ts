@@ -1,6 +1,7 @@
 /**
- * Compiles `spec.isolation`. It resolves the names in the rules, reports rules that cannot be satisfied, and
- * adds the fields that enforce the rules to the workloads and nodes.
+ * Compiles `spec.isolation`. It resolves the names in the rules and reports rules that cannot be satisfied.
+ * It then enforces the rules by adding Kubernetes fields, such as affinity terms and taints, to the workloads
+ * and nodes.
  */
 
 import { fromMilli } from "../../base/units/quantity.js";
@@ -33,7 +34,8 @@ export interface Isolated {
 }
 
 /**
- * `place` points to `spec.isolation`. `complete` is true if every manifest could be read, and
+ * Compiles the isolation rules and applies them to `plain`, the model without isolation. `place` is the
+ * location of `spec.isolation` in the scenario file. `complete` is true if every manifest could be read.
  * `hasStaticCpuManager` is true if the kubelets assign exclusive cores.
  */
 export function compileIsolation(
@@ -123,8 +125,8 @@ function ruleOf(
 }
 
 /**
- * Checks that the rule can apply to its workloads. Rules that count pods need labels to select them, and
- * `survivors` also needs a replica count.
+ * Checks that an isolation rule can apply to its workloads. The `spread`, `survivors` and `apart` rules need
+ * pod labels from which to build a selector. A `survivors` rule also needs a replica count.
  */
 function checkSubjects(
   { apartFrom }: IsolationRuleInput,
@@ -221,7 +223,10 @@ function demandOf(
   return { kind, where: requirementsOf(nodes ?? {}, topology, placeBelow(place, kind), problems) };
 }
 
-/** The rule must name exactly one namespace, because a ResourceQuota applies to a whole namespace. */
+/**
+ * Compiles an `atMost` rule, which limits a tenant's resources. The rule must name exactly one namespace,
+ * because a ResourceQuota applies to a whole namespace.
+ */
 function atMostOf(
   of: IsolationRuleInput["of"],
   input: NonNullable<IsolationRuleInput["atMost"]>,
@@ -258,7 +263,10 @@ function parseSurvivors(input: number | string): SurvivorMinimum {
   return { share: Number(numerator) / Number(denominator) };
 }
 
-/** Checks the names against the topology and converts them to requirements on node labels. */
+/**
+ * Converts a selection of sites, centres, racks, nodes or pools to node selector requirements. Names that are
+ * not in the topology are reported as errors.
+ */
 function requirementsOf(
   places: NodeSelectionInput,
   topology: Topology,

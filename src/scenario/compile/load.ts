@@ -1,4 +1,7 @@
-/** Compiles the load model: what requests cost, and how the request rates change over time. */
+/**
+ * Compiles the load model: the CPU and memory that a request uses, and how the request rates change over
+ * time.
+ */
 
 import { wholeValue } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
@@ -19,7 +22,10 @@ import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./obje
 /** The interval at which the request queues are updated. */
 const STEP_US = SECOND;
 
-/** `traffic` is the compiled form of `users`. Returns undefined if the scenario has no load settings. */
+/**
+ * Compiles the load model, or returns undefined if the scenario has no load settings. `users` holds the
+ * traffic entries of each Service as written, and `traffic` holds the same entries after compilation.
+ */
 export function compileLoad(
   input: WorkloadInput,
   users: readonly ServiceUsers[],

@@ -28,7 +28,10 @@ import type { AdmissionPlugin } from "../schema/control-plane.js";
 import type { ArrivalInput } from "../schema/workload.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 
-/** The source of the objects and the collector for errors. `place` points to `spec`. */
+/**
+ * What is needed to read a scenario's objects and report errors. `place` is the location of `spec` in the
+ * scenario file.
+ */
 export interface ObjectContext {
   readonly file: string;
   readonly from: FileSource;
@@ -59,7 +62,7 @@ function admissionOptions({
 }
 
 export interface ScenarioObjects {
-  /** The objects after admission, without the Nodes. */
+  /** The Kubernetes objects after admission control, except for Node objects. */
   readonly objects: readonly KubernetesObject[];
   /**
    * False if a file could not be read. An object that seems to be missing may then be defined in that file.
@@ -219,7 +222,10 @@ function classesOf(
   return sources.flatMap(([source, place]) => classesFrom(source, fallback, priorityClasses, place, context));
 }
 
-/** Returns one arrival class for each object in the file. The weight is divided equally among them. */
+/**
+ * Reads a file of Pods or a Job, and returns one arrival class (a pod template with a sampling weight) for
+ * each object. The weight of `source` is divided equally among the classes.
+ */
 function classesFrom(
   source: ClassSource,
   fallback: Variate | undefined,

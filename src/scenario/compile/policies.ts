@@ -47,7 +47,10 @@ export function loadSchedulerConfiguration(
   return readSchedulerConfiguration(document.data, { document, at: [] }, pluginNames, problems);
 }
 
-/** `place` points to `spec`. `clusterScheduler` is the configuration of the `default` policy. */
+/**
+ * Compiles `spec.policies`. `place` is the location of `spec` in the scenario file. `clusterScheduler` is the
+ * scheduler configuration of the `default` policy.
+ */
 export function compilePolicies(
   input: readonly PolicyInput[],
   clusterScheduler: SchedulerConfiguration,
@@ -99,7 +102,10 @@ function reportUnknownPolicy(at: Place, value: string, { pluginNames, problems }
   addUnknown(at, [], { what: "a built-in policy", value, known: [DEFAULT_POLICY, ...pluginNames] }, problems);
 }
 
-/** Returns one profile for each scheduler name of the cluster, so that every pod still has a scheduler. */
+/**
+ * Returns scheduler profiles that score nodes with `plugin`. There is one profile for each scheduler name in
+ * the cluster's configuration, so that pods with any of those names are still scheduled.
+ */
 function profilesScoringWith(plugin: string, clusterScheduler: SchedulerConfiguration): ProfileSpec[] {
   return clusterScheduler.profiles.map(({ schedulerName }) => profileOf(plugin, schedulerName));
 }

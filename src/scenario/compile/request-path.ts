@@ -14,7 +14,10 @@ import { addProblem, placeBelow } from "../shape.js";
 import { compileStandby } from "../standby.js";
 import type { ObjectContext, ScenarioObjects } from "./objects.js";
 
-/** A part that the scenario does not configure is omitted from the result. */
+/**
+ * Compiles the network settings that requests pass through. Settings that the scenario does not configure are
+ * omitted from the result.
+ */
 export function compileRequestPath(
   spec: ScenarioSpec,
   topology: Topology,

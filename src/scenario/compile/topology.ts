@@ -29,7 +29,10 @@ export interface NodePoolCount {
   readonly count: number;
 }
 
-/** `place` points to `spec`. Returns undefined if a node or a link cannot be placed. */
+/**
+ * Compiles `spec.topology`. Returns undefined if it has errors, such as a node or link in an unknown centre.
+ * `place` is the location of `spec` in the scenario file.
+ */
 export function compileTopology(
   input: TopologyInput,
   nodes: readonly Node[],

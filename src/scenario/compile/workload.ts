@@ -116,7 +116,7 @@ function compileOpenb(
   const listed = readOpenbNodes(...nodeList, problems);
   const nodes = openbNodeObjects(listed);
   const pods = readOpenbPods(...podList, problems).slice(0, openb.limit);
-  // The reader has already reported that the list has no pods.
+  // `readOpenbPods` has already reported that the trace has no pods.
   if (pods.length === 0) return { nodes };
   const spacingUs = openb.spacing === undefined ? undefined : durationUs(openb.spacing);
   const mode = arrivalsOf(spacingUs, openb, listed);
@@ -160,7 +160,9 @@ const ROLLOUT_KINDS = {
   replicaSet: "ReplicaSet",
 } as const;
 
-/** `place` points to `spec`. */
+/**
+ * Compiles `workload.rollouts`. `place` is the location of `spec` in the scenario file, for error messages.
+ */
 export function compileRollouts(
   input: NonNullable<WorkloadInput["rollouts"]>,
   { objects, complete }: ScenarioObjects,
@@ -185,7 +187,8 @@ export function compileRollouts(
       );
     }
     const { namespace, name } = found.metadata;
-    // `create` is not valid for a workload. `compileDiscovery` reports that error.
+    // `change: create` is not valid for a workload. The entry is skipped here, and `compileDiscovery` reports
+    // the error.
     if (rollout.change === "create") return [];
     const change =
       rollout.change === "template"
@@ -195,7 +198,9 @@ export function compileRollouts(
   });
 }
 
-/** `place` points to `spec`. */
+/**
+ * Compiles `workload.traffic`. `place` is the location of `spec` in the scenario file, for error messages.
+ */
 export function compileTraffic(
   users: readonly ServiceUsers[],
   { objects, complete }: ScenarioObjects,
@@ -251,8 +256,9 @@ export function compileTraffic(
 }
 
 /**
- * Two entries with a host that lead to the same Service can be added up, unless their clients have different
- * settings.
+ * Returns true if the request rates of two traffic entries for the same Service can be added up. Both entries
+ * must reach the Service by a host name and have the same `kept` value. Neither may have load settings, such
+ * as a timeout.
  */
 function canMerge(one: ServiceUsers, other: ServiceUsers): boolean {
   return (

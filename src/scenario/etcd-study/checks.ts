@@ -11,7 +11,10 @@ import type { EtcdEventInput, EtcdVariantInput } from "./schema.js";
 
 type Report = (path: YamlPath, message: string, details?: { value?: unknown; severity?: "warning" }) => void;
 
-/** `place` points to the variant's `spec`. */
+/**
+ * Adds the variant's validation errors and warnings to `problems`. `place` is the location of `spec` in the
+ * study file.
+ */
 export function checkEtcdVariant(spec: EtcdVariantInput, place: Place, problems: Problems): void {
   const report: Report = (path, message, details = {}) =>
     addProblem(place, path, { message, ...details }, problems);
@@ -107,7 +110,7 @@ function checkScope({ kind, scope }: EtcdEventInput, path: YamlPath, report: Rep
   report([...path, "scope"], message, { value: given });
 }
 
-/** The kinds that can have a duration, after which they are undone. */
+/** The event kinds that accept a duration (`for`), after which the event is undone. */
 const REVERSIBLE_KINDS: readonly EtcdEventInput["kind"][] = [
   "kill",
   "powerOff",
@@ -117,7 +120,10 @@ const REVERSIBLE_KINDS: readonly EtcdEventInput["kind"][] = [
   "slowDisk",
 ];
 
-/** Fields that only some kinds have, with how a message describes those kinds. */
+/**
+ * The fields that only some kinds of event accept. Each entry holds the field, those kinds, and the text that
+ * names the kinds in an error message.
+ */
 const KIND_FIELDS: readonly (readonly [keyof EtcdEventInput, readonly EtcdEventInput["kind"][], string])[] = [
   ["direction", ["isolate"], "isolate"],
   ["latency", ["degrade", "slowDisk"], "slow"],

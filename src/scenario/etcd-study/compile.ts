@@ -28,7 +28,10 @@ import { compileEtcdEvents } from "./events.js";
 import { hostsNamed } from "./hosts.js";
 import type { EtcdClientInput, EtcdMemberInput, EtcdVariantInput } from "./schema.js";
 
-/** `place` points to the variant's `spec`. Returns undefined if a name is unknown or used twice. */
+/**
+ * Compiles one variant. Returns undefined if its centres, members, clients or links have errors, such as an
+ * unknown or duplicate name. `place` is the location of `spec` in the study file.
+ */
 export function compileEtcdVariant(
   head: { readonly name: string; readonly labels: readonly string[] },
   input: EtcdVariantInput,
@@ -122,7 +125,7 @@ function memberModel({ name, learner, joinsLater }: EtcdMemberInput, host: numbe
 
 type PlacedClient = EtcdClientInput & { readonly centre: string };
 
-/** A client without a centre becomes one client in each centre. */
+/** Lists the etcd clients. An entry that names no centre is expanded into one client for each centre. */
 function clientsOf(input: EtcdVariantInput, place: Place, problems: Problems): PlacedClient[] {
   const { clients = [], network } = input;
   const { centres } = network;
@@ -227,7 +230,10 @@ function clientPlan(
   };
 }
 
-/** Orders the members: initial voters first, then by mean delay from the host, then as in the file. */
+/**
+ * Returns the members in the order in which a client on `host` tries them. The initial voting members come
+ * first. Members are then sorted by their mean delay from the host, and ties keep the order of the file.
+ */
 function nearestFirst(host: number, { members, paths }: EtcdModel): MemberNumber[] {
   const rank = (member: MemberNumber): number => {
     const { joinsLater, isLearner, host: to } = members[member] as MemberModel;
@@ -244,7 +250,11 @@ interface LinkInput {
   readonly loss?: number | string | undefined;
 }
 
-/** Indexed by source host, then destination host. Later links override earlier ones. The operator is local to every host. */
+/**
+ * Returns the delay and loss between each pair of hosts, indexed by source host and then by destination host.
+ * Later entries of `links` override earlier ones. The host that runs operator commands counts as being in the
+ * same centre as every other host.
+ */
 function pathsOf(
   { network }: EtcdVariantInput,
   hosts: readonly HostModel[],

@@ -11,14 +11,20 @@ export const ETCD_STUDY_DEFAULTS = {
   replications: 8,
   /** An etcd cluster elects its first leader within about two election timeouts. */
   warmUp: "10s",
-  /** This is longer than any write over a WAN and shorter than any election with the default timers. */
+  /**
+   * A gap between responses counts as an outage if it is longer than this. The value is longer than a normal
+   * write over a WAN, and shorter than the default election timeout.
+   */
   outageGap: "500ms",
 } as const;
 
 export const ETCD_NETWORK_DEFAULTS = {
   /** Half of the measured time to open a connection within a centre. */
   withinCentre: "170us",
-  /** The delay between a metro centre and a remote centre in the measurements. */
+  /**
+   * The one-way delay between centres. The measurements of real etcd used this delay between a metro centre
+   * and a remote centre.
+   */
   oneWay: "15ms",
   jitter: "0s",
   loss: 0,
@@ -50,7 +56,7 @@ export const ETCD_CLIENT_DEFAULTS = {
   op: "put",
   asks: "nearest",
   failover: true,
-  /** The clients in the measurements waited 10 ms after a response and 5 ms after a failure. */
+  /** In the measurements of real etcd, the clients waited 10 ms after a response and 5 ms after a failure. */
   pause: "10ms",
   retryPause: "5ms",
   timeout: "1s",
@@ -72,7 +78,7 @@ function formatVariate(variate: Variate): DistributionSpec {
   }
 }
 
-/** Formats in ASCII only, which is why microseconds are written as `us`. */
+/** Formats a duration in ASCII characters only, so microseconds are written as `us` rather than `µs`. */
 function microseconds(us: number): string {
   return us % MILLISECOND === 0 ? formatDuration(us) : `${us}us`;
 }

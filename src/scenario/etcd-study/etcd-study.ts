@@ -1,6 +1,7 @@
 /**
- * Reads an EtcdStudy. Each variant is validated and compiled separately, as if the file had been written with its values.
- * All validation errors are reported together, each at the position where the author wrote the value.
+ * Reads an EtcdStudy. Each variant (one combination of the varied values) is validated and compiled
+ * separately, as if the file had been written with those values. All validation errors are reported together,
+ * each at the position where the author wrote the value.
  */
 import { z } from "zod";
 import { METRICS } from "../../base/metrics/metric-table.js";
@@ -42,9 +43,15 @@ export interface LoadedEtcdStudy {
   readonly problems: Problems;
 }
 
-/** Columns of the result tables. An axis must not have one of these names. */
+/**
+ * Columns of the result tables. Each axis (varied parameter) of a study also becomes a column, so it must not
+ * have one of these names.
+ */
 const RESERVED_COLUMNS = ["cell", "replication", "metric", "of", "unit", "value", "censored", "mean"];
-/** A name that is derived from a path also avoids these columns of elections.csv and occurrences.csv. */
+/**
+ * Columns of elections.csv and occurrences.csv. An axis name that is derived automatically from a field path
+ * avoids these names too.
+ */
 const OTHER_COLUMNS = ["leader", "centre", "event", "kind"];
 
 /** Reads, validates and compiles one file. */
@@ -93,13 +100,17 @@ export function loadEtcdStudy(
   return { study, objectives, problems };
 }
 
-/** Lists the variants even if another part of the file is invalid. Returns undefined if the sweep itself is invalid. */
+/**
+ * Reads the `vary` or `sweep` field and lists the study's variants, even if another part of the file is
+ * invalid. Returns undefined if that field itself is invalid.
+ */
 function readSweep(
   document: YamlDocument,
   problems: Problems,
 ): { readonly axes: readonly Axis[]; readonly variants: readonly Variant[] } | undefined {
   const root: Place = { document, at: [] };
-  // Errors in the shape of these fields were reported with the rest of the file.
+  // Schema errors in these fields are discarded here, because the check of the whole file has already
+  // reported them.
   const fields = checkShape(
     etcdSweepSchema,
     childOf(document.data, "spec"),
@@ -176,8 +187,9 @@ function readObjectives({ spec }: EtcdStudyInput, document: YamlDocument, proble
 }
 
 /**
- * The default subject is the whole group or all clients if the metric is measured on them, and otherwise
- * every client or event.
+ * Returns the default `of` field of an objective. It is `group` (the whole etcd cluster) or `clients` (all
+ * clients together) if the metric is measured for one of those. Otherwise it is a pattern that matches each
+ * client or each event.
  */
 function defaultSubject(name: string): string {
   const metric = METRICS.EtcdStudy.find(name);

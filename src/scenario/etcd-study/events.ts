@@ -1,4 +1,7 @@
-/** Compiles the events of an EtcdStudy. Names become member and host numbers, and an `each...` scope becomes several events. */
+/**
+ * Compiles the events of an EtcdStudy. Names are resolved to member and host numbers. An event with the scope
+ * `eachMember` or `eachCentre` is expanded into one event per target.
+ */
 
 import type { Variate } from "../../base/units/variate.js";
 import { scaled } from "../../engine/variates.js";
@@ -24,13 +27,19 @@ interface Context {
   readonly problems: Problems;
 }
 
-/** What an event affects, with the name that tells it apart from the other targets of an `each...` scope. */
+/**
+ * The members that an event affects. The name distinguishes the events that an `eachMember` or `eachCentre`
+ * scope expands into.
+ */
 interface Target {
   readonly name: string;
   readonly scope: StudyScope;
 }
 
-/** `place` points to the variant's `spec`. */
+/**
+ * Compiles the events of one variant. `place` is the location of `spec` in the study file, for error
+ * messages.
+ */
 export function compileEtcdEvents(
   spec: EtcdVariantInput,
   etcd: EtcdModel,
@@ -111,7 +120,10 @@ function occurrenceOf(
   return { kind: "after", event: index, delayUs: variateUs(after?.delay ?? "0s") };
 }
 
-/** Returns nothing if the scope is a link or names an unknown member or centre. */
+/**
+ * Resolves the scope of an event to its targets. Returns an empty list if the scope is a link or names an
+ * unknown member or centre.
+ */
 function targetsOf({ scope }: EtcdEventInput, place: Place, context: Context): Target[] {
   const { etcd, spec, problems } = context;
   const { centres } = spec.network;
@@ -205,7 +217,10 @@ function actionsOf(
   }
 }
 
-/** Compiles an operation on members that the file names explicitly. */
+/**
+ * Compiles an administrative operation, such as adding a member or restoring a backup. Its scope names the
+ * members explicitly.
+ */
 function memberOperation(
   event: EtcdEventInput,
   members: readonly MemberNumber[],
@@ -245,7 +260,7 @@ function linksOf(
   { etcd, spec, problems }: Context,
 ): { readonly name: string; readonly links: StudyLink[] } {
   const isBoth = scope.between !== undefined;
-  // checks.ts reports a scope that is not a link.
+  // Any scope other than a link is invalid here, and checks.ts reports that error.
   if (!isBoth && scope.link === undefined) return { name: "", links: [] };
   const [from, to] = scope.between ?? [scope.link?.from ?? "", scope.link?.to ?? ""];
   const keys = isBoth ? (["between", 0, "between", 1] as const) : (["link", "from", "link", "to"] as const);

@@ -4,8 +4,8 @@ import type { Problems } from "../../kube/read/problems.js";
 import { addUnknown, type Place } from "../shape.js";
 
 /**
- * Returns the hosts in a centre, or the host of one member. The operator's host, which is the last one, is
- * never included. An unknown name is reported as an error.
+ * Returns the hosts in a centre, or the host of one member. The last entry of `hosts` runs operator commands
+ * and is never included. An unknown name is reported as an error.
  */
 export function hostsNamed(
   name: string,

@@ -1,6 +1,6 @@
 /**
- * The schema of an EtcdStudy. It checks shapes only; the other checks are in checks.ts and compile.ts. The descriptions and
- * defaults appear in the JSON Schema and in the manual.
+ * The schema of an EtcdStudy. It checks only the structure and the types of values; the other checks are in
+ * checks.ts and compile.ts. The descriptions and defaults appear in the JSON Schema and in the manual.
  */
 import { z } from "zod";
 import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
@@ -226,7 +226,10 @@ const scope = exactlyOne({
   link: ends.link.optional(),
 });
 
-/** The stored names, which appear in results. Files call `kill` `crash`, for example (see spellings.ts). */
+/**
+ * The internal names of the event kinds, which also appear in results. Study files use other names for some
+ * of them, such as `crash` for `kill` (see spellings.ts).
+ */
 export const EVENT_KINDS = [
   "kill",
   "powerOff",
@@ -336,7 +339,7 @@ const axis = withExactlyOneOf(
   })
   .meta({ dependentRequired: { path: ["values"], values: ["path"] } });
 
-/** The fields of `spec` that list the variants. */
+/** The fields of `spec` that define which parameters the study varies. */
 export const etcdSweepSchema = z.object({
   ...varyFields,
   sweep: z.array(axis).meta({ description: "Deprecated: use vary.", deprecated: true }).optional(),
@@ -404,7 +407,7 @@ const specFields = {
   ),
 };
 
-/** The spec of one variant, with its values applied. */
+/** The schema of `spec` for one variant of the study, after the varied values have been filled in. */
 export const etcdVariantSchema = z.strictObject(specFields);
 
 const spec = z.strictObject({
@@ -430,7 +433,10 @@ export const etcdStudySchema = z
   })
   .describe("A study of an etcd cluster without Kubernetes.");
 
-/** `slow` has two stored names, and the scope decides between them: `degrade` for a link and `slowDisk` for members. */
+/**
+ * Resolves the event kind that files call `slow` to one of its two internal names. It becomes `degrade` if
+ * the scope is a link, and `slowDisk` if the scope selects members.
+ */
 export function withStoredKinds(variant: EtcdVariantInput): EtcdVariantInput {
   const events = variant.events?.map((input): EtcdEventInput => {
     if (input.kind !== "degrade" && input.kind !== "slowDisk") return input;

@@ -1,4 +1,7 @@
-/** Translates `sweep`, the syntax that an EtcdStudy had in version 0.1, into the axes that `vary` produces. */
+/**
+ * Translates the deprecated `sweep` field of an EtcdStudy (version 0.1) into the same list of varied
+ * parameters (axes) that the `vary` field produces.
+ */
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { parsePath } from "../settings.js";
@@ -29,7 +32,10 @@ export function translateSweep(input: readonly EtcdAxisInput[], place: Place, pr
   });
 }
 
-/** A path in `sweep` is relative to `spec`. Returns it from the root, or undefined if the format has no such field. */
+/**
+ * Parses a field path in `sweep`, which is relative to `spec`. Returns the path from the root of the
+ * document. If the schema has no such field, it reports an error and returns undefined.
+ */
 function fieldPath(text: string, at: YamlPath, place: Place, problems: Problems): YamlPath | undefined {
   const path = parsePath(text);
   if (path === undefined || path[0] === "sweep") {

@@ -8,7 +8,10 @@ import { formatProblem, Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 
 export interface FoundManifests {
-  /** The files for the scenario to list. Those found under one path are in byte order. */
+  /**
+   * The manifest files that the generated scenario should list. The files found under one input path are
+   * sorted by name, in byte order.
+   */
   readonly files: readonly string[];
   /** The objects of all usable files. */
   readonly objects: readonly KubernetesObject[];
@@ -36,8 +39,8 @@ export function findManifests(paths: readonly string[], from: FileSource): Found
     const read = [...readDocuments(file, from, localProblems)].filter(isManifest);
     const objects = readManifests(read, localProblems);
     if (localProblems.hasErrors) rejected.set(file, firstError(localProblems));
-    // A file whose objects have no effect on the simulation is not listed in the scenario, but it still
-    // appears in the notes.
+    // A file whose objects have no effect on the simulation is not listed in the scenario. It is still read,
+    // so that its warnings appear in `notes`.
     else if (read.length > 0) {
       documents.set(file, read);
       if (objects.length > 0 || localProblems.list().some(({ path }) => path !== "")) relevantFiles.add(file);
@@ -77,8 +80,9 @@ function isManifest({ data, itemOf }: YamlDocument): boolean {
 }
 
 /**
- * Returns the fewest paths that match exactly these files. A folder replaces its files if all of its
- * manifests are wanted, unless it contains `out`, where the scenario will be written.
+ * Returns a short list of paths that match exactly these files. A folder is listed instead of its files if it
+ * holds several manifests and all of them are in `files`. A folder that contains `out`, where the scenario
+ * will be written, is never listed.
  */
 export function shortestPaths(files: readonly string[], out: string, from: FileSource): string[] {
   const wanted = new Set(files);

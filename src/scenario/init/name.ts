@@ -1,4 +1,7 @@
-/** Turns any text into a valid `metadata.name`; returns `fallback` if nothing is left of it. */
+/**
+ * Converts any text to a valid `metadata.name`. Returns `fallback` if the text has no ASCII letters or
+ * digits.
+ */
 export function scenarioName(text: string, fallback: string): string {
   const name = text
     .toLowerCase()

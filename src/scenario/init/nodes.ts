@@ -19,7 +19,10 @@ export interface NodePool {
 
 export interface ClusterLayout {
   readonly region: string;
-  /** At least three zones. They have the names that the manifests use, if there are any. */
+  /**
+   * The names of at least three zones. Zone names that the manifests mention come first, and generated names
+   * fill the rest.
+   */
   readonly zones: readonly string[];
   readonly pools: readonly NodePool[];
 }
@@ -27,7 +30,7 @@ export interface ClusterLayout {
 /** The pods of one template. */
 interface PodGroup {
   readonly spec: PodSpec;
-  /** 0 means one pod on every node. */
+  /** The number of pods. 0 stands for one pod on every node, as for a DaemonSet. */
   readonly replicas: number;
 }
 
@@ -41,7 +44,10 @@ const NODES_BEFORE_LARGER = 20;
 const TARGET_UTILISATION = 0.7;
 const ZONES = 3;
 
-/** `scale` multiplies the number of nodes. The caller raises it if pods stayed Pending in a trial run. */
+/**
+ * Estimates the zones and node pools that the workloads need. `scale` multiplies the number of nodes; the
+ * caller raises it if pods stayed Pending in a trial run.
+ */
 export function estimateLayout(objects: readonly KubernetesObject[], scale = 1): ClusterLayout {
   const groups = objects.flatMap(groupOf);
   const byLabels = new Map<string, { labels: Record<string, string>; groups: PodGroup[] }>();
@@ -121,7 +127,8 @@ function sizeOf(
       nodesNeeded("cpu", cores * 1000),
       nodesNeeded("memory", cores * MIB_PER_CORE * MIB),
     );
-    // The remaining zones must hold all pods, including those that each need a separate node.
+    // After one zone is lost, the remaining zones must hold all pods, including pods that each need a
+    // separate node.
     return Math.max(2, Math.ceil((scale * Math.max(nodes, ...pods.map(dedicatedNodeCount))) / (ZONES - 1)));
   };
   const fitsLargestPod = (cores: number): boolean =>

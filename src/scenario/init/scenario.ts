@@ -10,7 +10,7 @@ import { writeYaml } from "../../kube/read/yaml.js";
 import { isWorkload, podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { ClusterLayout, NodePool } from "./nodes.js";
 
-/** An objective whose bound comes from a trial run. */
+/** An objective (SLO) for the generated scenario. Its threshold comes from the results of a trial run. */
 export interface SuggestedObjective {
   readonly metric: string;
   readonly of: string;
@@ -20,12 +20,12 @@ export interface SuggestedObjective {
 
 export interface StarterScenario {
   readonly name: string;
-  /** The files and folders, as the scenario lists them. */
+  /** The paths of the manifest files and folders, as they are written in the scenario. */
   readonly manifests: readonly string[];
   readonly objects: readonly KubernetesObject[];
   /** The generated topology, or undefined if the manifests contain Node objects. */
   readonly layout?: ClusterLayout;
-  /** The first zone is the one that fails. */
+  /** The names of the zones. The generated scenario injects a power failure into the first one. */
   readonly zones: readonly string[];
   readonly region: string;
   readonly objectives: readonly SuggestedObjective[];
@@ -60,7 +60,10 @@ export function scenarioText(starter: StarterScenario): string {
 }
 
 export const REPLICATIONS = 5;
-/** The times from the end of the warm-up to the end of the run, and to the failure. */
+/**
+ * Both times count from the end of the warm-up. The run ends after `MEASURED_US`, and the zone fails after
+ * `BEFORE_FAILURE_US`.
+ */
 const MEASURED_US = 22 * MINUTE;
 const BEFORE_FAILURE_US = 2 * MINUTE;
 

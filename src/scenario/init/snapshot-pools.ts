@@ -11,7 +11,7 @@ import { writeYaml } from "../../kube/read/yaml.js";
 import { scenarioName } from "./name.js";
 import { snapshotManifests } from "./snapshot.js";
 
-/** The scenario's files: `scenario.yaml` and the manifests. */
+/** Returns the files of the generated scenario: the manifests and `scenario.yaml`. */
 export function pooledScenarioFiles(
   snapshot: Snapshot,
   name: string,
@@ -50,7 +50,10 @@ function regionsOf(nodes: readonly Node[]): object[] {
   }));
 }
 
-/** Labels that name a node's pool in the clouds, followed by the instance type. */
+/**
+ * The labels that identify a node's pool, in order of preference. The cloud providers' pool labels come
+ * first, and the instance type is the fallback.
+ */
 const POOL_LABELS = [
   "cloud.google.com/gke-nodepool",
   "eks.amazonaws.com/nodegroup",
@@ -60,7 +63,8 @@ const POOL_LABELS = [
 ];
 
 function poolsOf(nodes: readonly Node[]): object[] {
-  // Machines of one type differ by a few pages of memory, so memory is compared to within 2 %.
+  // Machines of one type differ by a few pages of memory, so memory sizes are grouped into buckets that are
+  // about 2 % wide.
   const kindOf = ({ metadata, allocatable, taints }: Node): string =>
     JSON.stringify([
       POOL_LABELS.map((label) => metadata.labels[label]),

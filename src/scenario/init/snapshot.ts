@@ -5,8 +5,8 @@ import type { TextFile } from "../../kube/read/texts.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 
 /**
- * Returns files in `manifests/`: the snapshot's objects, and placeholders for the storage objects that its
- * claims need but it does not contain.
+ * Returns the files of the `manifests/` folder, which hold the snapshot's objects. If a PersistentVolumeClaim
+ * needs a StorageClass or PersistentVolume that the snapshot lacks, a placeholder is added for it.
  */
 export function snapshotManifests(
   snapshot: Snapshot,

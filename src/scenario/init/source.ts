@@ -24,8 +24,8 @@ export interface InputErrors {
 
 export interface InitRequest {
   /**
-   * Files, folders, globs or `-` for standard input. An empty list means the current folder, or the example
-   * shop if that folder has no manifests.
+   * Files, folders, globs or `-` for standard input. An empty list means the current folder. If that folder
+   * has no manifests, a built-in example application is used.
    */
   readonly paths: readonly string[];
   /** The name of the scenario. */
@@ -34,7 +34,10 @@ export interface InitRequest {
   readonly out: string;
 }
 
-/** Reads the manifests. `warn` is called for everything that is left out. */
+/**
+ * Reads the manifests from which `seatrial init` generates a scenario. `warn` is called for files and objects
+ * that are left out.
+ */
 export function readSource(
   { paths, name, out }: InitRequest,
   from: FileSource,

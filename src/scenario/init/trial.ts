@@ -28,14 +28,23 @@ export interface TrialOptions extends Pick<ExperimentOptions, "workers" | "worke
   readonly warn: (line: string) => void;
 }
 
-/** The largest number of attempts. Each adds nodes if pods stayed Pending for lack of capacity. */
+/**
+ * The maximum number of trial runs for sizing the node pools. If pods stay Pending for lack of capacity, the
+ * next attempt uses more nodes.
+ */
 const ATTEMPTS_MAX = 5;
-/** The length of a sizing run, which has no failures. It is long enough for most pods to become Ready. */
+/**
+ * The simulated duration of a trial run that checks whether the pods fit on the nodes. It has no failures,
+ * and it is long enough for most pods to become Ready.
+ */
 const SIZING_RUN_US = 15 * MINUTE;
 /** The shortest warm-up. It is extended if pods need longer to become Ready. */
 const WARM_UP_MIN_US = 3 * MINUTE;
 
-/** Returns the scenario for `path`, with enough nodes and with objectives that it meets. */
+/**
+ * Uses trial runs to choose the node counts, warm-up and objectives of a generated scenario. `path` is where
+ * the scenario will be written.
+ */
 export async function calibrateScenario(
   source: Source,
   path: string,
@@ -71,8 +80,8 @@ export async function calibrateScenario(
 }
 
 /**
- * Returns the time until the last pod became Ready, rounded up to whole minutes. Pods that never did are
- * ignored.
+ * Returns the time until the last pod became Ready, rounded up to whole minutes, but at least
+ * `WARM_UP_MIN_US`. Pods that never became Ready are ignored.
  */
 function warmUpFor(pods: readonly PodRow[]): Micros {
   const readyUs = Math.max(0, ...pods.map((pod) => pod.readyUs ?? 0));
@@ -90,7 +99,8 @@ function draftScenario(source: Source, scale: number): StarterScenario {
     region,
     zones,
     objectives: [],
-    // This moves the failure past the end of the sizing run.
+    // The failure is injected after the warm-up, so this long warm-up keeps it out of the run that sizes the
+    // node pools.
     warmUpUs: SIZING_RUN_US,
     ...(layout === undefined ? {} : { layout }),
   };
@@ -104,8 +114,8 @@ const RTO_BOUNDS_US = [
 ];
 
 /**
- * Returns round bounds that the trial's means satisfy. There is no RTO objective if a subject never
- * recovered.
+ * Suggests availability and recovery time (RTO) objectives, with round thresholds that the means of the trial
+ * runs satisfy. No RTO objective is suggested if a Service or workload never recovered.
  */
 function suggestObjectives(summary: readonly SummaryRow[]): SuggestedObjective[] {
   const objectives: SuggestedObjective[] = [];

@@ -6,7 +6,7 @@ import { name, quantity, wholeNumber } from "../scalars.js";
 
 const SURVIVORS_EXPECTED =
   'expected the pods that must survive, as a fraction such as "2/3", a percentage such as "60%", or a number';
-/** A fraction, a percentage, or a number of pods. */
+/** Matches a fraction such as "2/3" or a percentage such as "60%". */
 export const SURVIVORS_PATTERN = /^(?:([1-9][0-9]{0,3})\/([1-9][0-9]{0,3})|([0-9]{1,2}(?:\.[0-9]+)?)%)$/;
 
 const survivorCount = z

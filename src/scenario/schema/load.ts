@@ -13,7 +13,10 @@ import {
 
 const times = positiveNumber();
 
-/** How the rates in `from` change during the run. The factors of all given fields are multiplied. */
+/**
+ * Describes how the request rates of a traffic entry (its `from` field) change during the run. If several
+ * fields are set, their factors are multiplied.
+ */
 export const shape = z.strictObject({
   daily: optional(
     z.strictObject({
@@ -74,7 +77,7 @@ const workloadPattern = z
   .regex(/^[^/]+\/[^/]+\/[^/]+$/, { error: 'expected "kind/namespace/name", such as deployment/shop/web' })
   .describe("The workload, as kind/namespace/name, such as deployment/shop/web. * matches any characters.");
 
-/** Manifests do not say how long an init container runs, so the scenario does. */
+/** The run time of an init container. The scenario must provide it, because manifests do not contain it. */
 export const initContainer = z.strictObject({
   of: workloadPattern,
   container: optional(

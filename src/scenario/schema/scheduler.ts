@@ -157,7 +157,10 @@ const balancedAllocation = z.strictObject({
     .optional(),
 });
 
-/** Only the field names are checked here. The reader of pod affinity validates the values. */
+/**
+ * Only the field names are checked here. `readAffinity`, which also reads the affinity of pods, validates the
+ * values.
+ */
 const nodeSelectorTerm = z.strictObject({
   matchExpressions: z.array(nodeSelectorRequirement()).optional(),
   matchFields: z.array(nodeSelectorRequirement()).optional(),
@@ -198,8 +201,8 @@ const podTopologySpread = z
           minDomains: wholeNumber(1).optional(),
           nodeAffinityPolicy: inclusionPolicy.optional(),
           nodeTaintsPolicy: inclusionPolicy.optional(),
-          // kube-scheduler accepts this field, but replaces the selector with one derived from the pod's
-          // Services and owner.
+          // kube-scheduler accepts `matchLabelKeys` in a default constraint, but the field has no effect. The
+          // constraint's selector is replaced with one derived from the pod's Services and owner.
           matchLabelKeys: z.array(text).optional(),
         }),
       )

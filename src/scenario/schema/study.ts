@@ -1,4 +1,7 @@
-/** The schema of a Study. It checks shapes only; study.ts checks paths and values against every variant. */
+/**
+ * The schema of a Study (a parameter sweep). It checks only the structure and the types of values.
+ * `../study.ts` checks the varied field paths and values against the scenario of each variant.
+ */
 import { z } from "zod";
 import { optional } from "../fields.js";
 import { duration, name, path, wholeNumber } from "../scalars.js";

@@ -1,4 +1,7 @@
-/** The fields with which a Study and an EtcdStudy list their variants. Paths and values are checked in variants.ts. */
+/**
+ * The schema of `vary` and `design`, the fields with which a Study or an EtcdStudy defines its parameter
+ * sweep. The field paths in `vary` are checked in variants.ts.
+ */
 import { z } from "zod";
 import { oneOf, optional } from "../fields.js";
 
