@@ -1,10 +1,10 @@
 /** Other spellings of commands and flags. They work like the documented ones, but the help does not list them. */
 import { type Command, Option } from "commander";
 
-/** Each alias with the command that it runs. */
+/** Maps each command alias to the command that it runs. */
 export const COMMAND_ALIASES: ReadonlyMap<string, string> = new Map([["believe", "views"]]);
 
-/** Each documented flag with its aliases, in every command that has the flag. */
+/** Maps a documented flag to its aliases. The aliases work in every command that has the flag. */
 export const FLAG_ALIASES: ReadonlyMap<string, readonly string[]> = new Map([
   ["--fraction", ["--share"]],
   ["--max-failures", ["--most"]],
@@ -27,7 +27,10 @@ export function addFlagAliases(command: Command, aliases = FLAG_ALIASES): void {
   for (const subcommand of command.commands) addFlagAliases(subcommand, aliases);
 }
 
-/** A hidden flag that parses its value like the documented one and stores it under that one's name. */
+/**
+ * A hidden alias of a documented flag. It parses its value in the same way and stores it under the documented
+ * flag's name.
+ */
 class FlagAlias extends Option {
   readonly #documented: Option;
 

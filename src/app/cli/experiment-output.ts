@@ -93,7 +93,8 @@ export function jsonDocument({
     case "EtcdStudy": {
       const { study, complete, summary, comparison } = details.result;
       const { name, question, seed, replications, axes, cells } = study;
-      // The statistics call the thing that they compare `policy`. Here it is a variant, and its key is `cell`.
+      // The statistics code names the compared item `policy`. An EtcdStudy compares variants instead, and its
+      // JSON output has them under the key `cell`.
       const byVariant = <Row extends { readonly policy: string }>({ policy, ...row }: Row) => ({
         cell: policy,
         ...row,
@@ -117,7 +118,8 @@ export function jsonDocument({
       };
     }
     case "Layouts":
-      // Scripts may find the latency column by its released header.
+      // The JSON output keeps the header "a write takes" for the write latency column, because users' scripts
+      // may depend on it.
       return { ...layoutsTable(details.view, "a write takes"), ...variantVerdicts };
   }
 }

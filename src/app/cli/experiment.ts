@@ -1,4 +1,7 @@
-/** What every command that runs an experiment does: shows progress, prints the results and chooses the exit code. */
+/**
+ * The logic that the commands for running experiments share. It shows progress, prints the results and
+ * chooses the exit code.
+ */
 import { type Execution, executeExperiment } from "../../analysis/experiments/execute.js";
 import type { Experiment } from "../../analysis/experiments/kind.js";
 import type { ExperimentDetails } from "../../analysis/experiments/open.js";
@@ -10,7 +13,7 @@ import { type ExecutionOptions, type OutputOptions, poolOf } from "./options.js"
 import { progressLine } from "./progress.js";
 import type { Terminal } from "./terminal.js";
 
-/** Returns the exit code. */
+/** Runs the experiment, prints its results and returns the exit code. */
 export function runAndShow(
   experiment: Experiment<ExperimentDetails>,
   options: ExecutionOptions,

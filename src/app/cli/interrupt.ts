@@ -1,6 +1,6 @@
 /** Handles Ctrl-C and SIGTERM. The first signal asks the work to stop, and the second ends the process. */
 
-/** By convention 128 + the signal's number. */
+/** By convention, the exit code after a signal is 128 plus the signal's number. */
 const EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 export interface Interruptible {
@@ -9,7 +9,7 @@ export interface Interruptible {
   exitCode(): number | undefined;
 }
 
-/** Runs `work` with a signal that Ctrl-C aborts. */
+/** Runs `work` with an AbortSignal that is aborted on Ctrl-C or SIGTERM. */
 export async function interruptible<Result>(
   work: (interrupt: Interruptible) => Promise<Result>,
 ): Promise<Result> {

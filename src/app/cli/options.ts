@@ -20,10 +20,10 @@ export interface OutputOptions {
   readonly details?: boolean;
 }
 
-/** The options of every command that simulates a scenario. */
+/** The options that the commands for simulating a scenario share. */
 export interface StudyOptions extends ScenarioOptions, WorkerOptions, OutputOptions {}
 
-/** The options of every command that runs an experiment. */
+/** The options that `run`, `compare` and `etcd` share. */
 export interface ExecutionOptions extends WorkerOptions, OutputOptions {
   readonly resume?: boolean;
   readonly shard?: Shard;
@@ -32,7 +32,7 @@ export interface ExecutionOptions extends WorkerOptions, OutputOptions {
 /** The options of `run` and `compare`. */
 export interface RunOptions extends ExperimentInputOptions, ExecutionOptions {}
 
-/** Adds the options of every command that simulates. */
+/** Adds the options that the commands for simulating a scenario share, such as `--seed` and `--horizon`. */
 export function addStudyOptions(command: Command): Command {
   command
     .option("--seed <text>", "random seed, in place of the scenario's")
@@ -59,12 +59,12 @@ export function addWorkerOptions(command: Command): Command {
     .addOption(wholeNumber("--heap <MiB>", "heap limit of each worker thread", 16));
 }
 
-/** Converts `--workers` and `--heap` to the options of the pool. */
+/** Converts `--workers` and `--heap` to the options of the worker thread pool. */
 export function poolOf({ workers, heap }: WorkerOptions): PoolOptions {
   return { workers, ...(heap === undefined ? {} : { workerHeapMiB: heap }) };
 }
 
-/** Adds the options of every command that runs an experiment. */
+/** Adds `--out`, `--resume` and `--shard`, which `run`, `compare` and `etcd` share. */
 export function addExecutionOptions(command: Command): Command {
   return command
     .option("--out <dir>", "folder for the results (default: results/NAME)")

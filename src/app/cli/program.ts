@@ -52,7 +52,10 @@ Exit codes:
   2  invalid input, or a result file could not be written
   3  internal error`;
 
-/** Runs one command line and returns its exit code; never rejects. */
+/**
+ * Runs one command line and returns its exit code. Errors are printed and converted to exit codes, so the
+ * promise never rejects.
+ */
 export async function main(args: readonly string[], terminal: Terminal): Promise<number> {
   let code: number = EXIT.success;
   const program = new Command("seatrial");

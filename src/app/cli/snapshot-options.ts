@@ -1,4 +1,7 @@
-/** The flags with which `explain` and `schedule` change a snapshot first. */
+/**
+ * Adds the flags with which `explain` and `schedule` modify a cluster snapshot before scheduling, for example
+ * by draining a node.
+ */
 import type { Command } from "commander";
 import { collect, wholeNumber } from "./options.js";
 

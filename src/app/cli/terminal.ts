@@ -15,7 +15,9 @@ export interface Terminal {
   readonly width: number;
 }
 
-/** The width for files and pipes. It fits four policies side by side. */
+/**
+ * The line width when standard output is a file or a pipe. A table that compares four policies fits in it.
+ */
 const REDIRECTED_WIDTH = 140;
 const WIDTH_MIN = 72;
 

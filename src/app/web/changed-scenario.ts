@@ -65,7 +65,10 @@ function reconfiguring(name: string, atSeconds: number, reconfigure: object): Ya
   return { path: ["spec", "actors"], append: { name, at: `${atSeconds}s`, do: [{ reconfigure }] } };
 }
 
-/** Whether all of the failure's fixed times are after `seconds`. False for a failure at random times. */
+/**
+ * Returns true if all scheduled times (`at`) of the failure are after `seconds`. Returns false for a failure
+ * without `at`, such as one that occurs at random times.
+ */
 function startsAfter(failure: unknown, seconds: number): boolean {
   const { at } = failure as { readonly at?: unknown };
   const times = [at ?? []].flat().map((time) => parseDuration(String(time)) ?? 0);

@@ -10,7 +10,7 @@ export type Change =
   | {
       readonly kind: "fail";
       readonly failure: FailureKindName;
-      /** In the format of a failure's `scope` field. */
+      /** The target of the failure, in the format of the `scope` field in a scenario file. */
       readonly scope: Readonly<Record<string, string | readonly string[]>>;
       readonly atSeconds: number;
       /** null means that the failure is permanent. */
@@ -52,7 +52,10 @@ export const TIMERS = {
     text: "default-unreachable-toleration-seconds",
     path: ["spec", "controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
     isDuration: false,
-    /** A pod keeps the toleration that it was created with. */
+    /**
+     * This setting cannot take effect during a run, because existing pods keep the toleration that they were
+     * created with.
+     */
     canChangeDuringRun: false,
   },
 } as const;

@@ -16,7 +16,10 @@ interface Step {
   readonly what: string;
 }
 
-/** Reads both sequences in lockstep, so that neither has to be held in memory. */
+/**
+ * Returns the time at which two sequences first differ, or undefined if they are equal. They are read in
+ * lockstep, so that neither has to be held in memory.
+ */
 function firstDifference(before: Iterator<Step>, now: Iterator<Step>): number | undefined {
   for (;;) {
     const [old, current] = [before.next(), now.next()];
@@ -39,7 +42,10 @@ function* podsOf({ podSteps, pods, nodes }: Playback): Generator<Step, undefined
   }
 }
 
-/** Absent nodes are skipped, so a node that joins later is not a difference until it joins. */
+/**
+ * Yields the state changes of the nodes. The `absent` state is skipped, so a node that is added to one run
+ * counts as a difference only once it joins the cluster.
+ */
 function* nodesOf({ nodeSteps, nodes }: Playback): Generator<Step, undefined> {
   for (const [step, node] of nodeSteps.node.entries()) {
     const state = nodeSteps.state[step];

@@ -1,6 +1,6 @@
 /**
- * The Web Worker that hosts the simulator. It opens files and runs scenarios. The workers of its pool run
- * this same script.
+ * The Web Worker that hosts the simulator, which the page calls the engine. It opens files and runs
+ * scenarios. It starts a pool of further workers for parallel runs, and those execute this same script.
  */
 
 import { BadInput } from "../../analysis/input/bad-input.js";
@@ -13,7 +13,10 @@ import { openFiles } from "./open.js";
 import { runFolder } from "./run.js";
 import { outcomeOf, type PoolMessage, setWorkerScript } from "./shims/pool.js";
 
-/** The page's first message. It carries this script, so that the engine can start more workers. */
+/**
+ * The first message that the page sends to this worker. It carries the worker's own script, so that the
+ * worker can start more workers.
+ */
 export interface ScriptMessage {
   readonly kind: "script";
   readonly script: Blob;
@@ -45,7 +48,9 @@ scope.onmessage = async ({ data }) => {
   }
 };
 
-/** A scenario has only a few replications, so more workers would not help. */
+/**
+ * The maximum number of Web Workers. A typical scenario has only a few replications, so more would not help.
+ */
 const WORKERS_MAX = 8;
 
 async function handle(request: EngineRequest): Promise<EngineReply> {

@@ -1,6 +1,6 @@
 /**
- * Builds the lanes that show the state of a node, rack, centre or link over a whole run. There is one lane
- * for the actual state and one for each component that observes it.
+ * Builds the timelines (lanes) that show the state of a node, rack, centre or link over a whole run. There is
+ * one lane for the actual state and one for each component that observes it.
  */
 
 import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
@@ -9,7 +9,7 @@ import { NODE_VIEW_COLUMNS, nodeViewCells } from "../../cluster/node-views/node-
 import type { NodeView } from "../../cluster/node-views/node-views.js";
 import { type MapElement, NODE, type Playback } from "./playback.js";
 
-/** A period with one state. `from` is in seconds. */
+/** A period of a timeline during which the state does not change. `from` is its start time in seconds. */
 export interface Span {
   readonly from: number;
   readonly text: string;
@@ -33,8 +33,9 @@ export function lanesOfViews(views: readonly NodeView[]): Lane[] {
 }
 
 /**
- * Returns the element's actual state and, unless it is a link, the node controller's view of its nodes.
- * `nodeIds` are the nodes inside the element.
+ * Returns the timelines of an element of the cluster map. The first shows its actual state. Unless the
+ * element is a link, a second one shows the node controller's view of its nodes. `nodeIds` are the nodes
+ * inside the element.
  */
 export function lanesOf(playback: Playback, target: MapElement, nodeIds: readonly number[]): Lane[] {
   const actual = { observer: "actual state", spans: actualSpans(playback, target, nodeIds) };
@@ -86,7 +87,10 @@ const STATES = [
   [NODE.absent, "absent"],
 ] as const;
 
-/** For example `Ready`, or `7 Ready, 3 Unknown` if the nodes differ. */
+/**
+ * Summarises node states as `Ready` if all nodes are Ready, or as `7 Ready, 3 Unknown` if their states
+ * differ.
+ */
 function statesText(states: readonly number[]): string {
   const counts = STATES.map(([state, text]) => ({
     text,
@@ -102,7 +106,7 @@ function merged(spans: readonly Span[]): Span[] {
   return lasting.filter(({ text }, index) => text !== lasting[index - 1]?.text);
 }
 
-/** The lane's text at the given time. */
+/** Returns the state that a timeline shows at the given time. */
 export function textAt({ spans }: Lane, seconds: number): string {
   return (spans.findLast(({ from }) => from <= seconds) ?? spans[0])?.text ?? "";
 }

@@ -1,4 +1,6 @@
-/** The messages between the page and the engine's worker. They contain plain data only. */
+/**
+ * The messages between the web page and the Web Worker that runs the simulator. They contain plain data only.
+ */
 
 import type { TextFile } from "../../kube/read/texts.js";
 import type { PageData } from "../../report/page-data.js";
@@ -27,7 +29,7 @@ export interface RunChoice {
    * compare`.
    */
   readonly policy: string;
-  /** A duration, or "" for the scenario's own horizon. */
+  /** The simulated duration of a run, such as "30m", or "" to use the scenario's `horizon`. */
   readonly horizon: string;
   /** The number of replications, or "" for the scenario's own. */
   readonly runs: string;
@@ -70,13 +72,15 @@ export interface Changeable {
     readonly name: string;
     readonly replicas: number;
   }[];
-  /** The nodes that can be copied: one for each combination of centre and pool. */
+  /** The nodes that the user can copy to add new nodes. There is one for each node pool of each centre. */
   readonly templateNodes: readonly string[];
   /** The available policies: the scenario's own first, then the built-in ones. */
   readonly policies: readonly string[];
   /** False if the scenario lists no policies and so uses only the default. */
   readonly arePoliciesWritten: boolean;
-  /** The current values in seconds, by the names in `TIMERS` (changes.ts). */
+  /**
+   * The current values of the adjustable timeouts in seconds, keyed by the names in `TIMERS` (changes.ts).
+   */
   readonly timers: Readonly<Record<string, number>>;
 }
 
@@ -90,7 +94,10 @@ export interface RunResult {
   readonly data: PageData;
   readonly playback: Playback;
   readonly policies: readonly string[];
-  /** The digest of replication 0 for each policy. */
+  /**
+   * The hash of the first run of each policy. It lets the user check that the command line reproduces the
+   * run.
+   */
   readonly digests: readonly { readonly policy: string; readonly digest: string }[];
   readonly replications: number;
   readonly warnings: readonly string[];

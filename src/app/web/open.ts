@@ -19,7 +19,10 @@ export interface OpenOptions {
 /** The last generated scenario, with the result of its trial run. */
 let trial: { readonly text: string; readonly result: ExperimentResult } | undefined;
 
-/** Returns the result of the trial run if `text` is the generated scenario, which saves running it again. */
+/**
+ * Returns the cached result of the trial run if `text` is the scenario that was generated last. The caller
+ * then does not need to simulate it again.
+ */
 export function trialResult(text: string): ExperimentResult | undefined {
   return trial?.text === text ? trial.result : undefined;
 }

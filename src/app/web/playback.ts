@@ -10,7 +10,10 @@ import { SECOND } from "../../base/units/time.js";
 import type { FailureTarget, Model } from "../../cluster/model.js";
 import type { NodePlace } from "../../report/node-place.js";
 
-/** The states of a pod in the API. */
+/**
+ * The states of a pod in the replay, as the Kubernetes API reports them. `waiting` means not yet scheduled,
+ * and `ending` means Terminating.
+ */
 export const POD = { gone: 0, waiting: 1, starting: 2, ready: 3, notReady: 4, ending: 5 } as const;
 /** The states of a node in the API. */
 export const NODE = { ready: 0, notReady: 1, unknown: 2, absent: 3 } as const;
@@ -37,7 +40,10 @@ export interface Playback {
     readonly at: Float64Array;
     readonly pod: Uint32Array;
     readonly state: Uint8Array;
-    /** The node index, or -1 if the step names no node. */
+    /**
+     * The index of the node to which the pod is bound in this state change, or -1 if the change does not name
+     * a node.
+     */
     readonly node: Int32Array;
   };
   readonly nodeSteps: {
@@ -68,7 +74,10 @@ export interface PlaybackFailure {
   readonly links: readonly string[];
 }
 
-/** The run must have been recorded with events. */
+/**
+ * Converts the result of a run to the data that the replay needs. The run must have been simulated with event
+ * recording enabled.
+ */
 export function playbackOf(run: Replication, model: Model, nodes: readonly NodePlace[]): Playback {
   const nodeIds = new Map(nodes.map(({ name }, index) => [name, index]));
   const workloads = byFrequency(run.pods.map(({ workload }) => workload));
@@ -228,7 +237,8 @@ function failuresOf(
       case "site":
         return nodes.filter(({ centre }) => centres[centre]?.site === target.site).map(({ id }) => id);
       case "nodeOf": {
-        // The node is only known from the failure rows of the run.
+        // The node that runs the workload is chosen during the run, so it is read from the run's failure
+        // records.
         const row = run.failures.find(
           ({ failure, atUs }) => failure.startsWith(name) && atUs / SECOND === at,
         );
@@ -285,7 +295,7 @@ export class ClusterState {
   readonly podState: Uint8Array;
   /** A {@link NODE} state for each node. */
   readonly nodeState: Uint8Array;
-  /** The existing pods of each node. */
+  /** For each node, the indices of the pods that are currently on it. */
   readonly podsOn: number[][];
   waiting = 0;
 

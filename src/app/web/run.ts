@@ -78,7 +78,7 @@ export async function runFolder(
 }
 
 export interface CompiledRun {
-  /** The study with only the selected policies. */
+  /** The compiled scenario, with only the selected policies. */
   readonly study: ScenarioModel;
   readonly loaded: ReturnType<typeof loadScenario>;
   readonly scenario: ScenarioFile;

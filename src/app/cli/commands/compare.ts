@@ -1,4 +1,7 @@
-/** `seatrial compare`: several policies on the same arrivals and failures, or several layouts under each failure. */
+/**
+ * `seatrial compare` runs several scheduling policies with the same pod arrivals and failures. Given several
+ * scenarios, it instead compares their cluster layouts under each failure.
+ */
 import type { Command } from "commander";
 import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
 import { addRunOptions, collect, poolOf, type RunOptions, wholeNumber } from "../options.js";
@@ -28,7 +31,7 @@ Examples:
   seatrial compare one-zone.yaml three-zones.yaml`;
 
 interface Options extends RunOptions {
-  /** The replication in which to look for the first difference. */
+  /** The index of the replication in which to find the first pod that two policies place differently. */
   readonly firstDifference?: number;
 }
 
@@ -64,7 +67,10 @@ export function addCompareCommand(program: Command, run: Run): void {
     .action((files: string[], options: Options) => run((terminal) => compare(files, options, terminal)));
 }
 
-/** The modules that read the files are imported late, while the first worker is loading the simulator. */
+/**
+ * Runs the comparison. The modules that read the input files are imported dynamically, so that they load
+ * while the first worker thread is already starting.
+ */
 async function compare(files: string[], options: Options, terminal: Terminal): Promise<number> {
   if (options.firstDifference !== undefined) {
     const { showDivergence } = await import("../first-difference.js");

@@ -1,4 +1,4 @@
-/** `seatrial etcd`: every variant of an EtcdStudy, side by side. */
+/** `seatrial etcd` simulates the variants of an EtcdStudy and prints their results side by side. */
 import { type Command, Option } from "commander";
 import { openEtcdExperiment } from "../../../analysis/experiments/etcd.js";
 import type { EtcdStudyOptions } from "../../../analysis/input/open-etcd-study.js";

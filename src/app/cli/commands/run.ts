@@ -1,4 +1,7 @@
-/** `seatrial run`: a scenario under one policy, or every variant of a study. */
+/**
+ * `seatrial run` simulates a scenario under one scheduling policy, or the variants of a study (a parameter
+ * sweep).
+ */
 import type { Command } from "commander";
 import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
 import { addRunOptions, poolOf, type RunOptions, wholeNumber } from "../options.js";
@@ -50,7 +53,10 @@ export function addRunCommand(program: Command, run: Run): void {
     .action((file: string, options: Options) => run((terminal) => start(file, options, terminal)));
 }
 
-/** The modules that read the file are imported late, while the first worker is loading the simulator. */
+/**
+ * Runs the scenario or study. The modules that read the input file are imported dynamically, so that they
+ * load while the first worker thread is already starting.
+ */
 function start(file: string, { policy, ...others }: Options, terminal: Terminal): Promise<number> {
   const options: RunOptions = policy === undefined ? others : { ...others, policy: [policy] };
   return withEarlyWorkers(poolOf(options), async (expectRuns) => {

@@ -1,4 +1,7 @@
-/** `seatrial schedule`: where the pods of a snapshot would go, without simulating any time. */
+/**
+ * `seatrial schedule` shows on which nodes the Pending pods of a cluster snapshot would be scheduled. It does
+ * not simulate the passage of time.
+ */
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { placementCsv, placementJson } from "../../../analysis/results/placement-data.js";
 import {

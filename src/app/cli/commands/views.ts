@@ -1,6 +1,6 @@
 /**
- * `seatrial views`: one node over time, as the kubelet, the node controller, the scheduler, the proxies and
- * the users see it.
+ * `seatrial views` shows the state of one node over time, as seen by the kubelet, the node controller, the
+ * scheduler, the proxies and the clients.
  */
 import type { Command } from "commander";
 import { compileAndValidate, openScenario } from "../../../analysis/input/open-scenario.js";

@@ -1,4 +1,7 @@
-/** `seatrial worst`: the shortest schedule of failures that breaks an objective of a scenario. */
+/**
+ * `seatrial worst` searches for a short sequence of failures that makes a scenario miss one of its
+ * objectives.
+ */
 import type { Command } from "commander";
 import { searchWorstCase } from "../../../analysis/search/worst.js";
 import { EXIT } from "../exit.js";

@@ -1,6 +1,6 @@
 /**
- * The page's client for the engine's worker. It runs one request at a time, reports progress, and can cancel
- * the request.
+ * The page's client for the Web Worker that runs the simulator. It handles one request at a time, reports
+ * progress, and can cancel the request.
  */
 import type { EngineReply, EngineRequest } from "../messages.js";
 

@@ -25,7 +25,8 @@ interface Found {
 
 /** Reads the dropped files, including folders recursively. Throws {@link RejectedFiles}. */
 export async function droppedFiles(transfer: DataTransfer): Promise<InputFile[]> {
-  // The browser clears the item list after the first `await`.
+  // The entries are collected synchronously, because the browser clears the item list after the first
+  // `await`.
   const entries = [...transfer.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
   const found: Found[] = [];
   for (const entry of entries) await walk(entry, found, true);

@@ -1,9 +1,15 @@
-/** Inspects the displayed run on separate workers, so that a simulation in progress is not interrupted. */
+/**
+ * Answers questions about the displayed run, such as why a pod is Pending. It uses separate Web Workers, so
+ * that a simulation in progress is not interrupted.
+ */
 import type { Lane } from "../lanes.js";
 import type { Folder, RunChoice } from "../messages.js";
 import type { Engine, FinalReply } from "./engine-client.js";
 
-/** One engine for each kind of request, so that neither cancels the other. */
+/**
+ * Each kind of request has its own simulator worker (`Engine`), because a new request to a worker cancels its
+ * current one.
+ */
 export interface InspectorEngines {
   readonly explain: Engine;
   readonly nodeViews: Engine;

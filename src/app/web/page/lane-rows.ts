@@ -1,6 +1,6 @@
 /**
- * Shows a row for each lane: the observer, its state at the selected time, and a coloured strip for the whole
- * run.
+ * Shows how each component sees the selected node, rack, centre or link. A row has the component's name, the
+ * state that it sees at the selected time, and a coloured timeline of the whole run.
  */
 import { colourOf, element } from "../../../report/page/colours.js";
 import { timeText } from "../../../report/page/time.js";
@@ -8,7 +8,10 @@ import { type Lane, textAt } from "../lanes.js";
 
 interface Row {
   readonly lane: Lane;
-  /** The lane's distinct texts. The index selects the colour, and the first is grey. */
+  /**
+   * The distinct states that occur in this row's timeline. A state's index selects its colour, and the first
+   * state is grey.
+   */
   readonly texts: readonly string[];
   readonly label: HTMLElement;
   readonly key: HTMLElement;

@@ -32,7 +32,7 @@ document.head.append(style);
 
 const script = dataOf<string>("engine");
 const engine = new Engine(script);
-/** These engines inspect the displayed run. */
+/** Separate simulator workers that answer questions about the displayed run, such as why a pod is Pending. */
 const inspectorEngines = { explain: new Engine(script), nodeViews: new Engine(script) };
 const shipped = dataOf<readonly TextFile[]>("scenarios");
 const main = document.querySelector("main") ?? document.body;
@@ -54,7 +54,7 @@ const urlChoice: RunChoice = {
   runs: urlParameters.get("runs") ?? "",
 };
 let player: Player | undefined;
-/** The selection is kept from one run to the next. */
+/** The node, rack, centre or link that is selected on the map. It stays selected from one run to the next. */
 let selected: MapElement | undefined;
 let redraw = (): void => {};
 
@@ -232,13 +232,14 @@ function show(now: ShownRun, { folder, choice, before, notes }: RunContext): voi
   redraw();
   if (selected !== undefined && current.has(selected)) current.select(selected);
   head.scrollIntoView({ block: "start" });
-  // The pressed button was removed with the previous result, so keyboard and screen reader focus moves here.
+  // The button that the user pressed was removed together with the previous result. Focus therefore moves to
+  // the new heading, for keyboard and screen reader users.
   question.focus({ preventScroll: true });
 }
 
 /**
- * The time at which the replay opens: that of the last change, or else of the first failure, or else the end
- * of the run.
+ * Returns the time at which the replay opens. This is the time of the user's last change, or else of the
+ * first failure, or else the end of the run.
  */
 function startOf({ result, changes }: ShownRun): number {
   const times = changes.flatMap(({ atSeconds }) => atSeconds ?? []);

@@ -21,13 +21,13 @@ interface Box {
  */
 const SIDES = [58, 46, 36, 28, 22, 17, 13, 10, 7];
 const HEIGHT_MAX = 600;
-/** Boxes up to this size show their pods as coloured strips instead of squares. */
+/** A node's box of up to this many pixels shows its pods as coloured strips instead of squares. */
 const STRIPS_SIDE = 13;
 const CENTRE_MIN = 230;
 const PADDING = 8;
 const TITLE = 22;
 const GAP = 12;
-/** Further workloads share the last colour. */
+/** The number of workloads that get their own colour. All other workloads share one additional colour. */
 const COLOURED = 9;
 
 export class ClusterMap {
@@ -166,8 +166,8 @@ export class ClusterMap {
   }
 
   /**
-   * Draws a strip for each workload. Its width is proportional to its pod count, and the fullest node fills
-   * the box.
+   * Draws a node's pods as one coloured strip per workload. The width of a strip is proportional to its pod
+   * count, on a scale where the highest pod count of any node fills the box.
    */
   #drawStrips(node: number, x: number, y: number, innerSize: number): void {
     const counts = new Uint32Array(COLOURED + 1);

@@ -12,8 +12,8 @@ import { isNotable, pendingText, StatePanel } from "./state-panel.js";
 const SPEEDS = [1, 10, 60, 300, 1000];
 const WORKLOADS_SHOWN = 9;
 /**
- * Six centres have 15 links. With more, links have no buttons and can be selected only in the "What if?"
- * list.
+ * The maximum number of links between centres that are shown as buttons; six centres have 15 links. If there
+ * are more, links can be selected only in the "What if?" list.
  */
 const LINKS_SHOWN = 15;
 

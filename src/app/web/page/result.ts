@@ -57,7 +57,9 @@ export function listOf(texts: readonly string[], className = ""): HTMLElement {
   return list;
 }
 
-/** Says until when the run is identical to the previous one. */
+/**
+ * Returns a sentence that tells the user up to what simulated time the run is identical to the previous one.
+ */
 export function divergenceText({ result: now }: ShownRun, { result: before }: ShownRun): string {
   const seconds = divergenceTime(before.playback, now.playback);
   if (seconds === undefined) return "The change has no effect: both runs are identical.";
@@ -150,7 +152,8 @@ function compared(now: ShownRun, before: ShownRun | undefined): PageData {
 }
 
 /**
- * Combines two single-policy runs as if they were two policies. Runs with several policies are not combined.
+ * Combines the chart data of the runs before and after a change, so that the charts show them as if they were
+ * two policies. If either run has several policies, only the new run is shown.
  */
 function sideBySide(before: PageData, now: PageData): PageData {
   if (before.policies.length !== 1 || now.policies.length !== 1) return now;

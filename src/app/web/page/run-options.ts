@@ -9,8 +9,9 @@ import type { ShownRun } from "./result.js";
 import { actionButton } from "./what-if.js";
 
 /**
- * `onRun` receives the choice. It also receives a change if the comparison needs a policy that the scenario
- * does not list yet.
+ * Creates the controls. When the user clicks "Run again", `onRun` receives the chosen policy, duration and
+ * number of replications. If the user picked a policy that the scenario does not list yet, `onRun` also
+ * receives a change that adds it.
  */
 export function runOptions(
   { result }: ShownRun,

@@ -24,8 +24,8 @@ import { actionButton } from "./what-if.js";
 const EVENTS_SHOWN = 8;
 const WORKLOADS_SHOWN = 6;
 /**
- * Computing each component's view of a node takes another run. In a cluster with more nodes, that happens
- * only on request.
+ * Computing each component's view of a node requires another simulation run. In a cluster with more nodes
+ * than this, it is done only when the user asks for it.
  */
 const AUTO_VIEWS_NODES_MAX = 500;
 
@@ -51,7 +51,7 @@ export class StatePanel {
   #nodeIds: readonly number[] = [];
   #names: ReadonlySet<string> = new Set();
 
-  /** `loadViews` returns each component's view of a node, which takes another run. */
+  /** `loadViews` returns each component's view of a node. It has to simulate the run again to do so. */
   constructor(
     playback: Playback,
     state: ClusterState,

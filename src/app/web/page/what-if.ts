@@ -15,7 +15,10 @@ import { type Change, TIMERS, type TimerName } from "../changes.js";
 import type { Changeable } from "../messages.js";
 import { elementText, type MapElement, type Playback } from "../playback.js";
 
-/** In a cluster with more nodes, a node can be selected only on the map. */
+/**
+ * If the cluster has more nodes than this, the list of failure targets omits them, and a node can be selected
+ * only on the map.
+ */
 const NODES_LISTED = 500;
 
 export interface WhatIfOptions {
@@ -208,7 +211,7 @@ export class WhatIfControls {
     return row;
   }
 
-  /** Rounded to the second, so that the time is readable in the scenario file. */
+  /** Returns the selected time, rounded to whole seconds so that it is easy to read in the scenario file. */
   #now(): number {
     return Math.round(this.#options.now());
   }

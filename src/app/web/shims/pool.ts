@@ -7,12 +7,18 @@ import type { RunIndex } from "../../../analysis/runner/runs.js";
 import { runJob, type Simulation } from "../../../analysis/runner/task.js";
 import { errorText } from "../../../analysis/runner/worker-messages.js";
 
-/** A worker receives a simulation, and then the runs that belong to it. */
+/**
+ * A message to a pool worker. The worker first receives a simulation, and then one job for each run of that
+ * simulation.
+ */
 export type PoolMessage =
   | { readonly kind: "simulation"; readonly simulation: Simulation }
   | { readonly kind: "job"; readonly run: RunIndex };
 
-/** The runner is the only caller in the browser, and it passes its jobs in this form. */
+/**
+ * The form in which the experiment runner passes its jobs. The runner is the only user of the pool in the
+ * browser.
+ */
 interface SimulationJobs extends JobSet<Simulation, RunIndex, unknown> {
   readonly common: (index: number) => Simulation;
   readonly jobs: readonly RunIndex[];
@@ -20,7 +26,10 @@ interface SimulationJobs extends JobSet<Simulation, RunIndex, unknown> {
 
 let script: Blob | undefined;
 
-/** Sets the engine's own script, which the pool's workers also run. Without it, all jobs run in this thread. */
+/**
+ * Sets the script that the pool's Web Workers execute, which is the same one as this worker's. If it is not
+ * set, all jobs run in this thread.
+ */
 export function setWorkerScript(source: Blob): void {
   script = source;
 }
@@ -75,7 +84,8 @@ function runWorker(url: string, set: SimulationJobs, queue: number[]): Promise<v
     };
     const report = (outcome: JobOutcome<unknown>): void => {
       set.onOutcome(current, outcome);
-      // An exception may have left the worker in any state, so the lane continues with a new one.
+      // An exception may have left the worker in an inconsistent state, so it is terminated. `runJobs` starts
+      // a new worker for the remaining jobs.
       if (outcome.status === "failed") end();
       else startNextJob();
     };
