@@ -16,8 +16,9 @@ export interface HorizontalPodAutoscalerSpec {
   readonly maxReplicas: number;
   readonly metrics: readonly MetricSpec[];
   /**
-   * undefined if the manifest has no `behavior`. The controller then uses other rules than the defaults that
-   * `{}` gets.
+   * The scaling behaviour, or undefined if the manifest has no `behavior`. This differs from an empty
+   * `behavior: {}`, which gets the API defaults. Without the field, the HPA controller uses its older,
+   * built-in scaling rules.
    */
   readonly behavior?: ScalingBehavior;
 }
@@ -33,17 +34,17 @@ export interface MetricIdentifier {
   readonly selector?: LabelSelector;
 }
 
-/** A percentage of the request. */
+/** A target for the average resource usage of the pods, as a percentage of their request. */
 export interface UtilizationTarget {
   readonly type: "Utilization";
   readonly percent: number;
 }
-/** A value per pod, in thousandths. */
+/** A target for the metric's average value per pod, in thousandths. */
 export interface AverageValueTarget {
   readonly type: "AverageValue";
   readonly milli: number;
 }
-/** A total value, in thousandths. */
+/** A target for the metric's total value, in thousandths. */
 export interface ValueTarget {
   readonly type: "Value";
   readonly milli: number;
@@ -80,16 +81,19 @@ export interface ScalingPolicy {
   readonly periodSeconds: number;
 }
 
-/** The HPAScalingRules of one direction. */
+/** The rules for scaling in one direction, up or down (HPAScalingRules). */
 export interface ScalingRules {
   /**
-   * Only scaleDown can leave this undefined, which selects
-   * --horizontal-pod-autoscaler-downscale-stabilization.
+   * The stabilisation window. It can be undefined only for scaleDown, which then uses the controller
+   * manager's --horizontal-pod-autoscaler-downscale-stabilization.
    */
   readonly stabilizationWindowSeconds?: number;
   readonly selectPolicy: "Max" | "Min" | "Disabled";
   readonly policies: readonly ScalingPolicy[];
-  /** A fraction. If undefined, --horizontal-pod-autoscaler-tolerance applies. */
+  /**
+   * The relative deviation from the target that causes no scaling, such as 0.1. If it is undefined,
+   * --horizontal-pod-autoscaler-tolerance applies.
+   */
   readonly tolerance?: number;
 }
 

@@ -1,14 +1,15 @@
 import { countBelow } from "../../base/units/lists.js";
 
 /**
- * An inverted index from labels to positions in a list. A key is a label as `labelText` writes it, or any
- * other string without "=".
+ * An inverted index that maps each label to the positions of the list items that have it. An index key is a
+ * label in the form `key=value` (see `labelText`). Callers can also use special keys, which must not contain
+ * "=".
  */
 export class LabelIndex {
-  /** Each list is in ascending order. */
+  /** The list positions of each label, in ascending order. */
   readonly #positions = new Map<string, number[]>();
 
-  /** Positions must be added in ascending order. */
+  /** Records that the item at `position` has this label. Positions must be added in ascending order. */
   add(label: string, position: number): void {
     const positions = this.#positions.get(label);
     if (positions === undefined) this.#positions.set(label, [position]);

@@ -20,7 +20,7 @@ export interface ObjectMeta {
   readonly uid: string;
   readonly labels: Labels;
   readonly annotations: Labels;
-  /** The RFC 3339 text from the manifest, if present. */
+  /** The creation time in RFC 3339 format, if the manifest has one. */
   readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
   readonly ownerReferences: readonly OwnerReference[];

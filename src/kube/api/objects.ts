@@ -40,7 +40,10 @@ export interface PreferredSchedulingTerm {
 }
 
 export interface NodeAffinity {
-  /** undefined means no requirement. An empty list matches no node. */
+  /**
+   * The terms of the required node affinity. If this is undefined, there is no requirement. An empty list
+   * matches no node.
+   */
   readonly required?: readonly NodeSelectorTerm[];
   readonly preferred: readonly PreferredSchedulingTerm[];
 }
@@ -79,11 +82,11 @@ export interface Taint {
 }
 
 export interface Toleration {
-  /** "" matches every key. */
+  /** The taint key to match. An empty string matches every key. */
   readonly key: string;
   readonly operator: "Exists" | "Equal";
   readonly value: string;
-  /** "" matches every effect. */
+  /** The taint effect to match. An empty string matches every effect. */
   readonly effect: TaintEffect | "";
   /** If undefined, the taint is tolerated indefinitely. */
   readonly tolerationSeconds?: number;
@@ -117,7 +120,7 @@ export interface ResourceRequirements {
 export interface Probe {
   readonly initialDelaySeconds: number;
   readonly periodSeconds: number;
-  /** A slower response counts as a failure. */
+  /** The probe fails if the response takes longer than this. */
   readonly timeoutSeconds: number;
   readonly successThreshold: number;
   readonly failureThreshold: number;
@@ -147,11 +150,16 @@ export interface Container {
   readonly livenessProbe?: Probe;
   /** The other probes start only after this one has succeeded. */
   readonly startupProbe?: Probe;
-  /** lifecycle.preStop. `preStopSeconds` estimates its duration. */
+  /**
+   * The container's preStop hook (lifecycle.preStop). The function `preStopSeconds` estimates its duration.
+   */
   readonly preStop?: LifecycleHandler;
 }
 
-/** In-tree disks that the scheduler keeps from being mounted twice (VolumeRestrictions). */
+/**
+ * The in-tree disk types that the scheduler's VolumeRestrictions plugin checks, so that pods on one node do
+ * not make conflicting mounts of a disk.
+ */
 export type InTreeDisk =
   | { readonly type: "gcePersistentDisk"; readonly pdName: string; readonly readOnly: boolean }
   | { readonly type: "awsElasticBlockStore"; readonly volumeID: string }
@@ -169,8 +177,8 @@ export interface Volume {
   /** persistentVolumeClaim.claimName, if the volume is a claim. */
   readonly claimName?: string;
   /**
-   * ephemeral.volumeClaimTemplate. The claim is named after the pod and the volume, and is deleted with the
-   * pod.
+   * The claim template of a generic ephemeral volume (ephemeral.volumeClaimTemplate). The claim is named
+   * after the pod and the volume, and is deleted with the pod.
    */
   readonly ephemeral?: ClaimTemplate;
   /** An entry of a StatefulSet's volumeClaimTemplates. The claim is named after the template and the pod. */
@@ -191,7 +199,10 @@ export interface ClaimSpec {
   readonly accessModes: readonly AccessMode[];
   /** spec.resources.requests.storage, or 0 if it is not set. */
   readonly storage: Quantity;
-  /** If undefined, admission sets the default class. An empty string means no class. */
+  /**
+   * The claim's StorageClass. If it is undefined, admission sets the default StorageClass. An empty string
+   * means that the claim has none.
+   */
   readonly storageClassName?: string;
   readonly volumeMode: VolumeMode;
   readonly selector?: LabelSelector;
@@ -214,7 +225,10 @@ export interface PodSpec {
   readonly overhead: ResourceList;
   /** Pod-level resources (spec.resources), if set. */
   readonly resources?: ResourceRequirements;
-  /** undefined until admission has resolved it from priorityClassName. */
+  /**
+   * The pod's priority. Unless the manifest sets it, it is undefined until admission has resolved it from
+   * priorityClassName.
+   */
   readonly priority?: number;
   readonly priorityClassName?: string;
   readonly preemptionPolicy: "PreemptLowerPriority" | "Never";
@@ -222,17 +236,23 @@ export interface PodSpec {
   readonly schedulingGates: readonly string[];
   readonly topologySpreadConstraints: readonly TopologySpreadConstraint[];
   readonly hostNetwork: boolean;
-  /** If set, the sandbox's process is PID 1 for all containers, so the kernel kills them when it exits. */
+  /**
+   * If set, the pod's containers share one PID namespace, in which the sandbox (pause) process is PID 1. When
+   * that process exits, the kernel kills all the containers.
+   */
   readonly shareProcessNamespace?: true;
   readonly restartPolicy: "Always" | "OnFailure" | "Never";
   readonly terminationGracePeriodSeconds: number;
-  /** Only used for the scopes of ResourceQuotas. */
+  /**
+   * This deadline is not enforced in the simulation. It only decides whether the pod matches the Terminating
+   * scope of a ResourceQuota.
+   */
   readonly activeDeadlineSeconds?: number;
   readonly volumes: readonly Volume[];
   readonly runtimeClassName?: string;
   /**
-   * The strictest Pod Security level that the pod meets. undefined means baseline, as for a pod without
-   * security settings.
+   * The strictest Pod Security level that the pod meets. It is undefined for a pod that has no
+   * securityContext and meets the baseline level.
    */
   readonly security?: PodSecurity;
 }
@@ -253,7 +273,7 @@ export interface Pod {
   readonly kind: "Pod";
   readonly metadata: ObjectMeta;
   readonly spec: PodSpec;
-  /** Read from a snapshot. A pod from a plain manifest is Pending. */
+  /** The pod's status, as read from a cluster snapshot. A pod from a plain manifest is Pending. */
   readonly status: {
     readonly phase: PodPhase;
     readonly startTime?: string;
@@ -262,8 +282,9 @@ export interface Pod {
     readonly disruptionReason?: string;
     readonly ready: boolean;
     /**
-     * During an in-place resize: the requests that the kubelet has reserved for each container, if they
-     * differ from the spec. Each is the larger of the allocated and the actual amount.
+     * The requests that the kubelet has reserved, by container name. They differ from the spec during an
+     * in-place resize. Each value is the larger of the allocated and the actual amount in the container's
+     * status.
      */
     readonly held?: Readonly<Record<string, ResourceList>>;
     /** True if the node can never grant the requested resize. */
@@ -328,9 +349,9 @@ export interface StatefulSet {
   readonly podManagementPolicy: "OrderedReady" | "Parallel";
   readonly updateStrategy: "RollingUpdate" | "OnDelete";
   /**
-   * Only the pods from this ordinal on are updated. It is undefined for a RollingUpdate without settings,
-   * which updates all pods but recreates a pod that is lost during a rollout from the old template
-   * (newVersionedStatefulSetPod).
+   * A rolling update changes only the pods from this ordinal on. The field is undefined if the manifest sets
+   * the type RollingUpdate without `rollingUpdate`. All pods are then updated, but a pod that is lost before
+   * the rollout reaches it is recreated from the old template (newVersionedStatefulSetPod).
    */
   readonly partition?: number;
   /** Only has an effect with the MaxUnavailableStatefulSet feature gate. */
@@ -348,7 +369,7 @@ export interface DaemonSet {
   readonly selector: LabelSelector;
   readonly template: PodTemplate;
   readonly updateStrategy: "RollingUpdate" | "OnDelete";
-  /** This is 0 if maxSurge is positive. */
+  /** The limit on unavailable pods during a rolling update. It is 0 if maxSurge is positive. */
   readonly maxUnavailable: IntOrPercent;
   readonly maxSurge: IntOrPercent;
   readonly minReadySeconds: number;
@@ -359,15 +380,15 @@ export interface Job {
   readonly metadata: ObjectMeta;
   readonly parallelism: number;
   /**
-   * If undefined, the Job is a work queue, which completes when one pod has succeeded and all have
-   * terminated.
+   * The number of pods that must succeed. If it is undefined, the Job is a work queue, which completes when
+   * one pod has succeeded and all pods have terminated.
    */
   readonly completions?: number;
   readonly backoffLimit: number;
   readonly podReplacementPolicy: "TerminatingOrFailed" | "Failed";
   /**
-   * The podFailurePolicy action for evicted, preempted and otherwise disrupted pods. If undefined, they count
-   * as failed.
+   * The action that the Job's podFailurePolicy takes for evicted, preempted and otherwise disrupted pods. If
+   * it is undefined, those pods count as failed.
    */
   readonly onDisruption?: "Ignore" | "FailJob";
   /** In an Indexed Job, each completion has its own index, which must succeed once. */
@@ -379,7 +400,7 @@ export interface Job {
   /** How long the Job is kept after it has finished; undefined means indefinitely. */
   readonly ttlSecondsAfterFinished?: number;
   readonly template: PodTemplate;
-  /** Read from a snapshot. A Job from a plain manifest has not started. */
+  /** The Job's status, as read from a cluster snapshot. A Job from a plain manifest has not started. */
   readonly status: {
     /**
      * The condition with which the Job finished. A finished Job creates no more pods (util.IsJobFinished).
@@ -419,8 +440,8 @@ export interface ServicePort {
 /** The settings that restrict which endpoints a node sends requests to. */
 export interface ServiceRouting {
   /**
-   * Whether externalTrafficPolicy is Local, so that a node uses only its own pods. `internalLocal` is the
-   * same for internalTrafficPolicy.
+   * Whether externalTrafficPolicy is Local, so that a node forwards external traffic only to its own pods.
+   * `internalLocal` says whether internalTrafficPolicy is Local.
    */
   readonly externalLocal: boolean;
   readonly internalLocal: boolean;
@@ -440,7 +461,10 @@ export interface Service {
   readonly headless: boolean;
   /** Whether pods are endpoints even if they are not Ready. */
   readonly publishNotReadyAddresses: boolean;
-  /** If undefined, any endpoint can be used. */
+  /**
+   * The Service's restrictions on which endpoints a node uses. If this is undefined, any endpoint can be
+   * used.
+   */
   readonly routing?: ServiceRouting;
   readonly ports: readonly ServicePort[];
 }
@@ -496,13 +520,13 @@ export interface WebhookConfiguration {
 
 export interface Webhook {
   readonly name: string;
-  /** undefined if the webhook has a URL outside the cluster. */
+  /** The Service that serves the webhook. It is undefined if the webhook is configured with a URL instead. */
   readonly service?: { readonly namespace: string; readonly name: string };
   readonly asksForNewPods: boolean;
   /** What happens to the request if the webhook does not respond. */
   readonly failurePolicy: "Fail" | "Ignore";
   readonly timeoutSeconds: number;
-  /** If undefined, all namespaces match. */
+  /** The namespaces whose objects are sent to the webhook. If this is undefined, all namespaces match. */
   readonly namespaceSelector?: LabelSelector;
   readonly objectSelector?: LabelSelector;
 }
@@ -515,16 +539,19 @@ export interface RouteObject {
 }
 
 export interface RouteRule {
-  /** An empty string matches any host, and "*.example" matches any host with that suffix. */
+  /**
+   * The host name to match. An empty string matches any host, and "*.example" matches any host with that
+   * suffix.
+   */
   readonly host: string;
   /**
-   * `text` matches a string prefix, even within a path segment (ImplementationSpecific in ingress-nginx).
-   * `pattern` is a regular expression, which must match the whole path in an HTTPRoute and the start of the
-   * path in an Ingress.
+   * How `path` is matched. "text" matches a string prefix, even within a path segment (ImplementationSpecific
+   * in ingress-nginx). "pattern" means a regular expression. It must match the whole path in an HTTPRoute,
+   * but only the start of the path in an Ingress.
    */
   readonly match: "exact" | "prefix" | "text" | "pattern";
   readonly path: string;
-  /** If undefined, any method matches. */
+  /** The HTTP method to match. If it is undefined, any method matches. */
   readonly method?: string;
   /** The headers that the request must have, if any. */
   readonly headers?: readonly RouteValue[];
@@ -533,8 +560,8 @@ export interface RouteRule {
 }
 
 /**
- * A match on a header (with a lower-case name) or a query parameter. `value` is literal, or a regular
- * expression for the whole value.
+ * A match on an HTTP header or a query parameter. Header names are in lower case. `value` is compared
+ * literally, unless `isPattern` makes it a regular expression that must match the whole value.
  */
 export interface RouteValue {
   readonly name: string;
@@ -543,7 +570,7 @@ export interface RouteValue {
 }
 
 export interface RouteBackend {
-  /** namespace/name */
+  /** The backend Service, as `namespace/name`. */
   readonly service: string;
   /** The port number or, in an Ingress, the port name; undefined if it is not set. */
   readonly port: number | string | undefined;
@@ -555,13 +582,16 @@ export interface NetworkPolicy {
   readonly kind: "NetworkPolicy";
   readonly metadata: ObjectMeta;
   readonly podSelector: LabelSelector;
-  /** If undefined, the policy does not apply to this direction. An empty list allows nothing. */
+  /**
+   * The rules for incoming traffic. If they are undefined, the policy does not restrict that direction,
+   * whereas an empty list allows nothing. `egress` works in the same way.
+   */
   readonly ingress?: readonly NetworkPolicyRule[];
   readonly egress?: readonly NetworkPolicyRule[];
 }
 
 export interface NetworkPolicyRule {
-  /** An empty list matches all peers. */
+  /** The sources or destinations that the rule allows. An empty list matches all of them. */
   readonly peers: readonly NetworkPolicyPeer[];
   /** An empty list matches all ports. */
   readonly ports: readonly NetworkPolicyPort[];
@@ -570,7 +600,10 @@ export interface NetworkPolicyRule {
 export interface NetworkPolicyPeer {
   /** If this is undefined and there is a namespaceSelector, all pods in those namespaces match. */
   readonly podSelector?: LabelSelector;
-  /** Defaults to the policy's own namespace. */
+  /**
+   * The namespaces in which peer pods are selected. If this is undefined, only the policy's own namespace is
+   * used.
+   */
   readonly namespaceSelector?: LabelSelector;
   /** An IP range, used instead of the selectors. */
   readonly ipBlock?: { readonly cidr: string; readonly except: readonly string[] };
@@ -587,17 +620,20 @@ export interface PersistentVolumeClaim {
   readonly kind: "PersistentVolumeClaim";
   readonly metadata: ObjectMeta;
   readonly spec: ClaimSpec;
-  /** Read from a snapshot; undefined for a plain manifest, which has no status. */
+  /**
+   * The claim's phase, as read from a cluster snapshot. It is undefined for a plain manifest, which has no
+   * status.
+   */
   readonly phase?: "Pending" | "Bound" | "Lost";
 }
 
 export interface PersistentVolume {
   readonly kind: "PersistentVolume";
   readonly metadata: ObjectMeta;
-  /** spec.capacity.storage */
+  /** The volume's size (spec.capacity.storage). */
   readonly storage: Quantity;
   readonly accessModes: readonly AccessMode[];
-  /** An empty string means no class. */
+  /** The volume's StorageClass. An empty string means that it has none. */
   readonly storageClassName: string;
   readonly volumeMode: VolumeMode;
   /** The claim that the volume is bound to or reserved for. */
@@ -616,7 +652,10 @@ export interface StorageClass {
   readonly metadata: ObjectMeta;
   readonly provisioner: string;
   readonly volumeBindingMode: "Immediate" | "WaitForFirstConsumer";
-  /** A node must match one of these terms. An empty list allows all nodes. */
+  /**
+   * The topologies in which volumes can be provisioned. A node must match one of these terms, and an empty
+   * list allows all nodes.
+   */
   readonly allowedTopologies: readonly TopologySelectorTerm[];
   /** Whether it is annotated as the default class, which is used for claims that name none. */
   readonly isDefault: boolean;
@@ -722,9 +761,12 @@ export interface RuntimeClass {
   readonly kind: "RuntimeClass";
   readonly metadata: ObjectMeta;
   readonly handler: string;
-  /** overhead.podFixed */
+  /** The resources that the runtime needs for each pod (overhead.podFixed). */
   readonly overhead: ResourceList;
-  /** scheduling.nodeSelector and scheduling.tolerations */
+  /**
+   * The node selector that is added to the class's pods (scheduling.nodeSelector). `tolerations` comes from
+   * scheduling.tolerations.
+   */
   readonly nodeSelector: Labels;
   readonly tolerations: readonly Toleration[];
 }
@@ -736,7 +778,7 @@ export interface RuntimeClass {
 export interface PodGroup {
   readonly kind: "PodGroup";
   readonly metadata: ObjectMeta;
-  /** No pod is bound until this many have been assigned a node. */
+  /** No pod of the group is bound until the scheduler has found nodes for this many of its pods. */
   readonly minMember: number;
   readonly scheduleTimeoutSeconds?: number;
 }

@@ -1,6 +1,9 @@
-/** Regular expressions in manifests, which are written for RE2 or PCRE. */
+/**
+ * Compiles the regular expressions in manifests. They are written for RE2 or PCRE, so some are not valid in
+ * JavaScript.
+ */
 
-/** Returns undefined if the pattern is not valid in JavaScript. */
+/** Compiles a regular expression, or returns undefined if it is not valid in JavaScript. */
 export function patternOf(source: string, flags = ""): RegExp | undefined {
   try {
     return new RegExp(source, flags);

@@ -22,9 +22,9 @@ export function emptyPodSpec(containers: readonly Container[] = []): PodSpec {
 }
 
 /**
- * Returns the spec with the requests that the scheduler counts for a running pod during a resize. They are
- * the larger of the spec's and the kubelet's values, or only the kubelet's if the resize is infeasible
- * (resource.PodRequests with UseStatusResources).
+ * Returns the pod's spec with the resource requests that the scheduler counts during an in-place resize. Each
+ * request is the larger of the value in the spec and the value that the kubelet has reserved. If the resize
+ * is infeasible, only the kubelet's value counts (resource.PodRequests with UseStatusResources).
  */
 export function countedSpec({ spec, status }: Pod): PodSpec {
   const { held, resizeInfeasible = false } = status;
@@ -93,8 +93,9 @@ const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const INT32_MAX = 2 ** 31 - 1;
 
 /**
- * Returns the cost by which a ReplicaSet chooses pods when it scales down, or 0 if the annotation is invalid
- * (GetDeletionCostFromPodAnnotations).
+ * Returns the value of the pod-deletion-cost annotation, or 0 if it is missing or invalid
+ * (GetDeletionCostFromPodAnnotations). A ReplicaSet that scales down prefers to delete pods with a lower
+ * cost.
  */
 export function podDeletionCost(annotations: Labels): number {
   const text = annotations[DELETION_COST] ?? "";

@@ -40,7 +40,9 @@ export function exclusiveCores(spec: PodSpec, { resources }: Container): number 
   return isGuaranteed(spec) && cpu % fromWhole(1) === 0n ? Number(cpu / fromWhole(1)) : 0;
 }
 
-/** Whether the static CPU manager gives exclusive cores to every container of the pod. */
+/**
+ * Whether the static CPU manager gives exclusive cores to each of the pod's regular (non-init) containers.
+ */
 export function hasExclusiveCores(spec: PodSpec): boolean {
   return spec.containers.every((container) => exclusiveCores(spec, container) > 0);
 }

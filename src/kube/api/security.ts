@@ -2,8 +2,8 @@
 import { type PodSpec, SECURITY_LEVELS, type SecurityLevel } from "./objects.js";
 
 /**
- * Returns why the pod does not meet the level, or undefined if it does. The text is meant to follow "not
- * LEVEL: ".
+ * Returns the reason why the pod does not meet the `required` Pod Security level, or undefined if it does.
+ * The reason is a phrase for use in a message, such as "runAsNonRoot is not true".
  */
 export function securityViolation({ security }: PodSpec, required: SecurityLevel): string | undefined {
   const { level = "baseline", because = "runAsNonRoot is not true" } = security ?? {};

@@ -12,8 +12,9 @@ export interface NamespacedSelector {
 const ANY = "";
 
 /**
- * Finds the selectors that match a pod without testing them all. Each selector is indexed under one label
- * that it requires. Results are cached by labels object, which the pods of a template share.
+ * Finds the label selectors that match a pod without testing them all. Each selector is indexed under one
+ * label that it requires. Results are cached by the identity of the labels object, because the pods of one
+ * template share that object.
  */
 export class SelectorIndex {
   readonly #selectors: readonly NamespacedSelector[];

@@ -7,12 +7,12 @@ import type { LabelSelector, LabelSelectorRequirement, Labels } from "./objects.
 /** Returns whether a set of labels matches. */
 export type LabelsMatcher = (labels: Labels) => boolean;
 
-/** The labels that each matcher requires. */
+/** For each compiled selector, the `key=value` labels that an object must have to match it. */
 const needed = new WeakMap<LabelsMatcher, readonly string[]>();
 
 /**
- * Returns labels, in the form of {@link labelText}, that every match must have. The matcher may have further
- * requirements.
+ * Returns the `key=value` labels that an object must have to match this compiled selector. Having them is not
+ * sufficient, because the selector may have further requirements.
  */
 export function neededLabels(matches: LabelsMatcher): readonly string[] {
   return needed.get(matches) ?? [];

@@ -43,8 +43,9 @@ const LABEL_OS = "kubernetes.io/os";
 const LABEL_ARCH = "kubernetes.io/arch";
 
 /**
- * Returns the OS and architecture labels that every kubelet sets, unless `labels` overrides them. The node
- * lifecycle controller keeps the beta labels in sync (reconcileNodeLabels).
+ * Returns the OS and architecture labels that a kubelet sets on its node. The values are linux and amd64
+ * unless `labels` has others. The result includes the deprecated beta labels, which the node lifecycle
+ * controller keeps in sync (reconcileNodeLabels).
  */
 export function machineLabels(labels: Readonly<Record<string, string>>): Record<string, string> {
   const os = labels[LABEL_OS] ?? "linux";

@@ -1,4 +1,7 @@
-/** A HorizontalPodAutoscaler keeps its target's replicas within its range, whatever the load. */
+/**
+ * Applies a HorizontalPodAutoscaler's minReplicas and maxReplicas to its target when manifests are read.
+ * These bounds hold regardless of the load.
+ */
 import type { HorizontalPodAutoscalerSpec } from "../api/autoscaling.js";
 import type { KubernetesObject } from "../api/objects.js";
 import { isScalable } from "../rules/workload-kinds.js";

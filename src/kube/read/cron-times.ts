@@ -54,7 +54,8 @@ function nextTime(schedule: CronSchedule, zone: TimeZone, start: number, end: nu
   const moveToLocal = (month: number, day: number, hour = 0, minute = 0): void =>
     moveTo(fromLocalTime(zone, Date.UTC(local.year, month - 1, day, hour, minute) / 1_000));
 
-  // The first step resets the smaller fields. When a field wraps around, the larger fields are checked again.
+  // Advance the month, day, hour and minute in turn until each matches the schedule. The first move also
+  // resets the smaller units to their start. If a unit wraps around, the search starts again from the month.
   search: while (time < end) {
     while (!schedule.months.has(local.month)) {
       if (!hasMoved) moveToLocal(local.month, 1);
@@ -65,9 +66,11 @@ function nextTime(schedule: CronSchedule, zone: TimeZone, start: number, end: nu
       if (!hasMoved) moveToLocal(local.month, local.day);
       const before = time;
       moveToLocal(local.month, local.day + 1, local.hour, local.minute);
-      // If the clocks changed at midnight, the step ended at 23:00 or 01:00.
+      // If a daylight saving change at midnight made this step end at 23:00 or 01:00, move to the nearest
+      // midnight.
       if (local.hour !== 0) moveTo(time + ((local.hour > 12 ? 24 : 0) - local.hour) * HOUR_SECONDS);
-      // robfig/cron makes no progress where a zone skipped a whole day, as Pacific/Apia did in 2011.
+      // Force progress where a time zone skipped a whole day, as Pacific/Apia did in 2011. robfig/cron would
+      // get stuck there.
       if (time <= before) moveTo(before + DAY_SECONDS);
       if (local.day === 1) continue search;
     }

@@ -37,8 +37,8 @@ const MONTHS = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "
 const WEEKDAYS = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
 /**
- * Like robfig/cron's ConstantDelaySchedule, the interval is rounded down to whole seconds and is at least one
- * second.
+ * Parses the duration of an `@every` schedule. As in robfig/cron's ConstantDelaySchedule, it is rounded down
+ * to whole seconds and is at least one second.
  */
 function parseInterval(text: string): CronInterval | undefined {
   const delayUs = parseDuration(text);
@@ -48,7 +48,7 @@ function parseInterval(text: string): CronInterval | undefined {
 
 const EVERY = "@every ";
 
-/** Returns undefined if the text is not a valid schedule. */
+/** Parses a CronJob schedule, or returns undefined if it is not valid. */
 export function parseCron(text: string): CronSchedule | CronInterval | undefined {
   if (text.startsWith(EVERY)) return parseInterval(text.slice(EVERY.length));
   const fields = (MACROS[text.trim()] ?? text).trim().split(/\s+/);
@@ -65,7 +65,10 @@ export function parseCron(text: string): CronSchedule | CronInterval | undefined
   return { minutes, hours, days, months, weekdays, eitherDay };
 }
 
-/** In robfig/cron, a `*` with a step above 1 restricts the field. Traditional cron treats it as a wildcard. */
+/**
+ * Whether a schedule field is unrestricted. Like robfig/cron, and unlike traditional cron, this treats a `*`
+ * with a step above 1 as a restriction.
+ */
 function isWildcard(field: string): boolean {
   return field.split(",").some((part) => /^[*?](?:\/0*1)?$/.test(part));
 }
@@ -84,7 +87,7 @@ function parseField(
     if (named >= 0) return named + firstName;
     return /^[0-9]+$/.test(word) ? Number(word) : Number.NaN;
   };
-  // robfig/cron splits with Go's FieldsFunc, which drops empty parts.
+  // Ignore empty list items, as robfig/cron does by splitting with Go's FieldsFunc.
   for (const part of text.split(",").filter((item) => item !== "")) {
     const [range = "", step, ...rest] = part.split("/");
     const [from = "", to, ...more] = range.split("-");

@@ -33,8 +33,9 @@ export class CsvLines {
   }
 
   /**
-   * Setting up the parser costs several times as much as parsing a line, so all quoted lines are parsed in one call. The
-   * result is empty unless every line is exactly one record.
+   * Parses all lines that contain a quote in one call, because setting up the parser costs several times as
+   * much as parsing a line. Returns the cells by line text. The map is empty if the lines do not parse as
+   * exactly one record each.
    */
   #parseQuotedLines(): ReadonlyMap<string, string[] | undefined> {
     const quoted = this.#lines.filter((line) => line.includes('"'));
@@ -52,7 +53,7 @@ export function parseCsvRecord(
 ): string[] | undefined {
   const records = parseRecords(text, separator, options);
   if (typeof records !== "string") return records[0];
-  // In free text, such as the title `"Shop" in May`, quotes are ordinary characters.
+  // If a quote is misplaced, as in the title `"Shop" in May`, treat the quotes as ordinary characters.
   return records === "unclosed quote" ? undefined : text.split(separator);
 }
 

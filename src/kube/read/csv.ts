@@ -27,7 +27,10 @@ export class CsvRow {
     this.#problems = problems;
   }
 
-  /** Reports only the first error for each cell, because later ones follow from it. */
+  /**
+   * Reports an error in one cell of this row. Only the first error for each cell is kept, because later ones
+   * follow from it.
+   */
   problem(column: string, message: string): void {
     this.ok = false;
     if (this.#invalidColumns.has(column)) return;
@@ -43,7 +46,7 @@ export class CsvRow {
     });
   }
 
-  /** Returns "" if the column is missing or the cell is empty. */
+  /** Returns the text of the cell, or "" if the column is missing or the cell is empty. */
   optionalText(column: string): string {
     return this.#cells[this.#table.columns.get(normaliseName(column)) ?? -1] ?? "";
   }
@@ -96,8 +99,9 @@ interface Header {
 
 interface Table extends Header {
   /**
-   * Spreadsheets write semicolons in the locales where 1.200 means 1200. This is true for such a table, unless
-   * one of its cells, such as 2.5 or 0.125, shows that the point is the decimal mark.
+   * Whether a point in a number may be a thousands separator, so that 1.200 could mean 1200. This is assumed
+   * for tables separated by semicolons, which spreadsheets write in such locales. It is false if some cell,
+   * such as 2.5 or 0.125, shows that the point is the decimal mark.
    */
   readonly mayGroupWithPoints: boolean;
 }
@@ -193,7 +197,9 @@ interface HeaderMatch {
   readonly missing: readonly string[];
 }
 
-/** If two columns have the same name, the first one is used. */
+/**
+ * Maps each normalised column name to its index. If two columns have the same name, the first one is used.
+ */
 function columnsOf(cells: readonly string[]): Map<string, number> {
   const columns = new Map<string, number>();
   for (const [index, cell] of cells.entries()) {
@@ -213,7 +219,7 @@ interface CsvRecord {
   readonly cells: readonly string[];
   /** The 1-based number of the record's first line. */
   readonly line: number;
-  /** If true, `cells` is empty. */
+  /** Whether the record has a quote that is never closed. In that case, `cells` is empty. */
   readonly hasUnclosedQuote: boolean;
 }
 
@@ -269,8 +275,8 @@ function parseCount(text: string, separator: string): number | string {
   const scientific = /^([0-9])(?:[.,]([0-9]+))?e\+?([0-9]{1,2})$/i.exec(text);
   if (scientific === null) return "";
   const [, leading = "", decimals = "", exponent = "0"] = scientific;
-  // A spreadsheet may have rounded a number that is written with too few digits (1.2E+11). A lower-case e is
-  // accepted, because R writes 100000 as 1e+05.
+  // Reject a number such as 1.2E+11, because a spreadsheet may have rounded away its other digits. Accept a
+  // lower-case e, because R writes the exact value 100000 as 1e+05.
   const isWhole = decimals.length >= Number(exponent) || text.includes("e");
   const value = Number(`${leading}.${decimals || "0"}e${exponent}`);
   if (isWhole && Number.isSafeInteger(value)) return value;

@@ -106,7 +106,10 @@ export class Field {
     });
   }
 
-  /** Reports that this field is absent. `expected` completes "expected ...". */
+  /**
+   * Reports that this required field is absent. `expected` describes the value, and follows the word
+   * "expected" in the message.
+   */
   reportMissing(expected: string): void {
     this.problem(`expected ${expected}, but it is missing`, { hideValue: true, isMissing: true });
   }
@@ -188,7 +191,7 @@ export class Field {
     const { value } = this;
     if (value === null) return 0n;
     const text = typeof value === "number" || typeof value === "bigint" ? String(value) : value;
-    // Quantity.UnmarshalJSON trims whitespace.
+    // Trim whitespace, as the API server does (Quantity.UnmarshalJSON).
     const quantity = typeof text === "string" ? parseQuantity(text.trim()) : undefined;
     if (quantity === undefined) {
       this.problem(`expected ${QUANTITY_EXPECTED}`, { suggestion: quantitySuggestion(text) });

@@ -94,7 +94,10 @@ export function* chunksOf(
   }
 }
 
-/** A pipe is readable too, unless the caller needs to read from an offset. */
+/**
+ * Whether the path can be read as a file. A pipe also qualifies, unless the caller needs to read from an
+ * offset (`needsSeek`).
+ */
 function isReadable(name: string, needsSeek: boolean): boolean {
   const readable = attempt(() => {
     accessSync(name, constants.R_OK);
@@ -128,7 +131,8 @@ export function expandPaths(paths: readonly string[], from: FileSource, problems
     skipped.add(folder);
   };
   for (const written of paths) {
-    // A file name may contain a backslash. In a glob or a folder path, a backslash is a Windows separator.
+    // In a glob or a folder path, treat backslashes as Windows separators. Leave a file path unchanged,
+    // because a file name may contain a backslash.
     const path = isGlob(written) || from.list(written) !== undefined ? withSlashes(written) : written;
     const before = skipped.size;
     const found = isGlob(path) ? glob(path, from) : fileOrFolder(path, from, reportSource);
@@ -166,9 +170,9 @@ function fileOrFolder(path: string, from: FileSource, onSource: OnSource): strin
 }
 
 /**
- * Returns all files below a folder, sorted bytewise by path. "" and "." mean the base folder. If `onSource`
- * is given, it is called for Helm charts and kustomizations, and their files are skipped unless they are
- * plain manifests.
+ * Returns the files below a folder, except hidden ones, sorted bytewise by path. "" and "." mean the base
+ * folder. If `onSource` is given, it is called for each Helm chart or kustomization that needs rendering. The
+ * files of such a folder are skipped unless they are plain manifests.
  */
 function filesBelow(folder: string, from: FileSource, onSource?: OnSource): string[] {
   const files: string[] = [];
@@ -207,7 +211,10 @@ function escapeGlobStep(step: string): string {
   return step.replaceAll(/\*+/g, "*").replaceAll(/[!"$()+@[\]^{|}]/g, "\\$&");
 }
 
-/** Comparing with `<` gives the byte order of UTF-8, except for surrogate pairs. */
+/**
+ * Compares two paths independently of the locale. The result is the byte order of UTF-8, except for
+ * characters that need surrogate pairs.
+ */
 function bytewise(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

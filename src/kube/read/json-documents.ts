@@ -9,7 +9,7 @@ import { Problems } from "./problems.js";
 import type { YamlDocument } from "./yaml-document.js";
 import { readYaml } from "./yaml-reader.js";
 
-/** A smaller file is parsed as one string. */
+/** A JSON file of at least this many bytes is streamed. A smaller file is parsed as one string. */
 const STREAMED_LENGTH_MIN = 20_000_000;
 
 /**

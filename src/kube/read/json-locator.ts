@@ -1,6 +1,6 @@
 /**
- * Finds the offset of a path in well-formed JSON by skipping everything that is not on the path, without
- * building a tree.
+ * Finds the text offset of a field path in well-formed JSON, for error messages. It skips everything that is
+ * not on the path and builds no syntax tree.
  */
 
 /**

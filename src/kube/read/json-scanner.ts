@@ -7,11 +7,11 @@ import { findJsonError } from "./json-locator.js";
 
 /** The position at which a value starts. */
 export interface JsonPosition {
-  /** In bytes from the start of the file. */
+  /** The offset in bytes from the start of the file. */
   readonly offset: number;
-  /** 1-based. */
+  /** The line number, counted from 1. */
   readonly line: number;
-  /** 1-based, in UTF-16 code units. */
+  /** The column, counted from 1 in UTF-16 code units. */
   readonly column: number;
 }
 
@@ -26,7 +26,7 @@ export interface ScannedValue extends JsonPosition {
    */
   readonly kind: "whole" | "longer" | "ended" | "broken" | "huge";
   readonly text: string;
-  /** In bytes. */
+  /** The length of the value in bytes. */
   readonly length: number;
 }
 
@@ -44,13 +44,13 @@ const BACKSLASH = 92;
 
 const BUFFER_LENGTH = 1 << 16;
 /**
- * An unclosed bracket would turn the rest of the file into one value. A value longer than this is therefore
- * checked for syntax errors each time its length doubles.
+ * An unclosed bracket would make the scanner buffer the rest of the file as one value. Once a value is longer
+ * than this many bytes, it is therefore checked for syntax errors, and again each time its length doubles.
  */
 const CHECKED_LENGTH = 1 << 23;
 /**
- * The maximum length of a string in V8 (2^29 - 24 code units). A text never has more code units than UTF-8
- * bytes.
+ * The maximum length of a string in V8 (2^29 - 24 code units). It is also a safe limit for a number of UTF-8
+ * bytes, because decoding never produces more code units than bytes.
  */
 export const TEXT_LENGTH_MAX = 536_870_888;
 
@@ -65,7 +65,10 @@ export class JsonScanner {
   #line = 1;
   /** The file offset of the current line's first byte. */
   #lineStart = 0;
-  /** The number of bytes minus the number of UTF-16 code units in the current line so far. */
+  /**
+   * The number of bytes minus the number of UTF-16 code units in the current line so far. It converts a byte
+   * offset into a column.
+   */
   #extraBytes = 0;
 
   constructor(chunks: Iterable<Uint8Array>) {
@@ -198,7 +201,8 @@ export class JsonScanner {
   #isBroken(length: number): boolean {
     const text = this.#decoder.decode(this.#bytes.subarray(this.#at, this.#at + length));
     const { offset } = findJsonError(text);
-    // A string or keyword that is cut off at the end of the chunk only looks like an error.
+    // Ignore an error near the end of the text or at the start of a string. It may only mean that the current
+    // chunk ends in the middle of a keyword or string.
     return offset < text.length - 16 && text.charAt(offset) !== '"';
   }
 

@@ -33,15 +33,18 @@ export interface JsonStreamOptions {
   readonly reread?: (offset: number, length: number) => string | undefined;
 }
 
-/** This exceeds etcd's request limit of 1.5 MiB, so any longer object should be a list. */
+/**
+ * The default of `wholeLengthMax`, 4 MiB. It exceeds etcd's request limit of 1.5 MiB, so a longer JSON object
+ * should be a list rather than one Kubernetes object.
+ */
 const WHOLE_LENGTH_MAX = 1 << 22;
 /** Reading stops after this many syntax errors. */
 const ERRORS_MAX = 20;
 
 /**
- * Yields the documents of a file. For a long list it yields each item as a document with `itemOf` set, and
- * then the list itself with no items. Syntax errors are reported. Reading stops after an error that leaves
- * the start of the next object unknown.
+ * Yields the documents of a JSON file. For a long list, it yields each item as a document with `itemOf` set,
+ * and then the list itself without items. Syntax errors are reported in `problems`. Reading stops if an error
+ * makes it impossible to find the start of the next object.
  */
 export function readJsonStream(
   chunks: Iterable<Uint8Array>,
@@ -168,8 +171,8 @@ class JsonStream {
   }
 
   /**
-   * Yields the items of a list and returns their number. An item without a `kind` is put into `held` if the
-   * list's kind is not known yet.
+   * Yields the items of a list and returns their number. An item without a `kind` takes its kind from the
+   * list. If the list's `kind` has not been read yet, such an item is put into `held` to be yielded later.
    */
   *#items(list: OpenList, held: YamlDocument[]): Generator<YamlDocument, number, undefined> {
     const scanner = this.#scanner;
@@ -207,7 +210,8 @@ class JsonStream {
 
   #member(path: YamlPath): unknown {
     const read = this.#parse(this.#scanner.value(), path);
-    // If the value lacks a bracket, continuing would report everything after it as an error.
+    // Stop after a syntax error here. If the value lacks a bracket, everything after it would be reported as
+    // an error too.
     if (read === undefined) throw STOP;
     return read.data;
   }
@@ -285,15 +289,15 @@ function itemOf(path: YamlPath, { kind, apiVersion }: OpenList): ListItemContext
 }
 
 /**
- * If the last bracket does not match the first, one is missing and the scanner may have consumed a bracket of
- * the enclosing collection.
+ * Whether the last bracket of a malformed value matches its first. If not, a bracket is missing, and the
+ * scanner may have consumed one that belongs to the enclosing collection.
  */
 function hasMatchingEnds(text: string): boolean {
   const close = text.at(-1);
   return text.startsWith("{") ? close === "}" : text.startsWith("[") ? close === "]" : text !== "";
 }
 
-/** An item without a `kind` takes it from its list, whose `kind` may come after the items. */
+/** Whether a list item has its own `kind`. An item without one takes its kind from the list. */
 function hasKind(data: unknown): boolean {
   return typeof data === "object" && data !== null && "kind" in data && data.kind !== null;
 }

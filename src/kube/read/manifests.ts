@@ -103,8 +103,8 @@ export interface ReadOptions {
   /** Called for each object that is kept, with the field that it was read from. */
   readonly onObject?: (object: KubernetesObject, field: Field) => void;
   /**
-   * True if the objects are only scheduled and not simulated over time. This suppresses warnings about
-   * features that are not simulated.
+   * True if the pods are only scheduled once, without simulating the cluster over time. This suppresses the
+   * warnings about features that are not simulated.
    */
   readonly schedulingOnly?: boolean;
   /**
@@ -113,8 +113,8 @@ export interface ReadOptions {
    */
   readonly isSnapshot?: boolean;
   /**
-   * True if the files are meant to be applied to a real cluster. Omitted fields that only a real cluster
-   * needs then cause warnings.
+   * True if the files are meant to be applied to a real cluster. A missing field that only a real cluster
+   * needs, such as a container's image, then causes a warning.
    */
   readonly toApply?: boolean;
   /** True if the API server has the HPAScaleToZero feature gate enabled. */
@@ -156,7 +156,7 @@ interface ReadObject {
 class ManifestReader {
   readonly #problems: Problems;
   readonly #options: ReadOptions;
-  /** Keyed by `kind/namespace/name`, in order of first appearance. */
+  /** The objects read so far, keyed by `kind/namespace/name`, in order of first appearance. */
   readonly #seen = new Map<string, ReadObject>();
   readonly #nameless: ReadObject[] = [];
   readonly #ignored: IgnoredObjects;
@@ -220,7 +220,8 @@ class ManifestReader {
   }
 
   /**
-   * A CronJob without a duration annotation is validated but ignored, because its Jobs would never finish.
+   * Reads and validates an object of a supported kind. A CronJob without the seatrial.dev/duration annotation
+   * is validated but then ignored, because its simulated Jobs would never finish.
    */
   #read(object: Field, kind: KubernetesObject["kind"]): void {
     const { isSnapshot = false, toApply = false } = this.#options;
@@ -245,7 +246,10 @@ class ManifestReader {
     else this.#ignored.count(object, kind);
   }
 
-  /** The items of a typed list such as `PodList` may omit their kind. */
+  /**
+   * Reads one item of a list. An item of a typed list such as `PodList` may omit its kind, which is then
+   * taken from the list.
+   */
   #item(item: Field, listKind: string, apiVersion: () => Field): void {
     const kind = listKind.slice(0, -"List".length);
     if (kind !== "" && !item.at("kind").present && isModelled(kind, apiVersion())) {
@@ -254,8 +258,8 @@ class ManifestReader {
   }
 
   /**
-   * Identical copies of an object count as one, as with kubectl apply. For a Namespace, the last definition
-   * wins.
+   * Adds an object to the result. Identical copies of an object count as one, as with kubectl apply.
+   * Differing definitions are an error, except for a Namespace, where the last one wins.
    */
   #keep(object: KubernetesObject, field: Field): void {
     const { name, namespace } = object.metadata;

@@ -11,8 +11,8 @@ export const NODE_PORTS = { first: 30_000, last: 32_767 } as const;
 export const NODE_PORT_COUNT = NODE_PORTS.last - NODE_PORTS.first + 1;
 
 /**
- * Reports node ports that are out of range or already allocated, and the first port for which the range is
- * exhausted.
+ * Reports node ports that are out of range or used twice. If the Services need more node ports than the range
+ * has, it also reports the first port that cannot be allocated.
  */
 export function checkNodePorts(
   services: readonly { readonly service: Service; readonly field: Field }[],
@@ -32,7 +32,8 @@ export function checkNodePorts(
         continue;
       }
       const owner = owners.get(`${protocol}/${nodePort}`);
-      // A Service exported from a cluster was within that cluster's range, which may differ from the default.
+      // Skip the range check for a Service that was exported from a cluster (it has a UID), because that
+      // cluster's range may differ from the default.
       if (uid === "" && (nodePort < NODE_PORTS.first || nodePort > NODE_PORTS.last)) {
         at.at("nodePort").problem(`expected a port from ${NODE_PORTS.first} to ${NODE_PORTS.last}`);
       } else if (owner !== undefined) {
@@ -42,7 +43,8 @@ export function checkNodePorts(
       numbers.add(nodePort);
     }
   }
-  // Ports without an explicit nodePort are allocated in order from the remaining ones.
+  // Ports without an explicit nodePort get the remaining node ports in order. Find the first one for which
+  // none is left.
   const first = autoAllocated[Math.max(0, NODE_PORT_COUNT - numbers.size)];
   first?.problem(
     `expected at most ${NODE_PORT_COUNT} node ports in the cluster: ${NODE_PORTS.first} to ${NODE_PORTS.last} are all allocated`,

@@ -7,11 +7,11 @@ export type Severity = "error" | "warning";
 
 /** An error or a warning about an input file. */
 export interface Problem {
-  /** The path as the user wrote it. */
+  /** The file's path, as the user wrote it. */
   readonly file: string;
-  /** 1-based. */
+  /** The line number, counted from 1. */
   readonly line?: number;
-  /** 1-based. */
+  /** The column, counted from 1. */
   readonly column?: number;
   /** The path of the field in the document, such as `spec.replicas`, or "" for the whole document. */
   readonly path: string;
@@ -19,7 +19,7 @@ export interface Problem {
   readonly value?: unknown;
   /** A clause that says what was expected, such as "expected a whole number of at least 0". */
   readonly message: string;
-  /** Shown as `did you mean "…"?`. */
+  /** A likely correction, which is shown as `did you mean "…"?`. */
   readonly suggestion?: string;
   /** True if the problem is that a required field is absent. */
   readonly isMissing?: true;
@@ -80,8 +80,8 @@ export class OnlyWarnings extends Problems {
 export const UNKNOWN_FIELD = "unknown field";
 
 /**
- * Removes redundant problems that several readers found in one object. Nothing is kept after the first error
- * at a path. A field is not reported as missing if a misspelling of it is already reported.
+ * Removes redundant problems that several readers found in one object. Once a field has an error, its later
+ * problems are dropped. A field is not reported as missing if a misspelling of its name is already reported.
  */
 export function withoutDuplicates(problems: readonly Problem[]): Problem[] {
   const misspelledPaths = new Set(

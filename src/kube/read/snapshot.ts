@@ -25,9 +25,9 @@ export const UNLABELLED_ZONE = "zone-1";
 export const UNLABELLED_REGION = "region-1";
 
 export interface Snapshot {
-  /** In file order. */
+  /** The snapshot's objects, in file order. */
   readonly objects: readonly KubernetesObject[];
-  /** The unprocessed data of each object, in the same order. */
+  /** The parsed YAML or JSON of each object before defaults were applied, in the same order as `objects`. */
   readonly raw: readonly Readonly<Record<string, unknown>>[];
 }
 
@@ -200,7 +200,7 @@ function cleaned(object: KubernetesObject, raw: Readonly<Record<string, unknown>
   const { apiVersion, kind, ...body } = rest;
   const kept = keptStatus(object, asPlain(status));
   return {
-    // The items of a typed list, such as DeploymentList, have no apiVersion or kind.
+    // Fill in apiVersion and kind, which the items of a typed list such as DeploymentList do not have.
     apiVersion: apiVersion ?? workloadKindOf(object.kind)?.apiVersion ?? apiVersionOf(object.kind),
     kind: kind ?? object.kind,
     metadata: meta,

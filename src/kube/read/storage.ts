@@ -24,7 +24,8 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
     if (object.kind === "StorageClass") {
       classes.add(object.metadata.name);
       hasDefault ||= object.isDefault;
-      // A PersistentVolume of that class can be bound even if the StorageClass does not exist.
+      // Count the class of a PersistentVolume as present, because a claim can bind to that volume even if the
+      // StorageClass does not exist.
     } else if (object.kind === "PersistentVolume") classes.add(object.storageClassName);
     else if (object.kind === "PersistentVolumeClaim") {
       claims.add(`${object.metadata.namespace}/${object.metadata.name}`);

@@ -1,7 +1,8 @@
 /**
- * Time zones for `spec.timeZone` of a CronJob. The data is the IANA database from an exact version of moment-timezone,
- * which lists transitions up to the year 2499. `Intl` is not used, because its data differs between Node.js versions and
- * browsers. All times are in seconds since 1970-01-01. A local time is counted as if the local clock showed UTC.
+ * Time zones for `spec.timeZone` of a CronJob. The data is the IANA database from a pinned version of
+ * moment-timezone, which lists transitions up to the year 2499. `Intl` is not used, because its data differs
+ * between Node.js versions and browsers. All times are in seconds since 1970-01-01. A local time is
+ * represented as the UTC timestamp that has the same date and clock reading.
  */
 import { loadTimeZones } from "./lazy-dependencies.js";
 
@@ -9,7 +10,7 @@ import { loadTimeZones } from "./lazy-dependencies.js";
 interface ZonePeriod {
   /** The end of the period (exclusive). It is Infinity for the last period. */
   readonly untilSeconds: number;
-  /** Positive east of Greenwich. */
+  /** The offset from UTC, which is positive east of Greenwich. */
   readonly offsetSeconds: number;
 }
 
@@ -18,7 +19,10 @@ export type TimeZone = readonly ZonePeriod[];
 
 export const UTC: TimeZone = [{ untilSeconds: Number.POSITIVE_INFINITY, offsetSeconds: 0 }];
 
-/** The initial entries need no data. `Factory` is IANA's placeholder zone, which Go accepts and moment-timezone omits. */
+/**
+ * The zones that have been unpacked so far, by name. It starts with those that equal UTC and need no data.
+ * `Factory` is IANA's placeholder zone, which Go accepts but moment-timezone omits.
+ */
 const unpackedZones = new Map(["UTC", "Etc/UTC", "Factory"].map((name) => [name, UTC]));
 
 let packedZones: ReadonlyMap<string, string> | undefined;
@@ -43,8 +47,9 @@ export function toLocalTime(zone: TimeZone, utcSeconds: number): number {
 }
 
 /**
- * Converts a local time to UTC like Go's `time.Date`: it reads the local time as UTC to estimate the offset, and then
- * takes the offset at the estimated instant. This decides the result for a local time that is skipped or repeated.
+ * Converts a local time to UTC in the same way as Go's `time.Date`. It first treats the local time as UTC to
+ * estimate the instant, and then uses the zone's offset at that instant. The method matters for a local time
+ * that a daylight saving change skips or repeats.
  */
 export function fromLocalTime(zone: TimeZone, localSeconds: number): number {
   return localSeconds - offsetAt(zone, localSeconds - offsetAt(zone, localSeconds));
@@ -74,7 +79,10 @@ function packedZonesByName(): ReadonlyMap<string, string> {
   return byName;
 }
 
-/** In the packed format, offsets are positive west of Greenwich, and each transition time is relative to the previous one. */
+/**
+ * Decodes a zone from moment-timezone's packed format. In that format, offsets are positive west of
+ * Greenwich, and each transition time is relative to the previous one.
+ */
 function unpack(packed: string): TimeZone {
   const [, , offsetList = "", offsetIndices = "", transitionList = ""] = packed.split("|");
   const offsets = offsetList.split(" ").map(parseMinutesAsSeconds);
@@ -86,7 +94,10 @@ function unpack(packed: string): TimeZone {
   });
 }
 
-/** Minutes are written in base 60, so the digit after the point is the seconds. */
+/**
+ * Parses a number of minutes from moment-timezone's packed format and returns seconds. The number is in base
+ * 60, so the first digit after the point is the seconds.
+ */
 function parseMinutesAsSeconds(text: string): number {
   const [minutes = "", seconds = ""] = text.replace("-", "").split(".");
   return (text.startsWith("-") ? -1 : 1) * (parseBase60(minutes) * 60 + parseBase60(seconds.slice(0, 1)));

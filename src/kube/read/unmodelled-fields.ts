@@ -8,7 +8,10 @@ import type { IgnoredObjects } from "./unmodelled.js";
 
 interface UnmodelledField {
   readonly path: readonly string[];
-  /** Returns false for a value that matches what the simulation does anyway. */
+  /**
+   * Whether this value of the field needs a warning. It returns false if the simulation already behaves as
+   * the value asks.
+   */
   readonly matters: (value: unknown) => boolean;
   /** Describes what happens instead. It follows the field's name in the warning. */
   readonly effect: string;
@@ -17,7 +20,7 @@ interface UnmodelledField {
 const isNonEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
 const isSet = (value: unknown): boolean => value !== undefined && value !== null && value !== "";
 
-/** Paths are relative to the pod spec. */
+/** The pod fields that are not simulated. Their paths are relative to the pod spec. */
 const POD_FIELDS: readonly UnmodelledField[] = [
   {
     path: ["readinessGates"],
@@ -60,7 +63,10 @@ const FIELDS_BY_KIND: Readonly<Partial<Record<KubernetesObject["kind"], readonly
   ],
 };
 
-/** `field` is the root of the object. */
+/**
+ * Records a warning for each field of the object that is set but not simulated. `field` is the root of the
+ * object.
+ */
 export function noteUnmodelledFields(
   kind: KubernetesObject["kind"],
   field: Field,

@@ -77,7 +77,10 @@ export function reportKindTypo(object: Field, kind: string): boolean {
   return true;
 }
 
-/** An unlisted group with a domain name holds custom resources or rarely used built-in kinds. */
+/**
+ * Whether the API group has a domain name and is not listed in `BUILT_IN`. Such a group holds custom
+ * resources or rarely used built-in kinds.
+ */
 function isCustomGroup(group: string): boolean {
   return group.includes(".") && !BUILT_IN.has(group);
 }
@@ -85,7 +88,8 @@ function isCustomGroup(group: string): boolean {
 const INSTALLS = "the workloads that it installs are missing unless you add their manifests";
 
 /**
- * Kinds that would change the results, by API group, with a description of what the simulation does instead.
+ * The kinds that are not simulated although they would change the results, by API group. Each has a
+ * description of what happens instead, for its warning.
  */
 const EFFECTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   batch: {
@@ -129,7 +133,9 @@ function hasPodKeys(value: unknown, depth: number): boolean {
  * occurrence.
  */
 export class IgnoredObjects {
-  /** True if the objects are only scheduled and no time passes. See `ReadOptions`. */
+  /**
+   * True if the pods are only scheduled once, without simulating the cluster over time. See `ReadOptions`.
+   */
   readonly schedulingOnly: boolean;
   readonly #effects = new Map<string, { readonly first: Field; readonly message: string; count: number }>();
   readonly #others = new Map<string, number>();

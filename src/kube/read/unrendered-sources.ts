@@ -9,15 +9,18 @@ import { readYaml } from "./yaml-reader.js";
 export interface ManifestSource {
   readonly message: string;
   /**
-   * With an error, the folder's files are not plain manifests and are skipped. With a warning, they are read
-   * without the kustomization's changes.
+   * "error" means that the folder's files are not plain manifests and are skipped. "warning" means that they
+   * are read without the kustomization's changes.
    */
   readonly severity: Severity;
 }
 
 const KUSTOMIZATION = /^(?:kustomization\.ya?ml|Kustomization)$/;
 
-/** A kustomization file describes changes to the manifests next to it, and is not a manifest itself. */
+/**
+ * Whether the file name is that of a kustomization file, which describes changes to manifests and is not a
+ * manifest itself.
+ */
 export function isKustomization(name: string): boolean {
   return KUSTOMIZATION.test(name);
 }
@@ -53,7 +56,8 @@ export function howToRender(folder: string): string {
 }
 
 /**
- * With any of these keys, the folder contains partial objects or generator inputs in addition to manifests.
+ * If a kustomization has any of these keys, its folder contains patches or generator inputs, which cannot be
+ * read as manifests. "patch files" stands for `patches` entries that have a `path`.
  */
 const KEYS_WITH_PARTIAL_FILES: ReadonlySet<string> = new Set([
   "patchesStrategicMerge",

@@ -12,8 +12,8 @@ interface Cause {
 }
 
 /**
- * Each cause has a pattern, a message, and the maximum distance in lines between a match and the parser's
- * error.
+ * The known causes of syntax errors. Each has a pattern, a message, and the maximum distance in lines between
+ * a match of the pattern and the parser's error.
  */
 const CAUSES: readonly (readonly [pattern: RegExp, message: string, distanceMax: number])[] = [
   [

@@ -22,7 +22,7 @@ export interface YamlDocument {
   readonly itemOf?: ListItemContext;
 }
 
-/** The context that a separately read item takes from its list. */
+/** What an item needs to know about its list when a long list is read one item at a time. */
 export interface ListItemContext {
   /** The item's path in the whole document, such as `["items", 1234]`. */
   readonly path: YamlPath;

@@ -1,6 +1,7 @@
 /**
- * Reads a large `kubectl get -o yaml` list item by item. Only items that the fast parser rejects need a
- * syntax tree, so one unusual item or error does not require a tree of the whole file.
+ * Reads a large `kubectl get -o yaml` list item by item. An item is passed to the slow, full YAML parser only
+ * if the fast parser (yaml-plain.ts) cannot read it. One unusual item or error therefore does not require a
+ * syntax tree of the whole file.
  */
 import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.js";
 import type { YamlPath } from "./yaml-document.js";
@@ -11,8 +12,9 @@ import { readPlainYaml } from "./yaml-plain.js";
 const LIST_ERRORS_MAX = 20;
 
 /**
- * Returns the whole list and the syntax errors in its items, or undefined if the text is not such a list. An
- * alias that refers to another item counts as an error here.
+ * Returns the parsed list and the syntax errors in its items, or undefined if the text is not a list with a
+ * top-level `items:`. Items are parsed separately, so a YAML alias that refers to another item counts as an
+ * error.
  */
 export function readLargeList(
   part: Part,

@@ -11,7 +11,7 @@
  */
 import { keyText, resolvePlain } from "./yaml-scalars.js";
 
-/** Wraps the parsed value, which may be null. */
+/** The result of a successful parse. The wrapper distinguishes a null or empty document from a failure. */
 export interface PlainResult {
   readonly data: unknown;
 }
@@ -36,7 +36,10 @@ const DASH = 45;
 const COLON = 58;
 const NEWLINE = 10;
 
-/** First characters that have a special meaning in YAML, or that are left to the full parser. */
+/**
+ * Characters that have, or may have, a special meaning at the start of a YAML scalar. An unquoted scalar that
+ * starts with one is normally left to the full parser.
+ */
 const INDICATORS: ReadonlySet<string> = new Set("!&*%@`?,|>[]{}#\"':<=~");
 const DOUBLE_QUOTED = /"(?:[^"\\]|\\["\\/bfnrt]|\\u[0-9A-Fa-f]{4})*"/y;
 const SINGLE_QUOTED = /'(?:[^']|'')*'/y;
@@ -275,7 +278,10 @@ function readKey(written: string): string {
   return ownKey(key);
 }
 
-/** Keys that every object inherits, such as `toString`, are left to the full parser. */
+/**
+ * Returns the key, or falls back to the full parser if it names a property that every JavaScript object
+ * inherits, such as `toString`.
+ */
 function ownKey(key: string): string {
   if (key in {}) throw NOT_PLAIN;
   return key;

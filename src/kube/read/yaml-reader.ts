@@ -1,7 +1,7 @@
 /**
  * The entry point for reading YAML and JSON text, including scenario files. It returns documents as kubectl
- * would read them, and can find the line and column of any path. The choice of parser for a document depends
- * on speed. yaml.ts defines the semantics.
+ * would read them, and can find the line and column of any field path. It uses the fastest parser that can
+ * handle each document. The full parser in yaml.ts defines the expected result.
  */
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { formatPath } from "./field.js";
@@ -49,7 +49,10 @@ export function readYaml(text: string, file: string, problems: Problems): YamlDo
   return documents;
 }
 
-/** Classic Mac OS ends lines with a lone carriage return. YAML allows that, but the yaml package does not. */
+/**
+ * Converts the line endings of classic Mac OS (a lone carriage return) to newlines. YAML allows them, but the
+ * yaml package does not.
+ */
 function normaliseLineEndings(text: string): string {
   return text.includes("\r") && !text.includes("\n") ? text.replaceAll("\r", "\n") : text;
 }
@@ -84,8 +87,8 @@ function findInvalidBytes(
 }
 
 /**
- * Above this size, JSON is assumed to be machine-generated and is not checked for duplicate keys, and YAML
- * lists are read item by item.
+ * The document size in characters above which faster methods are used. JSON is then assumed to be
+ * machine-generated and is not checked for duplicate keys, and YAML lists are read item by item.
  */
 const LARGE_LENGTH = 1_000_000;
 /** The full parser needs about 100 bytes of memory per byte of text. This limit keeps it below 2 GB. */
@@ -152,7 +155,10 @@ function offsetsIn(part: Part, finder: { offsetOf(path: YamlPath): number }): Po
   return (path) => positionInFile(part, finder.offsetOf(path));
 }
 
-/** A large list is searched item by item. */
+/**
+ * Returns a function that finds the position of a field path in this document. In a large list, it parses
+ * only the item that the path leads to.
+ */
 function positionFinderOf(part: Part): PositionFinder {
   const inItems = part.text.length > LARGE_LENGTH ? listPositionFinder(part) : undefined;
   return inItems ?? offsetsIn(part, new YamlLocator(part.text));

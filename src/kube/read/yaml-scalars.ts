@@ -75,13 +75,16 @@ function resolveNumber(text: string): YamlScalar {
   return FLOAT.test(plain) ? finiteOr(plain, text) : text;
 }
 
-/** go-yaml reads a number that overflows a double as a string, not as infinity. */
+/**
+ * Converts `plain` to a number. If that overflows a double, it returns the original `text`, because go-yaml
+ * reads such a number as a string.
+ */
 function finiteOr(plain: string, text: string): number | string {
   const value = Number(plain);
   return Number.isFinite(value) ? value : text;
 }
 
-/** Maps each tag that go-yaml resolves to its short name, which follows `!!`. */
+/** Maps each YAML tag that go-yaml resolves to its short name, such as `int` for `!!int`. */
 export const SHORT_TAGS: ReadonlyMap<string, string> = new Map(
   ["str", "bool", "int", "float", "null", "timestamp"].map((name) => [`tag:yaml.org,2002:${name}`, name]),
 );

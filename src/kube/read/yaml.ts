@@ -34,8 +34,8 @@ export interface YamlSyntaxError {
 }
 
 /**
- * The failsafe schema leaves every scalar as a string, so that go-yaml's rules can be applied instead of the
- * package's.
+ * The options for the yaml package. Its failsafe schema leaves every scalar as a string, so that go-yaml's
+ * rules for booleans and numbers can be applied afterwards.
  */
 const PARSE_OPTIONS = {
   schema: "failsafe",
@@ -57,7 +57,8 @@ export function readFullYaml(text: string): {
   let document: Document.Parsed;
   try {
     document = parseDocument(text, PARSE_OPTIONS);
-    // The package reports some stack overflows as syntax errors.
+    // The yaml package reports some stack overflows as syntax errors. Rethrow them, so that they get the
+    // message about deep nesting below.
     if (document.errors.some(({ message }) => /call stack/i.test(message))) throw new RangeError("nested");
     const errors = document.errors.map(
       ({ pos, message }): YamlSyntaxError => ({
@@ -159,8 +160,8 @@ class Converter {
   }
 
   /**
-   * As in go-yaml v2, merged keys are set at the position of the `<<`. In a list of mappings, the first one
-   * wins.
+   * Applies a YAML merge key (`<<`). As in go-yaml v2, the merged keys override the keys written before the
+   * `<<`. If the value is a list of mappings, earlier mappings take precedence.
    */
   #merge(object: Record<string, unknown>, node: Node | undefined, path: string): void {
     const value = this.#value(node, path);
@@ -212,7 +213,10 @@ function setOwn(object: Record<string, unknown>, key: string, value: unknown): v
   else object[key] = value;
 }
 
-/** The package types the items of a collection as unknown. In a parsed document they are nodes. */
+/**
+ * Narrows a collection item to a syntax node. The yaml package types such items as unknown, although they are
+ * nodes in a parsed document.
+ */
 function asNode(item: unknown): Node | undefined {
   return isScalar(item) || isAlias(item) || isMap(item) || isSeq(item) ? item : undefined;
 }
@@ -308,8 +312,8 @@ export type YamlChange =
   | { readonly path: YamlPath; readonly value: unknown }
   | { readonly path: YamlPath; readonly append: unknown }
   /**
-   * Removes the items of the list at `path` for which `without` returns true. It receives plain data in which
-   * every scalar is a string.
+   * Removes the items of the list at `path` for which `without` returns true. `without` receives each item as
+   * plain data in which every scalar is a string.
    */
   | { readonly path: YamlPath; readonly without: (item: unknown) => boolean };
 

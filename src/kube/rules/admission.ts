@@ -60,9 +60,9 @@ export const DEFAULT_ADMISSION: Pick<AdmissionOptions, "defaultTolerationSeconds
 };
 
 /**
- * Applies admission to all pods and pod templates, using the PriorityClasses and other admission inputs in
- * `objects`. A missing PriorityClass is an error. DaemonSets get no default tolerations, because their
- * controller adds unlimited ones to each pod before admission sees it.
+ * Applies admission to all pods and pod templates, using the PriorityClasses, LimitRanges, RuntimeClasses and
+ * Namespaces in `objects`. A missing PriorityClass is an error. DaemonSets get no default tolerations,
+ * because their controller adds the same tolerations without a time limit before admission sees the pod.
  */
 export function admitObjects(
   objects: readonly KubernetesObject[],
@@ -141,8 +141,9 @@ function enforcedLevels(objects: readonly KubernetesObject[]): Map<string, Secur
 }
 
 /**
- * Scales workloads down, in order, to the number of pods that the ResourceQuotas allow, with a warning for
- * each reduction. All pods are treated as new, so the quotas' recorded usage is ignored.
+ * Reduces each workload to the number of pods that the ResourceQuotas allow, and warns about each reduction.
+ * Earlier workloads in `objects` use the quota first. All pods are treated as new, so the usage in a quota's
+ * status is ignored.
  */
 export function withinQuotas(
   objects: readonly KubernetesObject[],
@@ -160,7 +161,8 @@ export function withinQuotas(
     if (ownerReferences.some(({ controller }) => controller)) return [object];
     const spec = podSpecOf(object);
     const wanted = isWorkload(object) ? initialPodCount(object) : 1;
-    // The number of a DaemonSet's pods is not known here. They are checked against the quota when they are created.
+    // Skip objects without pods, and DaemonSets, whose number of pods is not known here. A DaemonSet's pods
+    // are checked against the quota when they are created.
     if (spec === undefined || wanted === undefined) return [object];
     const { pods, reason } = quotas.create(spec, namespace, wanted);
     if (reason === undefined) return [object];
@@ -189,8 +191,8 @@ export class PriorityClasses {
   }
 
   /**
-   * Returns false if the pod has no class and sets a priority that differs from the default, which the API
-   * server rejects.
+   * Whether the pod's explicit `priority`, if any, is acceptable. It returns false if the pod has no
+   * priorityClassName and its priority differs from the default, because the API server rejects such a pod.
    */
   computes({ priority, priorityClassName }: PodSpec): boolean {
     return (
@@ -198,7 +200,10 @@ export class PriorityClasses {
     );
   }
 
-  /** Resolves the pod's priority and preemption policy. An explicit priority without a class is kept. */
+  /**
+   * Resolves the pod's priority and preemption policy. An explicit priority without a priorityClassName is
+   * kept.
+   */
   admit(spec: PodSpec, path: string, file: string, problems: Problems): PodSpec {
     const name = spec.priorityClassName;
     if (name === undefined) {

@@ -22,7 +22,10 @@ export const NOT_ELIGIBLE: DaemonEligibility = { run: false, keep: false };
 
 const NODE_NAME_FIELD = "metadata.name";
 
-/** These keep a DaemonSet's pod on a failed node, and let it start on a node that is cordoned or under pressure. */
+/**
+ * The tolerations that the DaemonSet controller adds. They keep its pod on a failed node, and let it start on
+ * a node that is cordoned or under resource pressure.
+ */
 const TOLERATIONS: readonly Toleration[] = [
   toleration(TAINT_NOT_READY, "NoExecute"),
   toleration(TAINT_UNREACHABLE, "NoExecute"),

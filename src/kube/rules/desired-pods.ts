@@ -11,7 +11,8 @@ export function initialPodCount(object: WorkloadObject): number | undefined {
   const managed = withController(object);
   switch (managed.controller) {
     case "Deployment":
-      // A paused Deployment scales its existing ReplicaSets but creates none (pkg/controller/deployment/sync.go).
+      // A Deployment that is created paused gets no pods, because the controller creates no ReplicaSet while
+      // it is paused (pkg/controller/deployment/sync.go).
       return managed.workload.paused ? 0 : managed.workload.replicas;
     case "ReplicaSet":
     case "StatefulSet":
@@ -28,10 +29,10 @@ export function initialPodCount(object: WorkloadObject): number | undefined {
 /** The part of a Job's spec and status that determines how many pods it wants. */
 export interface JobProgress {
   readonly suspended: boolean;
-  /** Empty while the Job runs. */
+  /** The condition with which the Job finished, or "" if it has not finished. */
   readonly finished: "" | "Complete" | "Failed";
   readonly parallelism: number;
-  /** -1 for a work queue, which has no fixed number of completions. */
+  /** The number of pods that must succeed. It is -1 for a work queue Job, which has no fixed number. */
   readonly completions: number;
   readonly succeeded: number;
 }
@@ -47,8 +48,9 @@ export function jobProgress({ suspend, parallelism, completions, status }: Manag
 }
 
 /**
- * Returns how many pods of a Job should be active, given that `active` are. Once a pod of a work queue has succeeded,
- * the others keep running but are not replaced (manageJob in pkg/controller/job).
+ * Returns how many pods of a Job should be active. `active` is the current number. In a work queue Job (one
+ * without `completions`), once a pod has succeeded, the others keep running but are not replaced (manageJob
+ * in pkg/controller/job).
  */
 export function desiredJobPods(job: JobProgress, active: number): number {
   if (job.suspended || job.finished !== "") return 0;

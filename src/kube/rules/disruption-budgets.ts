@@ -14,12 +14,14 @@ export interface BudgetStatus {
 }
 
 /**
- * Computes a budget's status from `currentHealthy`, the number of its pods that are Ready and not terminating.
+ * Computes the status of a PodDisruptionBudget. `currentHealthy` is the number of its pods that are Ready and
+ * not terminating.
  *
- * `expectedScale` is called only for maxUnavailable or a percentage. It returns the sum of the replicas of the
- * workloads that own the selected pods, where a Deployment stands for all of its ReplicaSets and a pod without a
- * controller adds nothing. It returns undefined if an owner has no scale subresource, like a Job or a DaemonSet. The
- * controller then cannot compute the status and allows no disruption (getExpectedScale, failSafe).
+ * `expectedScale` is called only if the budget uses maxUnavailable or a percentage. It must return the total
+ * replicas of the workloads that own the selected pods. A Deployment counts once for all of its ReplicaSets,
+ * and a pod without a controller adds nothing. If an owner has no scale subresource, like a Job or a
+ * DaemonSet, `expectedScale` must return undefined. The budget then allows no disruption, as in the real
+ * controller (getExpectedScale, failSafe).
  */
 export function budgetStatus(
   { minAvailable, maxUnavailable }: BudgetSpec,
@@ -33,7 +35,7 @@ export function budgetStatus(
   const expected = bound === undefined ? 0 : (expectedScale() ?? 0);
   if (bound === undefined || expected === 0)
     return { currentHealthy, desiredHealthy: 0, disruptionsAllowed: 0 };
-  // Percentages round up for both fields.
+  // A percentage is rounded up, for both minAvailable and maxUnavailable.
   const pods = resolveIntOrPercent(bound, expected, "up");
   return statusOf(currentHealthy, maxUnavailable === undefined ? pods : Math.max(0, expected - pods));
 }

@@ -27,7 +27,8 @@ export function evictionVerdict(
   pod: { readonly phase: PodPhase; readonly ready: boolean; readonly terminating: boolean },
   budgets: readonly EvictionBudget[],
 ): EvictionVerdict {
-  // Evicting such a pod disrupts nothing (canIgnorePDB).
+  // A pod that is pending, finished or already terminating can be evicted regardless of any budget
+  // (canIgnorePDB).
   if (pod.phase === "Pending" || isTerminal(pod) || pod.terminating) return "allowed";
   const [budget] = budgets;
   if (budget === undefined) return "allowed";
@@ -35,7 +36,8 @@ export function evictionVerdict(
   const { currentHealthy, desiredHealthy, disruptionsAllowed } = budget.status;
   if (!pod.ready) {
     if (budget.unhealthyPodEvictionPolicy === "AlwaysAllow") return "allowed";
-    // The default policy is IfHealthyBudget.
+    // Under the default policy, IfHealthyBudget, an unready pod can be evicted if the budget has enough
+    // healthy pods.
     if (currentHealthy >= desiredHealthy && desiredHealthy > 0) return "allowed";
   }
   return disruptionsAllowed > 0 ? "allowed" : "budgetExhausted";

@@ -55,8 +55,8 @@ export class LimitRanges {
       ),
     ];
     if (violations.length > 0) return violations;
-    // Validation runs after admission, so it can reject a request that exceeds a limit which the LimitRange
-    // has added.
+    // Also apply the API server's validation, which runs after admission. A request can exceed a default
+    // limit that the LimitRange has just added.
     return [...containers.flatMap(({ resources }) => aboveLimit(resources)), ...belowContainers(spec)];
   }
 

@@ -74,7 +74,10 @@ export class Quotas {
     }
   }
 
-  /** Creates up to `count` identical pods in the namespace. */
+  /**
+   * Admits up to `count` identical pods in the namespace and adds their usage. It stops at the first pod that
+   * a quota rejects.
+   */
   create(spec: PodSpec, namespace: string, count: number): QuotaAnswer {
     const own = matchingQuotas(this.#quotas, spec, namespace);
     if (own.length === 0) return { pods: count, reason: undefined };
@@ -98,7 +101,10 @@ function matchingQuotas(quotas: readonly QuotaUsage[], spec: PodSpec, namespace:
   );
 }
 
-/** Follows podMatchesScopeFunc in pkg/quota/v1/evaluator/core/pods.go. */
+/**
+ * Whether the pod matches one scope of a ResourceQuota (podMatchesScopeFunc in
+ * pkg/quota/v1/evaluator/core/pods.go).
+ */
 function isInScope({ name, operator, values }: QuotaScope, spec: PodSpec): boolean {
   switch (name) {
     case "BestEffort":
@@ -132,8 +138,8 @@ function hasCrossNamespaceAffinity({ affinity }: PodSpec): boolean {
 }
 
 /**
- * If a quota limits CPU or memory, every container must specify it unless the pod has pod-level resources.
- * Returns the API server's message if that is violated.
+ * Returns the API server's error message if the quota limits CPU or memory and a container does not specify
+ * that request or limit. A pod with pod-level resources is exempt.
  */
 function missingResourcesMessage({ metadata, hard }: ResourceQuota, spec: PodSpec): string | undefined {
   const containers = spec.resources === undefined ? [...spec.containers, ...spec.initContainers] : [];

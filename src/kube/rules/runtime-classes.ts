@@ -39,7 +39,8 @@ export class RuntimeClasses {
     };
     const found = this.#classes.get(name);
     if (found === undefined) {
-      // A pod that a cluster has admitted already has its class's overhead.
+      // Do not warn if the pod already has an overhead, because a real cluster has then applied its
+      // RuntimeClass.
       if (Object.keys(spec.overhead).length === 0) {
         report(
           "this RuntimeClass is not in the manifests, so its overhead and scheduling constraints are not applied",

@@ -29,11 +29,17 @@ export interface WorkloadKind<Workload = WorkloadObject> {
   readonly apiVersion: string;
   /** Reads a manifest and applies the API server's defaults. */
   readonly read: (manifest: Field) => Workload;
-  /** Creates and replaces the pods. The compiler checks that the workload has every field that the controller reads. */
+  /**
+   * The simulated controller that creates and replaces this kind's pods. The type ensures that the workload
+   * has every field that the controller reads.
+   */
   readonly controller: ControllerFor<Workload>;
-  /** What sets the number of pods. Only `replicas` can be scaled, and only it counts for a disruption budget. */
+  /**
+   * What determines the number of pods: the `replicas` field, a Job's `parallelism`, or the number of nodes.
+   * Only a kind with `replicas` can be scaled and gives a PodDisruptionBudget its expected pod count.
+   */
   readonly size: SizeFor<Workload>;
-  /** The kind's name in text for people. */
+  /** The kind's name in reports and messages. */
   readonly label: string;
   /** The first segment of the workload's name in results and scenarios, as in `deployment/shop/web`. */
   readonly subjectPrefix: string;
@@ -137,13 +143,19 @@ export function workloadKindOf(kind: string): WorkloadKind | undefined {
   return BY_KIND.get(kind);
 }
 
-/** Returns the kind of a subject such as `deployment/shop/web`, or undefined if the subject is not a workload. */
+/**
+ * Returns the workload kind of a name in the results, such as `deployment/shop/web`, or undefined if it does
+ * not name a workload.
+ */
 export function workloadKindOfSubject(subject: string): WorkloadKind | undefined {
   const [prefix] = subject.split("/", 1);
   return Object.values(WORKLOAD_KINDS).find(({ subjectPrefix }) => subjectPrefix === prefix);
 }
 
-/** Returns the subject prefixes of the kinds that pass the test, in table order. */
+/**
+ * Returns the name prefixes (such as `deployment`) of the workload kinds that pass the test, in the order of
+ * `WORKLOAD_KINDS`.
+ */
 export function workloadPrefixes(test: (kind: WorkloadKind) => boolean): string[] {
   return [...BY_KIND.values()].filter(test).map(({ subjectPrefix }) => subjectPrefix);
 }
@@ -166,7 +178,8 @@ export function isScalable(object: KubernetesObject): object is ScalableWorkload
 }
 
 export function withController(workload: WorkloadObject): ManagedWorkload {
-  // The type of the table guarantees that the two belong together.
+  // The cast is safe, because the type of `WORKLOAD_KINDS` guarantees that the controller fits the workload's
+  // kind.
   return { controller: WORKLOAD_KINDS[workload.kind].controller, workload } as ManagedWorkload;
 }
 
@@ -178,12 +191,18 @@ export function managedBy<Controller extends WorkloadController>(
   return BY_KIND.get(object.kind)?.controller === controller ? (object as ManagedBy<Controller>) : undefined;
 }
 
-/** Returns the most pods that the workload runs at once, or undefined if it runs one on each node. */
+/**
+ * Returns the workload's `replicas`, or a Job's `parallelism`. Returns undefined for a workload that runs one
+ * pod on each node.
+ */
 export function workloadSize(workload: WorkloadObject): number | undefined {
   return isScalable(workload) ? workload.replicas : managedBy("Job", workload)?.parallelism;
 }
 
-/** Returns the workload with another size. A workload that runs one pod on each node is returned unchanged. */
+/**
+ * Returns the workload with its `replicas` (or a Job's `parallelism`) set to `pods`. A workload that runs one
+ * pod on each node is returned unchanged.
+ */
 export function withSize(workload: WorkloadObject, pods: number): WorkloadObject {
   const { size } = WORKLOAD_KINDS[workload.kind];
   return size === "nodes" ? workload : { ...workload, [size]: pods };

@@ -4,7 +4,10 @@
  */
 import type { TableReader, TraceContext, TraceFormat } from "./format.js";
 
-/** batch_task.csv of cluster-trace-v2018 has nine columns and no header (see the trace's schema.md). */
+/**
+ * The importer for Alibaba's cluster-trace-v2018. Its batch_task.csv has nine columns and no header (see the
+ * trace's schema.md).
+ */
 export const alibaba2018: TraceFormat = {
   name: "alibaba-2018",
   description: "Alibaba's batch tasks of 2018 (cluster-trace-v2018)",
@@ -21,7 +24,8 @@ export const alibaba2018: TraceFormat = {
       const memory = rows.number(cells[8], "plan_mem", 0, 0);
       if (pods === undefined || start === undefined || end === undefined) return;
       if (cpu === undefined || memory === undefined || pods === 0) return;
-      // An unfinished task has an end time of 0, or one before its start time.
+      // If the end time is not after the start time, the task is treated as still running, unless its status
+      // is Terminated.
       emit({
         atSeconds: start,
         seconds: end > start ? end - start : cells[4] === "Terminated" ? 0 : undefined,
@@ -37,16 +41,16 @@ export const alibaba2018: TraceFormat = {
 
 const SECONDS_PER_DAY = 86_400;
 
-/** The fractions of a machine that a VM type uses. */
+/** The fractions of a machine's cores and memory that a VM type uses. */
 interface VmType {
   readonly core: number;
   readonly memory: number;
 }
 
 /**
- * AzureTracesForPacking2020, with its tables vmType and vm exported as CSV with headers. A VM type has one
- * row per hardware generation that supports it, and the first row is used. Times are in days. A VM that
- * outlived the trace has no end time.
+ * The importer for AzureTracesForPacking2020, whose tables vmType and vm must be exported as CSV with
+ * headers. A VM type has one row for each hardware generation that supports it, and the first row is used.
+ * Times are in days. A VM that outlived the trace has no end time.
  */
 export const azurePacking: TraceFormat = {
   name: "azure-packing",
@@ -149,7 +153,7 @@ export const swf: TraceFormat = {
         return;
       if (usedKib === undefined || requestedKib === undefined) return;
       const processors = requested > 0 ? requested : allocated;
-      // The job was cancelled before it ran.
+      // Skip a job without a run time or processors, because it was cancelled before it ran.
       if (runSeconds < 0 || processors <= 0) return;
       const processorsPerPod = Math.min(processors, Math.max(1, Math.floor(machine.cpuMilli / 1000)));
       const kib = Math.max(0, requestedKib > 0 ? requestedKib : usedKib);

@@ -3,7 +3,9 @@
  */
 import type { TraceContext, TraceFormat, TraceTask } from "./format.js";
 
-/** Both traces start at 600 s. A timestamp of 0 means "before the trace". */
+/**
+ * The timestamps of the 2011 and 2019 traces both start at 600 s. A timestamp of 0 means "before the trace".
+ */
 const TRACE_START_US = 600e6;
 
 type Step = "submit" | "schedule" | "evict" | "end" | "other";
@@ -12,7 +14,7 @@ interface TaskEvent {
   readonly task: string;
   readonly atUs: number;
   readonly step: Step;
-  /** CPU and memory are fractions of the largest machine. */
+  /** The task's CPU request. Both this and `memory` are fractions of the largest machine's capacity. */
   readonly cpu: number;
   readonly memory: number;
   readonly priority: number;
@@ -23,14 +25,14 @@ interface OpenTask {
   readonly cpu: number;
   readonly memory: number;
   readonly priority: number;
-  /** Undefined while the task is pending. */
+  /** The time at which the task was last scheduled, or undefined while it is pending. */
   startedUs: number | undefined;
   ranUs: number;
 }
 
 /**
- * Turns events into tasks. Memory use grows with the number of tasks that exist at the same time. An evicted
- * task is emitted once, with its total running time.
+ * Combines the trace's events into one record per task. Only unfinished tasks are kept in memory. A task that
+ * is evicted and rescheduled is emitted once, with its total running time.
  */
 class BorgTasks {
   readonly #open = new Map<string, OpenTask>();
@@ -44,7 +46,7 @@ class BorgTasks {
     if (step === "other") return;
     let open = this.#open.get(task);
     if (open === undefined) {
-      // The task's start is not in the trace, so its running time is unknown.
+      // Ignore a task whose start is not in the trace, because its running time is unknown.
       if (step === "end" || step === "evict") return;
       open = { submittedUs: atUs, cpu, memory, priority, startedUs: undefined, ranUs: 0 };
       this.#open.set(task, open);
@@ -78,7 +80,8 @@ class BorgTasks {
 }
 
 /**
- * Indexed by event type: SUBMIT, SCHEDULE, EVICT, FAIL, FINISH, KILL, LOST, UPDATE_PENDING, UPDATE_RUNNING.
+ * The importer's action for each event type of the 2011 trace, in the order SUBMIT, SCHEDULE, EVICT, FAIL,
+ * FINISH, KILL, LOST, UPDATE_PENDING, UPDATE_RUNNING.
  */
 const STEPS_2011: readonly Step[] = [
   "submit",
@@ -93,8 +96,8 @@ const STEPS_2011: readonly Step[] = [
 ];
 
 /**
- * task_events of clusterdata-2011-2 has 13 columns and no header (see version 2.1 of the trace's format and
- * schema document).
+ * The importer for Google's clusterdata-2011-2. Its task_events table has 13 columns and no header (see
+ * version 2.1 of the trace's format and schema document).
  */
 export const google2011: TraceFormat = {
   name: "google-2011",
@@ -123,8 +126,8 @@ export const google2011: TraceFormat = {
 };
 
 /**
- * Indexed by event type: SUBMIT, QUEUE, ENABLE, SCHEDULE, EVICT, FAIL, FINISH, KILL, LOST, UPDATE_PENDING,
- * UPDATE_RUNNING.
+ * The importer's action for each event type of the 2019 trace, in the order SUBMIT, QUEUE, ENABLE, SCHEDULE,
+ * EVICT, FAIL, FINISH, KILL, LOST, UPDATE_PENDING, UPDATE_RUNNING.
  */
 const STEPS_2019: readonly Step[] = [
   "submit",
@@ -143,9 +146,9 @@ const STEPS_2019: readonly Step[] = [
 type Values = (column: string) => string | undefined;
 
 /**
- * instance_events of clusterdata-2019, exported from BigQuery as CSV with a header or as JSON Lines. The rows
- * must be in time order (ORDER BY time). Instances of alloc sets only reserve resources for other tasks, and
- * are skipped.
+ * The importer for the instance_events table of Google's clusterdata-2019, exported from BigQuery as CSV with
+ * a header or as JSON Lines. The rows must be in time order (ORDER BY time). Rows of Borg's alloc sets are
+ * skipped, because those only reserve resources for other tasks.
  */
 export const google2019: TraceFormat = {
   name: "google-2019",

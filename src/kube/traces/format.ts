@@ -13,14 +13,17 @@ export interface TraceTask {
   readonly priority: number;
 }
 
-/** The machine size to which a trace's normalised requests refer. */
+/**
+ * The size of a machine. Some traces give requests as fractions of a machine, and this converts them to
+ * absolute amounts.
+ */
 export interface Machine {
   readonly cpuMilli: number;
   readonly memoryMib: number;
 }
 
 export interface TraceContext {
-  /** The resources that correspond to a request of 1 in a trace with normalised requests. */
+  /** The machine size by which requests are multiplied if the trace gives them as fractions of a machine. */
   readonly machine: Machine;
   readonly emit: (task: TraceTask) => void;
   readonly rows: RowProblems;
@@ -28,7 +31,7 @@ export interface TraceContext {
 
 /** Consumes a table line by line. The table may span several files. */
 export interface TableReader {
-  /** `cellsOf` splits the line as CSV. Readers of other line formats do not call it. */
+  /** Handles one line of the table. A reader of a CSV format calls `cellsOf` to split the line. */
   line(text: string, cellsOf: (line: string) => readonly string[]): void;
   end(): void;
 }
@@ -37,7 +40,7 @@ export interface TraceFormat {
   /** The name in `seatrial import NAME`. */
   readonly name: string;
   readonly description: string;
-  /** The published name of the task table. */
+  /** The name of the file that holds the tasks in the published trace. */
   readonly tasks: string;
   readonly read: (context: TraceContext) => TableReader;
   /** A table of VM types that must be read before the task table. */
@@ -48,7 +51,7 @@ export interface TraceFormat {
   };
 }
 
-/** Further problems are only counted. */
+/** The maximum number of invalid rows whose details are kept. Further ones are only counted. */
 const KEPT_MAX = 20;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Generates the pods that arrive during a run. Each random number is keyed by the name of the arrival spec
- * and the ordinal of the arrival, so neither other arrivals nor the policy can change it.
+ * Generates the pods that arrive during a run. Each random number depends only on the seed, the name of the
+ * arrival spec and the arrival's sequence number. Other arrival specs and the scheduling policy therefore
+ * cannot change it.
  */
 
 import { assert, unreachable } from "../../base/assert.js";
@@ -17,7 +18,7 @@ export type ArrivalProcess =
   /** Explicit times from a trace, in ascending order. */
   | { readonly kind: "times"; readonly atUs: readonly Micros[] };
 
-/** One kind of pod that arrives. */
+/** One class of arriving pods, which share a template and a distribution of running times. */
 export interface ArrivalClassSpec {
   readonly name: string;
   readonly weight: number;
@@ -33,23 +34,27 @@ export type ArrivalOrder = "weighted" | "sequence" | "resampled" | ShuffledArriv
 export interface ShuffledArrivals {
   readonly kind: "shuffled";
   /**
-   * Adjusts the number of arrivals so that their `amounts` (one per class) add up to at most `total`. If the
-   * classes add up to less, more are sampled with replacement. If they add up to more, random ones are
-   * dropped. Without `fill`, each class arrives once.
+   * Adjusts the number of arriving pods to a total demand, such as GPU requests. `amounts` holds the demand
+   * of each pod class. If they add up to less than `total`, more pods are sampled with replacement until the
+   * next one would exceed it. If they add up to more, random pods are dropped. Without `fill`, one pod of
+   * each class arrives.
    */
   readonly fill?: { readonly amounts: readonly number[]; readonly total: number };
 }
 
 export interface ArrivalSpec {
-  /** Must be unique in a scenario, because it names the random streams. */
+  /**
+   * The name of this arrival spec. It must be unique in a scenario, because it selects the spec's random
+   * numbers.
+   */
   readonly name: string;
   readonly process: ArrivalProcess;
   readonly startUs: Micros;
-  /** The end of the arrival window (exclusive). */
+  /** The time from which no more pods arrive. */
   readonly endUs: Micros;
   readonly count?: number;
   /**
-   * How the class of each arrival is chosen:
+   * How the pod class (an entry of `classes`) of each arrival is chosen:
    * - `weighted`: at random, by weight.
    * - `sequence`: in the given order, wrapping around after the last class.
    * - `shuffled`: each class once, in random order.
@@ -61,13 +66,13 @@ export interface ArrivalSpec {
 
 export interface Arrival {
   readonly atUs: Micros;
-  /** The index into the spec's classes. */
+  /** The index of the pod's class in `ArrivalSpec.classes`. */
   readonly template: number;
-  /** Undefined if the pod runs forever. */
+  /** How long the pod runs, or undefined if it runs forever. */
   readonly durationUs: Micros | undefined;
   /**
-   * The 0-based number of the arrival within its spec. For a trace it is the index into the trace's times, so
-   * that a time window does not shift the random numbers.
+   * The sequence number of the arrival within its spec, counted from 0. For a trace, it is the index in the
+   * whole trace, so that replaying only part of the trace does not change a pod's random numbers.
    */
   readonly ordinal: number;
 }
@@ -105,8 +110,9 @@ export function generateArrivals(
 }
 
 /**
- * Returns the class indices in arrival order. This follows the GPU packing experiment of Weng et al. (USENIX
- * ATC '23): shuffle the trace, then sample more pods from it until the next one would exceed the total.
+ * Returns the indices of the pod classes in a random arrival order. With `fill`, this follows the GPU packing
+ * experiment of Weng et al. (USENIX ATC '23). It shuffles the trace and then samples more pods from it, until
+ * the next one would exceed the total demand.
  */
 function shuffledOrder(
   { name, classes }: ArrivalSpec,

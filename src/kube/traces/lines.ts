@@ -32,7 +32,7 @@ export class LineFeeder {
   #feed(rawLines: readonly string[]): void {
     const lines = rawLines.map((line) => (line.endsWith("\r") ? line.slice(0, -1) : line));
     const csv = new CsvLines(lines, ",");
-    // A record of a trace never spans lines, so an unclosed quote is an ordinary character.
+    // Treat an unclosed quote as an ordinary character, because a record of a trace never spans lines.
     const cellsOf = (line: string): string[] => csv.cellsOf(line) ?? line.split(",");
     for (const line of lines) {
       this.#rows.nextLine();
@@ -41,7 +41,10 @@ export class LineFeeder {
   }
 }
 
-/** The decoder drops a byte-order mark. */
+/**
+ * Returns a UTF-8 or UTF-16 decoder, depending on the file's first bytes. The decoder drops a byte-order
+ * mark.
+ */
 function decoderFor(firstChunk: Uint8Array): InstanceType<typeof TextDecoder> {
   const encoding = encodingOf(firstChunk);
   return new TextDecoder(encoding.startsWith("utf-16") ? encoding : "utf-8");

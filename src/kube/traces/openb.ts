@@ -1,8 +1,8 @@
 /**
- * Converts the openb trace to nodes and arrivals. It lists the nodes and pods of a GPU cluster in 2023, and
- * was used in the FGD experiments (USENIX ATC '23). GPUs become one extended resource in thousandths of a
- * GPU, so a node with 8 GPUs has 8000. That resource alone does not require a request to fit on individual
- * cards.
+ * Converts Alibaba's openb trace to nodes and arriving pods. The trace describes a GPU cluster in 2023, and
+ * was used to evaluate Fragmentation Gradient Descent (FGD, USENIX ATC '23). GPUs become one extended
+ * resource, counted in thousandths of a GPU, so a node with 8 GPUs has 8000. That resource alone does not
+ * check whether a request fits on individual cards.
  */
 
 import { fromMilli, fromWhole } from "../../base/units/quantity.js";
@@ -15,7 +15,7 @@ import type { Problems } from "../read/problems.js";
 import type { ArrivalSpec } from "./generators.js";
 
 export const OPENB_NAMESPACE = "default";
-/** The pod capacity of a node in the FGD experiments. */
+/** The pod capacity of a node in the experiments of the Fragmentation Gradient Descent (FGD) paper. */
 export const OPENB_PODS_PER_NODE = 1_001;
 
 export interface OpenbNode {
@@ -155,13 +155,13 @@ export function openbNodeObjects(nodes: readonly OpenbNode[]): Node[] {
 export type OpenbArrivals =
   | { readonly kind: "arrivalsOnly"; readonly spacingUs: Micros }
   /**
-   * The order is different in each replication. Pods arrive until their GPU requests reach `gpuMilliTotal`.
-   * Without a total, each pod arrives once.
+   * The pods arrive in a different random order in each replication, until their GPU requests add up to
+   * `gpuMilliTotal`. Without that total, each pod of the trace arrives once.
    */
   | { readonly kind: "shuffled"; readonly spacingUs: Micros; readonly gpuMilliTotal?: number }
   | { readonly kind: "lifetimes" };
 
-/** Converts the pods to one arrival spec, with one class per pod. */
+/** Converts the trace's pods to one arrival spec, in which each pod is its own pod class. */
 export function openbArrivals(name: string, pods: readonly OpenbPod[], mode: OpenbArrivals): ArrivalSpec {
   if (mode.kind === "shuffled") return shuffledArrivals(name, pods, mode);
   const ordered = mode.kind === "lifetimes" ? [...pods].sort(byCreation) : pods;
@@ -207,7 +207,9 @@ function shuffledArrivals(
   return { ...once, process, endUs: Number.POSITIVE_INFINITY, order: { kind: "shuffled", ...fill } };
 }
 
-/** Returns the expected number of arrivals that it takes to request `gpuMilliTotal`. */
+/**
+ * Returns the expected number of pods that must arrive for their GPU requests to add up to `gpuMilliTotal`.
+ */
 export function expectedArrivals(pods: readonly OpenbPod[], gpuMilliTotal: number | undefined): number {
   const once = pods.reduce((sum, { gpus, gpuMilli }) => sum + gpus * gpuMilli, 0);
   return gpuMilliTotal === undefined || once === 0 ? pods.length : (pods.length * gpuMilliTotal) / once;

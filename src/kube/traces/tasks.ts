@@ -65,8 +65,8 @@ function taskOf(cells: readonly string[], rows: RowProblems): TraceTask | undefi
 }
 
 /**
- * Converts the tasks to one arrival spec, with one class per task. Tasks with equal requests and priority
- * share a pod template.
+ * Converts the tasks to one arrival spec, in which each task defines its own class of pods. Tasks with equal
+ * requests and priority share a pod template.
  */
 export function taskArrivals(
   name: string,

@@ -1,8 +1,8 @@
 /**
- * Validates a manifest as the API server does: unknown fields (kubectl validates strictly), values of the
- * wrong type, and the validation rules of the built-in kinds. The readers in ../kinds check only the fields
- * that are simulated. This module checks the others too, because a manifest that is rejected for an invalid
- * probe creates no pods either.
+ * Validates a manifest as the API server does. It reports unknown fields (as kubectl's strict validation
+ * does), values of the wrong type, and violations of the rules of the built-in kinds. The readers in ../kinds
+ * check only the fields that are simulated. This module also checks the other fields, because an error in any
+ * of them would make a real cluster reject the manifest.
  */
 import type { Field } from "../field.js";
 import { closestOf, UNKNOWN_FIELD } from "../problems.js";
@@ -32,8 +32,8 @@ const TYPES: ReadonlyMap<string, ReadonlyMap<string, string>> = new Map(
 
 /**
  * Reports what the API server would reject in an object of a built-in kind. Other kinds are not checked. In a
- * snapshot, a violated rule is only a warning, because hand-written snapshots omit fields that scheduling
- * does not need.
+ * cluster snapshot, a violated validation rule is only a warning, because hand-written snapshots omit fields
+ * that scheduling does not need.
  */
 export function checkObject(
   object: Field,
@@ -43,7 +43,8 @@ export function checkObject(
   const version = object.at("apiVersion");
   const isOlderAutoscaler = version.value === "autoscaling/v1";
   const type = isOlderAutoscaler ? `V1${kind}` : kind;
-  // An object with a UID has passed an API server's validation, and may come from a version with more fields.
+  // Skip an object that has a UID. It has already passed an API server's validation, and it may come from a
+  // Kubernetes version with more fields.
   if (!TYPES.has(type) || object.in("metadata", "uid").present) return;
   const served = apiVersionOf(kind);
   if (version.present && version.value !== served && !isOlderAutoscaler) {
@@ -63,8 +64,8 @@ interface CheckContext {
 }
 
 /**
- * `type` is the name of an API type, a list `[type]`, a map `{type}`, an enum `A|B`, or a scalar type of
- * `checkValue`. The type `open` accepts anything.
+ * Checks a field against its type in fields.ts. `type` is the name of an API type, a list `[type]`, a map
+ * `{type}`, an enum `A|B`, or a scalar type that `checkValue` knows. The type `open` accepts anything.
  */
 function check(field: Field, type: string, context: CheckContext): void {
   if (!field.present || type === "open") return;
@@ -112,8 +113,9 @@ function checkValue(field: Field, type: string): void {
 }
 
 /**
- * Suggests what an unknown field was meant to be. It tries a field of that name further down, then a field
- * with a similar name, then a field of that name anywhere below the object's root.
+ * Suggests what an unknown field was meant to be. It first looks for a field of the same name nested below
+ * the current type, and then for a similar name in the current type. Finally, it looks for the same name
+ * starting from the object's root.
  */
 function suggestField(key: string, type: string, { type: rootType }: CheckContext): string | undefined {
   return pathTo(key, type) ?? closestOf(key, TYPES.get(type)?.keys() ?? []) ?? pathTo(key, rootType);

@@ -6,7 +6,7 @@ import type { Field } from "../field.js";
 
 export interface StringFormat {
   readonly fits: (text: string) => boolean;
-  /** Completes the error message "expected …". */
+  /** A description of the format, which follows the word "expected" in an error message. */
   readonly expected: string;
 }
 
@@ -18,13 +18,13 @@ const SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])
 const NAME_PART = /^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$/;
 const PORT_NAME = /^(?=.*[a-z])[a-z0-9]([a-z0-9]|-(?!-))*$/;
 
-/** See IsDNS1123Label upstream. */
+/** The format of a DNS label (IsDNS1123Label in apimachinery). */
 export const DNS_LABEL: StringFormat = {
   fits: (text) => text.length <= LABEL_LENGTH_MAX && LABEL.test(text),
   expected: "a name of lower-case letters, digits and '-', at most 63 characters long",
 };
 
-/** See IsDNS1123Subdomain upstream. */
+/** The format of a DNS subdomain, which most object names must have (IsDNS1123Subdomain in apimachinery). */
 export const DNS_SUBDOMAIN: StringFormat = {
   fits: (text) => text.length <= SUBDOMAIN_LENGTH_MAX && SUBDOMAIN.test(text),
   expected: "a name of lower-case letters, digits, '-' and '.', at most 253 characters long",
@@ -45,13 +45,13 @@ export const QUALIFIED_NAME: StringFormat = {
     "a key such as app or example.com/app, of letters, digits, '-', '_' and '.', at most 63 characters long",
 };
 
-/** See IsValidLabelValue upstream. */
+/** The format of a label value (IsValidLabelValue in apimachinery). */
 export const LABEL_VALUE: StringFormat = {
   fits: (text) => text === "" || (text.length <= LABEL_LENGTH_MAX && NAME_PART.test(text)),
   expected: "a label value of letters, digits, '-', '_' and '.', at most 63 characters long",
 };
 
-/** See IsValidPortName upstream. */
+/** The format of a port name (IsValidPortName in apimachinery). */
 export const PORT_NAME_FORMAT: StringFormat = {
   fits: (text) => text.length <= PORT_NAME_LENGTH_MAX && PORT_NAME.test(text) && !text.endsWith("-"),
   expected:

@@ -22,7 +22,8 @@ const CLUSTER_SCOPED_KINDS: ReadonlySet<string> = new Set([
 export const PLACEMENT_RULES: Rules = {
   Namespace: (object) => expectFormat(object.in("metadata", "name"), DNS_LABEL),
   ObjectMeta: (metadata, object) => {
-    // The namespace is ignored in a pod template, which uses its owner's, and in a cluster-scoped object.
+    // Validate the namespace only where it is used. The API server ignores it in a pod template and in a
+    // cluster-scoped object.
     const isTopLevel = object.at("metadata").value === metadata.value;
     if (isTopLevel && !CLUSTER_SCOPED_KINDS.has(textOf(object.at("kind"))))
       expectFormat(metadata.at("namespace"), DNS_LABEL);
@@ -83,7 +84,9 @@ function checkLabels(labels: Field): void {
   for (const [, value] of labels.entries()) expectFormat(value, LABEL_VALUE);
 }
 
-/** `matchFields` supports only `metadata.name`, with a single value. */
+/**
+ * Validates a node selector term. `matchFields` supports only the key `metadata.name`, with a single value.
+ */
 function checkNodeSelectorTerm(term: Field): void {
   for (const requirement of itemsOf(term.at("matchExpressions"))) {
     expectFormat(requirement.at("key"), QUALIFIED_NAME);

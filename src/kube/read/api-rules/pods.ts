@@ -134,8 +134,8 @@ function checkDeadline(field: Field, kind: string): void {
 }
 
 /**
- * An init container that is not a sidecar exits before the pod starts, so it cannot have probes or lifecycle
- * hooks.
+ * Reports probes and lifecycle hooks in an init container that is not a sidecar. The API server rejects them,
+ * because such a container exits before the regular containers start.
  */
 function checkInitContainer(container: Field): void {
   if (container.at("restartPolicy").value === "Always") return;
@@ -164,7 +164,7 @@ function checkContainer(container: Field): void {
   if (grace.present) grace.problem("not allowed in a readinessProbe, which never terminates a container");
 }
 
-/** The containers of a pod cannot use the same host port twice. */
+/** Reports a host port that the containers of a pod use more than once with the same protocol and host IP. */
 function checkHostPorts(containers: readonly Field[]): void {
   const ports = containers.flatMap((container) => itemsOf(container.at("ports")));
   const given = ports.filter((port) => numberOf(port.at("hostPort")) > 0);
@@ -200,7 +200,10 @@ function checkVolume(volume: Field): void {
   expectOneOf(volume, kinds, "a volume", false);
 }
 
-/** The volumeClaimTemplates of a StatefulSet also count as volumes of its pods. */
+/**
+ * Checks that volume names and mount paths are unique, and that each mount refers to a volume of the pod. The
+ * volumeClaimTemplates of a StatefulSet also count as volumes.
+ */
 function checkVolumes(spec: Field, containers: readonly Field[], object: Field): void {
   const volumes = itemsOf(spec.at("volumes")).map((volume) => volume.at("name"));
   expectUnique(volumes, "volume name");

@@ -65,7 +65,7 @@ export const RESOURCE_RULES: Rules = {
   },
 };
 
-/** Returns undefined if the field is missing or is not a valid quantity. */
+/** Parses the field as a quantity. Returns undefined if it is missing or invalid. */
 export function amountOf(field: Field): Quantity | undefined {
   return field.present ? parseQuantity(String(field.value).trim()) : undefined;
 }
@@ -79,7 +79,10 @@ function checkAccessModes(modes: Field): void {
     modes.problem("ReadWriteOncePod cannot be combined with other access modes", { hideValue: true });
 }
 
-/** Extended resources and huge pages cannot be overcommitted, so their request must equal their limit. */
+/**
+ * Validates a container's requests and limits. Extended resources and huge pages cannot be overcommitted, so
+ * their request must equal their limit.
+ */
 function checkContainerResources(resources: Field): void {
   const [requests, limits] = [resources.at("requests"), resources.at("limits")];
   for (const list of [requests, limits]) for (const [name, field] of list.entries()) checkAmount(name, field);
@@ -120,8 +123,8 @@ function checkAmount(name: string, field: Field): void {
 }
 
 /**
- * Pod-level requests must cover the sum of the container requests, and no container limit may exceed the
- * pod-level limit (ValidatePodResourceRequirements).
+ * Validates pod-level resources (ValidatePodResourceRequirements). Pod-level requests must cover the sum of
+ * the container requests, and no container limit may exceed the pod-level limit.
  */
 function checkPodResources(spec: Field): void {
   const resources = spec.at("resources");

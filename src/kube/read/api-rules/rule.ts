@@ -2,21 +2,25 @@
 import type { Field } from "../field.js";
 
 /**
- * Reports the errors in a field of one API type. `object` is the top-level object that contains the field.
+ * A validation rule for one API type. It reports the errors in `field`, a value of that type. `object` is the
+ * top-level object that contains the field.
  */
 export type Rule = (field: Field, object: Field) => void;
 
 /** Rules keyed by the type's name in fields.ts. */
 export type Rules = Readonly<Record<string, Rule>>;
 
-/** Returns "" if the value is not a string. The type check has already reported that error. */
+/**
+ * Returns the field's string, or "" if it has none. A value of the wrong type is reported elsewhere
+ * (check.ts).
+ */
 export const textOf = (field: Field): string => (typeof field.value === "string" ? field.value : "");
 
-/** Returns `fallback` if the value is not a number. */
+/** Returns the field's number, or `fallback` if the value is not a number. */
 export const numberOf = (field: Field, fallback = 0): number =>
   typeof field.value === "number" ? field.value : fallback;
 
-/** Returns no items if the value is not a list. */
+/** Returns the items of a list, or an empty array if the value is not a list. */
 export const itemsOf = (field: Field): Field[] => (Array.isArray(field.value) ? field.list() : []);
 
 /** Returns the keys of a mapping whose values are not null. */
@@ -37,7 +41,10 @@ export function expectAtLeast(field: Field, min: number): void {
   if (numberOf(field, min) < min) field.problem(`expected a whole number of at least ${min}`);
 }
 
-/** Reports a union that sets more than one of its members, or none although one is needed. */
+/**
+ * Checks that exactly one of the alternative fields in `kinds` is set, such as one handler of a probe. If
+ * `needed` is false, setting none is also allowed.
+ */
 export function expectOneOf(field: Field, kinds: readonly string[], what: string, needed = true): void {
   const given = presentKeys(field).filter((key) => kinds.includes(key));
   if (given.length > 1) {

@@ -20,8 +20,8 @@ import {
 const PROGRESS_DEADLINE_SECONDS = 600;
 const INDEXED_PARALLELISM_MAX = 100_000;
 /**
- * A Job name has at most 63 characters, and the controller appends a dash and up to ten digits to the
- * CronJob's name.
+ * The length limit of a CronJob's name. A Job name has at most 63 characters, and the controller builds it by
+ * appending a dash and up to ten digits to the CronJob's name.
  */
 const CRON_JOB_NAME: StringFormat = {
   fits: (name) => name.length <= 52,
@@ -113,8 +113,8 @@ function isZero({ value }: Field): boolean {
 }
 
 /**
- * The target's apiVersion needs an API group, except for ReplicationController, the only scalable kind in the
- * core group.
+ * Validates the scaleTargetRef of a HorizontalPodAutoscaler. Its apiVersion needs an API group, except for a
+ * ReplicationController, which is the only scalable kind in the core group.
  */
 function checkTarget(target: Field): void {
   const version = target.at("apiVersion");
@@ -128,7 +128,7 @@ function checkTarget(target: Field): void {
 function checkJob(spec: Field): void {
   const isIndexed = spec.at("completionMode").value === "Indexed";
   const selector = spec.at("selector");
-  // A Job exported from a cluster has the selector that the API server generated.
+  // Allow the selector of a Job that was exported from a cluster, because the API server generated it.
   const isGenerated = selector.in("matchLabels", "batch.kubernetes.io/controller-uid").present;
   const isEmpty = [selector.at("matchLabels"), selector.at("matchExpressions")].every(
     (part) => presentKeys(part).length === 0 && itemsOf(part).length === 0,

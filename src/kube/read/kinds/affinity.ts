@@ -50,7 +50,7 @@ export function readNodeSelectorTerms(required: Field): NodeSelectorTerm[] {
   return terms.list().map(readTerm);
 }
 
-/** An empty or missing term matches no node. */
+/** Reads a node selector term. An empty or missing term matches no node. */
 function readTerm(term: Field): NodeSelectorTerm {
   return {
     matchExpressions: term.at("matchExpressions").list().map(readNodeRequirement),
@@ -105,7 +105,10 @@ function readTopologyKey(parent: Field): string {
   return key;
 }
 
-/** The operator defaults to Equal. Exists must not have a value, and an empty key requires Exists. */
+/**
+ * Reads a toleration. The operator defaults to Equal. The operator Exists must not have a value, and an empty
+ * key requires Exists.
+ */
 export function readToleration(field: Field): Toleration {
   const operator = field.at("operator").oneOf(["Exists", "Equal"], "Equal");
   const key = field.at("key").stringOr("");
@@ -135,8 +138,8 @@ export function readTaint(field: Field): Taint {
 }
 
 /**
- * nodeAffinityPolicy defaults to Honor and nodeTaintsPolicy to Ignore. matchLabelKeys are merged into the
- * selector later, when pods are compiled.
+ * Reads a topology spread constraint. nodeAffinityPolicy defaults to Honor, and nodeTaintsPolicy to Ignore.
+ * matchLabelKeys are merged into the selector later, when the pod is prepared for scheduling.
  */
 export function readSpreadConstraint(field: Field): TopologySpreadConstraint {
   const labelSelector = readLabelSelector(field.at("labelSelector"));

@@ -49,8 +49,8 @@ export function readHorizontalPodAutoscaler(
 }
 
 /**
- * `scaleToZero` is the HPAScaleToZero feature gate, which is off by default. Without it, minReplicas must be
- * at least 1.
+ * Reads the spec of a HorizontalPodAutoscaler. `scaleToZero` says whether the HPAScaleToZero feature gate is
+ * on. Without that gate, minReplicas must be at least 1.
  */
 export function readHorizontalPodAutoscalerSpec(
   spec: Field,
@@ -72,8 +72,9 @@ export function readHorizontalPodAutoscalerSpec(
 }
 
 /**
- * The message follows validateHorizontalPodAutoscalerSpec. It is only a warning, so that a snapshot of a
- * cluster with the feature gate can be read.
+ * Reads minReplicas. Without the HPAScaleToZero feature gate, 0 is replaced by 1. The API server rejects that
+ * value (validateHorizontalPodAutoscalerSpec), but here it is only a warning, so that a snapshot of a cluster
+ * with the gate can be read.
  */
 function readMinReplicas(field: Field, scaleToZero: boolean): number {
   const minReplicas = field.integerOr(1, { min: 0 });
@@ -111,7 +112,10 @@ const SOURCES = {
   External: "external",
 } as const;
 
-/** Returns undefined, after reporting the error, if the metric is invalid. */
+/**
+ * Reads one entry of `spec.metrics`. If its source or target is missing or invalid, this reports the error
+ * and returns undefined.
+ */
 function readMetric(metric: Field): MetricSpec | undefined {
   const type = metric.at("type").oneOf(Object.keys(SOURCES) as (keyof typeof SOURCES)[]);
   const source = metric.at(SOURCES[type]);
@@ -184,8 +188,8 @@ function readTargetValue(target: Field, type: Target["type"]): Target | undefine
 }
 
 /**
- * An empty `behavior` gets defaults but an absent one stays undefined, because the controller treats the two
- * differently.
+ * Reads `spec.behavior`. An empty one gets the API defaults but an absent one stays undefined, because the
+ * HPA controller treats the two cases differently.
  */
 function readBehavior(behavior: Field): ScalingBehavior | undefined {
   if (!behavior.checkMapping()) return undefined;

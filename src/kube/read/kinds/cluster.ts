@@ -14,7 +14,7 @@ import { readTaint } from "./affinity.js";
 import { readIntOrPercent, readLabelSelector, readMetadata, readResourceList } from "./metadata.js";
 import { conditionOf } from "./pod.js";
 
-/** `allocatable` defaults to `capacity`. */
+/** Reads a Node. If its status has no `allocatable`, its `capacity` is used. */
 export function readNode(object: Field): Node {
   const status = object.at("status");
   const capacity = readResourceList(status.at("capacity"));
@@ -102,7 +102,7 @@ export function readPriorityClass(object: Field): PriorityClass {
   return {
     kind: "PriorityClass",
     metadata,
-    // `value` has no default, but Go reads a missing number as 0.
+    // A missing `value` is 0, because the API server decodes it into a Go integer.
     value: object.at("value").integerOr(0, {
       min: INT32_MIN,
       max: system ? 2 ** 31 - 1 : HIGHEST_USER_DEFINABLE_PRIORITY,

@@ -48,7 +48,7 @@ function readContainer(field: Field, hostNetwork: boolean): Container {
   };
 }
 
-/** A missing request defaults to the limit. */
+/** Reads a container's requests and limits. A missing request defaults to the limit. */
 function readResources(field: Field): ResourceRequirements {
   const limits = readResourceList(field.at("limits"));
   const requests = readResourceList(field.at("requests"));
@@ -61,7 +61,9 @@ function readResources(field: Field): ResourceRequirements {
   return { requests: withDefaults(requests, limits), limits };
 }
 
-/** The protocol defaults to TCP. With hostNetwork, hostPort defaults to containerPort. */
+/**
+ * Reads a container port. The protocol defaults to TCP. With hostNetwork, hostPort defaults to containerPort.
+ */
 function readPort(field: Field, hostNetwork: boolean): ContainerPort {
   const containerPort = field.at("containerPort").integer(PORT);
   const hostPort = field.at("hostPort");
@@ -76,8 +78,8 @@ function readPort(field: Field, hostNetwork: boolean): ContainerPort {
 }
 
 /**
- * With hostNetwork, hostPort must equal containerPort. The API server does not check this for init
- * containers.
+ * Checks that each hostPort equals its containerPort, as a pod with hostNetwork requires. The API server does
+ * not check this for init containers.
  */
 export function checkHostPorts(containers: Field): void {
   for (const port of containers.list().flatMap((container) => container.at("ports").list())) {
@@ -89,8 +91,8 @@ export function checkHostPorts(containers: Field): void {
 }
 
 /**
- * By default a probe runs every 10 s with a 1 s timeout, passes after one success and fails after three
- * failures.
+ * Reads a probe. By default it runs every 10 s with a 1 s timeout, passes after one success and fails after
+ * three failures.
  */
 function readProbe(field: Field): Probe | undefined {
   if (!field.checkMapping()) return undefined;
@@ -105,7 +107,10 @@ function readProbe(field: Field): Probe | undefined {
   };
 }
 
-/** The API server treats zero as unset. */
+/**
+ * Reads a non-negative integer. A missing value or 0 gives `fallback`, because the API server treats 0 as
+ * unset in these fields.
+ */
 function positiveOr(field: Field, fallback: number): number {
   return field.integerOr(fallback, { min: 0 }) || fallback;
 }

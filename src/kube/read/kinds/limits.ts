@@ -20,8 +20,8 @@ export function readLimitRange(object: Field): LimitRange {
 }
 
 /**
- * `default` falls back to `max`. `defaultRequest` falls back to `default`, and then to `min`
- * (SetDefaults_LimitRangeItem).
+ * Reads one item of a LimitRange. For the type Container, `default` falls back to `max`. `defaultRequest`
+ * falls back to `default`, and then to `min` (SetDefaults_LimitRangeItem).
  */
 function readItem(item: Field): LimitRangeItem {
   const type = item.at("type").string();

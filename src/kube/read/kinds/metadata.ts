@@ -35,8 +35,8 @@ export function readMetadata(object: Field, scope: Scope): ObjectMeta {
 function readName(metadata: Field): string {
   const field = metadata.at("name");
   const generateName = metadata.at("generateName").stringOr("");
-  // The API server appends five random characters. To be deterministic, this suffix encodes the object's line
-  // number.
+  // For generateName, the API server appends five random characters. This code derives the suffix from the
+  // object's line number instead, so that runs are reproducible.
   if (!field.present && generateName !== "")
     return `${generateName}${metadata.line().toString(36).padStart(5, "0")}`;
   const name = field.string();
@@ -79,7 +79,10 @@ function readRequirement(requirement: Field): LabelSelectorRequirement {
   return { key: requirement.at("key").string(), operator, values };
 }
 
-/** In and NotIn require values, while Exists and DoesNotExist forbid them. */
+/**
+ * Checks the values of a selector requirement. The operators In and NotIn require values, while Exists and
+ * DoesNotExist forbid them.
+ */
 export function checkValues(requirement: Field, operator: string, values: readonly string[]): void {
   const field = requirement.at("values");
   const needed = operator === "In" || operator === "NotIn";

@@ -34,7 +34,10 @@ const RESTRICTED_VOLUMES: readonly string[] = [
 ];
 const CONFINED_PROFILES: readonly unknown[] = ["RuntimeDefault", "Localhost"];
 
-/** Returns undefined for a pod that meets the baseline level and has no securityContext at all. */
+/**
+ * Returns the strictest Pod Security level that a pod spec meets. Returns undefined if the pod meets the
+ * baseline level and has no securityContext at all.
+ */
 export function podSecurityOf(spec: unknown): PodSecurity | undefined {
   const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
   const privileged = baselineViolation(spec, containers);

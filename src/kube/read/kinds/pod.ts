@@ -144,7 +144,10 @@ function readPodSpec(spec: Field, restartPolicy: PodSpec["restartPolicy"]): PodS
   };
 }
 
-/** A negative grace period becomes one second (podStrategy.CheckGracefulDelete). */
+/**
+ * Reads terminationGracePeriodSeconds. A negative value becomes one second, as in the API server
+ * (podStrategy.CheckGracefulDelete).
+ */
 function readGracePeriod(field: Field): number {
   const seconds = field.integerOr(TERMINATION_GRACE_PERIOD_SECONDS);
   return seconds < 0 ? 1 : seconds;

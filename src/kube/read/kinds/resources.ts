@@ -5,8 +5,9 @@ import type { Container, ResourceList, ResourceRequirements } from "../../api/ob
 import { withDefaults } from "./metadata.js";
 
 /**
- * If the pod has pod-level limits, a missing pod-level request defaults to the containers' aggregate request,
- * or otherwise to the pod-level limit (KEP-2837, defaultPodRequests in pkg/apis/core/v1/defaults.go).
+ * Fills in missing pod-level requests if the pod has pod-level limits. A missing request defaults to the
+ * containers' aggregate request or, if they have none, to the pod-level limit (KEP-2837, defaultPodRequests
+ * in pkg/apis/core/v1/defaults.go).
  */
 export function podLevelResources(
   resources: ResourceRequirements,

@@ -56,8 +56,9 @@ export function readIngress(object: Field): RouteObject {
         };
       }),
   );
-  // ingress-nginx uses the default backend for requests to the Ingress's hosts that match no path. If the
-  // Ingress has no hosts, it uses it for all otherwise unmatched requests.
+  // Add catch-all rules for the default backend. ingress-nginx sends it the requests to this Ingress's hosts
+  // that match no path. If the Ingress has no rules, the default backend gets all otherwise unmatched
+  // requests.
   const fallback = backendOf(spec.at("defaultBackend"));
   const fallbackHosts = hosts.length === 0 ? [""] : hosts.map((rule) => rule.at("host").stringOr(""));
   const defaultHosts = fallback.length === 0 ? [] : [...new Set(fallbackHosts)];
@@ -98,7 +99,10 @@ const backendsOf =
     return [{ service, port, weight: backend.at("weight").integerOr(1, { min: 0, max: 1_000_000 }) }];
   };
 
-/** A request must satisfy every condition of the match. */
+/**
+ * Reads one entry of an HTTPRoute rule's `matches`. A request must satisfy all of its conditions (path,
+ * method, headers and query parameters).
+ */
 function matchOf(match: Field): Omit<RouteRule, "host" | "backends"> {
   const type = match.in("path", "type").oneOf(["Exact", "PathPrefix", "RegularExpression"], "PathPrefix");
   const path = match.in("path", "value").stringOr("/");

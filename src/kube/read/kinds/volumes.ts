@@ -113,7 +113,8 @@ export function readPersistentVolume(object: Field): PersistentVolume {
       : {}),
     ...(required.checkMapping() ? { nodeAffinity: readNodeSelectorTerms(required) } : {}),
     ...(csi === undefined ? {} : { csi }),
-    // The volume controller marks a new volume as Available immediately.
+    // The phase defaults to Available, because the volume controller sets that phase on a new volume
+    // immediately.
     phase: object
       .in("status", "phase")
       .oneOf(["Available", "Bound", "Released", "Failed", "Pending"], "Available"),
@@ -240,7 +241,10 @@ function isLocal(volume: Field): boolean {
   );
 }
 
-/** An RBD pool defaults to "rbd" (SetDefaults_RBDVolumeSource). */
+/**
+ * Reads a volume's GCE, EBS, iSCSI or RBD source, if it has one. An RBD pool defaults to "rbd"
+ * (SetDefaults_RBDVolumeSource).
+ */
 function readDisk(volume: Field): InTreeDisk | undefined {
   const gce = volume.at("gcePersistentDisk");
   if (gce.checkMapping()) {

@@ -61,7 +61,7 @@ export function readReplicaSet(object: Field): ReplicaSet {
   };
 }
 
-/** The selector of a ReplicationController is a plain map, and defaults to the template's labels. */
+/** Reads a ReplicationController. Its selector is a plain map, and defaults to the template's labels. */
 export function readReplicationController(object: Field): ReplicationController {
   const spec = object.at("spec");
   spec.requireMapping("a spec");
@@ -103,8 +103,8 @@ export function readStatefulSet(object: Field): StatefulSet {
 const RETENTION = ["Retain", "Delete"] as const;
 
 /**
- * `partition` defaults to 0 if `type` is unset or `rollingUpdate` is set. Otherwise it stays unset
- * (SetDefaults_StatefulSet).
+ * Reads a StatefulSet's updateStrategy. `partition` defaults to 0, except that it stays undefined if the
+ * manifest sets `type` without `rollingUpdate` (SetDefaults_StatefulSet).
  */
 function readStatefulSetUpdate(
   strategy: Field,
@@ -121,7 +121,8 @@ function readStatefulSetUpdate(
 }
 
 /**
- * The controller adds a volume to its pods for each claim template, replacing any volume of the same name.
+ * Adds a volume to the pod template for each of a StatefulSet's volumeClaimTemplates, as the controller does.
+ * It replaces any volume of the same name.
  */
 function withClaimTemplates(template: PodTemplate, templates: Field): PodTemplate {
   const added = templates.list().map((field) => ({
@@ -150,8 +151,9 @@ export function readDaemonSet(object: Field): DaemonSet {
 }
 
 /**
- * One of maxSurge and maxUnavailable must be 0 (ValidateRollingUpdateDaemonSet). If neither is, the author
- * probably forgot to set maxUnavailable to 0.
+ * Reads a DaemonSet's rollingUpdate. The API server requires that maxSurge or maxUnavailable is 0
+ * (ValidateRollingUpdateDaemonSet). If neither is, the author probably forgot to override the default
+ * maxUnavailable of 1, so this warns and uses 0.
  */
 function readDaemonSetUpdate(rolling: Field): Pick<DaemonSet, "maxUnavailable" | "maxSurge"> {
   const maxSurge = readIntOrPercent(rolling.at("maxSurge")) ?? { absolute: 0 };
@@ -166,7 +168,10 @@ function readDaemonSetUpdate(rolling: Field): Pick<DaemonSet, "maxUnavailable" |
 }
 
 const BACKOFF_LIMIT = 6;
-/** The default with backoffLimitPerIndex is math.MaxInt32, so that only the per-index limit applies. */
+/**
+ * The default backoffLimit of a Job that has backoffLimitPerIndex. It is math.MaxInt32, which means that the
+ * Job as a whole has no limit.
+ */
 const NO_BACKOFF_LIMIT = 2 ** 31 - 1;
 
 export function readJob(object: Field): Job {
@@ -182,8 +187,8 @@ export function readJob(object: Field): Job {
 export function readJobSpec(spec: Field): Omit<Job, "kind" | "metadata" | "status"> {
   spec.requireMapping("a spec");
   const parallelism = spec.at("parallelism");
-  // If neither field is set, the Job runs one pod. With only parallelism it is a work queue, which completes
-  // once a pod has succeeded.
+  // If neither `completions` nor `parallelism` is set, the Job needs one completion. With only `parallelism`,
+  // it is a work queue, which has no fixed number of completions.
   const completions = spec.at("completions").optionalInteger(COUNT) ?? (parallelism.present ? undefined : 1);
   const template = readTemplate(spec);
   const completionMode = spec.at("completionMode").oneOf(["NonIndexed", "Indexed"], "NonIndexed");
@@ -219,8 +224,8 @@ export function readJobSpec(spec: Field): Omit<Job, "kind" | "metadata" | "statu
 }
 
 /**
- * Finds the action of the first rule that matches the DisruptionTarget condition. Exit codes are not
- * simulated.
+ * Returns what a Job's podFailurePolicy does with disrupted pods, which is the action of the first rule that
+ * matches the DisruptionTarget condition. Rules on exit codes are not simulated.
  */
 function readOnDisruption(rules: Field): Pick<Job, "onDisruption"> {
   const rule = rules.list().find((candidate) =>
@@ -299,8 +304,8 @@ function missingTemplate(spec: Field): PodTemplate {
 const EMPTY_TEMPLATE: PodTemplate = { labels: {}, annotations: {}, spec: emptyPodSpec() };
 
 /**
- * The pods of a long-running workload must have restartPolicy Always (ValidatePodTemplateSpecForReplicaSet
- * and its equivalents).
+ * Checks that the pod template has restartPolicy Always, which the API server requires for all workloads
+ * except Jobs (ValidatePodTemplateSpecForReplicaSet and its equivalents).
  */
 function checkRestartPolicy(spec: Field, { spec: pod }: PodTemplate): void {
   if (pod.restartPolicy === "Always") return;
@@ -310,8 +315,8 @@ function checkRestartPolicy(spec: Field, { spec: pod }: PodTemplate): void {
 }
 
 /**
- * A controller whose selector does not match its own template would create pods forever. An empty selector
- * would match every pod.
+ * Reports a selector that is empty or does not match the workload's own pod template. An empty selector would
+ * match every pod, and a mismatch would make the controller create pods forever.
  */
 function checkSelectorMatchesTemplate(
   field: Field,
@@ -331,8 +336,8 @@ function checkSelectorMatchesTemplate(
 }
 
 /**
- * Returns true if the value contains only empty collections. A selector that is empty because all its entries
- * were invalid has already been reported.
+ * Whether the value contains only empty collections. This distinguishes a selector that was written as empty
+ * from one whose entries were all invalid and have already been reported.
  */
 function isEmptyMapping(value: unknown): boolean {
   return typeof value === "object" && value !== null && Object.values(value).every(isEmptyMapping);
