@@ -47,8 +47,8 @@ export interface BlastRadiusRow {
   readonly meanShare: number;
   readonly worstShare: number;
   /**
-   * The highest number of the workload's pods in one failure domain. `worstPlace` names that domain, and
-   * `worstUs` is the time of the peak.
+   * The number of the workload's pods in one failure domain when `worstShare` was reached. `worstPlace` names
+   * that domain, and `worstUs` is the time.
    */
   readonly worstPods: number;
   readonly worstPlace: string;
