@@ -1,6 +1,7 @@
 /**
- * Turns the condition rows of a policy's runs into sentences, each with its cause and the number of runs in
- * which it occurred.
+ * Turns the conditions recorded in a policy's runs into summary sentences. A condition is an abnormal state,
+ * such as etcd having no leader or a pod not being replaced (one row of conditions.csv). Each sentence gives
+ * the cause, and the number of affected runs if not all were affected.
  */
 
 import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
@@ -10,7 +11,10 @@ import { SECOND } from "../base/units/time.js";
 import type { ReportInput } from "./report-input.js";
 import { capitalised, countText, listText, nameText, rangeText, subjectText } from "./words.js";
 
-/** The rows with the same condition and cause, across the runs of a policy. A group becomes one sentence. */
+/**
+ * Rows of conditions.csv that describe the same problem and cause, collected from the runs of one policy.
+ * Each group becomes one sentence.
+ */
 interface ConditionGroup {
   readonly row: ConditionRow;
   /** The `amount` of each row in the group. */
@@ -18,8 +22,8 @@ interface ConditionGroup {
   /** The duration of each row that ended before its run did. */
   readonly lengthsUs: readonly number[];
   /**
-   * The distinct subjects of the rows. There are several only for the conditions in {@link
-   * MERGED_ACROSS_SUBJECTS}.
+   * The distinct workloads, nodes or Services that the rows are about. There can be several only for the
+   * conditions in {@link MERGED_ACROSS_SUBJECTS}.
    */
   readonly subjects: readonly string[];
   readonly runs: number;
@@ -55,7 +59,8 @@ export function conditionSentences(result: Pick<ReportInput, "runs">, policy: st
     .map((one) => ({ one, rank: rankOf(one.row) }))
     .sort((a, b) => a.rank - b.rank)
     .flatMap(({ one }) => {
-      // The sentence about etcd's lost leader already covers the consequences of a halted control plane.
+      // If etcd lost its leader for the rest of the run, the sentence about that already says that no
+      // controller could act. Skip the conditions that only follow from it.
       if (hasNoLeader && one.row.cause === "noControllers") return [];
       // If one drain never finished, the drains that had nothing to evict add no information.
       if (isDrainStuck && wasEmptyDrain(one)) return [];
@@ -65,7 +70,10 @@ export function conditionSentences(result: Pick<ReportInput, "runs">, policy: st
     });
 }
 
-/** Conditions for which one sentence lists all subjects. */
+/**
+ * The conditions that are reported in one sentence for all affected nodes or Services, instead of one
+ * sentence for each.
+ */
 const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
   "notStarted",
   "drain",
@@ -76,7 +84,9 @@ const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
 function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   const { condition, cause, of, fromUs, untilUs } = row;
   const parts: unknown[] = [condition, cause, MERGED_ACROSS_SUBJECTS.has(condition) ? "" : of];
-  // Each caller of a late Service discovers it in its own way, so each gets its own sentence.
+  // A non-empty `detail` means that the subject waited for a Service that was created late. Each such subject
+  // gets its own sentence, because they can discover the Service in different ways (DNS or environment
+  // variables).
   if (condition === "notStarted" && row.detail !== "") parts.push(of);
   if (condition === "rollOut") parts.push(fromUs);
   if (condition === "upgrade") parts.push(untilUs === null);
@@ -122,7 +132,8 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
 ];
 
 function rankOf({ condition, detail }: ConditionRow): number {
-  // Waiting for a Service is ranked as an outage and not as a cold start.
+  // A `notStarted` row with a `detail` means that requests failed while waiting for another Service. That
+  // ranks as an outage, and not as the harmless startup of an empty cluster.
   return SEVERITY_ORDER.indexOf(condition === "notStarted" && detail !== "" ? "unanswered" : condition);
 }
 
@@ -171,7 +182,8 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
     case "shutOut": {
       const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
       const names = subjects.map(nameText);
-      // True if each run had one such node, though not necessarily the same one.
+      // True if the condition affected exactly one node in each run in which it occurred, though not
+      // necessarily the same node.
       const isOnePerRun = amounts.length === runs;
       const subject = `${isOnePerRun ? "node" : "nodes"} ${isOnePerRun ? names.slice(0, 3).join(" or ") : listText(names)}`;
       return `${subject} restarted and ran no pods ${when}: ${isOnePerRun ? "its kubelet" : "their kubelets"} found no API server with a valid certificate`;
@@ -306,7 +318,10 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
   }
 }
 
-/** Whether the row is a drain that had no pod to evict. */
+/**
+ * Whether the row is a node drain that had no pod to evict, which is inferred from its finishing in under a
+ * second.
+ */
 function wasEmptyDrain({ row, lengthsUs }: Pick<ConditionGroup, "row" | "lengthsUs">): boolean {
   return row.condition === "drain" && row.untilUs !== null && mean(lengthsUs) < SECOND;
 }

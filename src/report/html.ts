@@ -185,7 +185,7 @@ function details(title: string, content: string): string {
   return `<details><summary>${title}</summary>\n${content}</details>\n`;
 }
 
-/** A text, or a value, which is right-aligned. */
+/** A table cell. A plain string is left-aligned text, and `{ value }` is a right-aligned number. */
 type Cell = string | { readonly value: string };
 
 function table(head: readonly string[], rows: readonly (readonly Cell[])[]): string {

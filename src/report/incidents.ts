@@ -17,13 +17,18 @@ export interface Incident {
   /** The `scope` column of failures.csv: the names of the targets, separated by spaces. */
   readonly scope: string;
   readonly atUs: Micros;
-  /** null: the failure lasted until the end of the run. */
+  /** The time at which the failure ended, or null if it lasted until the end of the run. */
   readonly endedUs: Micros | null;
-  /** undefined: the failure is never repaired. */
+  /**
+   * The time for which the repair is scheduled, which may be after the end of the run. It is undefined if no
+   * repair is scheduled.
+   */
   readonly repairDueUs?: Micros | undefined;
 }
 
-/** More failures than this are listed by name instead of being described one by one. */
+/**
+ * If there are more failures than this, and they differ in kind or time, the sentence lists only their names.
+ */
 const DESCRIBED_MAX = 2;
 
 /** Returns each failure once, in order of time. */
@@ -41,7 +46,7 @@ export function incidentsOf({ runs }: Pick<ReportInput, "runs">): Incident[] {
   return [...incidents.values()].sort((a, b) => a.atUs - b.atUs);
 }
 
-/** Returns "" if nothing failed. */
+/** Returns one sentence that describes the failures, or "" if nothing failed. */
 export function incidentSentence(incidents: readonly Incident[], terms?: TopologyTerms): string {
   const [first] = incidents;
   if (first === undefined) return "";
@@ -60,11 +65,12 @@ export function incidentSentence(incidents: readonly Incident[], terms?: Topolog
   return `${incidents.map((one) => clauseOf(one, [one], terms)).join("; ")}.`;
 }
 
-/** Describes incidents that have the kind and the times of `first`. */
+/** Describes, in one clause, a group of failures that all have the same kind and times as `first`. */
 function clauseOf(first: Incident, incidents: readonly Incident[], terms: TopologyTerms | undefined): string {
   const all = incidents.flatMap(({ scope }) => targetsOf(scope));
   const targets = [...new Map(all.map((target) => [`${target.noun} ${target.name}`, target])).values()];
-  // The scope `nodeOf` resolves to nothing while the workload has no pod on a node.
+  // A failure can have no target. For example, the scope `nodeOf` (the node of a workload's pod) matches
+  // nothing while the workload has no scheduled pod.
   if (targets.length === 0) return `failure ${first.name} found no node to affect at ${at(first.atUs)}`;
   const subject = subjectOf(targets.map((target) => ({ ...target, noun: termFor(target.noun, terms) })));
   return `${FAILURE_KINDS[first.kind].summary(subject)} ${timeOf(first, subject)}`;
@@ -76,7 +82,10 @@ interface NamedTarget {
   readonly name: string;
 }
 
-/** By the prefix of a target's name in the `scope` column. */
+/**
+ * The kind of a failure target and the noun that describes it, keyed by the prefix of the target's name in
+ * the `scope` column of failures.csv.
+ */
 const PREFIXES: Readonly<Record<string, Omit<NamedTarget, "name">>> = {
   node: { kind: "node", noun: "node" },
   rack: { kind: "rack", noun: "rack" },
@@ -92,7 +101,10 @@ const PREFIXES: Readonly<Record<string, Omit<NamedTarget, "name">>> = {
   "sandboxes of": { kind: "podsOf", noun: "the sandboxes of" },
 };
 
-/** Both directions of a link get the same name. */
+/**
+ * Parses the `scope` column of failures.csv into named targets. If both directions of a link are listed, both
+ * get the name "between A and B", so that the caller can merge them.
+ */
 function targetsOf(scope: string): NamedTarget[] {
   const ids = scope.split(/ (?!of\/)/);
   return ids.flatMap((id) => {
@@ -133,7 +145,8 @@ function timeOf({ atUs, endedUs, repairDueUs, kind }: Incident, { kinds }: Failu
   if (endedUs !== null) return `${start}, for ${durationText(endedUs - atUs)}`;
   if (repairDueUs !== undefined)
     return `${start}, for ${durationText(repairDueUs - atUs)}, beyond the end of the run`;
-  // Kubelets restart containers and sandboxes, so these need no repair.
+  // Leave out the word "permanently" if the failure needs no repair. That is true of maintenance, and of
+  // killed containers and pod sandboxes, which the kubelet restarts.
   const needsNoRepair = hasTrait(kind, "isMaintenance") || kinds.every((target) => target === "podsOf");
   return needsNoRepair ? start : `${start}, permanently`;
 }

@@ -1,6 +1,7 @@
 /**
- * Renders a comparison of layouts as one HTML page: a table whose entries link to the summary and the
- * recovery breakdown of each layout and failure.
+ * Renders a comparison of layouts (alternative arrangements of a cluster across centres and sites) as one
+ * HTML page. A table has one entry for each layout and failure, which links to a summary and to the stages of
+ * the recovery.
  */
 
 import { CAPACITY_STAGES, USER_STAGES } from "../base/metrics/recovery-breakdown.js";

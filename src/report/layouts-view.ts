@@ -1,4 +1,7 @@
-/** The input of the report that compares layouts. */
+/**
+ * The input of the report that compares layouts, which are alternative arrangements of a cluster across
+ * centres and sites.
+ */
 import type { Micros } from "../base/units/time.js";
 import type { ReportInput } from "./report-input.js";
 

@@ -1,4 +1,7 @@
-/** Describes the outcome of each layout under each failure, for the comparison table and its details. */
+/**
+ * Describes how each cluster layout (an arrangement across centres and sites) fares under each failure, for
+ * the table that compares layouts and for its details.
+ */
 
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
@@ -7,11 +10,14 @@ import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import type { MetricSummary, ReportInput } from "./report-input.js";
 import { countText } from "./words.js";
 
-/** The outcome for the users and the data of one layout under one failure. */
+/**
+ * The effect of one failure on one cluster layout: how long the success rate took to recover, and whether
+ * data was lost.
+ */
 export interface OutcomeText {
   /** For example `48s`, `never` or `0s; db lost 240 writes`. */
   readonly text: string;
-  /** True if the success rate recovered without manual action and no data was lost. */
+  /** True if the request success rate recovered in every run before the run ended, and no data was lost. */
   readonly survives: boolean;
 }
 
@@ -28,8 +34,8 @@ export function outcomeText(result: ReportInput): OutcomeText {
 }
 
 /**
- * Describes the acknowledged writes that were lost, or that a failover to the copy would lose. Data without
- * losses is omitted.
+ * Describes, for etcd and for each replicated data store, the acknowledged writes that were lost or that a
+ * failover to its replica would lose. Stores that lost nothing are omitted.
  */
 function dataTexts(summary: readonly MetricSummary[]): string[] {
   return summary
@@ -70,7 +76,8 @@ export function layoutsTable(
 }
 
 /**
- * The range of the median write latencies, from the nearest to the farthest centre that has an etcd member.
+ * Formats the range of the median etcd write latencies over the centres that have a voting member, from the
+ * lowest to the highest.
  */
 export function latencyText(latencies: readonly CommitLatency[]): string {
   const all = latencies.map(({ medianUs }) => Number(medianUs.toPrecision(2)));
@@ -81,14 +88,17 @@ export function latencyText(latencies: readonly CommitLatency[]): string {
 
 export interface Waterfall {
   readonly title: string;
-  /** The released value of the `until` column in waterfalls.csv. */
+  /**
+   * The text that identifies this breakdown in the `until` column of waterfalls.csv. It is part of a released
+   * file format, so it must not change.
+   */
   readonly csvName: string;
   readonly breakdown: MeanBreakdown;
 }
 
 /**
- * Returns the recovery breakdowns of the success rate and of the replicas, each for the workload that took
- * longest.
+ * Returns the stages of up to two recoveries: that of the request success rate, and that of the replica
+ * count. Each is given for the workload that took longest.
  */
 export function waterfallsOf(result: ReportInput): Waterfall[] {
   const [policy = ""] = result.policies;

@@ -1,6 +1,7 @@
 /**
- * Averages recovery breakdowns over the replications of a policy. A breakdown divides a recovery into stages;
- * there is one for the success rate (`users`) and one for the replicas (`capacity`).
+ * Averages recovery breakdowns over the replications of a policy. A breakdown divides the recovery from a
+ * failure into consecutive stages. There is one for the request success rate (`users`) and one for the
+ * replica count (`capacity`).
  */
 import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";
@@ -11,7 +12,9 @@ export type BreakdownKind = "users" | "capacity";
 
 export interface MeanBreakdown {
   readonly workload: string;
-  /** The number of runs in which the workload recovered. `censored` counts the runs that ended first. */
+  /**
+   * The number of runs in which the workload recovered. `censored` counts the runs that ended before it did.
+   */
   readonly runs: number;
   readonly censored: number;
   readonly totalUs: Micros;
@@ -25,8 +28,9 @@ interface Recovery {
 }
 
 /**
- * Averages the longest recovery of each run, by workload. Workloads that no failure affected are omitted. The
- * result is sorted worst first.
+ * Returns the mean recovery breakdown of each workload over a policy's runs. If a run has several failures,
+ * its longest recovery is used. Workloads that no failure affected are omitted. Workloads that most often
+ * failed to recover come first, followed by the slowest.
  */
 export function meanBreakdowns(
   { runs }: Pick<ReportInput, "runs">,

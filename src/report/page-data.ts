@@ -17,7 +17,7 @@ import { nameText, subjectText } from "./words.js";
 export interface ChartedRun {
   readonly policy: string;
   readonly series: SeriesTable;
-  /** Only the pods of the first policy's first run are drawn. */
+  /** The run's pods, for the placement chart. They are needed only for the first run of the first policy. */
   readonly pods?: readonly PodRow[];
 }
 
@@ -62,12 +62,12 @@ export interface ComparisonChart {
   } | null)[];
 }
 
-/** The most points of a line that a wide screen can resolve. */
+/** The maximum number of points in one line of a chart. Even a wide screen would not show more detail. */
 const POINTS_MAX = 400;
 const SERVICES_MAX = 6;
 /**
- * The time series of the load model and the autoscalers: the column prefix, the chart title, and the maximum
- * number of charts.
+ * The additional time series that are charted if the runs have them, from the load model and the autoscalers.
+ * Each entry gives the prefix of the column names, the chart title, and the maximum number of charts.
  */
 const EXTRA_SERIES: readonly (readonly [prefix: string, title: string, most: number])[] = [
   ["responseTime/", "Response time in seconds", 3],
@@ -147,7 +147,8 @@ function seriesOf(
       }),
   );
   if (services.length > 0) {
-    // If these are the only charts, the section heading already names the metric.
+    // If the success rate charts are the only charts, the section heading already names the metric, so their
+    // titles leave it out.
     const what = extraCharts.length === 0 ? "" : `${scenarioMetric("availability").label}, `;
     const successCharts = services.map((column) =>
       chart(column, `${what}${nameText(`service/${nameIn(column)}`)}`, true, true),
@@ -162,8 +163,8 @@ function seriesOf(
 }
 
 /**
- * Averages the column over the policy's runs, in bins of `size` intervals. With `lowest`, each bin takes its
- * minimum instead of its mean, so that short dips stay visible.
+ * Returns the mean of one time series column over the policy's runs, downsampled into bins of `size`
+ * intervals. With `lowest`, each bin takes its minimum instead of its mean, so that short dips stay visible.
  */
 function meanSeries(
   runs: readonly ChartedRun[],
@@ -212,8 +213,9 @@ function inSeconds(us: Micros): number {
 }
 
 /**
- * Returns a chart for each metric that the metric table selects for the report. It shows the whole cluster if
- * that is measured, and otherwise the first three subjects.
+ * Returns the charts that compare the policies, for the metrics whose definition has `show.report`. A metric
+ * is shown for the whole cluster if it is measured there, and otherwise for its first three subjects, such as
+ * workloads.
  */
 function comparisonOf({ policies, summary }: ReportInput): ComparisonChart[] {
   if (policies.length < 2) return [];

@@ -15,8 +15,8 @@ export interface PlacementChart {
   /** The workload names by index. The last entry stands for all remaining workloads. */
   readonly workloads: readonly string[];
   /**
-   * Each entry is [place (-1 for Pending pods), workload, first frame, end frame (exclusive), number of
-   * pods].
+   * Groups of pods that were in the same place for the same frames. Each entry is [index in `places` (-1 for
+   * Pending pods), index in `workloads`, first frame, end frame (exclusive), number of pods].
    */
   readonly stays: readonly (readonly [number, number, number, number, number])[];
 }
@@ -35,8 +35,8 @@ const PLACES_MAX = 600;
 const WORKLOADS_MAX = 9;
 
 /**
- * Groups by node, rack or centre, whichever is the finest that stays within the size limits. Returns null if
- * there are no nodes.
+ * Builds the data of the placement chart. Pods are grouped by node. If that exceeds the size limits, they are
+ * grouped by rack, and failing that by centre. Returns null if there are no nodes.
  */
 export function placementOf(
   pods: readonly PodRow[],
@@ -106,7 +106,7 @@ function staysOf(
   const count = (place: number, workload: number, fromUs: Micros, toUs: Micros | null): void => {
     const from = Math.ceil(fromUs / frameUs);
     const to = toUs === null ? FRAMES + 1 : Math.ceil(toUs / frameUs);
-    if (to <= from) return; // The interval lies between two frames.
+    if (to <= from) return; // The period starts and ends between two frames, so no frame shows it.
     const key = `${place} ${workload} ${from} ${to}`;
     const pods = stays.get(key)?.[4] ?? 0;
     stays.set(key, [place, workload, from, to, pods + 1]);
@@ -120,7 +120,10 @@ function staysOf(
   return [...stays.values()];
 }
 
-/** Whether the failure's scope covers the whole place. */
+/**
+ * Whether the failure affects the whole of the chart's box that contains `node`. `level` says what a box
+ * stands for: 0 for a node, 1 for a rack, 2 for a centre.
+ */
 function coversPlace(scope: string, node: NodePlace, level: number): boolean {
   return scope.split(" ").some((target) => {
     if (target === `site/${node.site}` || target === `centre/${node.centre}`) return true;

@@ -1,6 +1,6 @@
 /**
- * The input of the summary and the HTML report: the tables of a result as plain data. The code that ran the
- * scenario fills it in, and everything that reads it is a pure function.
+ * The input of the text summary and the HTML report: an experiment's result tables as plain data. The code
+ * that ran the scenario builds it, so the report code only has to format it.
  */
 
 import type { Replication } from "../base/metrics/replication.js";
@@ -50,7 +50,10 @@ export interface ReportInput {
   readonly name: string;
   /** The question that the scenario's author wrote, or "". */
   readonly question: string;
-  /** The scenario's own words for centres and sites. */
+  /**
+   * The words that the scenario uses for centres and sites, such as "zone" and "region". The report uses the
+   * same words.
+   */
   readonly terms?: TopologyTerms | undefined;
   readonly seed: string;
   /** The first policy is the baseline. */

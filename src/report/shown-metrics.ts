@@ -1,15 +1,24 @@
-/** Chooses the metrics that a view shows, as the metric table says. */
+/**
+ * Selects the metrics for one kind of output: the short summary, the `--details` tables or the HTML report.
+ * The `show` field of each metric's definition says where it appears.
+ */
 import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
 import type { MetricSummary } from "./report-input.js";
 import { nameText } from "./words.js";
 
 export interface ShownMetric extends Metric<MetricName> {
-  /** The subjects that the runs measured, in the order of the summary. Never empty. */
+  /**
+   * What the metric was measured for (such as `cluster` or individual workloads), in the order of the summary
+   * rows. It is never empty.
+   */
   readonly measured: readonly string[];
 }
 
-/** A row of a table, or a chart: one metric of one subject. */
+/**
+ * Identifies one row of a table or one chart: a metric together with what it was measured for (`of`), such as
+ * a workload.
+ */
 export interface MetricLine {
   readonly label: string;
   readonly metric: MetricName;

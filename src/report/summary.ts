@@ -28,7 +28,7 @@ export interface Summary {
   readonly hasMissedObjective: boolean;
 }
 
-/** Missed objectives beyond this number are only counted. */
+/** The summary describes at most this many missed objectives, and gives only the number of the rest. */
 const MISSED_MAX = 4;
 
 export function summaryOf(result: ReportInput): Summary {
@@ -61,8 +61,8 @@ export function summaryOf(result: ReportInput): Summary {
 }
 
 /**
- * Describes the slowest recovery of the success rate. If no failure affected users, reports the number of
- * failed requests.
+ * Describes how long the request success rate took to recover, for the workload that was slowest. If no
+ * failure affected the success rate, it reports the number of failed requests instead.
  */
 function recoveryLines(result: ReportInput, policy: string): string[] {
   const breakdowns = meanBreakdowns(result, policy, "users");
@@ -79,8 +79,8 @@ function recoveryLines(result: ReportInput, policy: string): string[] {
   const name = nameText(slowest.workload);
   const others = breakdowns.length > 1 ? `, the slowest of ${breakdowns.length}` : "";
   if (slowest.censored > 0) {
-    // The sentence of the `unanswered` condition already reports this, with the start time and the failure
-    // rate.
+    // If there is an `unanswered` condition (requests kept failing until the end), its sentence already
+    // reports this, with the start time and the failure rate.
     if (hasCondition(result, policy, ({ condition }) => condition === "unanswered")) return [];
     const runs = slowest.censored + slowest.runs;
     const runsNote = slowest.censored < runs ? ` in ${slowest.censored} of ${runs} runs` : "";
@@ -101,7 +101,7 @@ function recoveryLines(result: ReportInput, policy: string): string[] {
   ];
 }
 
-/** Shorter runs are not extrapolated to a year. */
+/** The shortest measured period (7 days) for which availability is extrapolated to downtime per year. */
 const YEARLY_MIN_US = 7 * 24 * 3600 * SECOND;
 
 /**
@@ -151,8 +151,8 @@ function requestsText(count: number): string {
 }
 
 /**
- * Reports when all replicas were back, and names the workloads that never returned to full capacity unless a
- * condition already explains them.
+ * Reports how long it took until all lost replicas were back. It also names the workloads that never returned
+ * to full capacity, unless another sentence of the summary already explains why.
  */
 function capacityLines(result: ReportInput, policy: string): string[] {
   const breakdowns = meanBreakdowns(result, policy, "capacity").filter(
@@ -202,8 +202,8 @@ function hasCondition(
 const MAIN_STAGE_FRACTION = 0.2;
 
 /**
- * Returns a sentence with a leading space that lists the longest stages in order, or "" if no stage stands
- * out.
+ * Returns a sentence, with a leading space, that lists the recovery stages that took at least
+ * `MAIN_STAGE_FRACTION` of the total time. Returns "" if there is no such stage.
  */
 function mainDelayText(
   { stages, totalUs }: MeanBreakdown,
@@ -214,7 +214,7 @@ function mainDelayText(
   return texts.length === 0 ? "" : ` Main delay${texts.length === 1 ? "" : "s"}: ${texts.join(", then ")}.`;
 }
 
-/** Reports the Jobs that lost a pod but still completed. */
+/** Reports up to three Jobs that lost a pod but still completed. */
 function jobLines(result: ReportInput, policy: string): string[] {
   const affectedJobs = new Set(
     result.runs.flatMap((run) =>
@@ -256,8 +256,8 @@ function policyLines(result: ReportInput): string[] {
     const rows = result.comparison.filter((row) => row.metric === metric && row.of === "cluster");
     const differing = rows.filter(({ difference }) => difference.significant === true);
     if (differing.length > 0) return [differenceLine(baseline, differing, label, better, others.length)];
-    // The success rate matters most. If it was measured and does not differ, the other metrics are not
-    // consulted.
+    // The success rate is the most important metric. If it was measured and does not differ between the
+    // policies, the pod metrics are not compared.
     if (metric === "availability" && rows.length > 0) {
       return [
         `With ${countText(result.replications, "replication")}, the policies show no significant difference in ${label.toLowerCase()}.`,
@@ -300,7 +300,8 @@ function objectiveLines({ objectives, policies }: ReportInput): string[] {
   const missed = objectives.filter(isMissed);
   const met = objectives.filter((one) => one.met);
   const unevaluated = objectives.length - missed.length - met.length;
-  // An objective is met without a value only if no failure affected its subject, which the reader must know.
+  // An objective that is met but has no value was never tested, because no failure affected its workload.
+  // List those, so that the reader does not mistake them for a real pass.
   const untested = met
     .filter(({ value }) => value === null)
     .map((one) => `${subjectOfObjective(one)}${withPolicy ? ` (${one.policy})` : ""}`);

@@ -27,7 +27,7 @@ export function listText(names: readonly string[], max = 3): string {
   return `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
-/** Labels of the subjects that are not workloads. */
+/** Display names for the kinds of metric subject that the table of workload kinds does not cover. */
 const KINDS: Readonly<Record<string, string>> = {
   cronjob: "CronJob",
   pod: "pod",

@@ -1,6 +1,6 @@
 /**
- * Draws each recovery breakdown as a waterfall chart, in which each stage's bar starts where the previous one
- * ends.
+ * Draws the stages of a recovery as a waterfall chart, in which each stage's bar starts where the previous
+ * one ends.
  */
 
 import * as Plot from "@observablehq/plot";

@@ -21,7 +21,8 @@ export function drawComparison(root: HTMLElement, { policies, comparison }: Page
               index,
               policy: policies[index] ?? "",
               mean: estimate.mean * scale,
-              // A computed interval can extend beyond the possible values, so the drawn one is clamped.
+              // A confidence interval can extend below 0 or above 100 %, which are impossible values, so the
+              // drawn interval is clamped.
               low: Math.max(0, estimate.low * scale),
               high: unit === "share" ? Math.min(100, estimate.high * scale) : estimate.high * scale,
             },

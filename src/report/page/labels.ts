@@ -19,9 +19,9 @@ const CHARACTER_WIDTH = 7;
 const GAP = 8;
 
 /**
- * Names at the same position share one label. A label that would overlap the previous one moves up a row, and
- * is dropped if it fits in none of the {@link ROWS_MAX} rows. `left` and `right` are the edges of the chart,
- * in pixels.
+ * Lays out the failure names above a chart. Names at the same position share one label. A label that would
+ * overlap the previous one moves up a row, and is dropped if it fits in none of the {@link ROWS_MAX} rows.
+ * `left` and `right` are the edges of the chart, in pixels.
  */
 export function labelsOf(markers: readonly Marker[], left: number, right: number): Label[] {
   const namesByX = new Map<number, string[]>();

@@ -4,7 +4,10 @@ import type { PlacementChart } from "../placement-chart.js";
 import { colourOf, element, legend } from "./colours.js";
 import { timeText } from "./time.js";
 
-/** Pods beyond this number in one box are shown as a count. */
+/**
+ * The box of a node, rack or centre shows at most this many pods as squares. The remaining pods are shown as
+ * a count.
+ */
 const SQUARES_MAX = 24;
 
 export function drawPlacement(root: HTMLElement, data: PageData): void {

@@ -1,4 +1,4 @@
-/** The text of `addresses`. */
+/** Formats the output of `seatrial addresses`: the capacity and usage of a scenario's IP address ranges. */
 
 import type { AddressUsage } from "../../analysis/inspect/addresses.js";
 import { listLines, tableLines } from "../../base/text-table.js";
@@ -23,7 +23,10 @@ export function addressLines({ ranges, use }: AddressUsage): string[] {
   ];
 }
 
-/** Names the ranges that are already too small, or else the one that will run out first. */
+/**
+ * Names the address ranges that are already too small. If there are none, it says whether nodes or Services
+ * will run out of addresses first.
+ */
 function conclusion(rows: readonly AddressUseRow[]): string {
   const shortages = rows.filter(({ fits, used }) => used > fits).map(shortageText);
   if (shortages.length > 0) return shortages.join("\n");

@@ -14,13 +14,17 @@ export const NONE = "–";
 
 /** Marks a difference whose confidence interval excludes 0. */
 export const SIGNIFICANT = "*";
-/** Marks an event that occurred in no replication. See {@link neverText}. */
+/**
+ * Marks a metric that showed no event in any replication, such as zero lost requests. {@link neverText} gives
+ * its footnote.
+ */
 export const NEVER = "†";
 
 /**
- * Formats a metric over the replications, for example `99.812 % ± 0.021` or `1m 14s ± 2.1s`. With censored
- * values it returns `> 25m (3 of 8)`, where `bound` is the smallest lower bound, or `not reached (3 of 8)` if
- * there is no bound.
+ * Formats a metric's mean and confidence interval, for example `99.812 % ± 0.021` or `1m 14s ± 2.1s`. If some
+ * runs ended before the value could be measured, there is no mean. The result is then like `> 25m (3 of 8)`,
+ * meaning that 3 of 8 runs ended first, and `bound` is the lowest value that those runs had reached. Without
+ * `bound`, it is like `not reached (3 of 8)`.
  */
 export function estimateText(row: SummaryRow, bound: number | undefined): string {
   const { mean, unit, censored, n } = row;
@@ -66,14 +70,18 @@ interface MeanText {
   readonly isZero: boolean;
 }
 
-/** `half` is half of the 95 % interval, or null if there is no interval. */
+/**
+ * Formats a mean as `mean ± half`. `half` is the half-width of its 95 % confidence interval, or null if there
+ * is no interval.
+ */
 function meanText(mean: number, half: number | null, unit: string): MeanText {
   const unitUs = timeUnitUs(unit);
   if (unitUs !== undefined) return meanDurationText(mean * unitUs, half === null ? null : half * unitUs);
   if (half === null || half === 0) {
     return { text: `${withUnit(shortest(mean), unit)}${half === null ? "" : " ± 0"}`, isZero: mean === 0 };
   }
-  // Digits beyond the first two of the interval carry no information.
+  // Choose the number of decimals so that the half-width has two significant digits. Further digits of the
+  // mean would only be noise.
   const wanted = Math.max(0, 1 - Math.floor(Math.log10(half)));
   const decimals = Math.min(wanted, unit === "share" || unit === "points" ? 4 : 2);
   const shown = half.toFixed(decimals);
@@ -86,7 +94,7 @@ function meanDurationText(meanUs: number, halfUs: number | null): MeanText {
   const isZero = Math.round(meanUs) === 0;
   if (halfUs === null) return { text: durationText(meanUs), isZero };
   if (halfUs < 0.5) return { text: `${durationText(meanUs)} ± 0`, isZero };
-  // The mean is shown down to the first digit of its interval, but an interval alone never asks for less than 1ms.
+  // Round the mean to the decimal place of the half-width's first digit, but to no less than 1 ms.
   let resolutionUs = MILLISECOND;
   while (10 * resolutionUs <= halfUs) resolutionUs *= 10;
   const interval = durationText(halfUs < 10 * SECOND ? Number(halfUs.toPrecision(2)) : halfUs);

@@ -1,6 +1,6 @@
 /**
- * The terminal report of an EtcdStudy: its question, its variants side by side, and a plot of outage against
- * false elections.
+ * The terminal report of an EtcdStudy. It shows the study's question, tables that compare the variants, and a
+ * plot of write outage against false (unnecessary) leader elections.
  */
 import type { EtcdExperimentResult } from "../../analysis/results/etcd-result.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
@@ -19,7 +19,10 @@ export interface EtcdReportParts {
   readonly width: number;
 }
 
-/** With more clients than this, the client tables are omitted. The CSV files still have their metrics. */
+/**
+ * If a study with several variants has more clients than this, the client tables are omitted. The CSV files
+ * still have the clients' metrics.
+ */
 const CLIENTS_MAX = 12;
 const BAR_WIDTH_MAX = 24;
 const BAR_WIDTH_MIN = 8;
@@ -132,7 +135,10 @@ function disruptiveEvents(view: View): string[] {
   return view.subjects("timeToWrite").filter((of) => !harmless.has(of));
 }
 
-/** A single event gets a column in the main table instead of a table of its own. */
+/**
+ * If the study has exactly one disruptive event, returns a column for the main table with the time to the
+ * first write after that event. Several events get a table of their own (`eventLines`).
+ */
 function soleEvent(view: View): Column[] {
   const events = disruptiveEvents(view);
   return events.length !== 1
@@ -140,7 +146,10 @@ function soleEvent(view: View): Column[] {
     : events.map((of) => ({ title: `first write after ${nameOf(of)}`, metric: "timeToWrite", of }));
 }
 
-/** How long after each event a client could write again. */
+/**
+ * Returns a table of the time from each disruptive event to the first successful write. It is empty if there
+ * are fewer than two such events.
+ */
 function eventLines(view: View, width: number): string[] {
   const events = disruptiveEvents(view);
   if (events.length < 2) return [];
@@ -159,7 +168,8 @@ const CLIENT_COLUMNS: readonly (readonly [title: string, metric: EtcdMetricName]
 ];
 
 /**
- * A single variant gets one table with all client metrics. Several variants get one table for each metric.
+ * Returns the tables of client metrics. A study with one variant gets a single table with all metrics. With
+ * several variants, there is one table for each metric.
  */
 function clientLines(view: View, width: number): string[] {
   const clients = view.subjects("operations");
@@ -216,7 +226,10 @@ function matrix(
   ]);
 }
 
-/** A titled table, split into blocks that fit the width. It is empty if there are no subjects. */
+/**
+ * Formats a titled table with one column for each of `subjects`. A table wider than `width` is split into
+ * several blocks. The result is empty if there are no subjects.
+ */
 function blocks(title: string, subjects: readonly string[], rows: Matrix, width: number): string[] {
   if (subjects.length === 0) return [];
   return tableBlocks({ header: [title, ...subjects.map(nameOf)], rows }, width).flatMap(spaced);
@@ -232,7 +245,10 @@ function nameOf(of: string): string {
   return of.slice(of.indexOf("/") + 1);
 }
 
-/** Plots outage against false elections if the variants differ in both. */
+/**
+ * Plots each variant's write outage against its false leader elections. The result is empty if
+ * `tradeOffPoints` finds nothing to plot.
+ */
 function tradeOffLines(view: View, width: number): string[] {
   const points = view.tradeOffPoints();
   if (points === undefined) return [];
@@ -243,8 +259,9 @@ function tradeOffLines(view: View, width: number): string[] {
 }
 
 /**
- * If every response is slow, gaps just above the threshold add up to a long outage. This note says that
- * writes were only slow.
+ * Returns a note if a variant's write outage is probably just slowness. The outage is the sum of all gaps
+ * between responses that exceed a threshold. If every response is slightly slower than the threshold, these
+ * gaps add up to a long outage although writes kept succeeding.
  */
 function slowLines(view: View): string[] {
   const { variants, result } = view;
@@ -271,14 +288,19 @@ function noteLines(view: View): string[] {
 /** Letters that identify the variants in the plot. */
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/** Indexes the result for the functions above. */
+/**
+ * Gives the report's formatting functions access to the study's summary rows by variant, metric and subject.
+ */
 class View {
   readonly result: EtcdExperimentResult;
   readonly variants: readonly string[];
-  /** Whether the mark for "never happened" was printed, and so needs its footnote. */
+  /** Whether the † mark (an event occurred in no replication) was printed, so that its footnote is needed. */
   usedNever = false;
   readonly #rows = new Map<string, SummaryRow>();
-  /** Smallest lower bound among censored values. */
+  /**
+   * For metrics that some runs ended too early to measure: the lowest value that those runs had reached. It
+   * is shown as a lower bound.
+   */
   readonly #bounds = new Map<string, number>();
   readonly #hasPlot: boolean;
 
@@ -296,7 +318,10 @@ class View {
     this.#hasPlot = this.tradeOffPoints() !== undefined;
   }
 
-  /** The variant's name, after its letter if there is a plot. */
+  /**
+   * Returns the variant's name. If the report has a plot, the name is preceded by the letter that marks the
+   * variant in the plot.
+   */
   label(index: number): string {
     const name = this.variants[index] ?? "";
     return this.#hasPlot ? `${LETTERS[index]} ${name}` : name;
@@ -327,7 +352,7 @@ class View {
     return [...new Set(this.result.summary.filter((row) => row.metric === metric).map(({ of }) => of))];
   }
 
-  /** Subjects of the events of these kinds. */
+  /** Returns the names, as `event/NAME`, of the study's events whose action is one of these kinds. */
   eventsOf(kinds: readonly string[]): Set<string> {
     const events = this.result.study.cells.flatMap((variant) => variant.events);
     return new Set(

@@ -1,4 +1,4 @@
-/** The output of `explain`, as text and as JSON. */
+/** Formats the output of `seatrial explain` as text and as JSON. */
 
 import { describeChanges } from "../../analysis/snapshot/change-text.js";
 import { type Explanation, eventNote } from "../../analysis/snapshot/explain.js";

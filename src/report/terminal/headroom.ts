@@ -5,7 +5,7 @@ import type { Headroom } from "../../analysis/snapshot/headroom.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { counted, listLines } from "../../base/text-table.js";
 
-/** Further nodes are only counted. */
+/** The maximum number of nodes to list. The output gives only the number of the rest. */
 const NODES_SHOWN = 20;
 
 export function headroomText(headrooms: readonly Headroom[]): string {

@@ -1,4 +1,4 @@
-/** The text of `isolation check`. */
+/** Formats the output of `seatrial isolation check`: the isolation rules that a cluster snapshot violates. */
 
 import { counted, listLines, tableLines } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
@@ -9,7 +9,10 @@ import type { Finding, SnapshotAudit } from "../../cluster/isolation/rules/snaps
 const PODS_SHOWN = 3;
 const WORKLOADS_SHOWN = 20;
 
-/** The places of a snapshot come from the zone and region labels of its nodes. */
+/**
+ * The column headers for the failure domains. They say "zone" and "region" for centre and site, because a
+ * snapshot's topology comes from those node labels.
+ */
 const DOMAIN_HEADERS = DOMAINS.map((domain) => termFor(domain, { centre: "zone", site: "region" }));
 
 export function auditLines({ findings, carried }: SnapshotAudit): string[] {
@@ -20,7 +23,8 @@ export function auditLines({ findings, carried }: SnapshotAudit): string[] {
   const head = `${counted(required.length, "rule")} broken, ${counted(preferred.length, "preference")} not met, ${satisfied} satisfied`;
   const section = (title: string, list: readonly Finding[]): string[] =>
     list.length === 0 ? [] : ["", title, ...listLines(list.map(findingCells)).map((line) => `  ${line}`)];
-  // Sorted by the fraction of pods in the fullest centre, the loss that operators usually plan for.
+  // Sort the workloads by the largest fraction of their pods that runs in a single centre (zone). Losing a
+  // zone is the failure that operators usually plan for.
   const worst = carried
     .filter(({ running }) => running > 1)
     .toSorted((a, b) => b.fullest.centre.pods / b.running - a.fullest.centre.pods / a.running);

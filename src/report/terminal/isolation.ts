@@ -1,6 +1,6 @@
 /**
- * The isolation table: how well each policy keeps the isolation rules, and the cost in Pending pods and nodes
- * in use.
+ * Formats the isolation table. For each scheduling policy, it shows how well the isolation rules were
+ * satisfied, and what that cost in Pending pods and nodes in use.
  */
 
 import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
@@ -13,8 +13,8 @@ import type { ResultView } from "./result-view.js";
 const RULE = "isolation/";
 
 /**
- * Returns a table with one column for each policy. If the scenario declares no rules, the constraints from
- * the manifests are shown only with `details`.
+ * Returns the isolation table, with one column for each policy. If the scenario declares no isolation rules,
+ * the table covers only the constraints in the manifests, and is shown only with `details`.
  */
 export function isolationLines(view: ResultView, width: number, details: boolean): string[] {
   const required = view.subjects("violation");
@@ -54,8 +54,8 @@ export function isolationLines(view: ResultView, width: number, details: boolean
 }
 
 /**
- * The time for which the required constraints of the manifests were broken, summed over the constraints and
- * averaged over the replications.
+ * Returns the table row that shows for how long the required placement constraints in the manifests were
+ * violated. The time is summed over the constraints and averaged over the replications.
  */
 function manifestRow(view: ResultView): string[] | undefined {
   const runs = view.result.replications.map(({ policy, isolation }) => {

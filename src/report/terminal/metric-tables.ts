@@ -39,7 +39,10 @@ export function differenceLines(view: ResultView, width: number): string[] {
   ];
 }
 
-/** One line for each subject. The cluster's line is left out if it would only repeat that of a single subject. */
+/**
+ * Returns one table line for each metric and subject (a workload, a Service or the whole cluster). If a
+ * metric has only one subject besides the cluster, the cluster's line would repeat it and is left out.
+ */
 function linesOf(view: ResultView): MetricLine[] {
   return shownMetrics("details", view.result.summary).flatMap((metric) => {
     const parts = metric.measured.filter((of) => of !== "cluster");
@@ -54,7 +57,8 @@ function footnotes(view: ResultView, lines: readonly MetricLine[]): string[] {
       return row?.zeroFailureUpper95 == null ? [] : [{ n: row.n, upper: row.zeroFailureUpper95 }];
     }),
   );
-  // The bound depends only on the number of replications, so the widest one holds for every row.
+  // One footnote covers all rows marked with †. Their confidence bounds differ only through the number of
+  // replications, so use the largest, which holds for all of them.
   const widest = bounds.sort((a, b) => b.upper - a.upper)[0];
   const censored = lines.some(({ metric, of }) =>
     view.policies.some((policy) => (view.row(policy, metric, of)?.censored ?? 0) > 0),

@@ -1,4 +1,4 @@
-/** The text output of `plan` when it sizes several pools. */
+/** Formats the output of `seatrial plan` when it sizes several node pools. */
 
 import type { Growth } from "../../analysis/capacity/growth.js";
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
@@ -21,7 +21,10 @@ const LOSSES: Readonly<Record<Survival, string>> = {
   anySite: "site",
 };
 
-/** One line with the estimate for all pools. It is printed after the result for a single pool. */
+/**
+ * Returns one line with the estimated node counts if all pools are resized. It is printed as a hint after the
+ * result of a single-pool plan.
+ */
 export function allPoolsLine(survive: Survival, plan: StaticPlan, terms: Terms): string {
   const { counts, proven } = plan.search;
   const domain = termFor(LOSSES[survive], terms);
@@ -57,7 +60,10 @@ function lossesText(survive: readonly Survival[], terms: Terms): string {
   return ` after the loss of any ${survive.map((loss) => termFor(LOSSES[loss], terms)).join(" or ")}`;
 }
 
-/** plan.json always names a loss `centre north` or `site metro`. The text uses the scenario's own terms. */
+/**
+ * Replaces "centre" or "site" in the name of a failure (such as `centre north`) with the scenario's own word,
+ * such as "zone". plan.json always keeps the standard words.
+ */
 function inTerms(text: string, terms: Terms): string {
   return text.replace(/(?<=^|^with )(?:centre|site)(?= )/, (kind) => termFor(kind, terms));
 }
@@ -66,7 +72,8 @@ function inTerms(text: string, terms: Terms): string {
 function shortfallText({ lost, left }: FitResult, terms: Terms): string {
   const [binding] = constraintsOf(left);
   const state = lost === undefined ? "" : `with ${inTerms(lost, terms)} lost, `;
-  // This result comes from simulation, which found lost pods that are never replaced.
+  // The counts failed although no pod is Pending. Such a result comes from simulation, typically because lost
+  // pods were never replaced.
   if (left.length === 0) return `${state}pods are not replaced`;
   const why = binding === undefined ? "" : `: ${binding.text}`;
   return `${state}${counted(left.length, "pod stays", "pods stay")} Pending${why}`;
@@ -158,7 +165,10 @@ function headroomLines(headroom: NonNullable<MultiPoolReport["headroom"]>, terms
   });
 }
 
-/** Which of two node sizes is cheaper depends on their prices, so the break-even price ratio is given. */
+/**
+ * Reports how many nodes are needed with each node size. Which size is cheaper depends on the prices, so it
+ * also gives the price ratio at which two sizes cost the same.
+ */
 function sizeLines(sizes: NonNullable<MultiPoolReport["sizes"]>, terms: Terms): string[] {
   const found = sizes.flatMap(({ size, nodes }) => (nodes === null ? [] : [{ size, nodes }]));
   const [first, second] = [...found].sort((a, b) => b.nodes - a.nodes);

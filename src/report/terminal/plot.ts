@@ -19,7 +19,8 @@ export function plotLines(points: readonly PlotPoint[], width: number): string[]
   const [low, high] = [Math.min(...positive), Math.max(...positive)];
   const rowOf = (y: number): number => HEIGHT - 1 - Math.round((top === 0 ? 0 : y / top) * (HEIGHT - 1));
   const zeros = points.filter(({ x }) => x <= 0).map(({ y }) => rowOf(y));
-  // Points with x = 0 go to the left of the logarithmic scale, in as many columns as the fullest row needs.
+  // A logarithmic axis cannot show x = 0, so such points go into a separate area on the left. That area is
+  // wide enough for the row with the most such points.
   const zero = 2 + Math.max(1, ...zeros.map((row) => zeros.filter((other) => other === row).length));
   const grid = Array.from({ length: HEIGHT }, () => Array.from({ length: columns }, () => " "));
   for (const { letter, x, y } of points) {

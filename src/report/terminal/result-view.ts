@@ -8,7 +8,10 @@ export class ResultView {
   readonly result: CompactResult;
   readonly #rows = new Map<string, SummaryRow>();
   readonly #differences = new Map<string, ComparisonRow>();
-  /** Smallest lower bound among censored values. */
+  /**
+   * For metrics that some runs ended too early to measure: the lowest value that those runs had reached. It
+   * is shown as a lower bound.
+   */
   readonly #bounds = new Map<string, number>();
 
   constructor(result: CompactResult) {
@@ -51,8 +54,9 @@ export class ResultView {
   }
 
   /**
-   * The metric's subjects, ordered by their worst mean under any policy. A censored value is the worst of all. Subjects
-   * that no failure affected are left out.
+   * Returns the subjects of the metric (such as workloads), sorted by their worst mean under any policy,
+   * worst first. A value that a run ended too early to measure counts as the worst. Subjects that no failure
+   * affected are left out.
    */
   worstFirst(metric: MetricName): string[] {
     const sign = scenarioMetric(metric).better === "higher" ? -1 : 1;

@@ -1,4 +1,4 @@
-/** The text of the search for the smallest node count of one pool. */
+/** Formats the output of `seatrial plan` when it searches for the smallest node count of one pool. */
 
 import type { Evaluation } from "../../analysis/capacity/bisection.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";

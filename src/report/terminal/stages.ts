@@ -7,7 +7,9 @@ import { fittedTableLines, type TextTable } from "../../base/text-table.js";
 import { estimateText, NONE } from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 
-/** Further workloads are only in failures.csv. */
+/**
+ * The maximum number of workloads for which the recovery stages are printed. failures.csv has all of them.
+ */
 const SHOWN_MAX = 3;
 
 /**

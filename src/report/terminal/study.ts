@@ -1,6 +1,6 @@
 /**
- * The terminal report of a Study: the primary metric by variant and policy, and the axes with the largest
- * effect on it.
+ * The terminal report of a Study. It shows the primary metric for each variant and policy, and which of the
+ * varied parameters (axes) affect that metric most.
  */
 
 import type { StudyDetails } from "../../analysis/experiments/study.js";
@@ -11,7 +11,7 @@ import { counted, tableBlocks } from "../../base/text-table.js";
 import { listText } from "../words.js";
 import { differenceText, estimateText, NONE, SIGNIFICANT, shortest } from "./estimates.js";
 
-/** Further rows are only in the files. */
+/** The maximum number of rows in a printed table. The CSV files have all rows. */
 const ROWS_MAX = 40;
 
 export function studyLines(
@@ -45,8 +45,8 @@ function headLines(plan: StudyPlan, { runs }: StudyDetails): string[] {
 }
 
 /**
- * Names the variants with the lowest and the highest primary metric. Those that print the same value are
- * named together.
+ * Returns a sentence that names the variants with the lowest and the highest value of the primary metric.
+ * Variants whose formatted values are equal are named together.
  */
 function extremesLines(plan: StudyPlan, { summary }: StudyDetails): string[] {
   const rows = summary.rows.filter((row) => isOf(plan.primary, row));
@@ -133,7 +133,8 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
 }
 
 /**
- * The star marks a difference that is significant after correcting for all comparisons of the primary metric.
+ * Formats a difference from the baseline. It gets a star only if it is still significant after the correction
+ * for multiple comparisons of the primary metric.
  */
 function correctedText({ difference, significantCorrected, unit }: VariantComparison): string {
   return differenceText({ ...difference, significant: significantCorrected }, unit).trimEnd();

@@ -9,7 +9,9 @@ import { estimateText, NONE } from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 import { wrapped } from "./wrap.js";
 
-/** Longer lines are hard to read. */
+/**
+ * Sentences are wrapped at this many columns even in a wider terminal, because longer lines are hard to read.
+ */
 const LINE_MAX = 100;
 
 /** Returns blocks of lines. The caller separates them with empty lines. */
@@ -43,14 +45,16 @@ function tableLinesOf(view: ResultView, width: number): string[] {
 }
 
 /**
- * The short table shows a metric for the whole cluster, or else for its worst subject. If neither direction
- * of the metric is better, it shows the first subjects.
+ * Chooses the subjects (such as workloads) for which the summary table shows a metric. That is the whole
+ * cluster if the metric is measured for it, and otherwise the subject with the worst value. If neither higher
+ * nor lower values are better, the first one to three subjects are shown.
  */
 function subjectsShown({ name, better, measured }: ShownMetric, view: ResultView): readonly string[] {
   if (measured.includes("cluster")) return ["cluster"];
   if (better === "neither") return measured.slice(0, hasTraffic(view.result.summary) ? 1 : 3);
   const ranked = view.worstFirst(name);
-  // A DaemonSet's pod returns only with its node, so it would always be the worst.
+  // Prefer a workload that is not a DaemonSet. A DaemonSet's pod returns only when its node does, so it would
+  // always be the slowest to recover.
   const worst = ranked.find((of) => workloadKindOfSubject(of)?.size !== "nodes") ?? ranked[0];
   return worst === undefined ? [] : [worst];
 }

@@ -15,9 +15,12 @@ import { shortest } from "./estimates.js";
 import { binned, sparkline } from "./sparkline.js";
 
 const WIDTH_MAX = 72;
-/** Further Services are only in timeseries.csv. */
+/** The maximum number of Services that get a sparkline. timeseries.csv has all of them. */
 const SHOWN_MAX = 3;
-/** Candidates for the lower end of the scale. The highest one that is not above any value is used. */
+/**
+ * The possible lower ends of a success rate chart's scale. The chart uses the highest one that is at or below
+ * all of its values.
+ */
 const FLOORS = [0.999, 0.99, 0.9, 0.5, 0];
 
 interface Chart {
@@ -30,8 +33,8 @@ interface Chart {
 }
 
 /**
- * Draws the success rate of each Service. Without Services, draws the most requested resource and the Pending
- * pods.
+ * Draws the success rate of up to `SHOWN_MAX` Services over time. Without Services, it draws the number of
+ * Pending pods and the resource with the highest utilisation instead.
  */
 export function timelineLines(result: CompactResult, model: Model, width: number): string[] {
   const columns = [...new Set(result.replications.flatMap(({ series }) => series.columns))];

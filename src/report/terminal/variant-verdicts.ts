@@ -1,7 +1,7 @@
-/** The objectives of an experiment with several variants. */
+/** Formats the results of the objectives for an experiment with several variants. */
 import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 
-/** The remaining missed objectives are in objectives.csv. */
+/** The maximum number of missed objectives to print. objectives.csv has all of them. */
 const MISSED_SHOWN_MAX = 20;
 
 /** Returns a section that starts with an empty line, or nothing if there are no objectives. */
