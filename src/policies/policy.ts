@@ -18,7 +18,10 @@ export interface PolicyRules {
    * Returns a reason to reject the node, such as `"Insufficient disk bandwidth"`, or undefined to accept it.
    */
   filter?(view: SchedulerView, pod: PodInfo, node: number): string | undefined;
-  /** Is called with all feasible nodes before the first `score`. Its return value is ignored. */
+  /**
+   * Called with all feasible nodes before the first `score` of a scheduling attempt. Its return value is
+   * ignored.
+   */
   preScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array): void;
   /**
    * Returns an integer, where higher is better. It must be from 0 to 100 unless the policy normalises its
@@ -27,7 +30,7 @@ export interface PolicyRules {
   score?(view: SchedulerView, pod: PodInfo, node: number): number;
   /** Normalises the scores in place to integers from 0 to 100. `scores[i]` belongs to `nodes[i]`. */
   normalizeScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array, scores: Float64Array): void;
-  /** Is called when the pod is assigned to the node, for policies that keep state. */
+  /** Called when the pod is assigned to the node, for policies that keep state. */
   reserve?(view: SchedulerView, pod: PodInfo, node: number): void;
 }
 
@@ -92,8 +95,8 @@ function extensionPoints(name: string, rules: PolicyRules): Partial<Plugin> {
 }
 
 /**
- * Caches one rejection per reason. The code is Unschedulable, because the framework must assume that removing
- * pods may help.
+ * Adapts the policy's `filter` to the plugin interface, and caches one rejection per reason. The status code
+ * is Unschedulable, because the framework must assume that preemption may help.
  */
 function filterOf(name: string, rules: PolicyRules): Plugin["filter"] & object {
   const rejections = new Map<string, { plugin: string; code: "Unschedulable"; reasons: readonly string[] }>();

@@ -16,7 +16,8 @@ export const DEFAULT_PLUGINS: readonly { readonly name: string; readonly scoreWe
   { name: "NodeResourcesFit", scoreWeight: 1 },
   { name: "VolumeRestrictions", scoreWeight: 0 },
   { name: "NodeVolumeLimits", scoreWeight: 0 },
-  // Its score is behind a feature gate that is off by default, but upstream still lists the weight.
+  // VolumeBinding's score is behind a feature gate that is off by default, but kube-scheduler still lists the
+  // weight.
   { name: "VolumeBinding", scoreWeight: 1 },
   { name: "VolumeZone", scoreWeight: 0 },
   { name: "PodTopologySpread", scoreWeight: 2 },
@@ -47,9 +48,10 @@ export function defaultProfile(schedulerName = DEFAULT_SCHEDULER_NAME): ProfileS
 }
 
 /**
- * Returns the profile for comparing one policy: the default filters and preemption, with only this policy
- * scoring, over all nodes. This also works for kube-scheduler's own score plugins. A policy that orders the
- * queue replaces PrioritySort instead, and nodes are scored as in the default profile.
+ * Returns the profile in which one policy is compared with others. It keeps the default filters and
+ * preemption, evaluates all nodes, and uses only this policy's score. The policy may also be one of
+ * kube-scheduler's own score plugins. A policy that orders the queue replaces PrioritySort instead, and nodes
+ * are scored as in the default profile.
  */
 export function profileOf(policy: string, schedulerName = DEFAULT_SCHEDULER_NAME): ProfileSpec {
   const base = defaultProfile(schedulerName);

@@ -32,8 +32,9 @@ export function freeFractionAfter(view: SchedulerView, pod: PodInfo, node: numbe
 }
 
 /**
- * Returns the mean, over the resources that the node has, of the free fraction before placing the pod times
- * the pod's request as a fraction of the node, from 0 to 1.
+ * For each resource that the node has, multiplies the pod's request by the node's free amount before placing
+ * the pod, both as fractions of the allocatable amount. Returns the mean of these products, which is from 0
+ * to 1 if the pod fits.
  */
 export function demandTimesFree(view: SchedulerView, pod: PodInfo, node: number): number {
   let sum = 0;

@@ -1,7 +1,7 @@
 /**
- * Checks the five safety properties in figure 3 of the Raft paper, and four more on which they depend.
- * {@link RaftInvariants} is incremental: after each event it examines only what changed at the member that stepped.
- * {@link checkEverything} examines the full state.
+ * Checks the five safety properties in figure 3 of the Raft paper, and four more on which they depend. {@link
+ * RaftInvariants} is incremental: after each event it examines only what changed at the member that handled
+ * the event. {@link checkEverything} examines the full state.
  */
 import { AssertionError } from "../base/assert.js";
 import type { LogView } from "./log.js";
@@ -56,7 +56,10 @@ interface ObservedState {
   wasLeader: boolean;
   /** Whether the member has crashed since it was last observed. */
   hasRestarted: boolean;
-  /** The member's log entries (the same objects), including those that it has since compacted. */
+  /**
+   * The member's log entries, including those that it has since compacted. They are the member's own Entry
+   * objects, so they can be compared by identity.
+   */
   readonly entries: Entry[];
   /** The member has compacted its log through this index. */
   compactedIndex: number;
@@ -68,8 +71,8 @@ interface ObservedState {
 }
 
 /**
- * The entry at one (term, index), with the term of the preceding entry. By induction, this determines the
- * whole log up to that index.
+ * What is recorded about the log entry at one (term, index): its data and the term of the preceding entry. If
+ * all members agree on these, their logs match up to that index by induction.
  */
 interface Link {
   readonly data: number;
@@ -84,11 +87,14 @@ interface Link {
 export class RaftInvariants {
   readonly #observed = new Map<MemberId, ObservedState>();
   readonly #leaderOfTerm = new Map<number, MemberId>();
-  /** Links by index - 1 and then by term. */
+  /**
+   * The entries seen in any member's log, for the Log Matching check. They are indexed by log index - 1 and
+   * then by term.
+   */
   readonly #links: Map<number, Link>[] = [];
   /**
-   * Committed entry i is at position i - 1. The parallel array holds the term in which it was first seen
-   * committed.
+   * The committed entries, with log index i at position i - 1. `#committedInTerm` holds the term in which
+   * each was first seen committed.
    */
   readonly #committed: Entry[] = [];
   readonly #committedInTerm: number[] = [];
@@ -310,7 +316,8 @@ export class RaftInvariants {
     }
     const count = (half: readonly MemberId[]) => half.filter((id) => holders.has(id)).length;
     const isQuorum = (half: readonly MemberId[]) => half.length === 0 || count(half) >= majority(half.length);
-    // If this commit put a configuration change into effect, the previous configuration formed its quorum.
+    // If this commit put a configuration change into effect, the quorum was counted in the previous
+    // configuration, so either configuration is accepted.
     const isDurable =
       own.quorums.every(isQuorum) || (quorumsBefore.length > 0 && quorumsBefore.every(isQuorum));
     if (!isDurable) {
@@ -330,8 +337,8 @@ export class RaftInvariants {
 }
 
 /**
- * Checks figure 3 from scratch on the running members, and against `past` if it is given. It is meant for
- * tests and debugging.
+ * Checks the safety properties of the Raft paper (figure 3) from scratch on the running members. If `past` is
+ * given, it also compares their committed entries with that history. It is meant for tests and debugging.
  */
 export function checkEverything(nodes: readonly RaftView[], past?: RaftInvariants): void {
   for (const [i, a] of nodes.entries()) {

@@ -1,4 +1,7 @@
-/** Group membership and its changes (§6; dissertation §4), as plain data and pure functions. */
+/**
+ * Group membership and its changes (Raft paper §6; Ongaro's dissertation §4), as plain data and pure
+ * functions.
+ */
 import type { Configuration, ConfigurationChange, MemberChange, MemberId } from "./types.js";
 import { NONE } from "./types.js";
 
@@ -76,7 +79,10 @@ export function enterJoint(
   return { configuration: after };
 }
 
-/** Leaves a joint configuration for its new half. The members in `learnersNext` become learners. */
+/**
+ * Leaves a joint configuration, so that only the new voters remain. The members in `learnersNext` become
+ * learners.
+ */
 export function leaveJoint(before: Configuration): ChangeResult {
   if (!isJoint(before)) return { refusal: "the configuration is not joint" };
   return {
@@ -110,8 +116,8 @@ function applyChanges(before: Configuration, changes: readonly MemberChange[]): 
     learners.delete(member);
     learnersNext.delete(member);
     if (type === "add-voter") voters.add(member);
-    // A member cannot be both voter and learner, so an outgoing voter waits until the joint configuration
-    // ends.
+    // A member cannot be both voter and learner. So an outgoing voter is put in `learnersNext`, and becomes a
+    // learner when the joint configuration ends.
     else if (type === "add-learner")
       (before.votersOutgoing.includes(member) ? learnersNext : learners).add(member);
   }

@@ -35,8 +35,8 @@ interface MutableEffects extends Effects {
 export type Ballot = "none" | "granted" | "refused";
 
 /**
- * The state of one member that election and replication share (figure 2), and the few operations that both
- * need. It is internal to this module; hosts use RaftNode.
+ * The state of one member that election and replication share (figure 2 of the Raft paper), and the
+ * operations that both need. It is internal to src/raft. Other code uses RaftNode.
  */
 export class RaftCore {
   readonly id: MemberId;
@@ -50,7 +50,7 @@ export class RaftCore {
   pendingChangeIndex = 0;
   /** True in the common case of no learners and no joint configuration, where quorums are simple to count. */
   #isSimpleQuorum = true;
-  /** The latest snapshot, taken by this member's host or received from a leader. */
+  /** The latest snapshot, which this member either took itself or received from a leader. */
   snapshot: Snapshot | undefined;
   /**
    * One entry per member of the configuration, sorted by id and normally including this member. The
@@ -83,7 +83,7 @@ export class RaftCore {
 
   /** Sequence number of the latest write that contains `term` and `votedFor`. */
   #hardStateSequence = 0;
-  /** Entries through this index have been handed to the host to apply. */
+  /** Entries through this index have been returned in `effects.committed` or are covered by a snapshot. */
   deliveredIndex: number;
 
   constructor(config: RaftConfig, image: DurableImage, appliedIndex: number) {
@@ -104,7 +104,8 @@ export class RaftCore {
       `applied index ${appliedIndex} is beyond the commit index ${commitIndex}`,
     );
     assert(this.log.lastTerm <= term, `the log's last term ${this.log.lastTerm} is above the term ${term}`);
-    // If the state machine is behind the snapshot, the host restores it from the snapshot.
+    // Entries covered by the snapshot are not returned for applying. If the state machine is behind the
+    // snapshot, the caller restores it from the snapshot.
     this.deliveredIndex = Math.max(appliedIndex, image.snapshot?.index ?? 0);
     this.effects = {
       messages: [],
@@ -126,8 +127,8 @@ export class RaftCore {
   }
 
   /**
-   * Resets the timers, the leader and the ballots, and samples a new election timeout. Every role except
-   * pre-candidate starts with this.
+   * Resets the timers, the known leader and the recorded votes, and samples a new election timeout. It is
+   * called on becoming follower, candidate or leader, but not on becoming pre-candidate.
    */
   reset(term: number): void {
     assert(term >= this.term, `the term cannot decrease from ${this.term} to ${term}`);
@@ -154,9 +155,11 @@ export class RaftCore {
   }
 
   /**
-   * Replaces the log after `lastKept` with the consecutive `entries`, and writes them together with the
-   * commit index that came with them. A member that finds a configuration change in its log after a restart
-   * then knows that the previous change is in effect. Otherwise it could be elected by a majority of an
+   * Replaces the log after `lastKept` with the consecutive `entries`, and writes them to the write-ahead log
+   * together with `commitIndex`.
+   *
+   * The commit index must be in the same write. A member that restarts with a configuration change in its log
+   * then knows that the previous change was committed. Otherwise it could be elected by a majority of an
    * obsolete configuration.
    */
   writeEntries(
@@ -203,8 +206,9 @@ export class RaftCore {
   }
 
   /**
-   * Switches to a configuration. Existing members keep their progress. New members are first probed at the
-   * end of the log, and count as active until they have had time to respond.
+   * Switches to a configuration. Existing members keep their replication progress. A new member is first
+   * probed at the end of the log, and counts as recently active until the next quorum check, which gives it
+   * time to respond.
    */
   switchToConfiguration(configuration: Configuration): void {
     this.configuration = configuration;
@@ -278,8 +282,9 @@ export class RaftCore {
   }
 
   /**
-   * Returns the highest value of `reached` that a majority of the voters has reached. A joint configuration
-   * needs a majority of both halves (§6).
+   * Returns the highest value that a majority of the voters has reached, where `reached` gives each member's
+   * value, such as its match index. A joint configuration needs a majority of both the old and the new voters
+   * (§6).
    */
   quorumIndex(reached: (progress: Progress) => number): number {
     if (this.#isSimpleQuorum) return majorityIndex(this.progress.map(reached));
@@ -289,8 +294,8 @@ export class RaftCore {
   }
 
   /**
-   * Tallies a vote. A joint configuration needs a majority of both halves (§6). `ballotOf` takes a position
-   * in `progress`.
+   * Tallies a vote. `ballotOf(i)` returns the response of the member at position i in `progress`. A joint
+   * configuration needs a majority of both the old and the new voters (§6).
    */
   quorumVote(ballotOf: (i: number) => Ballot): VoteResult {
     const incoming = this.#vote((progress) => progress.isVoter, ballotOf);
@@ -315,7 +320,10 @@ export class RaftCore {
     if (effects.readStates.length > 0) effects.readStates.length = 0;
   }
 
-  /** Completes the effects of a step, given the role and leader at its start. */
+  /**
+   * Fills in the remaining effects of a step and returns them. The arguments are the role and the leader at
+   * the start of the step.
+   */
   endStep(roleBefore: Role, leaderBefore: MemberId): Effects {
     const effects = this.effects;
     let last = this.log.commitIndex;

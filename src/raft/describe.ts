@@ -3,7 +3,10 @@ import { describeConfiguration } from "./configuration.js";
 import type { RaftCore } from "./core.js";
 import type { Progress } from "./progress.js";
 
-/** Describes the member itself, then its progress for each member. The log is summarised by its indexes. */
+/**
+ * Describes the member's own state, and then its replication progress for each member of the group. The log
+ * is summarised by its indexes.
+ */
 export function describeCore(core: RaftCore): string {
   const { id, role, term, votedFor, leader, log, wal, reads } = core;
   const lines = [

@@ -61,8 +61,9 @@ export function forgetLeader(core: RaftCore): void {
 }
 
 /**
- * Whether this member has heard from a leader within the election timeout, and therefore ignores campaigns in
- * higher terms (dissertation §4.2.3). On a leader, the last quorum check starts the period.
+ * Returns true if CheckQuorum is on and this member has heard from a leader within the election timeout. It
+ * then ignores campaigns in higher terms (dissertation §4.2.3). On a leader, the time is counted from the
+ * last quorum check.
  */
 export function isInLease(core: RaftCore): boolean {
   return core.config.checkQuorum && core.leader !== NONE && core.electionElapsed < core.config.electionTicks;
@@ -124,8 +125,8 @@ export function handleVoteResponse(core: RaftCore, from: MemberId, voteGranted: 
 }
 
 /**
- * Counts a candidate's own vote once it is durable, like any other vote. Otherwise a single-member group
- * could become leader twice in one term, with a crash in between.
+ * Counts a candidate's vote for itself, but only once that vote is on disk. Otherwise the only member of a
+ * group could become leader, crash, and become leader again in the same term.
  */
 export function countOwnVote(core: RaftCore): void {
   if (core.role === "candidate" && core.isHardStateDurable) handleVoteResponse(core, core.id, true);
@@ -155,9 +156,11 @@ function becomeLeader(core: RaftCore): void {
   for (const progress of core.progress) progress.reset(core.log.lastIndex);
   const own = core.progressOf(core.id);
   if (own !== undefined) own.matchIndex = core.log.stableIndex;
-  // Any entry that is not known to be committed may be a configuration change.
+  // Any entry that is not known to be committed may be a configuration change, so new changes must wait until
+  // the whole current log is committed.
   core.pendingChangeIndex = core.log.lastIndex;
-  // A new leader cannot tell which entries of earlier terms are committed until one of its own is (§5.4.2, §8).
+  // Append an empty entry, because a new leader cannot tell which entries of earlier terms are committed
+  // until one of its own is (§5.4.2, §8).
   appendAsLeader(core, [EMPTY_DATA]);
   broadcastAppend(core);
 }

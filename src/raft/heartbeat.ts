@@ -1,7 +1,10 @@
 import type { RaftCore } from "./core.js";
 import type { Heartbeat } from "./types.js";
 
-/** Sends a heartbeat to every other member, carrying the latest pending read round. */
+/**
+ * Sends a heartbeat to every other member. Its `context` is the number of the latest pending ReadIndex
+ * request, so that the responses confirm the leadership for that read.
+ */
 export function broadcastHeartbeat(core: RaftCore): void {
   const { commitIndex } = core.log;
   const context = core.reads.latestRound;

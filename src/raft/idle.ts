@@ -1,5 +1,5 @@
 /**
- * The Raft side of idle fast-forward.
+ * The Raft side of idle fast-forward, which skips over periods in which nothing happens.
  *
  * A group is idle when every running follower has the leader's whole log and receives its heartbeats.
  * Simulating such a group tick by tick is expensive, yet ticks, heartbeats and their responses change only
@@ -7,7 +7,7 @@
  * arithmetically. The result equals, field by field, what the ticks and messages would have produced (see
  * test/raft/idle.test.ts).
  *
- * For the ticks that it skips, the host must guarantee that:
+ * For the ticks that it skips, the caller must guarantee that:
  * - each member ticks once per tick of the leader;
  * - the round trip of a heartbeat takes less than one tick;
  * - nothing else happens to any member;
@@ -20,9 +20,9 @@ import type { Progress } from "./progress.js";
 import { NONE } from "./types.js";
 
 /**
- * Whether `leader`, which is about to tick, and `followers` are idle and will stay idle under heartbeats
- * alone. `followers` are the running members, which must be connected to the leader in both directions. All
- * other members of the configuration must be silent.
+ * Returns true if the group is idle and will stay idle as long as only heartbeats are exchanged. `leader`
+ * must be about to tick. `followers` are the running members, which must be connected to the leader in both
+ * directions. No message from any other member may arrive.
  */
 export function isIdle(leader: RaftCore, followers: readonly RaftCore[]): boolean {
   return (
@@ -33,8 +33,8 @@ export function isIdle(leader: RaftCore, followers: readonly RaftCore[]): boolea
 }
 
 /**
- * Returns which of the leader's next `count` ticks, counted from 1, is the last to send heartbeats, or 0 if
- * none does.
+ * Of the leader's next `count` ticks, returns the number (counted from 1) of the last one that sends
+ * heartbeats. Returns 0 if none does.
  */
 export function lastHeartbeatWithin(leader: RaftCore, count: number): number {
   return Math.max(0, count - ((leader.heartbeatElapsed + count) % leader.config.heartbeatTicks));
@@ -66,8 +66,8 @@ export function skipTicksAsLeader(
 }
 
 /**
- * Advances a follower by `count` ticks. `ticksSinceHeartbeat` of them come after the last heartbeat arrived;
- * it is undefined if no heartbeat arrived.
+ * Advances a follower's election timer by `count` skipped ticks. `ticksSinceHeartbeat` is how many of those
+ * ticks come after the last heartbeat arrived, or undefined if no heartbeat arrived.
  */
 export function skipTicksAsFollower(
   follower: RaftCore,
@@ -129,8 +129,8 @@ function isCaughtUp(leader: RaftCore, follower: RaftCore): boolean {
 }
 
 /**
- * Whether every quorum check will pass. The first may depend on earlier responses, and the later ones depend
- * on `followers`.
+ * Returns true if all of the leader's future quorum checks will pass. The members that have already responded
+ * must form a majority for the next check, and `followers` must form one for the later checks.
  */
 function keepsQuorum(leader: RaftCore, followers: readonly RaftCore[]): boolean {
   if (!leader.config.checkQuorum) return true;

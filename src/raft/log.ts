@@ -22,8 +22,9 @@ export interface LogView {
 }
 
 /**
- * A member's in-memory log. One prefix of it is stable (fsynced) and one is committed. Either may be longer,
- * because a leader can commit an entry on its followers' acknowledgements before its own fsync completes.
+ * A member's in-memory log. The entries through `stableIndex` are on disk, and those through `commitIndex`
+ * are committed. Either index may be higher, because a leader can commit an entry on its followers'
+ * acknowledgements before its own fsync completes.
  *
  * Invariants: terms never decrease along the log, and committed entries are never truncated.
  */
@@ -94,7 +95,7 @@ export class RaftLog implements LogView {
   /** Returns a copy of up to `countMax` entries, starting at index `from`. */
   slice(from: number, countMax: number): readonly Entry[] {
     const start = from - this.#offset - 1;
-    // The common case is the single entry that was just appended, for which a literal is cheaper than
+    // The common case is the single entry that was just appended, for which an array literal is cheaper than
     // `slice`.
     if (start === this.#entries.length - 1 && countMax > 0) return [this.#entries[start] as Entry];
     return this.#entries.slice(start, start + countMax);
@@ -119,10 +120,10 @@ export class RaftLog implements LogView {
   }
 
   /**
-   * Returns the highest index, at most `index`, whose entry has a term of at most `term`. A log with that
-   * term at `index` cannot match this one at any higher index, so whole terms can be skipped (§5.3). An index
-   * beyond the end is returned unchanged. The search stops at compacted entries, which are committed and so
-   * match in every log.
+   * Returns the highest index, at most `index`, whose entry has a term of at most `term`. Another log that
+   * has `term` at `index` cannot match this one between the result and `index`, so whole terms can be skipped
+   * when looking for the matching point (§5.3). An index beyond the end is returned unchanged. The search
+   * stops at compacted entries, which are committed and so match in every log.
    */
   findConflictByTerm(index: number, term: number): number {
     if (index > this.lastIndex) return index;
@@ -161,7 +162,10 @@ export class RaftLog implements LogView {
     this.#entries.push(entry);
   }
 
-  /** Records that write `sequence` covers the log up to its current end. */
+  /**
+   * Records that the write-ahead log record number `sequence` contains the entries up to the current end of
+   * the log. They become stable when that record is durable.
+   */
   trackWrite(sequence: number): void {
     if (this.lastIndex === this.#stableIndex) return;
     this.#unstableSequence.push(sequence);

@@ -10,8 +10,9 @@ import type { ConfigurationChange, Entry } from "./types.js";
 import { EMPTY_DATA, LEAVE_JOINT, NONE } from "./types.js";
 
 /**
- * Handles a proposed change like any other proposal. As in etcd, an invalid change is replaced by an empty
- * entry, so the host must inspect the configuration to learn the outcome.
+ * Handles a proposed configuration change. A leader appends it and a follower forwards it, as with any other
+ * proposal. As in etcd, an invalid change is replaced by an empty entry, so the proposer must inspect the
+ * configuration to learn the outcome.
  */
 export function handleProposeChange(
   core: RaftCore,
@@ -30,8 +31,8 @@ export function handleProposeChange(
 }
 
 /**
- * Applies the changes that a step committed. On a leader, this may commit further entries, and it may be time
- * to leave a joint configuration.
+ * Applies the configuration changes that were committed in this step. On a leader, the new quorum may commit
+ * further entries. The leader also proposes leaving a joint configuration that has `autoLeave` set.
  */
 export function applyCommittedChanges(core: RaftCore): void {
   const { log } = core;
@@ -80,7 +81,8 @@ function applyChange(core: RaftCore, entry: Entry, change: ConfigurationChange):
 }
 
 /**
- * Proposes leaving the joint configuration. A leader that cannot accept proposals retries on its next step.
+ * Proposes leaving the joint configuration once no other change is pending. A leader that cannot accept
+ * proposals retries on its next step.
  */
 function leaveIfDue(core: RaftCore): void {
   if (!isJoint(core.configuration) || core.configuredIndex < core.pendingChangeIndex) return;

@@ -1,7 +1,7 @@
 /**
- * One member of a Raft group as a pure state machine: each input returns the effects that the host must carry
- * out. The node has no clock, random source, network or disk, so two nodes with the same inputs behave
- * identically.
+ * One member of a Raft group as a pure state machine. Each input returns the effects that the host (the code
+ * that embeds the node, such as the etcd model) must carry out. The node has no clock, random source, network
+ * or disk, so two nodes with the same inputs behave identically.
  *
  * The host must:
  * 1. Call {@link RaftNode.tick} once per tick of the member's own ticker while the member is up.
@@ -10,8 +10,8 @@
  *    duplicate and reorder them.
  * 3. Keep an fsync running while `effects.writeSequence` is above the last sequence that it reported. An
  *    fsync covers all writes made before it started. When it completes, the host calls
- *    {@link RaftNode.persisted} with that sequence and releases the messages that waited for it. Reported sequences
- *    must not decrease.
+ *    {@link RaftNode.persisted} with that sequence and releases the messages that waited for it. Reported
+ *    sequences must not decrease.
  * 4. Restore its state machine from `effects.snapshot` if there is one, apply `effects.committed` in order,
  *    and serve `effects.readStates` once their indexes are applied.
  * 5. Keep `effects.dropped` if it wants to retry them, and propose them again when `effects.softStateChanged`
@@ -28,7 +28,7 @@
  *
  * The semantics are those of etcd's raft library in 3.5, with these differences:
  * - A leader's own log counts towards a majority when its fsync is reported, not when the next batch starts.
- * - Acknowledgements of reads accumulate across rounds.
+ * - A heartbeat response for one ReadIndex request also counts for all earlier requests.
  * - Even a single voter answers no read before the first commit of its term.
  * - A configuration change takes effect in the step that commits it, and an invalid one is rejected when
  *   proposed.
@@ -90,9 +90,9 @@ export class RaftNode {
   }
 
   /**
-   * Restarts a member from the contents of its disk. Its first effects contain the committed entries after
-   * `appliedIndex`, so that the state machine can catch up. They omit entries covered by the snapshot; the
-   * host restores a state machine that is further behind from the snapshot itself.
+   * Restarts a member from the contents of its disk. The effects of its first step contain the committed
+   * entries after `appliedIndex`, so that the state machine can catch up. Entries covered by the snapshot are
+   * left out. If the state machine is behind the snapshot, the caller must restore it from the snapshot.
    */
   static restart(
     config: RaftConfig,
@@ -197,14 +197,14 @@ export class RaftNode {
 
   /**
    * Returns what a crash leaves on disk. By default, that is every write that was reported durable. Pass a
-   * later `sequence` for writes that completed but were not reported, and `tornEntries` to keep that many
-   * entries of the following write.
+   * later `sequence` to include writes that completed but were not reported. Pass `tornEntries` to simulate a
+   * partial write, in which that many entries of the following write survive.
    */
   durableImage(sequence: number = this.#core.wal.durableSequence, tornEntries = 0): DurableImage {
     return this.#core.wal.imageAt(sequence, tornEntries);
   }
 
-  /** Dispatches an input, for hosts that represent inputs as values. */
+  /** Calls the method that corresponds to `input.type`, for callers that represent inputs as values. */
   step(input: Input): Effects {
     switch (input.type) {
       case "tick":
@@ -250,7 +250,7 @@ export class RaftNode {
     const core = this.#core;
     const { role, leader } = core;
     core.beginStep();
-    // Build the error text only on failure, here and elsewhere on the heartbeat path.
+    // Build the error text only on failure, because this runs for every message.
     if (message.to !== core.id) throwMisdelivered(message, core.id);
     receiveMessage(core, message);
     return endStep(core, role, leader);
@@ -321,7 +321,7 @@ export class RaftNode {
   }
 
   /**
-   * Reports that the host has saved its state machine at the applied `index`, and compacts the log through
+   * Reports that the caller has saved its state machine at the applied `index`, and compacts the log through
    * `compactThrough`, which must not exceed `index`. After a restart, the log starts right after the
    * snapshot.
    */
@@ -335,7 +335,7 @@ export class RaftNode {
 
   /**
    * Requests a linearizable read, identified by `context`. The response appears in `readStates` in this or a
-   * later step. It may be lost, so the host must retry; etcd does so every 500 ms.
+   * later step. The request may be lost, so the caller must retry it. etcd does so every 500 ms.
    */
   readIndex(context: number): Effects {
     const core = this.#core;
@@ -355,8 +355,8 @@ export class RaftNode {
   }
 
   /**
-   * Makes a follower forget its leader until it hears from one again. A host calls this when it knows that
-   * the leader is gone, so that another member can be elected sooner.
+   * Makes a follower forget its leader until it hears from one again. Call this when the leader is known to
+   * be gone, so that another member can be elected sooner.
    */
   forgetLeader(): Effects {
     const core = this.#core;
@@ -376,8 +376,8 @@ export class RaftNode {
   }
 
   /**
-   * Returns which of this leader's next `count` ticks, counted from 1, is the last to send heartbeats, or 0
-   * if none does.
+   * Of this leader's next `count` ticks, returns the number (counted from 1) of the last one that sends
+   * heartbeats. Returns 0 if none does.
    */
   lastHeartbeatWithin(count: number): number {
     return lastHeartbeatWithin(this.#core, count);
@@ -392,8 +392,8 @@ export class RaftNode {
   }
 
   /**
-   * Updates a follower of an idle group as if `count` ticks had passed. `ticksSinceHeartbeat` of them come
-   * after the last heartbeat; it is undefined if no heartbeat arrives.
+   * Updates a follower of an idle group as if `count` ticks had passed. `ticksSinceHeartbeat` is how many of
+   * those ticks come after the last heartbeat, or undefined if no heartbeat arrives.
    */
   skipTicksAsFollower(count: number, ticksSinceHeartbeat: number | undefined): void {
     skipTicksAsFollower(this.#core, count, ticksSinceHeartbeat);

@@ -1,14 +1,20 @@
 /** The ReadIndex requests that a leader has not answered yet. */
 import type { MemberId } from "./types.js";
 
-/** A read request: the member whose host made it, and that host's id for it. */
+/**
+ * A ReadIndex request. `from` is the member on which it was made, and `context` is the id that the caller
+ * gave it.
+ */
 interface Read {
   readonly from: MemberId;
   readonly context: number;
 }
 
 interface Round extends Read {
-  /** The round number, counted from 1 in the leader's term. */
+  /**
+   * The number of the heartbeat round that confirms this read. Each read starts a new round, counted from 1
+   * in the leader's term.
+   */
   readonly round: number;
   readonly index: number;
 }
@@ -20,7 +26,7 @@ export class PendingReads {
   /** Reads that wait for the first commit in this leader's term. */
   #early: Read[] = [];
 
-  /** The latest pending round, or 0 if there is none. */
+  /** The number of the heartbeat round that the newest pending read waits for, or 0 if there is none. */
   get latestRound(): number {
     return this.#rounds.length === 0 ? 0 : this.#lastRound;
   }
@@ -52,7 +58,7 @@ export class PendingReads {
     return early;
   }
 
-  /** Removes and returns the reads of all rounds through `confirmed`. */
+  /** Removes and returns the reads whose heartbeat round is at most `confirmed`. */
   takeThrough(confirmed: number): readonly Round[] {
     let done = 0;
     while (done < this.#rounds.length && (this.#rounds[done] as Round).round <= confirmed) done++;

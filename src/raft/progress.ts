@@ -23,11 +23,14 @@ export class Progress {
   pendingSnapshot = 0;
   /** Whether the member has responded since the last quorum check. */
   recentActive = false;
-  /** The latest read round that the member has acknowledged (see reads.ts). */
+  /**
+   * The highest `context` in the member's heartbeat responses. The member has confirmed the leader for all
+   * ReadIndex requests up to that number (see reads.ts).
+   */
   readRound = 0;
-  /** Whether the member is a voter. In a joint configuration, this refers to the incoming half. */
+  /** Whether the member is a voter. In a joint configuration, this refers to the new set of voters. */
   isVoter = true;
-  /** Whether the member is a voter in the outgoing half of a joint configuration. */
+  /** Whether the member is in the old set of voters of a joint configuration. */
   isOutgoing = false;
   readonly inflights: Inflights;
 
@@ -50,7 +53,10 @@ export class Progress {
     this.inflights.clear();
   }
 
-  /** After a snapshot that is not known to have failed, probing starts just after the snapshot's index. */
+  /**
+   * Enters the probe state. Probing starts just after `matchIndex`, or after the snapshot's index if a
+   * snapshot was sent and is not known to have failed.
+   */
   becomeProbe(): void {
     this.nextIndex = Math.max(this.matchIndex, this.pendingSnapshot) + 1;
     this.#enter("probe");
@@ -82,8 +88,9 @@ export class Progress {
   }
 
   /**
-   * Records that the member rejected an append after index `rejected` and matches through `hint` at most.
-   * Returns false if the rejection is stale, which can happen because messages may be reordered.
+   * Lowers `nextIndex` after the member rejected an append. `rejected` is the append's `prevLogIndex`, and
+   * `hint` is the highest index at which the logs may match. Returns false if the rejection is stale, which
+   * can happen because messages may be reordered.
    */
   maybeDecrease(rejected: number, hint: number): boolean {
     if (this.state === "replicate") {
@@ -111,7 +118,7 @@ export class Progress {
  */
 export class Inflights {
   readonly #max: number;
-  /** A ring buffer that grows on demand, because most windows stay almost empty. */
+  /** A ring buffer that grows on demand, because most followers have very few messages in flight. */
   #ring: number[] = [];
   #start = 0;
   #count = 0;

@@ -10,8 +10,8 @@ import type { MemberId } from "./types.js";
 import { NONE } from "./types.js";
 
 /**
- * Handles a read request from the host of member `from`, which may be this member. If no leader is known, the
- * request is dropped and the host must retry.
+ * Handles a ReadIndex request that was made on member `from`, which may be this member. If no leader is
+ * known, the request is dropped and the caller must retry.
  */
 export function handleReadIndex(core: RaftCore, from: MemberId, context: number): void {
   if (core.role === "leader") {
@@ -30,8 +30,9 @@ export function releaseEarlyReads(core: RaftCore): void {
 }
 
 /**
- * Records a follower's response to a heartbeat of `round`. It shows that the follower still accepted this
- * leader when the round started.
+ * Records a follower's response to the heartbeats of read round `round`, and answers the reads that a
+ * majority has now confirmed. The response shows that the follower still accepted this leader after the read
+ * was requested.
  */
 export function acknowledgeReads(core: RaftCore, progress: Progress, round: number): void {
   if (round <= progress.readRound) return;

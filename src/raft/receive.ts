@@ -20,7 +20,7 @@ import { continueTransfer, handleTransferLeadership } from "./transfer.js";
 import type { AppendEntries, Heartbeat, InstallSnapshot, Message } from "./types.js";
 import { NONE } from "./types.js";
 
-/** Messages that belong to a term. */
+/** The messages that carry the sender's term. Forwarded proposals and reads do not. */
 type TermMessage = Exclude<Message, { type: "Propose" | "ProposeChange" | "ReadIndex" }>;
 
 export function receiveMessage(core: RaftCore, message: Message): void {
@@ -78,8 +78,8 @@ function rejectStaleTerm(core: RaftCore, message: Message): void {
     case "AppendEntries":
     case "Heartbeat":
     case "InstallSnapshot":
-      // With PreVote or CheckQuorum, a member in a higher term cannot depose the old leader by campaigning.
-      // It responds instead, so that the old leader learns the new term.
+      // With PreVote or CheckQuorum, this member's campaigns would not make the old leader step down. So it
+      // responds to the stale message, which tells that leader the newer term.
       if (preVote || checkQuorum) notifyStaleLeader(core, message.from);
       return;
     case "PreVote":

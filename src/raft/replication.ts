@@ -6,13 +6,16 @@ import { sendSnapshot } from "./snapshots.js";
 import type { AppendEntries, AppendEntriesResponse, Entry, HeartbeatResponse, MemberId } from "./types.js";
 import { NONE } from "./types.js";
 
-/** The array is not frozen, because V8 would then iterate over the entries of all messages on a slow path. */
+/**
+ * A shared empty list. It is not frozen, because one frozen array would make V8 use a slow path for the
+ * entries of all messages.
+ */
 const NO_ENTRIES: readonly Entry[] = [];
 
 /**
- * Handles proposals. A leader appends them, a follower forwards them to the leader, and they are dropped if
- * no leader is known. A leader also drops them during a leadership transfer; forwarded proposals are then
- * lost without notice.
+ * Handles proposals. A leader appends them, and a follower forwards them to the leader. They are dropped if
+ * no leader is known, or if the leader is transferring leadership or has been removed from the group. A
+ * leader reports only its own dropped proposals, so forwarded ones are lost without notice.
  */
 export function handlePropose(core: RaftCore, data: readonly number[], isForwarded: boolean): void {
   if (core.role === "leader") {
@@ -57,7 +60,8 @@ export function handleAppendEntries(core: RaftCore, message: AppendEntries): voi
   const { prevLogIndex, prevLogTerm, entries } = message;
   const { log } = core;
   if (prevLogIndex < log.commitIndex) {
-    // The message is stale, because this member has already committed beyond its start.
+    // The message is stale, because this member has already committed beyond `prevLogIndex`. Reply with the
+    // commit index.
     core.acknowledge(message.from, log.commitIndex);
     return;
   }
@@ -77,7 +81,8 @@ export function handleAppendEntries(core: RaftCore, message: AppendEntries): voi
 }
 
 /**
- * Updates a follower's progress on the leader. Returns true if the follower advanced or its probing ended.
+ * Updates the leader's progress for a follower from its response. Returns true if the follower's match index
+ * advanced or it left the probe state.
  */
 export function handleAppendEntriesResponse(core: RaftCore, message: AppendEntriesResponse): boolean {
   const progress = core.progressOf(message.from);
@@ -89,8 +94,8 @@ export function handleAppendEntriesResponse(core: RaftCore, message: AppendEntri
 }
 
 /**
- * Marks the follower as active and allows another probe. It also frees one slot of a full window, so that a
- * lost message cannot block replication permanently.
+ * Marks the follower as active and allows another probe. If the limit of in-flight appends is reached, it
+ * also frees one slot, so that a lost message cannot block replication permanently.
  */
 export function handleHeartbeatResponse(core: RaftCore, message: HeartbeatResponse): void {
   const progress = core.progressOf(message.from);
@@ -133,21 +138,22 @@ function handleAcknowledgement(core: RaftCore, progress: Progress, index: number
   const endsProbe = progress.state === "probe" && index > 0 && index === progress.matchIndex;
   if (!hasAdvanced && !endsProbe) return false;
   if (progress.state === "replicate") progress.inflights.freeThrough(index);
-  // The pending snapshot is unnecessary once the leader's log can continue from the follower's, whichever
-  // snapshot it used.
+  // In the snapshot state, resume replication as soon as the follower's log reaches the start of the leader's
+  // log. It does not matter whether the follower got there through the pending snapshot or another one.
   else if (progress.state === "probe" || index + 1 >= core.log.firstIndex) progress.becomeReplicate();
   if (!(hasAdvanced && commitAndBroadcast(core)) && wasPaused) {
     // The follower may have missed the latest commit index while it was paused.
     sendAppend(core, progress, true);
   }
   while (sendAppend(core, progress, false)) {
-    // The window may have space for several messages.
+    // Keep sending until there are no more entries or flow control pauses the follower.
   }
   return true;
 }
 
 function handleRejection(core: RaftCore, progress: Progress, message: AppendEntriesResponse): void {
-  // The terms in the leader's log may rule out more indexes than the follower could (§5.3).
+  // Refine the follower's hint with the terms in the leader's own log, which may rule out further indexes
+  // (§5.3).
   const hint =
     message.hintTerm > 0
       ? core.log.findConflictByTerm(message.hintIndex, message.hintTerm)

@@ -6,9 +6,9 @@ import type { Progress } from "./progress.js";
 import type { InstallSnapshot, MemberId, Snapshot } from "./types.js";
 
 /**
- * Records that the host has saved its state machine at `index`, and discards the entries through
- * `compactThrough`. That may be lower than `index`, so that slightly lagging followers can still catch up
- * from the log.
+ * Records that the caller has saved its state machine at `index`, and discards the log entries through
+ * `compactThrough`. `compactThrough` may be lower than `index`, so that slightly lagging followers can still
+ * catch up from the log.
  */
 export function takeSnapshot(core: RaftCore, index: number, compactThrough: number): void {
   const { log } = core;
@@ -46,7 +46,8 @@ export function sendSnapshot(core: RaftCore, progress: Progress): boolean {
 }
 
 /**
- * Replaces a follower's log with the leader's snapshot, unless the log already covers the snapshot's index.
+ * Replaces a follower's log with the leader's snapshot. The log is kept if it already contains the snapshot's
+ * last entry or has committed beyond it, or if the snapshot's configuration does not include this member.
  */
 export function handleInstallSnapshot(core: RaftCore, message: InstallSnapshot): void {
   const { log } = core;

@@ -29,7 +29,7 @@ export function handleTransferLeadership(core: RaftCore, transferee: MemberId): 
     return;
   core.leadTransferee = NONE;
   if (transferee === core.id) return;
-  // The transfer must finish within one election timeout.
+  // Restart the timer, because the leader aborts the transfer after one election timeout.
   core.electionElapsed = 0;
   core.leadTransferee = transferee;
   if (progress.matchIndex === core.log.lastIndex) sendTimeoutNow(core, transferee);

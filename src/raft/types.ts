@@ -1,7 +1,8 @@
 /**
  * The protocol's types: entries, messages, inputs and effects. Names follow the Raft paper (Ongaro and
  * Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version), whose sections are
- * cited as §n. Where the paper has no name, they follow etcd's raft library.
+ * cited as §n. Where the paper has no name, they follow etcd's raft library. The "host" is the code that
+ * embeds a Raft node and provides its clock, network, disk and state machine.
  */
 
 /** A member's id, which is a positive integer. 0 is reserved for {@link NONE}. */
@@ -16,14 +17,18 @@ export interface Entry {
   /** Position in the log, counted from 1. */
   readonly index: number;
   /**
-   * An opaque number that the host proposed, or {@link EMPTY_DATA} in the entry that a new leader appends.
+   * The proposed value, a number that Raft does not interpret. It is {@link EMPTY_DATA} in the entry that a
+   * new leader appends.
    */
   readonly data: number;
   /** A configuration change, which takes effect when the entry is committed. Most entries have none. */
   readonly change?: ConfigurationChange;
 }
 
-/** A change to one member. "update" has no effect in Raft; hosts use it to distribute members' addresses. */
+/**
+ * A change to one member. "update" has no effect in Raft. It exists so that the application can distribute a
+ * member's new address.
+ */
 export interface MemberChange {
   readonly type: "add-voter" | "add-learner" | "remove" | "update";
   readonly member: MemberId;
@@ -41,7 +46,7 @@ export interface ConfigurationChange {
   readonly changes: readonly MemberChange[];
 }
 
-/** The change that leaves a joint configuration for its incoming half. */
+/** The change that ends a joint configuration, so that only the new voters remain. */
 export const LEAVE_JOINT: ConfigurationChange = Object.freeze({ transition: "auto", changes: [] });
 
 /** The data of the no-op entry that a leader appends at the start of its term (§8). */
@@ -56,7 +61,8 @@ export interface HardState {
   /** The member voted for in `term`, or {@link NONE}. */
   readonly votedFor: MemberId;
   /**
-   * Safety does not require this, but it lets a restarted member apply entries without waiting for a leader.
+   * The commit index. Raft's safety does not require persisting it, but it lets a restarted member apply
+   * entries without waiting for a leader.
    */
   readonly commitIndex: number;
 }
@@ -81,8 +87,8 @@ export interface Configuration {
 }
 
 /**
- * The metadata of a snapshot, which replaces the log through `index` (§7). The host keeps the state machine's
- * data.
+ * The metadata of a snapshot, which replaces the log through `index` (§7). The state machine's data is stored
+ * outside Raft.
  */
 export interface Snapshot {
   readonly index: number;
@@ -118,21 +124,25 @@ export interface PreVote extends Addressed {
   readonly lastLogTerm: number;
 }
 
-/** A grant carries the requested term. A rejection carries the responder's own term. */
+/**
+ * The response to a PreVote. If the vote is granted, `term` is the requested term. Otherwise it is the
+ * responder's own term.
+ */
 export interface PreVoteResponse extends Addressed {
   readonly type: "PreVoteResponse";
   readonly term: number;
   readonly voteGranted: boolean;
 }
 
-/** RequestVote of figure 2. */
+/** The RequestVote RPC (figure 2 of the Raft paper). */
 export interface RequestVote extends Addressed {
   readonly type: "RequestVote";
   readonly term: number;
   readonly lastLogIndex: number;
   readonly lastLogTerm: number;
   /**
-   * Whether the leader requested this campaign, in which case voters ignore its lease (dissertation §4.2.3).
+   * Whether the leader requested this campaign to transfer its leadership. Voters then respond even if they
+   * have recently heard from that leader (dissertation §4.2.3).
    */
   readonly isTransfer: boolean;
 }
@@ -143,7 +153,10 @@ export interface RequestVoteResponse extends Addressed {
   readonly voteGranted: boolean;
 }
 
-/** AppendEntries of figure 2. Without entries, it carries only the commit index and the consistency check. */
+/**
+ * The AppendEntries RPC (figure 2 of the Raft paper). Without entries, it carries only the commit index and
+ * the consistency check.
+ */
 export interface AppendEntries extends Addressed {
   readonly type: "AppendEntries";
   readonly term: number;
@@ -179,8 +192,8 @@ export interface Heartbeat extends Addressed {
   readonly term: number;
   readonly leaderCommit: number;
   /**
-   * The leader's latest read round that waits for a quorum (dissertation §6.4), counted from 1 in its term,
-   * or 0 if there is none.
+   * The number of the latest ReadIndex request that waits for a quorum to confirm the leader (dissertation
+   * §6.4), or 0 if there is none. Requests are numbered from 1 in each term.
    */
   readonly context: number;
 }
@@ -224,7 +237,7 @@ export interface ProposeChange extends Addressed {
 export interface ReadIndex extends Addressed {
   readonly type: "ReadIndex";
   readonly term: 0;
-  /** The requesting host's id for the read. */
+  /** The id that the requester gave the read. */
   readonly context: number;
 }
 
@@ -292,26 +305,27 @@ export type Input =
  * dissertation §6.4).
  */
 export interface ReadState {
-  /** The id that the host gave the read. */
+  /** The id that was passed to `readIndex`. */
   readonly context: number;
   readonly index: number;
 }
 
 /**
- * What the host must do after a step. Each node reuses one such object, so the host must finish reading it
- * before the node's next step. The messages and entries in it may be kept, but the arrays may not.
+ * What the host (the code that embeds the node) must do after a step. Each node reuses one such object, so
+ * the host must finish reading it before the node's next step. The messages and entries in it may be kept,
+ * but the arrays may not.
  */
 export interface Effects {
   /** Messages to send in this order, each no earlier than {@link Effects.sendAfter} allows. */
   readonly messages: readonly Message[];
   /**
-   * For each message, the write that must be durable before it is sent. 0 means that it can be sent
-   * immediately.
+   * For each message, the sequence number of the disk write that must be durable before it is sent. 0 means
+   * that it can be sent immediately.
    */
   readonly sendAfter: readonly number[];
   /**
-   * A snapshot received from the leader, if any. The host restores its state machine from it before applying
-   * `committed`.
+   * A snapshot received from the leader, if any. The state machine must be restored from it before
+   * `committed` is applied.
    */
   readonly snapshot: Snapshot | undefined;
   /**
@@ -319,11 +333,14 @@ export interface Effects {
    */
   readonly committed: readonly Entry[];
   /**
-   * This host's proposals that were dropped because no leader is known or a leadership transfer is in
-   * progress. The host may propose them again.
+   * The proposals that this member dropped, for example because no leader is known or a leadership transfer
+   * is in progress. They may be proposed again.
    */
   readonly dropped: readonly number[];
-  /** This host's reads that were confirmed, in the order of confirmation. */
+  /**
+   * The ReadIndex requests made on this member that were confirmed in this step, in the order of
+   * confirmation.
+   */
   readonly readStates: readonly ReadState[];
   /** Whether the step changed the node's role or its known leader. */
   readonly softStateChanged: boolean;
@@ -351,8 +368,8 @@ export interface RaftConfig {
   /** Whether a member runs a pre-vote round before it campaigns (dissertation §9.6). */
   readonly preVote: boolean;
   /**
-   * Whether a leader steps down after E ticks without hearing from a majority, and followers of a live leader
-   * ignore vote requests (dissertation §6.2, §4.2.3).
+   * Whether a leader steps down after `electionTicks` without hearing from a majority. It also makes members
+   * that have recently heard from a leader ignore vote requests (dissertation §6.2, §4.2.3).
    */
   readonly checkQuorum: boolean;
   /**
@@ -374,21 +391,21 @@ export interface RaftConfig {
   readonly stepDownOnRemoval: boolean;
   /**
    * Whether a leader rejects a configuration change while another may be pending (dissertation §4.1), or when
-   * the change is invalid for the current configuration. Joint changes need both checks. If this is false,
-   * the host is responsible for them.
+   * the change is invalid for the current configuration. If this is false, the proposer must make both checks
+   * itself, because joint configurations depend on them.
    */
   readonly checksConfigurationChanges: boolean;
   /** Maximum number of non-empty AppendEntries messages in flight to one follower. */
   readonly inflightMessagesMax: number;
   /**
-   * Maximum number of entries in one AppendEntries message. Hosts divide their 1 MiB limit by their entry
-   * size.
+   * Maximum number of entries in one AppendEntries message. It stands for etcd's 1 MiB message limit divided
+   * by the size of an entry.
    */
   readonly entriesPerMessageMax: number;
   /**
-   * Returns the randomised election timeout, in whole ticks from E to 2E - 1. `nth` counts this member's
-   * calls in `term` since the node was created, from 0. It must be a pure function so that runs are
-   * reproducible.
+   * Returns the randomised election timeout, in whole ticks from `electionTicks` to 2 * `electionTicks` - 1.
+   * `nth` counts this member's calls in `term` since the node was created, from 0. It must be a pure function
+   * so that runs are reproducible.
    */
   readonly sampleElectionTicks: (id: MemberId, term: number, nth: number) => number;
 }

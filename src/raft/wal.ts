@@ -13,8 +13,8 @@ interface WalRecord {
   readonly lastKept: number;
   readonly entries: readonly Entry[];
   /**
-   * A snapshot discards the entries through its index. If `lastKept` equals that index, it discards the later
-   * ones too.
+   * A snapshot to store, if any. It discards the log entries through its index. If `lastKept` equals that
+   * index, it discards the later entries too.
    */
   readonly snapshot: Snapshot | undefined;
 }
@@ -30,9 +30,9 @@ interface Disk {
 }
 
 /**
- * The writes that the node has requested, in order. Records have sequence numbers from 1. A crash leaves a
- * prefix of the records, which includes at least those reported durable. Later records are kept separately,
- * so that a crash can be simulated with exactly what the disk contained.
+ * The disk writes that the Raft node has requested, in order, with sequence numbers from 1. A crash keeps a
+ * prefix of these records, which includes at least those reported durable. The records that are not durable
+ * yet are stored separately, so that a crash can be simulated with exactly what the disk contained.
  */
 export class WriteAheadLog {
   readonly #disk: Disk;
@@ -110,9 +110,9 @@ export class WriteAheadLog {
 
   /**
    * Returns a copy of the disk's contents after write `sequence`, which must be between the last durable
-   * write and the last write. The first `tornEntries` entries of the next write survive too, with the commit
-   * index capped at the last of them. A write tears only between entries, because each entry has its own
-   * checksum.
+   * write and the last write. To simulate a partial write, the first `tornEntries` entries of the next write
+   * survive too, with the commit index capped at the last of them. A partial write never keeps part of an
+   * entry, because each entry has its own checksum.
    */
   imageAt(sequence: number, tornEntries = 0): DurableImage {
     assert(
@@ -152,7 +152,10 @@ function apply(record: WalRecord, disk: Disk): void {
   else if (record.lastKept >= 0) applyEntries(record.lastKept, record.entries, disk);
 }
 
-/** Applies part of a record. A snapshot is a separate file, so it survives either whole or not at all. */
+/**
+ * Applies the first `entryCount` entries of a write that a crash interrupted. An interrupted snapshot write
+ * is lost completely, because a snapshot is a separate file.
+ */
 function applyTorn(record: WalRecord, entryCount: number, disk: Disk): void {
   if (record.snapshot !== undefined || record.lastKept < 0) return;
   const survivors = record.entries.slice(0, entryCount);

@@ -1,7 +1,7 @@
 /**
- * The static topology: sites (regions), centres (zones), racks and nodes with dense ids, and the links
- * between centres. It is plain immutable data. The cluster model tracks which parts are partitioned, powered
- * off or failed.
+ * The static topology: sites (regions), centres (zones), racks and nodes, and the network links between
+ * centres. Each object's id is its index in its list. The topology is plain immutable data, and the cluster
+ * model tracks which parts are partitioned, powered off or failed.
  */
 
 import { assert } from "../base/assert.js";
@@ -42,7 +42,9 @@ export interface TopologyNode {
   readonly centre: number;
   /** The rack id, or -1 if the node is not in a rack. */
   readonly rack: number;
-  /** The pool name, or "" for a node that was read from a Node object. */
+  /**
+   * The name of the node pool, or "" for a node that was read from a Node object or added by `withJoining`.
+   */
   readonly pool: string;
   readonly labels: Labels;
   readonly taints: readonly Taint[];
@@ -51,13 +53,14 @@ export interface TopologyNode {
   /** Number of NUMA nodes, which divide the cores equally. Undefined means one. */
   readonly numaNodes?: number;
   /**
-   * When the kubelet registers the node, in µs from the start of the run. Undefined means that the node
-   * exists from the start. Infinity marks a reserve node, which joins only after it is provisioned.
+   * The time at which the kubelet registers the node, in µs from the start of the run. Undefined means that
+   * the node exists from the start. Infinity marks a spare node of a pool (`reserve`), which joins only if it
+   * is provisioned during the run.
    */
   readonly joinsAtUs?: number;
 }
 
-/** One direction of the connection between two centres. */
+/** One direction of the network connection between two centres (zones). */
 export interface Link {
   readonly from: number;
   readonly to: number;
@@ -74,7 +77,7 @@ export interface Topology {
   readonly nodes: readonly TopologyNode[];
   /** One link for each ordered pair of different centres, sorted by (from, to). */
   readonly links: readonly Link[];
-  /** One-way latency in µs between two nodes in the same centre. */
+  /** One-way latency in µs between two nodes in the same centre (zone). */
   readonly withinCentreUs: Variate;
 }
 
@@ -108,7 +111,10 @@ export interface LinkSpec {
   readonly loss: number;
 }
 
-/** A node that was read from a Node object. Its zone and region labels determine its centre. */
+/**
+ * A node that was read from a Node object. Its zone and region labels determine which centre (zone) it
+ * belongs to.
+ */
 export interface PlacedNodeSpec {
   readonly name: string;
   readonly centre: string;
@@ -123,7 +129,10 @@ export interface PlacedNodeSpec {
 export interface TopologySpec {
   readonly sites: readonly SiteSpec[];
   readonly links: readonly LinkSpec[];
-  /** Default latencies for pairs of centres that have no explicit link. */
+  /**
+   * Default one-way latencies for pairs of centres (zones) that have no explicit link, within one site
+   * (region) and between sites.
+   */
   readonly defaultLinkUs: { readonly sameSite: Variate; readonly otherSite: Variate };
   readonly withinCentreUs: Variate;
   readonly nodes: readonly PlacedNodeSpec[];

@@ -1,6 +1,6 @@
 /**
- * The scheduler cache: the nodes, the pods on them and their requests. Amounts are stored in typed-array
- * columns that are indexed by dense node id. A node is live while its Node object is in the cache.
+ * The scheduler cache: the nodes, the pods on them and their requests. Resource amounts are stored in typed
+ * arrays (columns) that are indexed by node id. A node is called live while its Node object is in the cache.
  */
 
 import { assert } from "../../base/assert.js";
@@ -17,7 +17,9 @@ import type { ResourceTable } from "./resources.js";
 import { CPU, type HostPort, MEMORY, type NodeInfo, type PodInfo, type SchedulerView } from "./types.js";
 import type { VolumesView, VolumeTable } from "./volumes.js";
 
-/** What an overlay needs from its base view, in addition to what plugins see. */
+/**
+ * A view on which an `Overlay` can be built for dry runs. It has one method in addition to what plugins see.
+ */
 export interface BaseView extends SchedulerView {
   /** Returns a copy of the node's pod lists and host ports. */
   clonePodsOn(node: number): NodePods;
@@ -25,19 +27,22 @@ export interface BaseView extends SchedulerView {
 
 /** A component that maintains its own index of the cache and is notified of each change as it happens. */
 export interface CacheObserver {
-  /** Called after the node became live, with any pods that are already assigned to it. */
+  /**
+   * Called after a Node object was added to the cache or updated. Pods that were assigned to the node earlier
+   * are already in the cache.
+   */
   nodeJoined(node: NodeInfo): void;
   /** Called before the node is removed or updated. Its pods are still in the cache. */
   nodeLeaves(node: NodeInfo): void;
-  /** The node is not necessarily live. */
+  /** Called after a pod was added to a node. The node's Node object may not be in the cache. */
   podJoined(pod: PodInfo, node: number): void;
   podLeft(pod: PodInfo, node: number): void;
   namespacesChanged(): void;
 }
 
 /**
- * The cache's columns by node id, for loops over many nodes. They are read-only and must be fetched again in
- * each attempt.
+ * The cache's per-node arrays, indexed by node id, for loops over many nodes. Callers must not change them,
+ * and must fetch them again in each scheduling attempt, because they are replaced when the cache grows.
  */
 export interface CacheColumns {
   /** Indexed by resource, then by node. A resource that no node has may be missing. */
@@ -52,9 +57,9 @@ export interface CacheColumns {
 const NO_LABELS: Labels = {};
 
 /**
- * The only mutable state of the cluster that plugins see, through {@link SchedulerView}. The caller assigns
- * the node ids, which must be dense; a removed id may be added again. Pods are accounted to a node id whether
- * or not that node is live, as in kube-scheduler, where a Node object may be deleted before its pods.
+ * Holds the cluster state that plugins read through {@link SchedulerView}. The caller assigns the node ids,
+ * which must be small consecutive integers. A removed id may be added again. A pod stays accounted to its
+ * node id even if the Node object is deleted first, as in kube-scheduler.
  */
 export class SchedulerCache implements BaseView {
   readonly resources: ResourceTable;
@@ -73,7 +78,7 @@ export class SchedulerCache implements BaseView {
   #requested: Float64Array[] = [];
   #columns: CacheColumns | undefined;
   readonly #tree = new NodeTree();
-  /** Undefined if the order must be rebuilt. */
+  /** The cached node order, or undefined if it must be rebuilt. */
   #order: Int32Array | undefined;
   #position = new Int32Array(0);
   readonly #byName = new Map<string, number>();
@@ -114,7 +119,10 @@ export class SchedulerCache implements BaseView {
     return this.#order ?? this.#listNodes();
   }
 
-  /** Registers an observer. It is notified of the live nodes at once, and of every later change. */
+  /**
+   * Registers an observer. It is notified at once of the nodes that are already in the cache, and then of
+   * later changes to nodes, pods and namespaces.
+   */
   follow(observer: CacheObserver): void {
     this.#observers.push(observer);
     for (const node of this.nodeOrder) observer.nodeJoined(this.node(node));
@@ -132,7 +140,7 @@ export class SchedulerCache implements BaseView {
     return this.#columns;
   }
 
-  /** Adds a node. Its id must not be live. */
+  /** Adds a node. No node with the same id or name may be in the cache. */
   addNode(node: CompiledNode): void {
     const { info } = node;
     assert(Number.isInteger(info.id) && info.id >= 0, `node id ${info.id} is a dense id`);
@@ -147,7 +155,7 @@ export class SchedulerCache implements BaseView {
     for (const observer of this.#observers) observer.nodeJoined(info);
   }
 
-  /** Applies an update to the Node object of a live node. */
+  /** Applies an update to a Node object that is in the cache. */
   updateNode(node: CompiledNode): void {
     const { info } = node;
     const old = this.node(info.id);
@@ -167,7 +175,10 @@ export class SchedulerCache implements BaseView {
     for (const observer of this.#observers) observer.nodeJoined(info);
   }
 
-  /** Removes a live node whose Node object was deleted. Its pods stay accounted until they are removed. */
+  /**
+   * Removes a node whose Node object was deleted. Its pods stay in the cache until they are removed
+   * themselves.
+   */
   removeNode(node: number): void {
     const info = this.node(node);
     for (const observer of this.#observers) observer.nodeLeaves(info);
@@ -262,7 +273,9 @@ export class SchedulerCache implements BaseView {
     return this.#podsAt(node).lowestPriority;
   }
 
-  /** Returns true if any pod has a lower priority, including pods on nodes that are not live. */
+  /**
+   * Returns true if any pod in the cache has a lower priority, including pods whose node has been deleted.
+   */
   hasPodBelow(priority: number): boolean {
     return this.#pods.hasBelow(priority);
   }

@@ -19,7 +19,10 @@ export type NodeDiagnosis =
       readonly kind: "feasible";
       readonly node: number;
       readonly total: number;
-      /** In the profile's order. Plugins that PreScore skipped are missing. */
+      /**
+       * The node's score from each plugin, in the profile's order. Plugins whose PreScore returned Skip are
+       * left out.
+       */
       readonly scores: readonly ScoreDetail[];
     };
 
@@ -27,8 +30,8 @@ export interface Diagnosis {
   /** Set if PreFilter rejected the pod for all nodes. `nodes` is then empty. */
   readonly preFilter: Rejection | undefined;
   /**
-   * Set if PreFilter restricted the nodes: the allowed names, some of which may not exist, and the plugins
-   * responsible.
+   * Set if PreFilter restricted the pod to named nodes. It holds the allowed names, some of which may not
+   * exist, and the plugins that imposed the restriction.
    */
   readonly limited:
     | { readonly nodeNames: readonly string[]; readonly plugins: readonly string[] }

@@ -11,7 +11,10 @@ import type { Decision, Rejection } from "./types.js";
 /** The message for a cluster without nodes (scheduler.ErrNoNodesAvailable). */
 export const NO_NODES_MESSAGE = "no nodes available to schedule pods";
 
-/** `rejections[i]` belongs to `nodes[i]`. No node occurs twice. */
+/**
+ * A list of rejected nodes with their rejections. `rejections[i]` belongs to `nodes[i]`, and no node occurs
+ * twice.
+ */
 export type ListedRejections = readonly [nodes: Int32Array, rejections: readonly Rejection[]];
 
 /** Rejections by node id, in the order given. The hash map is built only when a node is first looked up. */
@@ -22,8 +25,8 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   readonly #lookUp: ((node: number) => Rejection | undefined) | undefined;
 
   /**
-   * The map takes ownership of the lists. If `listed` is a function, it is called only when a caller needs
-   * more than the `tally` or the result of `lookUp` for a single node.
+   * The map takes ownership of the arrays in `listed`. If `listed` is a function, the arrays are computed
+   * only when needed: `tally` answers requests for counts, and `lookUp` answers requests for a single node.
    */
   constructor(
     listed: ListedRejections | (() => ListedRejections),
@@ -35,7 +38,9 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
     this.#tally = tally;
   }
 
-  /** Returns the tally of any map of rejections. The caller must not change it. */
+  /**
+   * Returns the counts by reason and plugin for a map of rejections. The caller must not change the result.
+   */
   static tallyOf(map: ReadonlyMap<number, Rejection>): RejectionTally {
     if (!(map instanceof RejectionMap)) return RejectionTally.of([...map.values()]);
     map.#tally ??= RejectionTally.of(map.#lists()[1]);
@@ -118,7 +123,10 @@ export function excludedByPreFilter(plugins: readonly string[]): Rejection {
   };
 }
 
-/** Returns the reasons behind a decision's message. */
+/**
+ * Returns the reasons why a pod is unschedulable, with their node counts, as structured data instead of as a
+ * message.
+ */
 export function pendingReasonsOf(decision: Extract<Decision, { kind: "unschedulable" }>): PendingReasons {
   const { message, rejections, preemption } = decision;
   const { byReason } = RejectionMap.tallyOf(rejections);

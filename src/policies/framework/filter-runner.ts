@@ -43,8 +43,8 @@ export class FilterRunner {
   readonly #indexedCache: SchedulerCache | undefined;
 
   /**
-   * When PreFilter runs on `indexedCache`, it uses the fast scan's pod counts. For any other view, or without
-   * this argument, the plugins iterate over the pods.
+   * If `indexedCache` is given, PreFilter on that cache uses the pod counts that the fast scan maintains. For
+   * any other view, or without this argument, the plugins iterate over the pods.
    */
   constructor(plugins: readonly Plugin[], nominator: Nominator, indexedCache?: SchedulerCache) {
     this.#indexedCache = indexedCache;
@@ -53,8 +53,8 @@ export class FilterRunner {
   }
 
   /**
-   * Like {@link preFilter}, but runs the plugins only when the states are first needed. No plugin may reject
-   * the pod or restrict its nodes.
+   * Like {@link preFilter}, but runs the plugins only when their states are first needed. The caller must
+   * already know that no plugin rejects the pod in PreFilter or restricts it to named nodes.
    */
   lazyPreFilter(view: BaseView, pod: PodInfo): Extract<PreFilterOutcome, { kind: "ready" }> {
     return new LazyPreFilterOutcome(() => {
@@ -65,8 +65,8 @@ export class FilterRunner {
   }
 
   /**
-   * Runs each plugin's PreFilter in order. It stops at the first rejection, and intersects the sets of node
-   * names.
+   * Runs each plugin's PreFilter in order, and stops at the first rejection. If several plugins restrict the
+   * pod to named nodes, it keeps only the names that all of them allow.
    */
   preFilter(view: BaseView, pod: PodInfo): PreFilterOutcome {
     const states: unknown[] = new Array<unknown>(this.#plugins.length).fill(undefined);
@@ -99,7 +99,10 @@ export class FilterRunner {
     );
   }
 
-  /** The first pass of {@link filter}. It also returns undefined if no nominated pod counts. */
+  /**
+   * Runs the filters with the node's nominated pods of equal or higher priority added. Returns undefined if
+   * the node passes or has no such pods.
+   */
   filterWithNominated(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
     const nominated = this.#nominator.podsOn(node);
     if (nominated === undefined) return undefined;
@@ -114,7 +117,7 @@ export class FilterRunner {
     return overlay === undefined ? undefined : this.filterWithoutNominated(overlay, withNominated, pod, node);
   }
 
-  /** The second pass of {@link filter}. */
+  /** Runs the filters on the node as the view shows it, without adding nominated pods. */
   filterWithoutNominated(
     view: BaseView,
     cycle: CycleState,
@@ -154,8 +157,8 @@ export class FilterRunner {
   }
 
   /**
-   * Copies the cycle's states. A state without `cloneState` is never changed by `addPod` or `removePod`, so
-   * it is shared.
+   * Copies the plugins' PreFilter states. If a plugin has no `cloneState`, `addPod` and `removePod` never
+   * change its state, so the state is shared instead of copied.
    */
   clone(cycle: CycleState): CycleState {
     const states = cycle.states.map((state, i) => {

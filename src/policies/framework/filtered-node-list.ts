@@ -6,13 +6,13 @@ const MAX_TOUCHED = 256;
 type Order = Pick<SchedulerView, "nodeOrder" | "nodePosition">;
 
 /**
- * The live nodes that satisfy a predicate, in node order. Changes are only recorded, and are applied when the
- * list is read.
+ * The nodes in the scheduler cache that satisfy a predicate, in node order. Changes are recorded as they
+ * happen and are applied when the list is next read.
  */
 export class FilteredNodeList {
   readonly #order: Order;
   readonly #predicate: (node: number) => boolean;
-  /** Undefined if the list must be rebuilt. */
+  /** The cached list, or undefined if it must be rebuilt. */
   #nodes: number[] | undefined;
   readonly #touched: number[] = [];
 

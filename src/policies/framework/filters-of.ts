@@ -7,8 +7,8 @@ import { Nominator } from "./nominator.js";
 import type { PluginContext, PluginFactory, ProfileSpec } from "./types.js";
 
 /**
- * `registry` must contain every plugin that the profile names. The filters see no nominated pods. See {@link
- * FilterRunner} for `indexedCache`.
+ * Creates the profile's Filter plugins and returns a runner for them. `registry` must contain every plugin
+ * that the profile names. The filters see no nominated pods. See {@link FilterRunner} for `indexedCache`.
  */
 export function filtersOf(
   profile: ProfileSpec,

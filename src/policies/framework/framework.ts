@@ -1,11 +1,12 @@
 /**
  * Runs the scheduling cycle of one profile: PreFilter, Filter, PostFilter, PreScore, Score, NormalizeScore
- * and host selection. It follows pkg/scheduler/schedule_one.go of v1.34 with a parallelism of 1. It changes
- * only its own rotating start index and the plugins' own state (Reserve); the caller binds, nominates and
- * evicts.
+ * and host selection. It follows pkg/scheduler/schedule_one.go of v1.34 with a parallelism of 1. A cycle
+ * changes only the rotating start index and the plugins' own state (in Reserve). The caller binds pods,
+ * nominates them and evicts victims.
  *
- * An attempt tries the best-node search first, then the fast linear scan, and falls back to the reference
- * scan. All three make the same decision; see ../fast/fast-scan.ts.
+ * There are three implementations of Filter and Score, which make the same decision (see
+ * ../fast/fast-scan.ts). An attempt tries the best-node search first, then the fast linear scan, and falls
+ * back to the reference scan, which calls every plugin for every node.
  */
 import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
@@ -44,7 +45,7 @@ export interface FrameworkContext {
   readonly streams: RandomStreams;
   /** Returns the simulated time in µs. If absent, the time is always 0. */
   readonly now?: () => number;
-  /** See {@link PluginContext}. */
+  /** Returns a pod's measured CPU usage in millicores. See {@link PluginContext}. */
   readonly cpuMilliOf?: (podId: number) => number | undefined;
   /**
    * Call every plugin for every node in each attempt, instead of using the fast scan. This is slower and
@@ -54,16 +55,16 @@ export interface FrameworkContext {
   /** @deprecated Use `referenceScan`. */
   readonly literalScan?: boolean;
   /**
-   * Set this if the caller reads a decision's `rejections` before the cluster changes, or not at all.
-   * Rejections are then only counted, and the per-node list is built when it is read.
+   * If true, an unschedulable decision may only count the rejected nodes, and build its per-node `rejections`
+   * when they are first read. The caller must then read them before the cluster changes, or not at all.
    */
   readonly rejectionsOnDemand?: boolean;
   /**
-   * The smallest number of nodes for which the best-node search is used. The default is the size at which it
-   * starts to pay off.
+   * An attempt that evaluates at least this many nodes uses the best-node search instead of visiting each
+   * node. The default is MIN_NODES_FOR_SEARCH.
    */
   readonly searchFromNodes?: number;
-  /** Called when preemption selects victims. */
+  /** Returns the current PodDisruptionBudgets. It is called when preemption selects victims. */
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
@@ -80,10 +81,13 @@ export class SchedulingFramework {
   readonly #reserving: readonly Plugin[];
   readonly #filters: FilterRunner;
   readonly #scores: ScoreRunner;
-  /** Undefined if only the reference scan is used. */
+  /** The optimised implementation of Filter and Score, or undefined if `referenceScan` turned it off. */
   readonly #fastScan: FastScan | undefined;
   readonly #ties: TieBreak;
-  /** The start index rotates, so that all nodes get a turn when only a percentage of them is evaluated. */
+  /**
+   * The position in the node order at which the next attempt starts. It rotates, so that all nodes get a turn
+   * when only a percentage of them is evaluated.
+   */
   #nextStartIndex = 0;
   readonly #buffers = new ScanBuffers();
   readonly #referenceScan: ReferenceScan;
@@ -155,7 +159,8 @@ export class SchedulingFramework {
     const nodes = cache.nodeOrder.length;
     const start = this.#nextStartIndex % nodes;
     const node = this.#ties.choose(pod, searchResult.ties, start);
-    // A nominated node outside the scan window was evaluated too.
+    // kube-scheduler checks the pod's nominated node before the others. If that node lies outside the range
+    // of evaluated nodes, it counts as one more.
     const isOutside =
       isNominated &&
       (cache.nodePosition(pod.nominatedNode) - start + nodes) % nodes >= searchResult.evaluated;
@@ -170,8 +175,9 @@ export class SchedulingFramework {
   }
 
   /**
-   * Runs the attempt as a linear scan. It uses the reference scan unless `fastScan` is given, which must have
-   * begun this pod.
+   * Runs the attempt by visiting the nodes in order. If `fastScan` is given, it does the filtering and
+   * scoring, and its `begin` must have been called for this pod. Otherwise every plugin is called for every
+   * node.
    */
   #scheduleByScan(pod: PodInfo, fastScan: FastScan | undefined): Decision {
     const decision = fastScan === undefined ? undefined : this.#tryFastScan(pod, fastScan);
@@ -188,8 +194,9 @@ export class SchedulingFramework {
   }
 
   /**
-   * Reports, node by node, what an attempt would find: the plugin that rejects the node, or its scores. It
-   * changes nothing. It evaluates all nodes unless `sampled` is set, and scores even a single feasible node.
+   * Reports what a scheduling attempt would find on each node: the plugin that rejects the node, or the
+   * node's scores. It changes no state. It evaluates all nodes unless `sampled` is set, which applies
+   * `percentageOfNodesToScore`. Unlike a real attempt, it also scores a node that is the only feasible one.
    */
   diagnose(pod: PodInfo, options: { readonly sampled?: boolean } = {}): Diagnosis {
     const search = this.#runReferenceScan(pod, options.sampled === true);
@@ -234,7 +241,8 @@ export class SchedulingFramework {
   }
 
   /**
-   * Returns true if the event may make a pod schedulable that these plugins rejected (isPodWorthRequeuing).
+   * Returns true if the event may make the pod schedulable. `rejectedBy` names the plugins that rejected it
+   * (isPodWorthRequeuing in kube-scheduler).
    */
   mayRequeue(pod: PodInfo, rejectedBy: Iterable<string>, event: QueueEvent): boolean {
     for (const name of rejectedBy) {
@@ -246,7 +254,10 @@ export class SchedulingFramework {
     return false;
   }
 
-  /** Returns true if any event of this kind could make a pod schedulable that these plugins rejected. */
+  /**
+   * Returns true if one of the plugins in `rejectedBy` has registered for events of this kind, so that such
+   * an event could make a pod that it rejected schedulable.
+   */
   listens(rejectedBy: Iterable<string>, kind: ClusterEvent): boolean {
     for (const name of rejectedBy) {
       const events = this.#plugins.get(name)?.requeueOn;
@@ -293,8 +304,8 @@ export class SchedulingFramework {
   }
 
   /**
-   * Builds the decision for a pod for which the search found no node. A scan over all nodes ends where it
-   * started, so the start index stays.
+   * Builds the decision for a pod for which the best-node search found no feasible node. kube-scheduler would
+   * have visited all nodes and ended where it started, so the start index does not advance.
    */
   #unschedulable(pod: PodInfo): Decision {
     const { cache, rejectionsOnDemand } = this.#context;
@@ -325,8 +336,8 @@ export class SchedulingFramework {
   }
 
   /**
-   * Returns the same result as the reference scan, for a pod that PreFilter neither rejects nor restricts to
-   * named nodes.
+   * Runs the fast linear scan and records why each node was rejected, with the same result as the reference
+   * scan. PreFilter must neither reject the pod nor restrict it to named nodes.
    */
   #fastScanWithRejections(pod: PodInfo, fastScan: FastScan, startIndex = this.#nextStartIndex): ScanResult {
     const { cache } = this.#context;
@@ -362,8 +373,8 @@ export class SchedulingFramework {
   }
 
   /**
-   * Returns the scan window to request, or undefined if all nodes are evaluated. In that case the start index
-   * does not move.
+   * Returns the start position and the number of feasible nodes to find under `percentageOfNodesToScore`.
+   * Returns undefined if all nodes must be evaluated, in which case the start index does not move.
    */
   #windowRequest(): WindowRequest | undefined {
     const nodes = this.#context.cache.nodeOrder.length;

@@ -7,8 +7,8 @@ interface ImageState {
 }
 
 /**
- * The images on live nodes, by name. An image keeps the size that the first node reported for as long as any
- * node has it.
+ * The container images on the cluster's nodes, by name. An image keeps the size that the first node reported
+ * for as long as any node has it.
  */
 export class ImageStates {
   /** Incremented when an image first appears on a node or disappears from its last node. */

@@ -15,8 +15,8 @@ export class NodePods {
   #lowestPriorityCount = 0;
 
   /**
-   * `ports` are the host ports in use, which cannot be derived from the pods (see {@link UsedPorts}). They
-   * are shared, not copied.
+   * Builds the lists from all of a node's pods. `ports` are the host ports in use, which cannot be derived
+   * from the pods (see {@link UsedPorts}). Both arguments are shared, not copied.
    */
   static of(all: PodInfo[], ports: UsedPorts | undefined): NodePods {
     const pods = new NodePods();
@@ -26,7 +26,7 @@ export class NodePods {
     return pods;
   }
 
-  /** Infinity if the node has no pods. */
+  /** The lowest priority of any pod on the node, or Infinity if it has no pods. */
   get lowestPriority(): number {
     return this.#lowestPriority;
   }

@@ -67,9 +67,9 @@ export function compilePreferredNodeAffinity(
 }
 
 /**
- * Returns the node names that a pod is restricted to if each of its required terms has a `metadata.name In`
- * field. Names are intersected within a term and united across terms. Returns undefined if some term allows
- * any name.
+ * If each required node affinity term has a `metadata.name In` field, returns the node names that the pod is
+ * restricted to. The result is the union over the terms, and several such fields in one term are intersected.
+ * Returns undefined if some term allows any name.
  */
 export function nodeNamesOf(affinity: NodeAffinity | undefined): readonly string[] | undefined {
   if (affinity?.required === undefined || affinity.required.length === 0) return undefined;

@@ -24,7 +24,10 @@ export type NodeFacts = Pick<Node, "unschedulable" | "taints" | "allocatable" | 
   readonly labels: NodeInfo["labels"];
 };
 
-/** Compiles a node. Without `pods` in its allocatable resources it accepts no pods, as in Kubernetes. */
+/**
+ * Converts a node to the form that the scheduler cache stores. A node without `pods` in its allocatable
+ * resources accepts no pods, as in Kubernetes.
+ */
 export function compileNode(facts: NodeFacts, id: number, resources: ResourceTable): CompiledNode {
   const allocatable: ResourceAmount[] = [];
   let podsMax = 0;

@@ -32,19 +32,21 @@ export class Nominator {
     return this.#podsByNode.size === 0;
   }
 
-  /** The nodes that have nominated pods. Some may not be live. */
+  /** The nodes that have nominated pods. Some of them may have been deleted from the scheduler cache. */
   get nodes(): Iterable<number> {
     return this.#podsByNode.keys();
   }
 
-  /** Returns undefined if no pod is nominated to the node, which is the usual case. */
+  /**
+   * Returns the pods that are nominated to the node, or undefined if there are none, which is the usual case.
+   */
   podsOn(node: number): readonly PodInfo[] | undefined {
     return this.#podsByNode.get(node);
   }
 
   /**
-   * Returns the lower-priority pods that are nominated to the node. A new nomination there clears their
-   * nominations.
+   * Returns the pods below `priority` that are nominated to the node. The caller clears their nominations
+   * when it nominates a pod of that priority there.
    */
   lowerPriorityOn(node: number, priority: number): readonly PodInfo[] {
     return (this.#podsByNode.get(node) ?? []).filter((pod) => pod.shape.priority < priority);

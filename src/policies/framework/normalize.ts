@@ -11,7 +11,8 @@ export function normalize(normalizer: Normalizer, scores: Float64Array, count: n
 
 /**
  * Gives the best nodes 100 and all others 0, in place. Policies that rank nodes need this, because a scale of
- * 0..100 cannot distinguish thousands of ranks. It is not one of the named normalizers.
+ * 0..100 cannot distinguish thousands of ranks. Such a policy calls it from `normalizeScore`, since it is not
+ * a `Normalizer` value.
  */
 export function keepOnlyBest(scores: Float64Array): void {
   let best = Number.NEGATIVE_INFINITY;
@@ -19,7 +20,10 @@ export function keepOnlyBest(scores: Float64Array): void {
   for (let i = 0; i < scores.length; i++) scores[i] = scores[i] === best ? MAX_NODE_SCORE : 0;
 }
 
-/** helper.DefaultNormalizeScore of pkg/scheduler/framework/plugins/helper/normalize_score.go. */
+/**
+ * Scales the scores so that the highest becomes 100, and subtracts them from 100 if `reverse` is set
+ * (helper.DefaultNormalizeScore in pkg/scheduler/framework/plugins/helper/normalize_score.go).
+ */
 function byMax(scores: Float64Array, count: number, reverse: boolean): void {
   let max = 0;
   for (let i = 0; i < count; i++) max = Math.max(max, scores[i] as number);

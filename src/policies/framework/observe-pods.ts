@@ -1,9 +1,12 @@
-/** The callbacks of a plugin that keeps its own counts of the running pods. */
+/** The callbacks of a plugin that keeps its own counts of the pods that are assigned to nodes. */
 import type { CacheObserver, SchedulerCache } from "./cache.js";
 import type { NodeInfo, PodInfo } from "./types.js";
 
 export interface PodListener {
-  /** `delta` is 1 when the pod appears on a live node, and -1 when the pod or its node is removed. */
+  /**
+   * `delta` is 1 when the pod is added to a node that is in the scheduler cache, and -1 when the pod or its
+   * node is removed.
+   */
   pod(pod: PodInfo, delta: 1 | -1): void;
   /**
    * `delta` is 1 when the node is added and -1 when it is removed. An update is reported as a removal and an
@@ -12,7 +15,10 @@ export interface PodListener {
   node?(node: number, delta: 1 | -1): void;
 }
 
-/** Reports the pods that are on live nodes now, and every later change. */
+/**
+ * Calls the listener for the nodes that are in the scheduler cache now and for their pods, and then whenever
+ * a node or one of its pods is added or removed.
+ */
 export function observePods(cache: SchedulerCache, listener: PodListener): void {
   const live = new Set<number>();
   const reportNode = ({ id }: NodeInfo, delta: 1 | -1): void => {

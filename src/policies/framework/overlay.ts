@@ -10,13 +10,13 @@ import type { VolumesView } from "./volumes.js";
 
 interface Shadow {
   readonly node: number;
-  /** Undefined until the lists are first read. */
+  /** The overlay's copy of the node's pod lists. It is undefined until the lists are first read. */
   pods: NodePods | undefined;
   /** The pods that were added (sign 1) or removed (sign -1) since `pods` was last updated, in order. */
   readonly moved: PodInfo[];
   readonly signs: (1 | -1)[];
   podCount: number;
-  /** Indexed by resource id, for the resources that were known when the node was first changed. */
+  /** The node's requested amounts in the overlay, indexed by resource id. A missing entry means 0. */
   readonly requested: number[];
   nonZeroCpuMilli: number;
   nonZeroMemoryBytes: number;
@@ -165,7 +165,10 @@ export class Overlay implements OverlayView, BaseView {
     return this.#first?.node === node ? this.#first : this.#others?.get(node);
   }
 
-  /** Returns undefined if the overlay has not changed the node. */
+  /**
+   * Returns the node's pod lists with the overlay's changes applied, or undefined if the overlay has not
+   * changed the node.
+   */
   #podsOf(node: number): NodePods | undefined {
     const shadow = this.#shadowOf(node);
     if (shadow === undefined) return undefined;
@@ -217,7 +220,10 @@ export class Overlay implements OverlayView, BaseView {
     this.#antiAffinityNodes = undefined;
   }
 
-  /** Returns the base view's list, corrected for the changed nodes, in node order. */
+  /**
+   * Returns the nodes whose pods satisfy `condition` in the overlay, in node order. `baseNodes` is the same
+   * list for the base view, so only the changed nodes are tested.
+   */
   #relist(baseNodes: readonly number[], condition: (pods: NodePods) => boolean): readonly number[] {
     const nodes = baseNodes.filter((node) => this.#shadowOf(node) === undefined);
     for (const node of [this.#first?.node ?? -1, ...(this.#others?.keys() ?? [])]) {

@@ -25,8 +25,9 @@ export class Permits {
   }
 
   /**
-   * Reports that the pod found no node ("refused") or lost the node that it was waiting on ("lost"). Returns
-   * the waiting pods that must release their nodes too.
+   * Notifies the plugins that the pod found no node ("refused") or lost the node on which it was waiting in
+   * Permit ("lost"). Returns the other waiting pods that must release their nodes too, such as the rest of
+   * its PodGroup.
    */
   giveUp(pod: PodInfo, why: "refused" | "lost"): readonly PodInfo[] {
     return this.#plugins.flatMap((plugin) => plugin.giveUp?.(pod, why) ?? []);

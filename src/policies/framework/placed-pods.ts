@@ -1,7 +1,7 @@
 /**
  * Stores which pods are on which node in one flat array. With a million pods, every object on the path from a
- * node to its pods would cost a cache miss. The lists that plugins read are built on demand and stay valid
- * until the node's pods change.
+ * node to its pods would cost a CPU cache miss. The per-node lists that plugins read (`NodePods`) are built
+ * on demand and stay valid until the node's pods change.
  */
 import { assert } from "../../base/assert.js";
 import { withLength } from "../../base/units/columns.js";
@@ -10,8 +10,8 @@ import { UsedPorts } from "./ports.js";
 import type { PodInfo } from "./types.js";
 
 /**
- * Each node has a row: the start and end of its pods in the array, the end of its reserved space, and 1 while
- * its lists are valid.
+ * The layout of a node's row in `#nodes`. START and END delimit the node's pods in `#pods`, and LIMIT is the
+ * end of the space reserved for them. IS_LISTED is 1 while the node's cached `NodePods` is valid.
  */
 const START = 0;
 const END = 1;
@@ -20,13 +20,13 @@ const IS_LISTED = 3;
 const ROW_SIZE = 4;
 
 /**
- * A node's initial space. The space doubles when it is full, so the abandoned space is always smaller than
- * the current one.
+ * The number of array slots first reserved for a node's pods. When they are full, the pods move to a range
+ * twice as large, so a node's abandoned slots are always fewer than its current ones.
  */
 const INITIAL_SLOTS = 8;
 /**
- * If at most one slot in this many is a gap, compacting would not free enough, so the space is doubled
- * instead.
+ * Removed pods leave gaps in a node's range of the array. If the range is full and at most one slot in this
+ * many is a gap, closing the gaps would not free enough, so the range is doubled instead.
  */
 const SLOTS_PER_GAP = 16;
 
@@ -37,7 +37,7 @@ export class PlacedPods {
    * others would trigger the garbage collector's write barrier for each.
    */
   readonly #pods: (PodInfo | undefined)[] = [];
-  /** Indexed by node id. */
+  /** The cached pod lists of each node, indexed by node id. */
   readonly #lists: (NodePods | undefined)[] = [];
   readonly #ports = new Map<number, UsedPorts>();
   /** The number of pods of each priority. */
@@ -76,7 +76,7 @@ export class PlacedPods {
     this.#ports.set(node, ports);
   }
 
-  /** Keeps the order of the remaining pods. */
+  /** Removes the pod from the node, and keeps the order of the remaining pods. */
   remove(pod: PodInfo, node: number): void {
     const nodes = this.#nodes;
     const pods = this.#pods;
@@ -114,8 +114,8 @@ export class PlacedPods {
   }
 
   /**
-   * Closes the gaps in a node's space. If there are few, it moves the pods to a space twice as large at the
-   * end of the array.
+   * Makes space for another pod of a node by closing the gaps that removed pods left. If there are too few
+   * gaps, it moves the node's pods to a range twice as large at the end of the array.
    */
   #makeSpace(row: number): void {
     const nodes = this.#nodes;

@@ -22,7 +22,10 @@ export class PodGroups {
     }
   }
 
-  /** Returns undefined if the pod does not have the label or the group does not exist. */
+  /**
+   * Returns the PodGroup that a pod's labels name. Returns undefined if the pod does not have the label or
+   * the group does not exist.
+   */
   of(namespace: string, labels: Labels): PodGroupInfo | undefined {
     const name = labels[LABEL];
     return name === undefined ? undefined : this.#groups.get(`${namespace}/${name}`);

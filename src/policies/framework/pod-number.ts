@@ -3,8 +3,8 @@ import type { PodInfo } from "./types.js";
 
 /**
  * Returns a number that identifies the pod in random streams. It is derived from the namespace and name, so
- * it is the same under every policy. The pod's id is not: one more eviction under one policy shifts the ids
- * of all later pods.
+ * it is the same under every scheduling policy. The pod's id would not work, because one more eviction under
+ * one policy shifts the ids of all later pods.
  */
 export function podNumber(pod: PodInfo): number {
   return entityNumber(`${pod.shape.namespace}/${pod.name}`);

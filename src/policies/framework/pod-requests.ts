@@ -32,12 +32,13 @@ export interface PodRequests {
   /** The amounts that must fit on the node. */
   readonly effective: Requests;
   /**
-   * How a *bound* pod counts in scores: a container without a CPU or memory request counts with the default.
+   * The requests with which a pod that is already on a node counts in NodeResourcesFit's score. A container
+   * without a CPU or memory request counts as 100m or 200 MiB.
    */
   readonly nonZero: Requests;
   /**
-   * How an *incoming* pod counts in NodeResourcesFit's score: with the defaults, but without pod-level
-   * resources.
+   * The requests with which the pod being scheduled counts in NodeResourcesFit's score. The same defaults
+   * apply as in `nonZero`, but pod-level resources are ignored.
    */
   readonly score: Requests;
 }
@@ -60,8 +61,8 @@ export function roundedAmount(requests: Requests, name: string): number {
 }
 
 /**
- * If a pod has pod-level requests, a default applies only to a resource that its total does not contain at
- * all.
+ * Returns the default requests for containers that have none. If the pod has pod-level requests, a default
+ * applies only to a resource that the pod does not request at all.
  */
 function nonZeroDefaults(spec: PodSpec, effective: Requests): Requests {
   if (!hasPodLevelRequests(spec)) return BOTH_DEFAULTS;
@@ -81,7 +82,10 @@ function total(spec: PodSpec, defaults: Requests, podLevel: boolean): Requests {
   return requests;
 }
 
-/** Returns the sum of containers and sidecars, or the largest init step if that is higher. */
+/**
+ * Returns, for each resource, the sum of the requests of the containers and sidecars. If an init container
+ * together with the sidecars started before it needs more, that amount is used instead.
+ */
 function aggregate(spec: PodSpec, defaults: Requests): Map<string, Quantity> {
   const requests = new Map<string, Quantity>();
   for (const container of spec.containers) addAll(requests, requestsOf(container, defaults));
@@ -111,7 +115,10 @@ function hasPodLevelRequests(spec: PodSpec): boolean {
   return Object.keys(spec.resources?.requests ?? {}).some(isPodLevelResource);
 }
 
-/** resource.IsSupportedPodLevelResource. */
+/**
+ * Returns true for a resource that may be set in a pod's spec.resources
+ * (resource.IsSupportedPodLevelResource).
+ */
 function isPodLevelResource(name: string): boolean {
   return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
 }

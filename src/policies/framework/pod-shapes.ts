@@ -1,4 +1,7 @@
-/** Compiles pods into shapes, the form in which the scheduler sees them. Callers cache the shapes that pods share. */
+/**
+ * Compiles pod specs into shapes. A shape holds what the scheduler needs to know about a pod. This class does
+ * not cache them, so callers reuse one shape for the pods of a template.
+ */
 import type { KubernetesObject, Labels, PodSpec } from "../../kube/api/objects.js";
 import { allOf } from "../../kube/api/selectors.js";
 import { PodGroups } from "./pod-groups.js";

@@ -49,7 +49,10 @@ export class PostFilterRunner {
   readonly #filters: FilterRunner;
   readonly #context: PreemptionInputs;
   readonly #random: CounterBasedStream;
-  /** Undefined if the reference scan is forced or a PostFilter plugin is user-defined. */
+  /**
+   * Lets preemption skip dry runs whose result is known. It is undefined if `referenceScan` is set or a
+   * PostFilter plugin is user-defined.
+   */
   readonly #shortcuts: DryRunShortcuts | undefined;
 
   constructor(
@@ -78,8 +81,8 @@ export class PostFilterRunner {
   }
 
   /**
-   * Like {@link unschedulable}, for rejections that were only counted. `scan` is called if they are iterated,
-   * and `filterNode` if a single one is looked up.
+   * Like {@link unschedulable}, for the case that the rejected nodes were only counted (`tally`). If the
+   * per-node rejections are needed later, `scan` computes all of them and `filterNode` computes a single one.
    */
   unschedulableByTally(
     pod: PodInfo,
@@ -118,8 +121,9 @@ export class PostFilterRunner {
   }
 
   /**
-   * Returns a rejection for every live node: PreFilter's rejection for all of them, or the scan's rejections
-   * plus one for the nodes that PreFilter excluded. It takes ownership of `scanTally`.
+   * Returns a rejection for every node. If PreFilter rejected the pod, all nodes get that rejection.
+   * Otherwise the filtered nodes get their own, and the nodes that PreFilter excluded by name share one. It
+   * takes ownership of `scanTally`.
    */
   #rejectionsOf(search: ScanResult, scanTally: RejectionTally): RejectionMap {
     const { preFilter } = search;
@@ -129,8 +133,9 @@ export class PostFilterRunner {
   }
 
   /**
-   * Gives all remaining nodes the same rejection, and lists them only on demand. A DaemonSet has one such pod
-   * per node, so listing them for each pod would take quadratic time.
+   * Returns a map in which `nodes` have their own rejections and all other nodes have `otherRejection`. The
+   * other nodes are listed only on demand. A DaemonSet has one pod per node, each restricted to its node, so
+   * listing them for each pod would take quadratic time.
    */
   #withOthers(
     [nodes, rejections]: ListedRejections,
@@ -155,7 +160,8 @@ export class PostFilterRunner {
     preFilter: PreFilterOutcome,
     rejections: RejectionMap,
   ): { readonly preemption: PreemptionResult | undefined; readonly messages: readonly string[] } {
-    // After a PreFilter rejection there are no filter states for a dry run, and removing pods does not help.
+    // If PreFilter rejected the pod, there are no plugin states for a preemption dry run. So all nodes are
+    // marked unresolvable, which makes preemption skip them.
     const unresolvable =
       preFilter.kind === "rejected"
         ? this.#withOthers(NO_REJECTIONS, new RejectionTally(), {
@@ -212,7 +218,7 @@ export class PostFilterRunner {
       removePod: (overlay, cycle, filtered, removed, node) =>
         filters.removePod(overlay, cycle, filtered, removed, node),
       below: (bound) => Math.floor(this.#random.uniform(podNumber(pod), nth++) * bound),
-      // This is read lazily, because most unschedulable pods have no pod to preempt.
+      // The budgets are fetched lazily, because most unschedulable pods have no pod to preempt.
       get podDisruptionBudgets() {
         budgets ??= inputs.podDisruptionBudgets();
         return budgets;

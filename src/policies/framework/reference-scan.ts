@@ -37,7 +37,8 @@ export class ReferenceScan {
     }
     const nodes = nodeNames === undefined ? cache.nodeOrder : this.#nodesNamed(nodeNames);
     const feasible = this.#scan(pod, cycle, nodes, startIndex, wantedOf(nodes.length));
-    // A nominated node that the scan did not reach was evaluated too.
+    // The nominated node was rejected before the scan. Record that rejection if the scan did not reach the
+    // node.
     if (
       nominatedRejection !== undefined &&
       !buffers.rejected.subarray(0, buffers.rejections.length).includes(nominated)
@@ -70,7 +71,7 @@ export class ReferenceScan {
     return feasible;
   }
 
-  /** Returns the live nodes with these names, in node order. */
+  /** Returns the nodes in the scheduler cache that have these names, in node order. */
   #nodesNamed(names: readonly string[]): Int32Array {
     const cache = this.#cache;
     const nodes = names.map((name) => cache.nodeByName(name)).filter((node) => node >= 0);

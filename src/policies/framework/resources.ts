@@ -3,8 +3,8 @@ import type { ResourceIds } from "./types.js";
 import { CPU, EPHEMERAL_STORAGE, MEMORY } from "./types.js";
 
 /**
- * Maps resource names to dense ids: cpu, memory and ephemeral-storage first, then the others in order of
- * first use.
+ * Maps resource names to consecutive integer ids. cpu, memory and ephemeral-storage come first, and the
+ * others follow in order of first use.
  */
 export class ResourceTable implements ResourceIds {
   readonly #names: string[] = [];

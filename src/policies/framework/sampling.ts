@@ -1,4 +1,7 @@
-/** A scan always looks for at least this many feasible nodes (scheduler.minFeasibleNodesToFind). */
+/**
+ * `percentageOfNodesToScore` never reduces the number of feasible nodes to find below this
+ * (scheduler.minFeasibleNodesToFind).
+ */
 const MIN_FEASIBLE_NODES = 100;
 /** The adaptive percentage never falls below this (scheduler.minFeasibleNodesPercentageToFind). */
 const MIN_PERCENTAGE = 5;

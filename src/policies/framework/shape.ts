@@ -27,8 +27,9 @@ export interface ShapeInput {
 }
 
 /**
- * Compiles what the scheduler needs to know about the pods of one template in one namespace. `id` is a dense
- * id that the caller assigns. A resource that no node has is allowed, and gets a new resource id.
+ * Compiles what the scheduler needs to know about the pods of one template in one namespace. The caller
+ * assigns `id`, a small integer that caches use as an index. The pod may request a resource that no node has,
+ * which then gets a new resource id.
  */
 export function compileShape(input: ShapeInput, resources: ResourceTable, id: number): PodShape {
   const { namespace, labels, spec } = input;
@@ -37,8 +38,8 @@ export function compileShape(input: ShapeInput, resources: ResourceTable, id: nu
   const scoreAmounts = amountsOf(requests.score, resources);
   const affinity = spec.affinity;
   return {
-    // The fields that every decision and every pod removal reads come first, so that they are adjacent in
-    // memory.
+    // The fields that are read for every scheduling decision and every pod removal come first, so that they
+    // are adjacent in memory.
     id,
     namespace,
     priority: spec.priority ?? 0,
@@ -77,7 +78,10 @@ export function compileShape(input: ShapeInput, resources: ResourceTable, id: nu
   };
 }
 
-/** See {@link PodShape.predictedCpuMilli} (PredictUtilisation of pkg/trimaran/targetloadpacking). */
+/**
+ * Estimates a pod's CPU usage before it has been measured, as Trimaran does (PredictUtilisation in
+ * pkg/trimaran/targetloadpacking). See {@link PodShape.predictedCpuMilli}.
+ */
 function predictedCpuMilli({ containers, overhead }: PodSpec): number {
   return containers.reduce(
     (sum, { resources: { limits, requests } }) => {
@@ -88,14 +92,19 @@ function predictedCpuMilli({ containers, overhead }: PodSpec): number {
   );
 }
 
-/** See {@link PodShape.affinityKey}. */
+/**
+ * Returns a string that identifies the pod's affinity and anti-affinity terms, or "" if it has neither field.
+ */
 function affinityKeyOf({ podAffinity, podAntiAffinity }: NonNullable<PodSpec["affinity"]> = {}): string {
   return podAffinity === undefined && podAntiAffinity === undefined
     ? ""
     : JSON.stringify([podAffinity, podAntiAffinity]);
 }
 
-/** See {@link PodShape.nodeLabelsAsked}. */
+/**
+ * Returns the node label keys that nodeSelector and node affinity read, or undefined if a term matches on the
+ * node's name.
+ */
 function nodeLabelsAsked({ nodeSelector, affinity }: PodSpec): readonly string[] | undefined {
   const affinityKeys = labelKeysReadBy(affinity?.nodeAffinity);
   return affinityKeys && [...new Set([...Object.keys(nodeSelector), ...affinityKeys])];

@@ -2,7 +2,7 @@ import type { Rejection } from "./types.js";
 
 /** Counts how many nodes rejected a pod and why, without recording which nodes they are. */
 export class RejectionTally {
-  /** A node counts once for each of its reasons. */
+  /** The number of nodes for each rejection reason. A node counts once for each of its reasons. */
   readonly byReason = new Map<string, number>();
   readonly #byPlugin = new Map<string, number>();
   /** The number of nodes with code Unschedulable, where removing pods may help. */
@@ -11,7 +11,7 @@ export class RejectionTally {
   /** Tallies a list that has one rejection per node. */
   static of(rejections: readonly Rejection[]): RejectionTally {
     const counts = new Map<Rejection, { nodes: number }>();
-    // Identical rejections usually come in runs.
+    // Consecutive nodes usually share the same rejection object, so count each run with one map lookup.
     for (let from = 0, end = 0; from < rejections.length; from = end) {
       const rejection = rejections[from] as Rejection;
       while (end < rejections.length && rejections[end] === rejection) end++;

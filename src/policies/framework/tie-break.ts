@@ -5,8 +5,8 @@ import { podNumber } from "./pod-number.js";
 import type { PodInfo, ProfileSpec } from "./types.js";
 
 /**
- * Chooses among the nodes that share the best total: at random, as kube-scheduler does, or by the profile's
- * `tieBreak` rule.
+ * Chooses among the nodes that share the best total score. The profile's `tieBreak` selects the rule: at
+ * random (as kube-scheduler does), the first in node order, or the lowest name.
  */
 export class TieBreak {
   readonly #cache: SchedulerCache;
@@ -21,21 +21,27 @@ export class TieBreak {
     this.#random = random;
   }
 
-  /** `start` is the position in the node order from which the ties are counted. */
+  /**
+   * Returns one of the tied nodes. `start` is the position in the node order at which the attempt started,
+   * and the random index is counted from there.
+   */
   choose(pod: PodInfo, ties: TiedNodes, start: number): number {
     const { count } = ties;
     if (count > 1 && this.#rule !== "random") return this.#first(ties.all());
     return ties.nth(this.#randomIndex(pod, count), start);
   }
 
-  /** `ties` must be in scan order. */
+  /** Returns one of the tied nodes. `ties` must be in the order in which the nodes were filtered. */
   chooseFromList(pod: PodInfo, ties: Int32Array): number {
     const count = ties.length;
     if (count > 1 && this.#rule !== "random") return this.#first(ties);
     return ties[this.#randomIndex(pod, count)] as number;
   }
 
-  /** Chooses among the nodes with the highest total. `nodes` must be in scan order. */
+  /**
+   * Returns one of the nodes with the highest total score. `nodes` must be in the order in which they were
+   * filtered.
+   */
   chooseBest(pod: PodInfo, nodes: Int32Array, totals: Float64Array): number {
     if (this.#best.length < nodes.length) this.#best = new Int32Array(2 * nodes.length);
     const found = this.#best;

@@ -41,13 +41,13 @@ export interface Rejection {
 }
 
 /**
- * Dense resource ids: 0 is cpu (millicores), 1 is memory (bytes) and 2 is ephemeral-storage (bytes). Scalar
- * resources follow in order of first use.
+ * Maps resource names to consecutive integer ids: 0 is cpu (millicores), 1 is memory (bytes) and 2 is
+ * ephemeral-storage (bytes). Scalar resources follow in order of first use.
  */
 export interface ResourceIds {
   readonly count: number;
   nameOf(resource: number): string;
-  /** Returns -1 if no node or pod has ever named this resource. */
+  /** Returns the resource's id, or -1 if no node or pod has ever named this resource. */
   idOf(name: string): number;
 }
 
@@ -62,7 +62,7 @@ export type LabelPredicate = (labels: Labels) => boolean;
 export interface AffinityTerm {
   readonly topologyKey: string;
   readonly weight: number;
-  /** Labels that every pod selected by the term has, in the format of selectors.ts. */
+  /** Labels, as `key=value` strings, that a pod must have for the term to select it. */
   readonly neededLabels: readonly string[];
   /** Returns true if the term selects the pod. `namespaceLabels` are the labels of the pod's namespace. */
   matches(pod: Pick<PodShape, "namespace" | "labels">, namespaceLabels: Labels): boolean;
@@ -85,14 +85,14 @@ export interface HostPort {
 }
 
 /**
- * A pod volume that some plugin reads. A claim's name can be derived from the pod's name, so that pods can
- * share one shape.
+ * A pod volume that some plugin reads. If a claim's name depends on the pod's name, only the fixed part is
+ * stored, so that the pods of one template can share a `PodShape`.
  */
 export type PodVolume =
   | { readonly kind: "claim"; readonly claimName: string }
-  /** The claim `<name>-<pod>`, from a StatefulSet's volumeClaimTemplates. */
+  /** A volume from a StatefulSet's volumeClaimTemplates. Its claim is named `<name>-<pod>`. */
   | { readonly kind: "statefulSet"; readonly name: string }
-  /** The claim `<pod>-<name>`. */
+  /** A generic ephemeral volume. Its claim is named `<pod>-<name>`. */
   | { readonly kind: "ephemeral"; readonly name: string }
   | { readonly kind: "disk"; readonly disk: InTreeDisk };
 
@@ -113,7 +113,7 @@ export interface PodGroupInfo {
  * template in one namespace. Amounts are integers: millicores for CPU, whole units for everything else.
  */
 export interface PodShape {
-  /** The shape's dense id within a run, which caches use as an index. */
+  /** A small integer that identifies the shape within a run. Caches use it as an array index. */
   readonly id: number;
   readonly namespace: string;
   readonly labels: Labels;
@@ -137,12 +137,16 @@ export interface PodShape {
   readonly nonZeroCpuMilli: number;
   readonly nonZeroMemoryBytes: number;
   /**
-   * The non-zero requests of an *incoming* pod in NodeResourcesFit's score, which ignores pod-level resources
-   * (a quirk of v1.34.1, plugins/noderesources/resource_allocation.go).
+   * The CPU and memory with which the pod counts in NodeResourcesFit's score while it is being scheduled.
+   * They include the defaults for missing requests but ignore pod-level resources (a quirk of v1.34.1,
+   * plugins/noderesources/resource_allocation.go).
    */
   readonly scoreCpuMilli: number;
   readonly scoreMemoryBytes: number;
-  /** Returns the request for any other resource as that score counts it, without pod-level resources. */
+  /**
+   * Returns the request for a resource other than CPU and memory as NodeResourcesFit's score counts it, which
+   * is without pod-level resources.
+   */
   scoreRequestOf(resource: number): number;
   readonly hostPorts: readonly HostPort[];
   readonly tolerations: readonly Toleration[];
@@ -153,8 +157,8 @@ export interface PodShape {
    */
   readonly nodeAffinity: ((node: NodeInfo) => boolean) | undefined;
   /**
-   * The node names that `metadata.name` fields allow, if every required term has such a field. Otherwise
-   * undefined.
+   * The node names that the pod is restricted to, if each required node affinity term has a `metadata.name
+   * In` field. Otherwise it is undefined.
    */
   readonly nodeAffinityNames: readonly string[] | undefined;
   readonly preferredNodeAffinity: readonly { readonly weight: number; matches(node: NodeInfo): boolean }[];
@@ -166,8 +170,8 @@ export interface PodShape {
   /** A key that is equal for pods with the same nodeSelector and node affinity. */
   readonly nodeAffinityKey: string;
   /**
-   * A key for the four lists of affinity terms below, or "" if the pod has none. Pods with the same
-   * namespace, labels and key have the same terms.
+   * A string that identifies the four lists of pod affinity terms below, or "" if the pod has none. Pods with
+   * the same namespace, labels and key have the same terms.
    */
   readonly affinityKey: string;
   readonly requiredAffinity: readonly AffinityTerm[];
@@ -183,8 +187,9 @@ export interface PodShape {
   readonly defaultSpreadSelector: LabelPredicate | undefined;
   readonly podGroup: PodGroupInfo | undefined;
   /**
-   * The CPU usage that is assumed until the pod has been measured: per container, its limit, or else 1.5
-   * times its request, or else one core (Trimaran).
+   * The CPU usage that TargetLoadPacking assumes until the pod has been measured, as in Trimaran. Each
+   * container counts with its limit, or else 1.5 times its request, or else one core. The pod overhead is
+   * added.
    */
   readonly predictedCpuMilli: number;
   readonly volumes: readonly PodVolume[];
@@ -192,7 +197,7 @@ export interface PodShape {
 
 /** One pod as the scheduler sees it. */
 export interface PodInfo {
-  /** A dense id that is unique within a run. */
+  /** A small integer that is unique within a run. */
   readonly id: number;
   readonly name: string;
   readonly shape: PodShape;
@@ -219,7 +224,7 @@ export interface PodInfo {
  * changes.
  */
 export interface NodeInfo {
-  /** A dense id, which is the index into every per-node column. */
+  /** The node's index in the scheduler cache's per-node arrays. */
   readonly id: number;
   readonly name: string;
   readonly labels: Labels;
@@ -236,16 +241,16 @@ export interface NodeInfo {
 export interface SchedulerView {
   readonly resources: ResourceIds;
   /**
-   * The ids of the live nodes in kube-scheduler's order: round robin over the zones, and in order of addition
+   * The ids of the nodes in kube-scheduler's order: round robin over the zones, and in order of addition
    * within a zone.
    */
   readonly nodeOrder: Int32Array;
   /** One more than the highest node id. A plugin can size its own per-node arrays with it. */
   readonly nodeIdsEnd: number;
   node(node: number): NodeInfo;
-  /** Returns the id of the live node with this name, or -1. */
+  /** Returns the id of the node with this name, or -1 if it is not in the scheduler cache. */
   nodeByName(name: string): number;
-  /** Returns the node's index in `nodeOrder`, or -1 if it is not live. */
+  /** Returns the node's index in `nodeOrder`, or -1 if it is not in the scheduler cache. */
   nodePosition(node: number): number;
   allocatable(node: number, resource: number): number;
   requested(node: number, resource: number): number;
@@ -260,7 +265,10 @@ export interface SchedulerView {
   podsWithRequiredAntiAffinityOn(node: number): readonly PodInfo[];
   /** Pods on the node that have any pod affinity or anti-affinity term. */
   podsWithAffinityOn(node: number): readonly PodInfo[];
-  /** This method and the next return the nodes that have such pods, in node order. */
+  /**
+   * Returns the nodes that run a pod with required anti-affinity, in node order. The next method does the
+   * same for pods with any pod affinity or anti-affinity term.
+   */
   nodesWithRequiredAntiAffinityPods(): readonly number[];
   nodesWithAffinityPods(): readonly number[];
   /** Returns true if any of the ports conflicts with a host port in use on the node. */
@@ -268,8 +276,8 @@ export interface SchedulerView {
   /** Returns the labels of a namespace, or {} if it is unknown. */
   namespaceLabels(namespace: string): Labels;
   /**
-   * Returns how many live nodes have the image with this normalised name, and the size that the first of them
-   * reported.
+   * Returns how many nodes have the image with this normalised name, and the size that the first of them
+   * reported. Returns undefined if no node has it.
    */
   image(name: string): { readonly sizeBytes: number; readonly nodes: number } | undefined;
   /**
@@ -297,13 +305,13 @@ export interface OverlayView extends SchedulerView {
 
 /** Declares what a plugin's result depends on. This is informational: the framework does not cache by it. */
 export type DependsOn =
-  /** The pod and the Node object. */
+  /** The result depends only on the pod and the Node object. */
   | "facts"
-  /** Also the pods that are currently on the node. */
+  /** The result also depends on the pods that are currently on the node. */
   | "node"
-  /** The pod counts of topology domains. */
+  /** The result depends on the pods in the node's topology domains. */
   | "domain"
-  /** The whole cluster, or the plugin's own state. */
+  /** The result depends on the whole cluster or on the plugin's own state. */
   | "cluster";
 
 /**
@@ -336,69 +344,77 @@ export type PermitResult =
 /** A pod in the scheduling queue, with the fields that QueueSort needs. */
 export interface QueuedPod {
   readonly pod: PodInfo;
-  /** When the pod last entered the queue, in µs. */
+  /** The time at which the pod last entered the queue, in µs. */
   readonly timestampUs: number;
-  /** A unique, increasing number that breaks the remaining ties. */
+  /** A unique, increasing number that orders pods which are otherwise equal. */
   readonly sequence: number;
 }
 
 /**
- * A plugin's implementation for many nodes at once, used by the fast scan. It works from counts per node
- * group that are updated as pods come and go. For each node it must give the same result as the plugin's own
- * `filter`, `score` and normalisation, which differential tests check. ../fast/fast-scan.ts defines the terms
- * used here.
+ * A plugin's implementation for many nodes at once, which the fast scan calls instead of the plugin. It
+ * typically works from pod counts per node group that are updated as pods come and go. For each node it must
+ * give the same result as the plugin's own `filter`, `score` and normalisation, which differential tests
+ * check. ../fast/fast-scan.ts defines the terms used here.
  */
 export interface GroupedRule {
   /**
-   * Starts an attempt for the pod, which invalidates the rule's earlier results. Returns false if the pod
-   * needs the reference scan.
+   * Starts a scheduling attempt for the pod, which invalidates the rule's earlier results. Returns false if
+   * the rule cannot handle the pod, so that every plugin must be called for every node (the reference scan).
    */
   begin(groups: ClusterGroups, pod: PodInfo): boolean;
   /**
-   * Returns the result of the plugin's own PreFilter on the cache, without iterating over its pods. It may be
-   * called for any pod, without `begin`.
+   * Returns the same result as the plugin's own PreFilter on the scheduler cache, but without iterating over
+   * all pods. It may be called for any pod, without `begin`.
    */
   preFilter?(groups: ClusterGroups, pod: PodInfo): PreFilterResult<unknown>;
   /**
-   * For a filter about topology domains: returns the pod classes that it counts for this pod. Removing pods
-   * of other classes never changes its result. It may be called for any pod, without `begin`.
+   * Implemented by filters that count pods per topology domain. Returns the pod classes (sets of pods with
+   * the same namespace and labels) that the filter counts for this pod. Removing other pods never changes its
+   * result. It may be called for any pod, without `begin`.
    */
   counts?(groups: ClusterGroups, pod: PodInfo): readonly PodClass[];
   /**
    * Filters the first `count` nodes. It writes the result for `nodes[i]` to `verdicts[i]`, unless that
-   * already holds a rejection. `areOrdinary` is true if none of the nodes is an exception node.
+   * already holds a rejection. `areOrdinary` is true if none of the nodes was reported by {@link apart}, so
+   * that their groups' results apply.
    */
   filter?(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary?: boolean): void;
   /**
-   * Filters without reasons: compacts `nodes[from..end)` to the nodes that pass, keeping their order, and
-   * returns the new end. If absent, `filter` is used.
+   * Filters the nodes without computing rejection reasons. It compacts `nodes[from..end)` to the nodes that
+   * pass, keeping their order, and returns the new end. If absent, `filter` is used.
    */
   keep?(nodes: Int32Array, from: number, end: number): number;
   /** Adds `weight` times each feasible node's normalised score to its total. */
   score?(feasible: FeasibleNodes, totals: Float64Array, weight: number): void;
   /**
-   * Reports the exception nodes: those that the rule may filter differently from the rest of their group, or
-   * may score higher, because of the pods on them. `areRejected` is true if the rule rejects every live node
-   * in the list, apart from those in groups that a static filter rejects anyway (`isGroupRejected`). If
-   * absent, there are no exception nodes.
+   * Calls `visit` with lists of exception nodes. These are the nodes that the rule may filter differently
+   * from the rest of their group, or may score higher, because of the pods or volumes on them. If this method
+   * is absent, there are none.
+   *
+   * `areRejected` is true if the rule rejects every node in the list. Nodes in groups that a static filter
+   * rejects anyway (`isGroupRejected`) do not matter for this.
    */
   apart?(
     visit: (nodes: NodeCounts, areRejected: boolean) => void,
     isGroupRejected: (group: number) => boolean,
   ): void;
   /**
-   * After `score` ran on representatives: returns the weighted penalty of the represented nodes relative to
-   * their representative. If absent or undefined, they all score the same.
+   * Returns the score penalties, which say how many weighted points individual nodes lose against their
+   * group's representative. Call it after `score`. If it is absent or returns undefined, the nodes that a
+   * representative stands for all get its score.
    */
   less?(): Penalty | undefined;
   /**
-   * For a rule whose result depends on a node's resources: describes it in `terms`, so that the best-node
-   * search can evaluate it, and returns true. The search then calls neither `filter` nor `score`. Returns
-   * false if the pod's result depends on more than CPU and memory, so that each node must be visited. It is
-   * called once per shape, and again when the set of known images changes.
+   * Implemented by rules whose result depends on a node's resources. It writes the rule's scoring parameters
+   * to `terms` and returns true. The best-node search then evaluates those instead of calling `filter` and
+   * `score`. Returns false if the pod's result depends on more than CPU and memory, so that each node must be
+   * visited. It is called once per pod shape, and again when the set of known images changes.
    */
   weighResources?(terms: ResourceTerms, weight: number): boolean;
-  /** For the resource filter: adds the rejections that it would return for nodes with these shortages. */
+  /**
+   * Implemented by NodeResourcesFit. Given the numbers of nodes that are short of pod slots, CPU and memory,
+   * it adds the rejections that the plugin would return for them to the tally.
+   */
   tallyLacking?(tally: RejectionTally, shortages: Shortages): void;
 }
 
@@ -423,7 +439,7 @@ export interface Plugin<S = unknown, T = unknown> {
    * test checks this.
    */
   addPod?(state: S, view: SchedulerView, pod: PodInfo, added: PodInfo, node: number): void;
-  /** Like `addPod`, after `removed` was removed from `node`. */
+  /** Updates `state` to what a fresh PreFilter would return after `removed` was removed from `node`. */
   removePod?(state: S, view: SchedulerView, pod: PodInfo, removed: PodInfo, node: number): void;
   /**
    * Returns a copy that `addPod` and `removePod` may change without affecting the original. Required if
@@ -431,7 +447,7 @@ export interface Plugin<S = unknown, T = unknown> {
    */
   cloneState?(state: S): S;
   filter?(view: SchedulerView, pod: PodInfo, node: number, state: S): Rejection | undefined;
-  /** `nodes` are the feasible nodes. */
+  /** PreScore: computes the state for `score`. `nodes` are the feasible nodes. */
   preScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array): PreScoreResult<T>;
   /** Returns the raw score. It must be an integer unless the plugin defines `normalizeScore`. */
   score?(view: SchedulerView, pod: PodInfo, node: number, state: T): number;
@@ -449,7 +465,10 @@ export interface Plugin<S = unknown, T = unknown> {
   giveUp?(pod: PodInfo, why: "refused" | "lost"): readonly PodInfo[];
   /** Called when the pod is deleted, whether or not it had a node, so that stateful plugins can drop it. */
   forget?(pod: PodInfo): void;
-  /** `rejections` must be read during the call, because it may be computed lazily. */
+  /**
+   * PostFilter: called when no node is feasible. `rejections` must be read during the call, because it may be
+   * computed lazily.
+   */
   postFilter?(
     context: PostFilterContext,
     pod: PodInfo,
@@ -463,20 +482,22 @@ export interface Plugin<S = unknown, T = unknown> {
   readonly requeueOn?: readonly ClusterEvent[];
   /**
    * Marks a static plugin, whose result depends only on the pod's spec and the Node object. Returns the node
-   * label keys that it reads for this shape, besides taints and `unschedulable`. The plugin is then called
-   * once for all nodes that agree in these. If absent or undefined, it is called for each node.
+   * label keys that the plugin reads for this pod shape. The plugin is then called once for each group of
+   * nodes that have the same values for these labels, the same taints and the same `unschedulable` flag. If
+   * the method is absent or returns undefined, the plugin is called for each node.
    */
   nodeLabelsAsked?(shape: PodShape): readonly string[] | undefined;
   /**
-   * For a static plugin: returns everything that it reads from a pod, as a string. Pods with the same string
-   * share cached results. If absent, results are cached per shape.
+   * Implemented by static plugins (see {@link nodeLabelsAsked}). Returns everything that the plugin reads
+   * from a pod, as a string. Pods with the same string share cached results. If absent, results are cached
+   * per pod shape.
    */
   podFactsAsked?(shape: PodShape): string;
   /** The plugin's implementation for many nodes at once, if it has one. */
   readonly grouped?: GroupedRule;
   /**
-   * Returns true if this event, which is one of `requeueOn`, may make a pod schedulable that this plugin
-   * rejected (QueueingHintFn: Queue or QueueSkip). If absent, every such event may.
+   * Returns true if the event, whose kind is one of `requeueOn`, may make a pod that this plugin rejected
+   * schedulable (QueueingHintFn: Queue or QueueSkip). If absent, any such event requeues the pod.
    */
   queueingHint?(pod: PodInfo, event: QueueEvent): boolean;
 }
@@ -528,20 +549,23 @@ export interface PostFilterContext {
   readonly view: SchedulerView;
   /** True if PreFilter rejected the pod for all nodes. The plugins then have no states for this cycle. */
   readonly refusedAsWhole: boolean;
-  /** Returns false if no pod on any node has a lower priority. */
+  /** Returns false if no pod on any node has a lower priority than the pod being scheduled. */
   mayHaveVictims(): boolean;
   /**
    * Returns true if the node is known to still give `rejection` after any lower-priority pods are removed
-   * from it.
+   * from it, so that preemption can skip its dry run.
    */
   isBeyondHelp(node: number, rejection: Rejection): boolean;
   /**
-   * Returns a token for caching dry runs. Attempts get the same object if the filters are known to give the
-   * same results in them, whichever pods are removed: the pods have the same shape and nothing changed in
-   * between. Returns undefined if that is not known.
+   * Returns a key under which the result of a preemption dry run can be cached. Two attempts get the same
+   * object if their pods have the same shape and the cluster did not change in between. Returns undefined if
+   * the result must not be cached.
    */
   situation(): object | undefined;
-  /** Returns a new overlay on the current state. */
+  /**
+   * Returns a new view of the cluster in which pods can be added and removed without changing the scheduler
+   * cache.
+   */
   overlay(): OverlayView;
   /** Returns a copy of the current cycle's PreFilter states, for use with `addPod` and `removePod`. */
   cloneCycle(): CycleState;
@@ -550,7 +574,10 @@ export interface PostFilterContext {
    * does.
    */
   filter(overlay: OverlayView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined;
-  /** This method and the next apply the change both to the overlay and to every plugin's state. */
+  /**
+   * Adds a pod to the overlay and updates every plugin's PreFilter state in `cycle`. `removePod` does the
+   * same for a removal.
+   */
   addPod(overlay: OverlayView, cycle: CycleState, pod: PodInfo, added: PodInfo, node: number): void;
   removePod(overlay: OverlayView, cycle: CycleState, pod: PodInfo, removed: PodInfo, node: number): void;
   readonly podDisruptionBudgets: readonly DisruptionBudget[];
@@ -619,9 +646,15 @@ export interface PluginFactory {
    * file.
    */
   readonly origin: "kubernetes" | "research" | "user";
-  /** Set if the plugin replaces PrioritySort and leaves node selection to kube-scheduler's default scores. */
+  /**
+   * Set if the plugin is a QueueSort policy that replaces PrioritySort. A profile for it keeps
+   * kube-scheduler's default score plugins.
+   */
   readonly ordersQueue?: true;
-  /** Set if the plugin reads actual pod usage. A cluster with modelled load then gets a metrics-server. */
+  /**
+   * Set if the plugin reads the pods' measured CPU usage. If the scenario models load, the simulation then
+   * runs a metrics-server.
+   */
   readonly asksUsage?: true;
   /**
    * `args` are the plugin's pluginConfig arguments, already validated and defaulted by the configuration
@@ -647,8 +680,8 @@ export interface ProfileSpec {
   /** From 1 to 100, or 0 for kube-scheduler's adaptive percentage. */
   readonly percentageOfNodesToScore: number;
   /**
-   * How to choose among equal totals: uniformly at random from a named stream, the first in node order, or
-   * the lowest name.
+   * How to choose among nodes with the same total score: uniformly at random, the first in node order, or the
+   * one with the lowest name.
    */
   readonly tieBreak: "random" | "first" | "name";
 }
@@ -668,13 +701,16 @@ export type Decision =
        * preemption part.
        */
       readonly message: string;
-      /** `message` without what the PostFilter plugins added. Undefined if no PostFilter plugin was asked. */
+      /**
+       * `message` without the text that the PostFilter plugins added. It is undefined if the cluster has no
+       * nodes.
+       */
       readonly filterMessage?: string;
       /** The plugins that rejected a node or the pod, for queueing hints. */
       readonly plugins: ReadonlySet<string>;
       /**
-       * The rejections by node. With `rejectionsOnDemand`, reading them for the first time after the cluster
-       * has changed throws.
+       * The rejection of each node. If `FrameworkContext.rejectionsOnDemand` is set, this map may be computed
+       * on first use, which throws if the cluster has changed since the decision.
        */
       readonly rejections: ReadonlyMap<number, Rejection>;
       readonly evaluated: number;

@@ -29,10 +29,13 @@ export interface VolumeInfo {
   /** Returns true if the node can mount the volume (CheckNodeAffinity). */
   reaches(node: NodeInfo): boolean;
   /**
-   * Labels of which every node that can mount the volume has at least one. Undefined if there is no such set.
+   * Node labels taken from the volume's node affinity. A node can mount the volume only if it has at least
+   * one of them. Undefined if the affinity cannot be narrowed down in this way.
    */
   readonly pins: readonly Pin[] | undefined;
-  /** The label keys that `reaches` reads, or undefined if it also reads the node's name. */
+  /**
+   * The node label keys that the volume's node affinity reads, or undefined if it also reads the node's name.
+   */
   readonly labelsAsked: readonly string[] | undefined;
 }
 
@@ -47,8 +50,8 @@ export interface VolumesView {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): VolumeInfo | undefined;
   /**
-   * Provided for user-defined policies. Like all lists here, it is in order of addition; upstream uses the
-   * order of a Go map.
+   * Returns all volumes of the storage class. It is provided for user-defined policies. Like the other lists
+   * here, it is in order of addition, whereas kube-scheduler uses the order of a Go map.
    */
   volumesOfClass(storageClassName: string): readonly VolumeInfo[];
   /**
@@ -57,18 +60,18 @@ export interface VolumesView {
    */
   volumesKeptFor(namespace: string, claimName: string): readonly VolumeInfo[];
   /**
-   * Returns the volumes of the class that have no claimRef. If a node is given, it returns all that the node
-   * can mount and possibly others.
+   * Returns the volumes of the storage class that have no claimRef. If a node is given, the result includes
+   * all such volumes that the node can mount, and may include others.
    */
   unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[];
   /**
-   * Returns a superset of the label keys that the class's unclaimed volumes read, or undefined if one reads
-   * node names.
+   * Returns the node label keys in the node affinity of the storage class's unclaimed volumes, and possibly
+   * further keys. Returns undefined if such a volume matches on node names.
    */
   labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined;
   /**
-   * Returns the pins of each unclaimed volume of the class that was added or removed, oldest first. The list
-   * only grows.
+   * Returns a log of the changes to the storage class's unclaimed volumes, oldest first. Each entry is the
+   * {@link VolumeInfo.pins} of a volume that was added, changed or removed. The log only grows.
    */
   changesOfUnclaimed(storageClassName: string): readonly (readonly Pin[] | undefined)[];
   /**
@@ -79,12 +82,12 @@ export interface VolumesView {
   storageClass(name: string): StorageClass | undefined;
   csiNode(nodeName: string): CSINode | undefined;
   csiDriver(name: string): CSIDriver | undefined;
-  /** Returns the class's CSIStorageCapacity objects. */
+  /** Returns the storage class's CSIStorageCapacity objects. */
   roomFor(storageClassName: string): readonly StorageCapacityInfo[];
   attachmentsTo(nodeName: string): readonly VolumeAttachment[];
   /**
-   * Returns how many of the driver's volumes every node can attach in addition to its VolumeAttachments.
-   * Returns Infinity if no node has a limit.
+   * Returns a lower bound on how many more of the CSI driver's volumes any node can attach, beyond its
+   * VolumeAttachments. Returns Infinity if no node has a limit for the driver.
    */
   volumesTakenEverywhere(driver: string): number;
 }
@@ -107,7 +110,8 @@ export class VolumeTable implements VolumesView {
   readonly #capacities = new IndexedMap<StorageCapacityInfo>(({ object }) => [object.storageClassName]);
   readonly #attachments = new IndexedMap<VolumeAttachment>(({ nodeName }) => [nodeName]);
   /**
-   * The lowest volume limit per driver, and the highest number of attachments, that any node has ever had.
+   * `#minLimits` holds, for each CSI driver, the lowest volume limit that any node has ever had.
+   * `#maxAttachments` is the highest number of VolumeAttachments that any node has ever had.
    */
   readonly #minLimits = new Map<string, number>();
   #maxAttachments = 0;
@@ -352,8 +356,9 @@ export function ensureClaims(
 }
 
 /**
- * MatchTopologySelectorTerms: a node is allowed if, for some term, each label has one of the listed values.
- * An empty term matches nothing.
+ * Returns true if the storage class's allowedTopologies is empty or admits a node with these labels
+ * (MatchTopologySelectorTerms). A term admits the node if each of its labels has one of the listed values. An
+ * empty term admits no node.
  */
 export function topologyAllows({ allowedTopologies }: StorageClass, labels: Labels): boolean {
   if (allowedTopologies.length === 0) return true;

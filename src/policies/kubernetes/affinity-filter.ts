@@ -40,21 +40,25 @@ export function selectsForIncoming(term: AffinityTerm, shape: PodShape, namespac
 }
 
 /**
- * InterPodAffinity's PreFilter state: the three count maps for the incoming pod. Apart from the cache inside
- * `incoming`, an incrementally updated state equals a fresh one.
+ * InterPodAffinity's PreFilter state for the incoming pod: the counts of relevant existing pods per topology
+ * domain. A state that was updated incrementally equals a freshly computed one, apart from the cache inside
+ * `incoming`.
  */
 export interface AffinityState {
   readonly incoming: IncomingPod;
   /**
-   * The pods that match all required affinity terms, with one entry per topology key in order of first
-   * mention.
+   * Counts of the existing pods that match all of the incoming pod's required affinity terms. There is one
+   * entry per topology key, in the order in which the terms first mention it.
    */
   readonly affinity: readonly PairCounts[];
-  /** The pods that match a required anti-affinity term, with one entry per topology key. */
+  /**
+   * Counts of the existing pods that match one of the incoming pod's required anti-affinity terms. There is
+   * one entry per topology key.
+   */
   readonly antiAffinity: readonly PairCounts[];
   /**
-   * The required anti-affinity terms of existing pods that match the incoming pod, by topology key. No entry
-   * is empty.
+   * Counts of the existing pods' required anti-affinity terms that match the incoming pod, by topology key. A
+   * key without such terms has no entry.
    */
   readonly existingAntiAffinity: Map<string, PairCounts>;
 }
@@ -71,8 +75,8 @@ export function emptyAffinity(view: SchedulerView, shape: PodShape, columns: Top
 }
 
 /**
- * Counts all pods of the cluster, as PreFilter does. Returns undefined if no required term applies to the
- * pod.
+ * Computes the PreFilter state by iterating over the cluster's pods. Returns undefined if no required term
+ * applies to the incoming pod.
  */
 export function countAffinity(
   view: SchedulerView,
@@ -144,8 +148,8 @@ function satisfiesAffinity(state: AffinityState, info: NodeInfo): boolean {
     if (counts.domains.of(info) < 0) return false;
     if (counts.on(info) <= 0) podsExist = false;
   }
-  // If no pod matches yet and the pod matches its own affinity terms, it may go to any node that has the
-  // keys.
+  // If no existing pod matches the required affinity terms but the incoming pod matches them itself, it may
+  // go to any node that has the terms' topology keys.
   return (
     podsExist || (state.incoming.matchesOwnAffinity && affinity.every((counts) => counts.counts.size === 0))
   );
@@ -200,7 +204,10 @@ export class PairCounts {
     return this.counts.get(this.domains.of(info)) ?? 0;
   }
 
-  /** Does nothing for a node that lacks the key. */
+  /**
+   * Adds `delta` to the count of the node's topology domain. It does nothing if the node lacks the topology
+   * key.
+   */
   add(info: NodeInfo, delta: number): void {
     const domain = this.domains.of(info);
     if (domain < 0) return;
@@ -223,13 +230,19 @@ export class PairCounts {
   }
 }
 
-/** What one existing pod of a given shape adds to the counts, with one entry per matching term. */
+/**
+ * Describes which counts of the PreFilter state change when an existing pod of a given shape is added or
+ * removed. Each list has one entry per matching term.
+ */
 interface Effect {
-  /** Indexes into `affinity`. Empty unless the pod matches *all* required affinity terms. */
+  /**
+   * Indexes into `AffinityState.affinity`. The list is empty unless the existing pod matches *all* of the
+   * incoming pod's required affinity terms.
+   */
   readonly affinity: readonly number[];
-  /** Indexes into `antiAffinity`. */
+  /** Indexes into `AffinityState.antiAffinity`. */
   readonly antiAffinity: readonly number[];
-  /** The topology keys of its own required anti-affinity terms that match the incoming pod. */
+  /** The topology keys of the existing pod's required anti-affinity terms that match the incoming pod. */
   readonly existingAntiAffinity: readonly DomainColumn[];
 }
 

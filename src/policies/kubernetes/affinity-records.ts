@@ -2,13 +2,14 @@ import type { Labels } from "../../kube/api/objects.js";
 import type { AffinityTerm, PodShape, SchedulerView } from "../framework/types.js";
 import type { TopologyDomains } from "./topology-domains.js";
 
-/** A term of an existing pod that may select an incoming pod, with its cached results. */
+/** A pod affinity or anti-affinity term of an existing pod. It caches which incoming pods it selects. */
 export class ExistingTerm {
   readonly term: AffinityTerm;
   /** What a match adds to the score. */
   readonly weight: number;
   /**
-   * By label set of the incoming pod: 1 for no match, 2 for a match, and 0 or missing if not evaluated yet.
+   * The cached results, indexed by the incoming pod's `AffinityRecord.labelSet`. 1 means no match, 2 means a
+   * match, and 0 or a missing entry means not evaluated yet.
    */
   readonly #verdicts: number[] = [];
 
@@ -29,24 +30,28 @@ export class ExistingTerm {
 }
 
 /**
- * What affinity terms can see of the pods of one shape. It is valid while the namespace's labels do not
- * change.
+ * The data that InterPodAffinity's score needs about the pods of one shape. It is valid while the labels of
+ * their namespace do not change.
  */
 export interface AffinityRecord {
   readonly shape: PodShape;
   readonly namespaceLabels: Labels;
-  /** A dense id that is equal for pods with the same namespace and labels, which no term can distinguish. */
+  /**
+   * A small integer that is equal for pods with the same namespace and labels. No affinity term can
+   * distinguish such pods.
+   */
   readonly labelSet: number;
   /**
-   * The terms that contribute to scores: required affinity with hardPodAffinityWeight, then preferred
-   * affinity and anti-affinity.
+   * The pod's terms that affect the scores of other pods. Its required affinity terms come first, weighted
+   * with hardPodAffinityWeight, and its preferred affinity and anti-affinity terms follow.
    */
   readonly scoring: readonly ExistingTerm[];
 }
 
 /**
- * The records of one plugin instance. They let a term be evaluated once per label set, instead of once per
- * pair of pods in every attempt. There are few distinct label sets even if every pod has its own shape.
+ * Caches an {@link AffinityRecord} per pod shape for one plugin instance. With these, a term is evaluated
+ * once per distinct combination of namespace and labels, instead of once per pair of pods in every attempt.
+ * There are usually few such combinations, even if every pod has its own shape.
  */
 export class PodRecords {
   readonly columns: TopologyDomains;
@@ -56,7 +61,10 @@ export class PodRecords {
    * object that it names.
    */
   readonly #records: (AffinityRecord | undefined)[] = [];
-  /** Label set ids, keyed by the namespace's labels object and then by namespace and pod labels. */
+  /**
+   * The `labelSet` ids, keyed by the namespace's labels object and then by the namespace's name and the pod's
+   * labels.
+   */
   readonly #labelSets = new WeakMap<Labels, Map<string, number>>();
   #labelSetCount = 0;
 

@@ -11,7 +11,10 @@ import { selectsForIncoming } from "./affinity-filter.js";
 import type { AffinityRecord, ExistingTerm, PodRecords } from "./affinity-records.js";
 import type { DomainColumn } from "./topology-domains.js";
 
-/** The weights accumulated for each topology key that any matching term names. */
+/**
+ * InterPodAffinity's PreScore state: the summed term weights per topology domain, for each topology key of a
+ * matching term.
+ */
 export interface AffinityScoreState {
   readonly keys: readonly KeyWeights[];
 }
@@ -28,7 +31,8 @@ export function sumAffinityWeights(
 ): AffinityScoreState | undefined {
   const { preferredAffinity, preferredAntiAffinity } = pod.shape;
   const hasPreferences = preferredAffinity.length > 0 || preferredAntiAffinity.length > 0;
-  // This also drops the weight of existing pods' required affinity, as upstream does.
+  // Skipping here also ignores the weight of the existing pods' required affinity terms, as kube-scheduler
+  // does.
   if (args.ignorePreferredTermsOfExistingPods && !hasPreferences) return undefined;
   const accumulator = new WeightAccumulator(view, pod.shape, records);
   const nodes = hasPreferences ? view.nodeOrder : view.nodesWithAffinityPods();
@@ -41,7 +45,9 @@ export function sumAffinityWeights(
   return keys.length === 0 ? undefined : { keys };
 }
 
-/** Returns the raw score: the sum over the topology keys that the node has. It may be negative. */
+/**
+ * Returns the node's raw score, which is the sum of the weights of its topology domains. It may be negative.
+ */
 export function scoreAffinity(state: AffinityScoreState, view: SchedulerView, node: number): number {
   const info = view.node(node);
   const { keys } = state;
@@ -67,7 +73,7 @@ export function normalizeAffinity(scores: Float64Array): void {
   }
 }
 
-/** `range` must be above 0. */
+/** Maps one raw score from [min, min + range] to an integer from 0 to 100. `range` must be above 0. */
 export function normalizedAffinity(score: number, min: number, range: number): number {
   return Math.trunc(MAX_NODE_SCORE * ((score - min) / range));
 }
@@ -87,7 +93,7 @@ class KeyWeights {
     return this.#weights[this.#domains.of(info)] ?? 0;
   }
 
-  /** Does nothing for a node that lacks the key. */
+  /** Adds `weight` to the node's topology domain. It does nothing if the node lacks the topology key. */
   add(info: NodeInfo, weight: number): void {
     const domain = this.#domains.of(info);
     if (domain < 0) return;
@@ -102,8 +108,8 @@ class KeyWeights {
 }
 
 /**
- * What the incoming pod's preferred terms add for one label set of existing pods: a weight for each key that
- * has a matching term.
+ * The weights that one existing pod contributes through the incoming pod's preferred terms. There is one
+ * entry for each topology key that has a matching term.
  */
 type OwnWeights = readonly { readonly key: KeyWeights; readonly weight: number }[];
 
@@ -116,7 +122,10 @@ class WeightAccumulator {
   readonly #records: PodRecords;
   readonly #incoming: AffinityRecord;
   readonly #keyByName = new Map<string, KeyWeights>();
-  /** Indexed by the label set of the existing pod. */
+  /**
+   * Caches the weights from the incoming pod's preferred terms, indexed by the existing pod's
+   * `AffinityRecord.labelSet`.
+   */
   readonly #own: (OwnWeights | undefined)[];
 
   constructor(view: SchedulerView, incoming: PodShape, records: PodRecords) {

@@ -1,6 +1,6 @@
 /**
- * What the two resource scores share (resourceAllocationScorer in
- * pkg/scheduler/framework/plugins/noderesources).
+ * Code that the scores of NodeResourcesFit and NodeResourcesBalancedAllocation share
+ * (resourceAllocationScorer in pkg/scheduler/framework/plugins/noderesources).
  */
 import type { ResourceSpec } from "../args.js";
 import type { SchedulerView } from "../framework/types.js";

@@ -25,8 +25,8 @@ export const defaultPreemption: PluginFactory = {
   create: (args) => {
     const limits = argsOr(args, DEFAULT_PREEMPTION_ARGS);
     const budgets = new VictimBudgets();
-    // A dry run without candidates tried every node, so its result depends neither on the random start nor on
-    // the disruption budgets, and can be cached.
+    // A dry run that found no candidate has tried every resolvable node. Its result therefore depends neither
+    // on the random start node nor on the disruption budgets, and can be cached.
     const failedDryRuns = new WeakMap<object, PostFilterResult>();
     return {
       name: "DefaultPreemption",
@@ -94,8 +94,9 @@ function whyNotEligible(
 }
 
 /**
- * Tries the nodes with code Unschedulable, starting at a random one, until there are enough candidates and
- * one of them violates no budget. By default, enough is 10 % of these nodes, and at least 100.
+ * Looks for preemption candidates among the nodes that were rejected with code Unschedulable, starting at a
+ * random one. It stops when there are enough candidates and at least one of them violates no
+ * PodDisruptionBudget. By default, enough means 10 % of these nodes, but at least 100.
  */
 export function dryRun(
   context: PostFilterContext,
@@ -116,7 +117,7 @@ export function dryRun(
   let nonViolating = false;
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[(offset + i) % nodes.length] as number;
-    // A node without lower-priority pods needs no trial.
+    // A node without lower-priority pods has no possible victims, so its dry run is skipped.
     const hasVictims = view.lowestPriorityOn(node) < pod.shape.priority;
     const outcome = hasVictims ? trial.selectVictims(node, byNode[node] as Rejection) : NO_VICTIMS;
     if ("victims" in outcome) {
@@ -165,8 +166,9 @@ class Trial {
   }
 
   /**
-   * Removes all lower-priority pods, reprieves as many as possible and returns the rest as victims. Returns a
-   * rejection if preemption does not help on this node.
+   * Selects the victims on one node. It removes all lower-priority pods from the overlay and then adds back
+   * as many as the preemptor allows. The pods that cannot be added back are the victims. Returns a rejection
+   * if preemption does not help on this node.
    */
   selectVictims(node: number, priorRejection: Rejection): Candidate | Rejection {
     const context = this.#context;
@@ -202,7 +204,10 @@ class Trial {
     }
   }
 
-  /** Adds the pod back, and keeps it if the preemptor still fits. */
+  /**
+   * Adds a potential victim back to the overlay. Returns true if the preemptor still fits. Otherwise it
+   * removes the pod again and returns false.
+   */
   #reprieve(cycle: CycleState, other: PodInfo, node: number): boolean {
     this.#context.addPod(this.#overlay, cycle, this.#pod, other, node);
     if (this.#context.filter(this.#overlay, cycle, this.#pod, node) === undefined) return true;
@@ -212,9 +217,10 @@ class Trial {
 }
 
 /**
- * Sorts by importance. Equal pods keep their order on the node, but pods that have not started are reversed:
- * upstream reads the clock for each as its start time, so each appears to start later than the one compared
- * before (util.GetPodStartTime, MoreImportantPod).
+ * Sorts the pods by descending priority and then by start time. Pods that compare equal keep their order on
+ * the node, except that those which have not started are reversed. This mimics kube-scheduler, which uses the
+ * current time as the start time of such a pod and reads the clock anew in each comparison
+ * (util.GetPodStartTime, MoreImportantPod).
  */
 function inOrderOfImportance(pods: PodInfo[]): readonly PodInfo[] {
   const started = pods.filter(({ startTimeUs }) => startTimeUs !== Number.POSITIVE_INFINITY);
@@ -259,7 +265,10 @@ export function leastHarmful(candidates: readonly Candidate[]): readonly Candida
   return best;
 }
 
-/** MaxInt32 + 1. It makes every priority non-negative, so that fewer victims give a smaller sum. */
+/**
+ * MaxInt32 + 1. Adding it to each victim's priority makes all of them non-negative, so that an additional
+ * victim cannot lower the sum of priorities.
+ */
 const PRIORITY_OFFSET = 2_147_483_648;
 
 const COSTS: readonly ((candidate: Candidate) => number)[] = [
@@ -285,7 +294,10 @@ function earliestStartUs(candidate: Candidate): number {
   return earliest;
 }
 
-/** Nodes outside the dry run count as not helped by preemption. */
+/**
+ * Builds the result for a preemption attempt that found no candidate. `tried` is the number of nodes that
+ * preemption considered. The others are reported as "Preemption is not helpful for scheduling".
+ */
 function noCandidateResult(nodes: number, failures: RejectionTally, tried: number): PostFilterResult {
   return {
     kind: "unschedulable",

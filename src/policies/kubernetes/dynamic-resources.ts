@@ -3,15 +3,15 @@ import type { PluginFactory, PostFilterResult } from "../framework/types.js";
 const NOTHING_TO_DEALLOCATE: PostFilterResult = { kind: "idle", message: "no new claims to deallocate" };
 
 /**
- * The error for a missing plugin state, which exists only if the plugin's PreFilter ran
+ * The error that the plugin's PostFilter returns if its PreFilter did not run, so that its state is missing
  * (framework.ErrNotFound).
  */
 const NO_STATE: PostFilterResult = { kind: "failed", message: "not found" };
 
 /**
- * DynamicResources of kube-scheduler v1.34, for pods without device claims; the claims themselves are not
- * modelled. Its PostFilter adds a sentence to every failure message. If another plugin's PreFilter rejected
- * the pod, it fails, and preemption does not run.
+ * DynamicResources of kube-scheduler v1.34, for pods without device claims. The claims themselves are not
+ * modelled. Its PostFilter adds "no new claims to deallocate" to the failure message. If another plugin's
+ * PreFilter rejected the pod, this PostFilter returns an error instead, and preemption does not run.
  */
 export const dynamicResources: PluginFactory = {
   name: "DynamicResources",

@@ -15,7 +15,10 @@ export type FitScorer = (
   requestedOf: RequestedOf,
 ) => number;
 
-/** The highest score of a shape point (config.MaxCustomPriorityScore). */
+/**
+ * The highest score that a point of RequestedToCapacityRatio's `shape` may have
+ * (config.MaxCustomPriorityScore).
+ */
 const MAX_SHAPE_SCORE = 10;
 
 export function scorerOf(strategy: ScoringStrategy): FitScorer {
@@ -41,8 +44,9 @@ export function mostAllocatedScore(requested: number, allocatable: number): numb
 }
 
 /**
- * Evaluates the piecewise linear function through the points (utilization, 10 * score). It is constant
- * outside the points and truncated between them.
+ * Evaluates RequestedToCapacityRatio's piecewise linear function, which goes through the points (utilization,
+ * 10 * score). The function is constant before the first point and after the last. Values between points are
+ * truncated to integers.
  */
 export function shapeScore(shape: readonly UtilizationShapePoint[], utilization: number): number {
   const scale = MAX_NODE_SCORE / MAX_SHAPE_SCORE;
@@ -60,8 +64,8 @@ export function shapeScore(shape: readonly UtilizationShapePoint[], utilization:
 }
 
 /**
- * Both the per-resource scores and their mean use integer division. Resources that the node does not have are
- * skipped.
+ * Returns a scorer that takes the weighted mean of the per-resource scores, using integer division. Resources
+ * that the node does not have are skipped.
  */
 function weightedMean(score: (requested: number, allocatable: number) => number): FitScorer {
   return (view, node, resources, requestedOf) => {

@@ -64,9 +64,11 @@ function create(args: InterPodAffinityArgs): Plugin<AffinityState, AffinityScore
 }
 
 /**
- * The queueing hint (interpodaffinity/plugin.go). Only the pod's own required terms count, and another pod
- * must match all terms of a kind. A pod that was rejected by an existing pod's anti-affinity therefore waits
- * for the periodic flush of unschedulable pods. Upstream does not look up namespace labels here.
+ * Returns true if the event may make the rejected pod schedulable (the queueing hints in
+ * interpodaffinity/plugin.go). Only the rejected pod's own required terms are considered. An added pod must
+ * match all of its affinity terms, and a deleted pod all of its anti-affinity terms. So deleting a pod whose
+ * own anti-affinity caused the rejection does not requeue the pod, which may have to wait for the periodic
+ * flush of unschedulable pods. As in kube-scheduler, namespace labels are not looked up here.
  */
 function maySatisfyTerms({ requiredAffinity, requiredAntiAffinity }: PodShape, event: QueueEvent): boolean {
   const allMatch = (terms: readonly AffinityTerm[], { shape }: PodInfo): boolean =>

@@ -53,8 +53,9 @@ function createFit(
     },
     filter(view, _pod, node, state) {
       const tooManyPods = view.podCount(node) + 1 > view.podsMax(node);
-      // Bit 0 means too many pods, and bit i + 1 means that request i does not fit. The bit after those means
-      // that a request exceeds the node's whole allocatable amount.
+      // `shortage` is a bit mask that keys the cached rejections. Bit 0 means too many pods, and bit i + 1
+      // means that request i does not fit. The next bit means that some request exceeds the node's whole
+      // allocatable amount.
       let shortage = tooManyPods ? 1 : 0;
       if (!state.bestEffort) {
         let bit = 2;
@@ -106,8 +107,8 @@ function createFit(
 }
 
 /**
- * Returns true if the pod would fit on the empty node. Ignored resources are not ignored here (isFit in
- * fit.go).
+ * Returns true if the pod would fit on the node when it is empty. Unlike Filter, this also checks the
+ * resources in `ignoredResources` and `ignoredResourceGroups` (isFit in fit.go).
  */
 function fitsEmpty(pod: PodInfo, node: EventNode): boolean {
   const { requests } = pod.shape;
@@ -130,7 +131,10 @@ function scoreRequest(pod: PodInfo, resource: number): number {
   return resource === MEMORY ? pod.shape.scoreMemoryBytes : pod.shape.scoreRequestOf(resource);
 }
 
-/** Only extended resources can be ignored. */
+/**
+ * Returns true if the plugin's arguments tell Filter to ignore this resource. Only extended resources can be
+ * ignored.
+ */
 function isIgnored(args: NodeResourcesFitArgs, name: string): boolean {
   if (!isExtendedResource(name)) return false;
   const [group = ""] = name.split("/");
@@ -138,8 +142,8 @@ function isIgnored(args: NodeResourcesFitArgs, name: string): boolean {
 }
 
 /**
- * Names every insufficient resource. A request above the node's allocatable amount cannot be resolved by
- * removing pods.
+ * Builds a rejection that names every insufficient resource. It is unresolvable if a request exceeds the
+ * node's allocatable amount, because removing pods cannot help then.
  */
 function rejectionOf(view: SchedulerView, node: number, state: FitState, tooManyPods: boolean): Rejection {
   const reasons = tooManyPods ? [TOO_MANY_PODS] : [];

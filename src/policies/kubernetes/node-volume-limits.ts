@@ -19,8 +19,9 @@ const TOO_MANY: Rejection = {
 /**
  * NodeVolumeLimits of kube-scheduler v1.34. The number of a CSI driver's volumes on a node, including the
  * pod's, must not exceed the limit in the node's CSINode. A volume counts once even if several pods share it,
- * and also if it is attached but unused. A volume that is still to be provisioned counts for its class's
- * provisioner, and an in-tree volume for the CSI driver that it was migrated to.
+ * and it also counts if it is attached but unused. A volume that is still to be provisioned counts towards
+ * the limit of its storage class's provisioner. An in-tree volume counts towards the CSI driver that it was
+ * migrated to.
  */
 export const nodeVolumeLimits: PluginFactory = {
   name: NAME,
@@ -65,8 +66,8 @@ function create(): Plugin<AttachedVolumes | Rejection> {
 }
 
 /**
- * Returns the nodes that have enough volumes, of any driver, that they may exceed a limit. All other nodes
- * pass.
+ * Returns the nodes that the fast scan must filter individually, because they have so many volumes (of any
+ * driver) that the pod might exceed a limit. All other nodes pass.
  */
 function nodesNearLimit(
   { cache }: ClusterGroups,
@@ -132,8 +133,8 @@ function addVolumesOfExisting(volumes: VolumesView, pod: PodInfo, found: Attache
 }
 
 /**
- * Adds a claim under its volume's driver and handle. A claim without a volume is added under its class's
- * provisioner and its own name.
+ * Adds a claim's volume to `found`, keyed by CSI driver and volume handle. A claim without a volume is keyed
+ * by its storage class's provisioner and its own name.
  */
 function addVolume(volumes: VolumesView, claim: PersistentVolumeClaim, found: AttachedVolumes): void {
   const { namespace, name } = claim.metadata;

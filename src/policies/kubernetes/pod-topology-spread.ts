@@ -10,12 +10,12 @@ import { TopologyDomains } from "./topology-domains.js";
 
 /**
  * PodTopologySpread of kube-scheduler v1.34. It keeps the numbers of matching pods in the domains of a
- * topology key within maxSkew of each other (DoNotSchedule, called hard here), or prefers nodes that would
- * (ScheduleAnyway, called soft).
+ * topology key within maxSkew of each other. DoNotSchedule constraints (called hard here) reject nodes, and
+ * ScheduleAnyway constraints (called soft) score them.
  *
- * It differs from upstream in one point, so that an updated state always equals a fresh one. When a pod is
- * removed, upstream also subtracts terminating pods and pods matched by an empty selector, although it never
- * counted them.
+ * It differs from kube-scheduler in one point. When a pod is removed in a dry run, kube-scheduler also
+ * subtracts terminating pods and pods matched by an empty selector, although it never counted them. This
+ * plugin does not, so an updated state always equals a freshly computed one.
  */
 export const podTopologySpread: PluginFactory = {
   name: "PodTopologySpread",

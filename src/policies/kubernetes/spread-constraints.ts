@@ -16,9 +16,12 @@ export interface CountedConstraint {
   readonly honorsNodeAffinity: boolean;
   readonly honorsNodeTaints: boolean;
   readonly matches: LabelPredicate;
-  /** An empty selector counts no pod, although it does match the incoming one. */
+  /**
+   * True if the selector is empty. Such a selector counts no existing pods, although it does match the
+   * incoming pod.
+   */
   readonly countsNothing: boolean;
-  /** 1 where the pod's own labels match, else 0. */
+  /** 1 if the incoming pod's own labels match the selector, and 0 otherwise. */
   readonly selfMatch: 0 | 1;
 }
 
@@ -29,8 +32,8 @@ export interface ShapeConstraints {
   /** ScheduleAnyway constraints, in the order given. */
   readonly soft: readonly CountedConstraint[];
   /**
-   * If true, scoring ignores nodes that lack any soft constraint's key. It is false only for the system
-   * default constraints.
+   * If true, scoring ignores the nodes that lack the topology key of any ScheduleAnyway constraint. It is
+   * false only for the system default constraints.
    */
   readonly scoreNeedsAllKeys: boolean;
 }
@@ -38,7 +41,10 @@ export interface ShapeConstraints {
 /** A constraint for pods that have none of their own. */
 type DefaultConstraint = Omit<SpreadConstraint, "matches" | "selectorIsEmpty" | "labelSelector">;
 
-/** defaultingType: System (podtopologyspread/plugin.go, systemDefaultConstraints). */
+/**
+ * The constraints for pods without their own when `defaultingType` is System (systemDefaultConstraints in
+ * podtopologyspread/plugin.go).
+ */
 const SYSTEM_DEFAULTS: readonly DefaultConstraint[] = [
   { topologyKey: LABEL_HOSTNAME, maxSkew: 3, ...softDefaults() },
   { topologyKey: LABEL_ZONE, maxSkew: 5, ...softDefaults() },

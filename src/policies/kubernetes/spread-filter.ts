@@ -22,7 +22,10 @@ export const MISSING_KEY: Rejection = {
   reasons: [`${REASON} (missing required label)`],
 };
 
-/** The incoming pod's hard constraints with their counts. `counts[i]` belongs to `constraints[i]`. */
+/**
+ * PodTopologySpread's PreFilter state: the incoming pod's DoNotSchedule constraints and their pod counts.
+ * `counts[i]` belongs to `constraints[i]`.
+ */
 export interface SpreadState {
   readonly constraints: readonly CountedConstraint[];
   readonly counts: readonly DomainCounts[];
@@ -35,7 +38,8 @@ export function countHard(
   constraints: readonly CountedConstraint[],
 ): SpreadState {
   const nodes = view.nodeOrder;
-  // Look up every node's domain first, so that the columns can be sized for all domains.
+  // Look up every node's domain first. That assigns the domain ids, so the count arrays below can be sized
+  // for all domains.
   for (const constraint of constraints) {
     for (const node of nodes) constraint.domains.of(view.node(node));
   }
@@ -93,21 +97,27 @@ export function filterHard(state: SpreadState, view: SchedulerView, node: number
   return undefined;
 }
 
-/** Marks a domain without an eligible node. Its count reads as 0, but it does not lower the minimum. */
+/**
+ * The count that is stored for a topology domain without an eligible node. Such a domain is treated as having
+ * 0 pods, but it does not lower the global minimum.
+ */
 export const UNREGISTERED = -1;
 
 /**
- * The matching pods by domain for one constraint, and the smallest count. Clones share their counts until one
- * of them changes, because preemption clones the state for each node and most victims do not match. The
- * public fields of an updated instance equal those of a fresh one, and only {@link add} changes them.
+ * The number of matching pods in each topology domain for one constraint, and the smallest of those numbers.
+ * Clones share their counts until one of them changes, because preemption clones the state for each node and
+ * most victims do not match. Only {@link add} changes the public fields, and afterwards they equal those of a
+ * freshly computed instance.
  */
 export class DomainCounts {
   /** Indexed by domain id. A domain without an eligible node has {@link UNREGISTERED}. */
   counts: Int32Array;
   readonly registered: number;
-  /** The smallest count of any registered domain, or 0 if there is none. */
+  /**
+   * The smallest pod count among the domains that have an eligible node, or 0 if there are no such domains.
+   */
   minimum: number;
-  /** The number of registered domains with each count. It is built on first use. */
+  /** Maps a pod count to the number of eligible domains that have that count. It is built on first use. */
   #domainsByCount: Map<number, number> | undefined;
   #shared = false;
 
@@ -117,7 +127,7 @@ export class DomainCounts {
     this.minimum = minimum;
   }
 
-  /** Takes ownership of the array. */
+  /** Creates the counts from an array indexed by domain id, and takes ownership of the array. */
   static of(this: void, counts: Int32Array): DomainCounts {
     let registered = 0;
     let minimum = Number.POSITIVE_INFINITY;

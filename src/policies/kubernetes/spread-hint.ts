@@ -3,7 +3,10 @@ import { sameTaints } from "../framework/node-taints.js";
 import type { NodeInfo, PodInfo, QueueEvent } from "../framework/types.js";
 import type { CountedConstraint } from "./spread-constraints.js";
 
-/** Returns true if the event may make a pod schedulable that these hard constraints rejected. */
+/**
+ * Returns true if the event may make the pod schedulable after one of these DoNotSchedule constraints
+ * rejected it.
+ */
 export function mayRebalance(hard: readonly CountedConstraint[], pod: PodInfo, event: QueueEvent): boolean {
   switch (event.kind) {
     case "AssignedPodAdd":

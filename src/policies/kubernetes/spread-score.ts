@@ -7,10 +7,15 @@ import {
   type ShapeConstraints,
 } from "./spread-constraints.js";
 
-/** PodTopologySpread's PreScore state for one pod. The arrays have one entry per soft constraint. */
+/**
+ * PodTopologySpread's PreScore state for one pod. The arrays have one entry per ScheduleAnyway constraint.
+ */
 export interface SpreadScoreState {
   readonly constraints: readonly CountedConstraint[];
-  /** ln(size + 2), where size is the number of domains. With fewer domains, each pod weighs less. */
+  /**
+   * The weight of each matching pod in the raw score: ln(size + 2), where size is the number of topology
+   * domains that contain a feasible node.
+   */
   readonly weights: readonly number[];
   /**
    * The matching pods by domain id, for the domains of feasible nodes. It is empty for a hostname constraint,
@@ -54,7 +59,10 @@ export function countSoft(
   return { constraints, weights, counts, needsAllKeys };
 }
 
-/** Returns the raw score, where lower is better, or 0 for an ignored node. */
+/**
+ * Returns the node's raw score, where lower is better. Returns 0 for a node that scoring ignores because it
+ * lacks a topology key.
+ */
 export function scoreSoft(state: SpreadScoreState, view: SchedulerView, pod: PodInfo, node: number): number {
   const info = view.node(node);
   if (isIgnored(state, view, node)) return 0;
@@ -73,7 +81,8 @@ export function scoreSoft(state: SpreadScoreState, view: SchedulerView, pod: Pod
 }
 
 /**
- * Maps each raw score to 100 * (max + min - raw) / max. Ignored nodes get 0 and do not affect min and max.
+ * Maps each raw score to 100 * (max + min - raw) / max. Nodes that are ignored because they lack a topology
+ * key get 0 and do not affect min and max.
  */
 export function normalizeSoft(
   state: SpreadScoreState,

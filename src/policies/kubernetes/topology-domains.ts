@@ -3,14 +3,14 @@ import type { NodeInfo } from "../framework/types.js";
 
 /**
  * Maps the topology domains of one key to small integers. Each label value gets the next id when it is first
- * seen. Ids are never reused, so they stay valid for the lifetime of the column.
+ * seen. Ids are never reused, so they stay valid for the lifetime of this object.
  */
 export class DomainColumn {
   readonly topologyKey: string;
   readonly #idByValue = new Map<string, number>();
   /**
-   * *Invariant:* `#domains[n]` is the domain of exactly the object `#nodes[n]`. An updated node is looked up
-   * again.
+   * Caches each node's domain by node id. `#domains[n]` is valid only for the NodeInfo object in `#nodes[n]`,
+   * so an updated node is looked up again.
    */
   readonly #nodes: (NodeInfo | undefined)[] = [];
   readonly #domains: number[] = [];
@@ -53,7 +53,7 @@ export class DomainColumn {
   }
 }
 
-/** The domain columns of one plugin instance, by topology key. */
+/** Holds one {@link DomainColumn} per topology key, for one plugin instance. */
 export class TopologyDomains {
   readonly #columns = new Map<string, DomainColumn>();
 

@@ -3,8 +3,8 @@ import { ShapeMap } from "../fast/shape-map.js";
 import type { DisruptionBudget, PodInfo, PodShape } from "../framework/types.js";
 
 /**
- * Decides which preemption victims would violate a PodDisruptionBudget. It caches the budgets that cover each
- * shape for as long as the selectors stay the same.
+ * Decides which preemption victims would violate a PodDisruptionBudget. It caches which budgets cover each
+ * pod shape, for as long as the budgets' selectors stay the same.
  */
 export class VictimBudgets {
   #budgets: readonly DisruptionBudget[] = [];
@@ -12,9 +12,9 @@ export class VictimBudgets {
   #byShape = new ShapeMap<readonly number[]>();
 
   /**
-   * Goes through the pods in order. Each pod uses one disruption of every budget that covers it, and is
-   * violating if one of those budgets has none left. The selectors in a `budgets` array must not change
-   * between calls.
+   * Splits the pods into those whose eviction would violate a PodDisruptionBudget and the others. In the
+   * given order, each pod uses one allowed disruption of every budget that covers it. It is violating if one
+   * of those budgets has none left. The selectors in a `budgets` array must not change between calls.
    */
   split(
     pods: readonly PodInfo[],
@@ -33,7 +33,7 @@ export class VictimBudgets {
       let violates = false;
       for (const index of this.#covering(pod.shape)) {
         const { disruptedPods, disruptionsAllowed } = budgets[index] as DisruptionBudget;
-        // The API server is already processing this pod's disruption.
+        // A pod in `disruptedPods` has already been subtracted from the budget, so it is not counted again.
         if (disruptedPods.size > 0 && disruptedPods.has(pod.name)) continue;
         taken.push(index);
         violates ||= countOccurrences(taken, index) > disruptionsAllowed;

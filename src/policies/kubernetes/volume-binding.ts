@@ -86,7 +86,10 @@ function create(): Plugin<PodClaims> {
   };
 }
 
-/** Sorts the pod's claims into bound and delayed ones, or returns the reason why no node is feasible. */
+/**
+ * Sorts the pod's claims into bound claims and unbound WaitForFirstConsumer claims (`delayed`). If the pod
+ * cannot be scheduled on any node, for example because a claim is missing, it returns the reason instead.
+ */
 export function classifyClaims(volumes: VolumesView, pod: PodInfo): PodClaims | string {
   const claims: PersistentVolumeClaim[] = [];
   for (const { name, ephemeral, claim } of claimsOf(volumes, pod, isClaim)) {
@@ -130,8 +133,8 @@ function whyUnusable(
 }
 
 /**
- * Returns what the claims would get on the node, or the reasons why the node is infeasible (FindPodVolumes in
- * binder.go).
+ * Returns the volumes that the pod's unbound claims would be bound to on this node and the claims that would
+ * be provisioned, or the reasons why the node is infeasible (FindPodVolumes in binder.go).
  */
 export function findPodVolumes(
   volumes: VolumesView,
@@ -195,8 +198,8 @@ function mayProvision(storageClass: StorageClass | undefined, node: NodeInfo): s
 }
 
 /**
- * Returns true if the driver reports enough capacity for the claim at the node, or does not report capacity
- * at all, as most do not (hasEnoughCapacity).
+ * Returns true if the CSI driver reports enough storage capacity for the claim at this node. It also returns
+ * true if the driver does not report capacity at all, which is common (hasEnoughCapacity in binder.go).
  */
 function hasEnoughCapacity(
   volumes: VolumesView,

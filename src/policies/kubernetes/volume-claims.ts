@@ -23,7 +23,7 @@ export interface PodClaims {
   readonly bound: readonly PersistentVolumeClaim[];
   /** The unbound WaitForFirstConsumer claims, smallest request first. */
   readonly delayed: readonly PersistentVolumeClaim[];
-  /** For each delayed claim, the volumes whose claimRef names it. */
+  /** For each claim in `delayed`, the volumes whose claimRef names it. */
   readonly preBound: ReadonlyMap<PersistentVolumeClaim, readonly VolumeInfo[]>;
 }
 
@@ -39,7 +39,10 @@ export function isNamedClaim(volume: PodVolume): volume is ClaimVolume {
   return volume.kind === "claim" || volume.kind === "statefulSet";
 }
 
-/** Returns the name and the claim for each wanted volume. A claim is undefined if it does not exist. */
+/**
+ * Returns the claim name and the claim for each of the pod's volumes that `wanted` accepts. A claim is
+ * undefined if it does not exist.
+ */
 export function claimsOf(
   volumes: VolumesView,
   pod: PodInfo,

@@ -1,8 +1,8 @@
 /**
  * Applies the changes that Kubernetes makes to storage objects around a scheduling decision, without any
  * delay. Before the decision, the volume controller binds claims. After it, the scheduler requests bindings
- * in Reserve and PreBind, and the provisioner creates volumes. A real cluster also spends time on API writes
- * and waits for the provisioner (up to bindTimeoutSeconds, 600 by default).
+ * in Reserve and PreBind, and the provisioner creates volumes. The time that a real cluster spends on API
+ * writes and on waiting for the provisioner (up to bindTimeoutSeconds, 600 by default) is not modelled here.
  */
 
 import { assert } from "../../base/assert.js";
@@ -28,9 +28,10 @@ import {
 } from "./volume-claims.js";
 
 /**
- * Binds the claims that have no phase yet, which come from manifests and not from snapshots. This covers
- * claims that name their volume, claims with a pre-bound volume, and claims of Immediate classes. A claim
- * without a class gets the default class, as it would from admission.
+ * Processes the claims that have no status.phase yet, as is the case for claims from manifests rather than
+ * from a cluster snapshot. It tries to bind claims that name their volume, have a pre-bound volume or use an
+ * Immediate storage class. The others become Pending. A claim without a storage class gets the default class,
+ * as it would from admission.
  */
 export function bindImmediateClaims(table: VolumeTable): void {
   const defaultClass = [...table.storageClasses].find(({ isDefault }) => isDefault)?.metadata.name;
@@ -69,8 +70,9 @@ function immediateVolume(table: VolumeTable, claim: PersistentVolumeClaim): Volu
 }
 
 /**
- * Binds the pod's delayed claims for the chosen node: each to its matching volume, or to a new volume that is
- * restricted to the node's topology. The pod must pass VolumeBinding's Filter on that node.
+ * Binds the pod's unbound WaitForFirstConsumer claims for the chosen node. Each claim gets a matching volume,
+ * or a new volume that is restricted to the node's topology. The pod must pass VolumeBinding's Filter on that
+ * node.
  */
 export function bindPodVolumes(table: VolumeTable, pod: PodInfo, node: NodeInfo): void {
   if (pod.shape.volumes.length === 0) return;
@@ -92,9 +94,9 @@ function canProvision({ provisioner }: StorageClass): boolean {
 }
 
 /**
- * Returns the node affinity of a volume that is provisioned for the node. It uses the node's values for the
- * topology keys that the driver registered there, or else for the keys that the class restricts, or else for
- * the zone.
+ * Returns the node affinity of a volume that is provisioned for the node. It requires the node's values for
+ * the topology keys that the CSI driver registered there. If the driver is not registered, it uses the keys
+ * in the storage class's allowedTopologies, or else the zone label.
  */
 function topologyOf(
   volumes: VolumesView,

@@ -24,8 +24,8 @@ const CLAIM_IN_USE: Rejection = {
 
 /**
  * VolumeRestrictions of kube-scheduler v1.34. Two pods on one node cannot mount the same disk unless both
- * mount it read-only, and never if it is an EBS volume. A ReadWriteOncePod claim can be used by only one pod
- * in the whole cluster.
+ * mount it read-only. An EBS volume cannot be shared even then. A ReadWriteOncePod claim can be used by only
+ * one pod in the whole cluster.
  */
 export const volumeRestrictions: PluginFactory = {
   name: NAME,
@@ -40,17 +40,21 @@ interface RestrictionsState {
   /** Names of the pod's ReadWriteOncePod claims. */
   readonly claims: ReadonlySet<string>;
   /**
-   * The number of uses of these claims by assigned pods. Upstream starts with 1 for each claim in use,
-   * however many pods use it.
+   * How often assigned pods use these claims. kube-scheduler initially counts each claim that is in use only
+   * once, however many pods use it.
    */
   uses: number;
 }
 
 function create(cache: SchedulerCache | undefined): Plugin<RestrictionsState> {
-  /** The counts are created when the first pod with a ReadWriteOncePod claim is scheduled. */
+  /**
+   * The number of uses of each claim. Counting starts when the first pod with a ReadWriteOncePod claim is
+   * scheduled.
+   */
   let counted: ReadonlyMap<string, number> | undefined;
   const usesOf = (view: SchedulerView, pod: PodInfo, claims: ReadonlySet<string>): number => {
-    // An overlay may contain pods that the cache does not.
+    // The counts describe only the scheduler cache. Any other view (a dry run) may contain different pods, so
+    // it is scanned.
     if (cache === undefined || view !== cache) return usesInCluster(view, pod, claims);
     counted ??= countUses(cache);
     let uses = 0;
@@ -109,7 +113,7 @@ function missing(claimName: string): Rejection {
 }
 
 /**
- * Returns the number of uses of each claim by pods on live nodes, keyed by `namespace/name`. The map stays up
+ * Returns how often pods on the cluster's nodes use each claim, keyed by `namespace/name`. The map stays up
  * to date.
  */
 function countUses(cache: SchedulerCache): ReadonlyMap<string, number> {

@@ -72,7 +72,7 @@ function topologiesOf(volumes: VolumesView, pod: PodInfo): VolumeTopology[] | st
       if (className === "") return "PersistentVolumeClaim had no pv name and storageClass name";
       const storageClass = volumes.storageClass(className);
       if (storageClass === undefined) return `storageclass.storage.k8s.io "${className}" not found`;
-      // The volume's zone is decided together with the node.
+      // The claim is bound after a node has been chosen, so it does not restrict the zone yet.
       if (storageClass.volumeBindingMode === "WaitForFirstConsumer") continue;
       return "PersistentVolume had no name";
     }
@@ -83,7 +83,10 @@ function topologiesOf(volumes: VolumesView, pod: PodInfo): VolumeTopology[] | st
   return topologies;
 }
 
-/** A label that contains an empty zone name is ignored (volumehelpers.LabelZonesToSet). */
+/**
+ * Returns the zones and regions in a volume's labels. A label that contains an empty zone name is ignored
+ * (volumehelpers.LabelZonesToSet).
+ */
 function labelledTopologies({ metadata }: PersistentVolume): VolumeTopology[] {
   return TOPOLOGY_LABELS.flatMap((key) => {
     const label = labelOf(metadata.labels, key);

@@ -3,8 +3,8 @@ import { observePods } from "../framework/observe-pods.js";
 import type { PluginFactory, PodInfo, QueuedPod } from "../framework/types.js";
 
 /**
- * If at most this fraction of a group is still missing, one unschedulable pod does not make the others
- * release their nodes (PostFilter).
+ * If at most this fraction of a PodGroup's `minMember` still needs a node, one unschedulable pod does not
+ * make the others release their nodes (as in the upstream plugin's PostFilter).
  */
 const TOLERATED_MISSING_FRACTION = 0.1;
 
@@ -13,8 +13,8 @@ const TIMEOUT_US = 60_000_000;
 
 /**
  * Gang scheduling as in scheduler-plugins (pkg/coscheduling). The pods of a PodGroup keep their nodes and
- * wait until `minMember` of them have one, and are then all bound. If one pod finds no node or the timeout
- * expires, all of them release their nodes.
+ * wait until `minMember` of them have one, and are then all bound. The waiting pods release their nodes if
+ * the timeout expires, or if one pod finds no node while more than 10 % of `minMember` is still missing.
  */
 export const coscheduling: PluginFactory = {
   name: "Coscheduling",
@@ -77,7 +77,7 @@ export const coscheduling: PluginFactory = {
 interface Group {
   /** The ids of the group's existing pods, assigned or not. */
   readonly members: Set<number>;
-  /** The number of its pods on live nodes, including those that are waiting in Permit. */
+  /** The number of the group's pods that have a node, including those that are waiting in Permit. */
   placed: number;
   readonly waiting: Set<PodInfo>;
 }
@@ -111,8 +111,9 @@ class Groups {
 }
 
 /**
- * Orders by higher priority, then by the older group or pod, and then by name, which keeps a group together
- * (Less).
+ * Orders the queue by descending priority, then by the PodGroup's creation time (or the queue timestamp of a
+ * pod without a group), and then by name. This tends to keep a group's pods together (Less in the upstream
+ * plugin).
  */
 function compareGroups(a: QueuedPod, b: QueuedPod): number {
   const older = createdUs(a) - createdUs(b);

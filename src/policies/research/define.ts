@@ -18,7 +18,7 @@ export interface ResearchRules extends PolicyRules {
 export interface ResearchDefinition extends PolicyDefinition, ResearchRules {
   readonly description: string;
   create?(context: PluginContext, args: unknown): ResearchRules;
-  /** See {@link PluginFactory}. */
+  /** Set if the policy reads the pods' measured CPU usage. See {@link PluginFactory}. */
   readonly asksUsage?: true;
 }
 
@@ -46,7 +46,10 @@ export function defineResearchPolicy(definition: ResearchDefinition): PluginFact
   };
 }
 
-/** A grouped rule that calls `scoreAll` and normalises the result as the framework does. */
+/**
+ * Lets the fast scan score all nodes with one call of the policy's `scoreAll`. It normalises the result as
+ * the framework does.
+ */
 class BatchScoreRule implements GroupedRule {
   readonly #plugin: Plugin;
   readonly #scoreAll: NonNullable<ResearchRules["scoreAll"]>;
@@ -66,7 +69,10 @@ class BatchScoreRule implements GroupedRule {
     return true;
   }
 
-  /** These scores cannot be expressed as a resource query, so the best-node search does not apply. */
+  /**
+   * Returns false, which turns off the best-node search. That search supports only the scores of
+   * NodeResourcesFit and NodeResourcesBalancedAllocation.
+   */
   weighResources(): boolean {
     return false;
   }

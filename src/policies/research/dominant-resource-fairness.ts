@@ -32,7 +32,7 @@ export const dominantResourceFairness: PluginFactory = {
 
 /** Tracks each namespace's share of the cluster's resources. */
 class DominantShares {
-  /** Indexed by resource id. */
+  /** The cluster's total allocatable amount of each resource, indexed by resource id. */
   readonly #total: number[] = [];
   readonly #used = new Map<string, number[]>();
 

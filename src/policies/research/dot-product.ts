@@ -3,9 +3,10 @@ import { demandTimesFree } from "../view-helpers.js";
 import { defineResearchPolicy } from "./define.js";
 
 /**
- * Prefers the node with the smallest dot product of the pod's requests and the free capacity, both as
- * fractions of the node, like the DotProd baseline of FGD (USENIX ATC'23, section 6.1). The raw score has a
- * resolution of one part in a million, and is normalised to a hundredth of its range over the feasible nodes.
+ * Prefers the node with the smallest dot product of the pod's requests and the node's free capacity, both as
+ * fractions of its allocatable resources. This is like the DotProd baseline in the FGD paper (Weng et al.,
+ * USENIX ATC'23, section 6.1). The raw scores have a resolution of one part in a million, and their range
+ * over the feasible nodes is then scaled to 0..100.
  */
 export const dotProduct = defineResearchPolicy({
   name: "DotProduct",

@@ -64,7 +64,10 @@ class BackfillQueue {
   readonly #now: () => number;
   /** For each waiting pod, the nodes that would be feasible once other pods finish. */
   readonly #waiting = new Map<PodInfo, readonly number[]>();
-  /** Undefined if the reservation must be recomputed, and null if there is none. */
+  /**
+   * The cached reservation for the first waiting pod. It is undefined if it must be recomputed, and null if
+   * there is none.
+   */
   #reservation: Reservation | null | undefined = null;
 
   constructor(cache: SchedulerCache, now: () => number) {
@@ -106,7 +109,10 @@ class BackfillQueue {
     return this.#reservation;
   }
 
-  /** Returns when the pod will fit on the node if no other pod arrives, or Infinity if it never will. */
+  /**
+   * Returns the earliest time at which the pod will fit on the node if no other pod arrives, or Infinity if
+   * it never will.
+   */
   #earliest(pod: PodInfo, node: number): number {
     if (this.#cache.nodePosition(node) < 0) return Number.POSITIVE_INFINITY;
     const ends = [...new Set(this.#cache.podsOn(node).map((other) => this.#endUs(other)))];
@@ -122,7 +128,10 @@ class BackfillQueue {
     return view.podsOn(node).filter((other) => this.#endUs(other) > atUs);
   }
 
-  /** Returns when the pod is expected to end. An overdue pod is expected to end immediately. */
+  /**
+   * Returns the time at which the pod is expected to end. A pod that is terminating or has exceeded its
+   * declared duration is expected to end now.
+   */
   #endUs(pod: PodInfo): number {
     const now = this.#now();
     if (pod.terminating) return now;

@@ -14,7 +14,10 @@ export const roundRobin = defineResearchPolicy({
       reserve: (view, _pod, node) => {
         last = view.nodePosition(node);
       },
-      /** The negated distance from the last node used. That node itself scores lowest. */
+      /**
+       * The score is minus the node's distance, in node order, from the node after the one used last. So the
+       * node used last scores lowest.
+       */
       score: (view, _pod, node) => {
         const count = view.nodeOrder.length;
         return -((view.nodePosition(node) - last - 1 + 2 * count) % count);

@@ -35,7 +35,10 @@ function usedWith(
   return used;
 }
 
-/** The score rises from 40 on an idle node to 100 at the target. Above the target it falls from 40 to 0. */
+/**
+ * Maps a node's CPU usage in percent to a score. The score rises from 40 on an idle node to 100 at the target
+ * usage. Just above the target it drops to 40, and then falls to 0 at full usage.
+ */
 function scoreOf(percent: number): number {
   if (percent > 100) return 0;
   if (percent > TARGET) return Math.round((TARGET * (100 - percent)) / (100 - TARGET));

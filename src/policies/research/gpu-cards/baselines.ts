@@ -1,13 +1,16 @@
 /**
- * The baseline policies that FGD was compared with (Weng et al., USENIX ATC'23), as published, including
- * their choice of card.
+ * The baseline policies from the paper on fragmentation gradient descent (FGD; Weng et al., USENIX ATC'23).
+ * They are implemented as published, including their choice of GPU card.
  */
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
 import { type GpuNode, gpuCountKey, leastFreeCards } from "./cards.js";
 import type { GpuDemand } from "./demand.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
-/** The published scores divide by the size of the largest node in the trace. */
+/**
+ * The CPU and GPU capacity of the largest node in the paper's trace, in thousandths. The published scores
+ * divide by these.
+ */
 const CPU_MILLI_MAX = 128_000;
 const GPU_MILLI_MAX = 8_000;
 
@@ -66,7 +69,10 @@ function packingScore(node: GpuNode, demand: GpuDemand): number {
   return Math.max(PACKING.usedCard - Math.trunc(tenths / 10), PACKING.idleCard);
 }
 
-/** Places pods next to pods with the same number of GPUs, preferring the fullest node. It ignores CPU. */
+/**
+ * Places a pod on a node whose pods use the same number of GPUs each, and prefers the fullest such node. It
+ * ignores CPU.
+ */
 export const fgdGpuClustering = defineGpuPolicy({
   name: "FgdGpuClustering",
   description: "FGD baseline: places pods next to pods with the same number of GPUs.",

@@ -10,7 +10,7 @@ import type { GpuDemand, GpuDemands } from "./demand.js";
 
 /** A node as the GPU policies see it. */
 export interface GpuNode {
-  /** The node's dense id. */
+  /** The node's id in the scheduler cache. */
   readonly id: number;
   readonly cpuFreeMilli: number;
   /** The free capacity of each card, in thousandths of a GPU. */
@@ -20,7 +20,8 @@ export interface GpuNode {
   /** The GPU model, or "" if the node has no model label. */
   readonly model: string;
   /**
-   * The number of pods by how many GPUs they hold. The key is 0.5 for a fraction of one GPU, and 0 for none.
+   * Maps a number of GPUs to the number of pods on the node that use that many. The key is 0.5 for a fraction
+   * of one GPU, and 0 for none.
    */
   readonly hosted: ReadonlyMap<number, number>;
   /** Increases with every change to this node. */
@@ -44,7 +45,10 @@ interface Entry extends GpuNode {
   pods: Map<number, readonly number[]>;
 }
 
-/** Returns the demand's key in {@link GpuNode.hosted}. */
+/**
+ * Returns the number of GPUs that the demand uses, or 0.5 for a fraction of one. This is its key in {@link
+ * GpuNode.hosted}.
+ */
 export function gpuCountKey({ gpus, gpuMilli }: GpuDemand): number {
   return gpus === 1 && gpuMilli < GPU_MILLI_PER_GPU ? 0.5 : gpus;
 }
@@ -59,8 +63,8 @@ export function fitsCards(node: GpuNode, { gpus, gpuMilli }: GpuDemand): boolean
 }
 
 /**
- * Returns the requested number of fitting cards with the least free capacity, in ascending order. Ties go to
- * the lowest index.
+ * Chooses `gpus` cards that each have `gpuMilli` free, preferring those with the least free capacity and then
+ * the lowest index. Returns their indexes in ascending order.
  */
 export function leastFreeCards({ free }: GpuNode, { gpus, gpuMilli }: GpuDemand): number[] {
   if (gpus === 1) {
@@ -101,7 +105,10 @@ export class GpuCards {
     this.#cluster = view;
   }
 
-  /** Returns the node's current state in the view. The changes in an overlay are not stored. */
+  /**
+   * Returns the state of the node's GPU cards in this view. The result is cached only for the real cluster,
+   * not for an overlay (a dry run).
+   */
   node(view: SchedulerView, node: number): GpuNode {
     if (view !== this.#cluster) return this.#buildEntry(view, node, this.#entries[node]);
     const entry = this.#entries[node];

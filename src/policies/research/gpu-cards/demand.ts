@@ -24,12 +24,12 @@ export function gpuDemandOf(cpuMilli: number, gpuMilliTotal: number): GpuDemand 
   return { cpuMilli, gpus: Math.ceil(gpuMilliTotal / GPU_MILLI_PER_GPU), gpuMilli: GPU_MILLI_PER_GPU };
 }
 
-/** A demand with a dense id, which equal demands share. */
+/** A GPU demand with a small integer id, which equal demands share. */
 export interface InternedDemand extends GpuDemand {
   readonly id: number;
 }
 
-/** Caches the demand of each shape. */
+/** Caches the GPU demand of each pod shape. */
 export class GpuDemands {
   readonly #resources: ResourceIds;
   readonly #byShape: (InternedDemand | undefined)[] = [];

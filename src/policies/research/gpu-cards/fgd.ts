@@ -5,9 +5,9 @@ import { Fragmentation, type GpuFree } from "./fragmentation.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
 /**
- * Fragmentation gradient descent (Weng et al., USENIX ATC'23). It selects the node and the card where placing
- * the pod adds the least fragmentation. The score is a logistic function of the change in GPUs, truncated to
- * an integer from 0 to 100.
+ * Fragmentation gradient descent (FGD; Weng et al., USENIX ATC'23). It selects the node and the GPU card
+ * where placing the pod adds the least fragmentation. The score is a logistic function of the change in
+ * fragmentation, measured in GPUs, and is truncated to an integer from 0 to 100.
  */
 export const fgd = defineGpuPolicy({
   name: "Fgd",

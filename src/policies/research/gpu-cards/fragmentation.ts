@@ -9,19 +9,20 @@ import type { GpuDemand } from "./demand.js";
 export interface TypicalPod extends GpuDemand {
   /** The allowed GPU models. An empty list allows any model. */
   readonly models: readonly string[];
-  /** This kind's fraction of all typical pods, from 0 to 1. */
+  /** The fraction of all typical pods that are of this kind, from 0 to 1. */
   readonly share: number;
 }
 
 /** A kind of pod, with the number of such pods. */
 export type CountedPod = Omit<TypicalPod, "share"> & { readonly count: number };
 
-/** The fraction of all pods that the typical kinds must cover. */
+/** The most frequent kinds of pods count as typical until they cover this fraction of all pods. */
 const TYPICAL_FRACTION = 0.95;
 
 /**
- * Returns the most frequent kinds that together make up 95 % of the pods. Among equally frequent kinds, the
- * larger one comes first (by CPU, amount per card, number of cards, then models).
+ * Groups the pods into kinds with equal CPU and GPU demands, and returns the most frequent kinds that
+ * together make up at least 95 % of the pods. Among equally frequent kinds, the larger one comes first (by
+ * CPU, amount per card, number of cards, then GPU models).
  */
 export function typicalPodsOf(pods: Iterable<CountedPod>): TypicalPod[] {
   const kinds = new Map<string, CountedPod>();
@@ -46,7 +47,8 @@ export function typicalPodsOf(pods: Iterable<CountedPod>): TypicalPod[] {
     typical.push(kind);
     covered += kind.count;
   }
-  // The division is done in two steps, as published, because the last bits matter; see `Fragmentation.of`.
+  // The division is done in two steps, as in the published implementation, because a different floating-point
+  // rounding could change a score. See `Fragmentation.of`.
   return typical.map(({ count, ...kind }) => ({
     ...kind,
     share: typical.length === sorted.length ? count / total : count / total / (covered / total),
@@ -80,16 +82,16 @@ export class Fragmentation {
   readonly #cpuMilli: Float64Array;
   readonly #gpus: Int32Array;
   readonly #weights: Float64Array;
-  /** For each typical pod, the index of its per-card amount in `#cardAmounts`. */
+  /** For each typical pod, the index in `#cardAmounts` of the amount that it needs on each GPU card. */
   readonly #cardAmountIndex: Int32Array;
   /** The distinct per-card amounts that are requested, in thousandths of a GPU. */
   readonly #cardAmounts: Int32Array;
   readonly #typical: readonly TypicalPod[];
-  /** By GPU model: 1 for each typical pod that may use it. */
+  /** For each GPU model, an array with 1 for each typical pod that may use the model. */
   readonly #allowed = new Map<string, Uint8Array>();
   /**
-   * Reused buffers, by per-card amount: the number of cards that can supply it, and the free capacity of the
-   * other cards.
+   * Two reused buffers, parallel to `#cardAmounts`. `#fitting` counts the node's cards that have that amount
+   * free. `#tooFull` is the total free capacity of the other cards.
    */
   readonly #fitting: Int32Array;
   readonly #tooFull: Int32Array;
@@ -108,11 +110,12 @@ export class Fragmentation {
   }
 
   /**
-   * Returns the node's free GPU capacity, in thousandths, that the typical pods cannot use, weighted by their
-   * frequencies. For a pod that would fit, only the cards that are too full for it count.
+   * Returns the node's fragmentation: the free GPU capacity, in thousandths, that the typical pods cannot
+   * use, weighted by their frequencies. For a GPU pod that fits on the node, only the cards that are too full
+   * for it count as unusable.
    *
-   * The values are summed by cause first, as published. Scores are truncated to integers, so the last bit of
-   * a difference close to 0 can change the result.
+   * The values are summed by cause first, as in the published implementation. Scores are truncated to
+   * integers, so a different floating-point rounding could change the result.
    */
   of({ cpuFreeMilli, free, freeMilli, model }: GpuFree): number {
     this.#countCards(free);

@@ -1,7 +1,7 @@
 /**
- * The common part of the published GPU packing policies. A node is feasible if its individual cards can hold
- * the pod. The best score wins, and ties go to the node with the lowest rank, which is chosen at random once
- * per run. The policy then selects the cards.
+ * The common part of the published GPU packing policies. A node is feasible if its individual GPU cards can
+ * hold the pod. The node with the best score wins, and the policy then selects the cards. Ties go to the node
+ * with the lowest rank, a number that each node gets at random once per run unless `nodeRanks` is given.
  */
 import type { CounterBasedStream } from "../../../engine/random.js";
 import { keepOnlyBest } from "../../framework/normalize.js";
@@ -19,14 +19,17 @@ export interface GpuPolicyArgs {
   readonly nodeRanks?: Readonly<Record<string, number>>;
 }
 
-/** The rule of one policy. */
+/** How one GPU policy scores nodes and chooses cards. */
 export interface GpuRule {
   /**
-   * Returns an integer score, where higher is better and ties are broken by rank. It must depend only on the
-   * node and the demand.
+   * Returns an integer score for the node, where higher is better. It must depend only on the node and the
+   * demand, because it is cached.
    */
   score(node: GpuNode, demand: GpuDemand): number;
-  /** If absent, the fitting cards with the least free capacity are chosen. */
+  /**
+   * Chooses the pod's GPU cards on a node. If absent, the fitting cards with the least free capacity are
+   * chosen.
+   */
   readonly choose?: ChooseCards;
 }
 
