@@ -33,7 +33,7 @@ const check = z.strictObject({
   timeout: optional(
     positiveDuration,
     "How long a health check waits for a response.",
-    "4s for dns, otherwise the value of every",
+    "4s for dns, otherwise the interval between checks",
   ),
   failures: optional(
     wholeNumber(1, 100),
@@ -72,7 +72,7 @@ export const entryPoint = z.strictObject({
   ),
   in: optional(
     z.array(name).min(1),
-    "A list of centres. For vrrp, bgp, loadBalancer and nginx, there is one host per entry, so a centre may be listed twice; with vrrp, the first host starts with the address. For dns, the name can resolve to these centres. For nodePort, clients use their nodes. Default: all centres.",
+    "A list of centres. For vrrp, bgp, loadBalancer and nginx, there is one host per entry, so a centre may be listed twice; with vrrp, the first host starts with the address. For dns, the name can resolve to these centres. For nodePort, clients connect to the nodes in these centres. Default: all centres.",
   ),
   nodes: optional(
     z.array(name).min(1),
@@ -80,7 +80,7 @@ export const entryPoint = z.strictObject({
   ),
   check: optional(
     check,
-    "The health check. For dns and loadBalancer, it detects failed backends. For vrrp and bgp, it is a script that gives up the address when nothing behind the host responds, and there is none by default.",
+    "The health check. For dns and loadBalancer, it detects failed backends. For vrrp and bgp, it models a script that makes a host give up the address when none of its backends responds; by default, they have no such check.",
   ),
   ttl: optional(
     duration,

@@ -8,9 +8,9 @@ export function failureKindsReference(): string {
   const keys = (names: readonly string[]): string => names.map(documentedKey).map(code).join(", ");
   return markdownTable(
     ["Kind", "Effect", "Scopes", "Parameters"],
-    Object.entries(FAILURE_KINDS).map(([name, { scopes, parameters, description, details }]) => [
+    Object.entries(FAILURE_KINDS).map(([name, { scopes, parameters, description }]) => [
       code(documentedValue(name)),
-      details === undefined ? description : `${description} ${details}`,
+      description,
       keys(scopes),
       parameters === undefined ? "" : keys(PARAMETER_GROUPS[parameters].fields),
     ]),

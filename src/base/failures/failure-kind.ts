@@ -18,10 +18,8 @@ export interface FailureKind {
   readonly label: string;
   /** A clause in the past tense, for summaries: "node a lost its power". */
   summary(subject: FailureSubject): string;
-  /** Full sentences for the JSON Schema and the manual. */
+  /** Full sentences for the manual. */
   readonly description: string;
-  /** Further sentences for the manual only. */
-  readonly details?: string;
   /**
    * The label of the button that injects this kind of failure on the web page. If it is undefined, the page
    * has no such button.

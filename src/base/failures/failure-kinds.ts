@@ -51,8 +51,7 @@ const KINDS = {
     label: "crashed",
     summary: (subject) => `${was(subject)} killed`,
     description:
-      "A process is killed, and restarts after the repair. On machines, this is the same as `power`.",
-    details: "Kubelets restart containers and sandboxes without a repair.",
+      "A process is killed, and restarts after the repair. On machines, this is the same as `power`. Kubelets restart containers and sandboxes without a repair.",
   },
   terminate: {
     scopes: PROCESSES,
@@ -61,8 +60,8 @@ const KINDS = {
     traits: ["stopsProcesses", "stopsLeaders"],
     label: "terminated",
     summary: (subject) => `${was(subject)} terminated`,
-    description: "A process receives SIGTERM and exits, and restarts after the repair.",
-    details: "A scheduler releases its lease, so another one leads after 1 to 4 s.",
+    description:
+      "A process receives SIGTERM and exits, and restarts after the repair. A scheduler releases its lease, so another one leads after 1 to 4 s.",
   },
   pause: {
     scopes: CONTROL_PLANE,
@@ -71,9 +70,8 @@ const KINDS = {
     traits: ["stopsProcesses", "stopsLeaders", "pausesProcesses"],
     label: "paused",
     summary: (subject) => `${was(subject)} paused`,
-    description: "A process is suspended (SIGSTOP, a frozen virtual machine), and resumes after the repair.",
-    details:
-      "A controller manager that has lost its lease meanwhile works for another 10 s beside its successor.",
+    description:
+      "A process is suspended (SIGSTOP, a frozen virtual machine), and resumes after the repair. A controller manager that has lost its lease meanwhile works for another 10 s beside its successor.",
   },
   cut: {
     scopes: LINKS,
@@ -97,9 +95,7 @@ const KINDS = {
         ? `the ${subject.isPlural ? "disks" : "disk"} of ${was(subject)} slow`
         : `${was(subject)} slow or lost packets`,
     description:
-      "A link takes `latency` times as long and loses an additional fraction `loss` of its packets, or each sync of an etcd member's disk takes `latency` times as long.",
-    details:
-      "An etcd leader sends no heartbeats while it waits for its disk, so it loses leadership if a sync outlasts the election timeout.",
+      "A link takes `latency` times as long and loses an additional fraction `loss` of its packets, or each sync of an etcd member's disk takes `latency` times as long. An etcd leader sends no heartbeats while it waits for its disk, so it loses leadership if a sync outlasts the election timeout.",
   },
   loseApi: {
     scopes: MACHINES,
@@ -108,8 +104,8 @@ const KINDS = {
     traits: [],
     label: "API unreachable",
     summary: ({ text }) => `the kubelets of ${text} could not reach any API server`,
-    description: "Kubelets cannot reach any API server. Other clients can, and the pods keep running.",
-    details: "The nodes become Unknown, and their pods are removed from the endpoints.",
+    description:
+      "Kubelets cannot reach any API server. Other clients can, and the pods keep running. The nodes become Unknown, and their pods are removed from the endpoints.",
   },
   notReady: {
     scopes: MACHINES,
@@ -118,9 +114,8 @@ const KINDS = {
     traits: [],
     label: "not ready",
     summary: ({ text }) => `${text} reported NotReady`,
-    description: "Kubelets report their nodes as NotReady, as they do when the container runtime hangs.",
-    details:
-      "The nodes get no new pods. Running pods serve until their toleration ends and they are evicted.",
+    description:
+      "Kubelets report their nodes as NotReady, as they do when the container runtime hangs. The nodes get no new pods. Running pods serve until their toleration ends and they are evicted.",
   },
   shutdown: {
     scopes: MACHINES,
@@ -130,9 +125,7 @@ const KINDS = {
     label: "shut down",
     summary: (subject) => `${was(subject)} shut down`,
     description:
-      "Kubelets stop their pods within `kubelet.shutdownGracePeriod`, and then the nodes power off.",
-    details:
-      "The stopped pods are Failed and are replaced at once, including those of a StatefulSet. The control plane keeps running.",
+      "Kubelets stop their pods within `kubelet.shutdownGracePeriod`, and then the nodes power off. The stopped pods are Failed and are replaced at once, including those of a StatefulSet. The control plane keeps running.",
   },
   drain: {
     scopes: MACHINES,
@@ -141,8 +134,8 @@ const KINDS = {
     traits: ["isMaintenance"],
     label: "being drained",
     summary: (subject) => `${was(subject)} drained`,
-    description: "Nodes are drained as by `kubectl drain`, and uncordoned at the repair.",
-    details: "Evictions respect PodDisruptionBudgets.",
+    description:
+      "Nodes are drained as by `kubectl drain`, and uncordoned at the repair. Evictions respect PodDisruptionBudgets.",
     button: "Drain it",
   },
   clock: {
@@ -154,9 +147,7 @@ const KINDS = {
     label: "clock skewed",
     summary: ({ text }) => `the clocks of ${text} were skewed`,
     description:
-      "The clocks of nodes are set `back` or run at another `rate`, until the repair corrects them.",
-    details:
-      "A node whose clock was set back becomes Unknown for some seconds about once a minute, until the clock has caught up. A fast clock does harm only when it is corrected, because that sets it back. A slow clock does harm if the node renews its lease too rarely (a rate below 0.2 with default timers).",
+      "The clocks of nodes are set `back` or run at another `rate`, until the repair corrects them. A node whose clock was set back becomes Unknown for some seconds about once a minute, until the clock has caught up. A fast clock does harm only when it is corrected, because that sets it back. A slow clock does harm if the node renews its lease too rarely (a rate below 0.2 with default timers).",
   },
   certificate: {
     scopes: [...MACHINES, ...CONTROL_PLANE],
@@ -168,9 +159,7 @@ const KINDS = {
     label: "certificate expired",
     summary: (subject) => `${certificatesOf(subject)} expired`,
     description:
-      "A certificate expires, and is renewed at the repair: the client certificate of a kubelet, controller manager or scheduler, the serving certificate of an API server, or the peer certificate of an etcd member.",
-    details:
-      "For kubelets, the effect is that of `apiUnreachable`. All requests of a controller manager or scheduler are refused, so another instance takes its lease, if there is one. An API server keeps its connected clients but accepts no new ones (kubectl, a restarted kubelet or controller manager), and has none after its own restart. An etcd member is unaffected until a connection breaks; after a restart or a partition it cannot rejoin.",
+      "A certificate expires, and is renewed at the repair: the client certificate of a kubelet, controller manager or scheduler, the serving certificate of an API server, or the peer certificate of an etcd member. For kubelets, the effect is that of `apiUnreachable`. All requests of a controller manager or scheduler are refused, so another instance takes its lease, if there is one. An API server keeps its connected clients but accepts no new ones (kubectl, a restarted kubelet or controller manager), so it has no clients once it restarts. An etcd member is unaffected until a connection breaks; after a restart or a partition it cannot rejoin.",
   },
 } satisfies Record<string, FailureKind>;
 

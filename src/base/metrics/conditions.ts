@@ -8,7 +8,7 @@ import type { Micros } from "../units/time.js";
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
   noLeader:
-    "1 for a component that has no leader, which stops its writes, controllers or scheduling; with the unit `times`, the number of such periods in close succession",
+    "always 1, for a period in which a component has no leader and so does no work; periods in close succession share one row, which counts them with the unit `times`",
   notRecovered: "1 for an etcd recovery (forceNewCluster or restore) that was refused (detail: the reason)",
   notReady: "healthy nodes that were marked NotReady",
   unscheduled: "pods that were Pending at the end of the run",
@@ -81,7 +81,7 @@ export const CAUSES = {
   noCopy: "no replica of the data survived",
   restored:
     "etcd was restored from a backup or from one member's data (detail: the seconds of writes that were lost)",
-  underWay: "it was still in progress",
+  underWay: "the rollout was still in progress",
 } as const;
 
 export type CauseName = keyof typeof CAUSES;

@@ -104,7 +104,7 @@ export const ETCD_METRICS = {
     subjects: ["clients"],
     label: "Lost writes",
     description:
-      "The number of acknowledged writes that are missing after disaster recovery. Only runs that force a new etcd cluster from one member's data or from a backup have it.",
+      "The number of acknowledged writes that are missing after disaster recovery. It is reported only for runs that force a new etcd cluster from one member's data or from a backup.",
     better: "lower",
   },
   lostAge: {
@@ -112,7 +112,7 @@ export const ETCD_METRICS = {
     subjects: ["clients"],
     label: "Oldest lost write",
     description:
-      "The time from the acknowledgement of the oldest lost write until quorum was lost. Only runs that force a new etcd cluster from one member's data or from a backup have it.",
+      "The time from the acknowledgement of the oldest lost write until quorum was lost. It is reported only for runs that force a new etcd cluster from one member's data or from a backup.",
     better: "lower",
   },
 
@@ -207,7 +207,7 @@ export const ETCD_METRICS = {
     subjects: ["event"],
     label: "Time to leader (longest)",
     description:
-      "The longest time from the event until a leader has a quorum. Only events that happen more than once have it.",
+      "The longest time from the event until a leader has a quorum. It is reported only for events that happen more than once.",
     better: "lower",
   },
   timeToWrite: {
@@ -222,7 +222,7 @@ export const ETCD_METRICS = {
     subjects: ["event"],
     label: "Time to write (longest)",
     description:
-      "The longest time from the event until a write that began after it is acknowledged. Only events that happen more than once have it.",
+      "The longest time from the event until a write that began after it is acknowledged. It is reported only for events that happen more than once.",
     better: "lower",
   },
 } satisfies Record<string, MetricDefinition>;

@@ -23,7 +23,7 @@ export const SCENARIO_METRICS = {
     subjects: ["workload"],
     label: "Recovery time (RTO)",
     description:
-      "The time from a failure until the workload's success rate has recovered and stays there. With several failures, the longest counts. Only workloads that receive traffic have it.",
+      "The time from a failure until the workload's success rate has recovered and stays there. With several failures, the longest counts. It is reported only for workloads that receive traffic.",
     better: "lower",
     show: { summary: "always", details: "always", report: "always" },
     onlyAfterFailure: true,
@@ -108,7 +108,7 @@ export const SCENARIO_METRICS = {
     subjects: ["workload"],
     label: "Time to full capacity",
     description:
-      "The time from a failure until every pod that the workload lost is back or replaced. With several failures, the longest counts. Only workloads that lost pods have it.",
+      "The time from a failure until every pod that the workload lost is back or replaced. With several failures, the longest counts. It is reported only for workloads that lost pods.",
     better: "lower",
     show: { summary: "always", report: "always" },
     onlyAfterFailure: true,
@@ -120,7 +120,7 @@ export const SCENARIO_METRICS = {
     subjects: ["data", "etcdObjects"],
     label: "Data loss (RPO)",
     description:
-      "The period of acknowledged writes that no surviving copy had when the primary was lost. With several losses, the longest counts; it is censored if no copy survived. Each item of `spec.data` has it, and `etcd/objects` has it after etcd was restored from a backup or from one member.",
+      "How far the most up-to-date surviving copy was behind the acknowledged writes when the primary was lost. With several losses, the longest counts; it is censored if no copy survived. It is reported for each item of `spec.data`, and for `etcd/objects` after etcd was restored from a backup or from one member.",
     better: "lower",
     onlyAfterFailure: true,
   },
@@ -129,7 +129,7 @@ export const SCENARIO_METRICS = {
     subjects: ["data", "etcdObjects"],
     label: "Lost writes",
     description:
-      "The number of acknowledged writes that no surviving copy had when the primary was lost. Each item of `spec.data` has it, and `etcd/objects` has it after etcd was restored from a backup or from one member.",
+      "The number of acknowledged writes that no surviving copy had when the primary was lost. It is reported for each item of `spec.data`, and for `etcd/objects` after etcd was restored from a backup or from one member.",
     better: "lower",
     onlyAfterFailure: true,
   },
@@ -469,7 +469,7 @@ export const SCENARIO_METRICS = {
     subjects: ["isolation"],
     label: "Pods in violation (peak)",
     description:
-      "The highest number of a workload's pods that violated a required rule of `spec.isolation` at one time: misplaced pods, or pods that one failure would have taken beyond what the rule allows.",
+      "The highest number of a workload's pods that violated a required rule of `spec.isolation` at one time: misplaced pods, or the pods by which one failure domain exceeded the number that the rule allows it to hold.",
     better: "lower",
     needs: "isolationAudit",
   },

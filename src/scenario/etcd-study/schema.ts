@@ -353,7 +353,7 @@ const objective = withExactlyOneOf(
       .describe("The name of a metric in summary.csv, such as writeOutage, lostWrites or timeToWrite."),
     of: optional(
       z.string().min(1),
-      "The subject: group, clients, client/<name> or event/<name>, where * matches any characters. The default is group or clients if the metric has them, and otherwise every client or event.",
+      "The subject: group, clients, client/<name> or event/<name>, where * matches any characters. By default, it is group (the etcd cluster) or clients (all clients together) if the metric is measured for one of those, and otherwise every client or event.",
     ),
     atLeast: optional(bound, "The objective is missed if the mean is below this."),
     atMost: optional(bound, "The objective is missed if the mean is above this."),

@@ -86,7 +86,7 @@ const step = exactlyOne({
     .optional(),
   forceNewCluster: name
     .describe(
-      "After quorum is lost, restarts this etcd member as a single-member cluster (etcd --force-new-cluster). The other members are stopped until `addMember` adds them again. Writes that this member had not received are lost.",
+      "After quorum is lost, restarts this etcd member as a single-member cluster (etcd --force-new-cluster). The other members are stopped until `addMember` adds them again. Writes that this member had not recorded as committed are lost.",
     )
     .optional(),
   backup: name.describe("Takes a snapshot of this etcd member (etcdctl snapshot save).").optional(),

@@ -128,7 +128,7 @@ const apiServer = z.strictObject({
   ),
   failover: optional(
     distribution,
-    "The time until clients switch from an unresponsive API server to another one. By default, they switch immediately if the connection is refused, as it is after a crash. Setting this field models a load balancer, which needs this time in both cases.",
+    "The time until clients switch from an unresponsive API server to another one. By default, they switch immediately if the connection is refused, as it is after a crash. If you set this field, the delay also applies to refused connections, as it does behind a load balancer.",
     API_SERVER_DEFAULTS.failover,
   ),
 });

@@ -1,7 +1,7 @@
 /** The schema of `spec.failures`: the kind, scope and timing of each injected failure. */
 
 import { z } from "zod";
-import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
+import { FAILURE_KIND_NAMES } from "../../base/failures/failure-kinds.js";
 import { exactlyOne, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
 import {
   distribution,
@@ -13,7 +13,6 @@ import {
   wholeNumber,
   workloadReference,
 } from "../scalars.js";
-import { documentedValue } from "../spellings.js";
 import { linkEnds } from "./topology.js";
 
 /** The scopes that select a single target. */
@@ -74,9 +73,7 @@ export const failure = withExactlyOneOf(
   z.strictObject({
     name: optional(name, "A unique name, used in results. Default: <kind>-<target>."),
     kind: oneOf(FAILURE_KIND_NAMES).describe(
-      FAILURE_KIND_NAMES.map((kind) => `${documentedValue(kind)}: ${FAILURE_KINDS[kind].description}`).join(
-        " ",
-      ),
+      "What happens to the target. docs/reference/failure-kinds.md describes each kind and its scopes.",
     ),
     scope: scope.describe("The target of the failure."),
     at: optional(

@@ -71,7 +71,7 @@ export const isolationRule = withExactlyOneOf(
   z.strictObject({
     name: name.describe("A unique name, used in results."),
     of: subjects.describe(
-      "The workloads that the rule applies to, each separately. Give kind/namespace/name, where * matches any characters, or namespace/NAME for all workloads in a namespace, or a list of these, or {labels: ...}.",
+      "The workloads that the rule applies to. `exclusive` and `atMost` apply to them as a group, and other rules to each separately. Give kind/namespace/name, where * matches any characters, or namespace/NAME for all workloads in a namespace, or a list of these, or {labels: ...}.",
     ),
     over: optional(
       domain,

@@ -21,7 +21,7 @@ export const shape = z.strictObject({
   daily: optional(
     z.strictObject({
       peak: times.describe(
-        "The rate at the daily peak, as a multiple of the rate in `from`, which applies 12 hours later.",
+        "The rate at the daily peak, as a multiple of the rate in `from`. The rate returns to the value in `from` 12 hours after the peak.",
       ),
       at: duration.describe(
         "The time of the first peak, from the start of the run. It repeats every 24 hours.",

@@ -71,7 +71,7 @@ const spec = z
     also: optional(z.array(metric), "Further metrics to show, such as the cost of an improvement.", []),
     objectives: optional(
       z.array(objective),
-      "Objectives that every variant must meet under every policy; the exit code is 1 otherwise. Those of the base are not evaluated.",
+      "Objectives that every variant must meet under every policy; the exit code is 1 otherwise. The objectives of the base scenario are not evaluated.",
       [],
     ),
     seed: optional(

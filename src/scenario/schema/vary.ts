@@ -17,12 +17,12 @@ const axis = z.union(
 export const varyFields = {
   vary: optional(
     z.record(z.string().min(1), axis),
-    "The axes of the sweep. A key is the path of a field, with a list of its values, the baseline first. Or it is a name of your own, with either `path` and `values`, or a mapping of labels to the fields that each one sets.",
+    "The settings to vary, called axes. An entry usually maps the path of a field to a list of values, of which the first is the baseline. To name an axis yourself, map the name to an object with `path` and `values`. To change several fields together, map the name to a set of labels, each with the fields that it sets.",
     {},
   ),
   design: optional(
     oneOf(["factorial", "oneAtATime"]),
-    "factorial runs every combination of values. oneAtATime runs the baseline, and then each other value alone.",
+    "factorial runs every combination of values. oneAtATime runs the baseline, and then changes one axis at a time.",
     "factorial",
   ),
 };

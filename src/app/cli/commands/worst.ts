@@ -17,13 +17,13 @@ interface Options extends StudyOptions {
 
 const EXAMPLES = `
 Examples:
-  # Try 40 schedules each of one, two and three failures
+  # Try 40 single failures, 40 pairs and 40 sets of three
   seatrial worst scenario.yaml
 
   # Search more widely
   seatrial worst scenario.yaml --tries 200 --max-failures 4
 
-  # Run the schedule that was found
+  # Simulate the failures that were found
   seatrial run results/worst.yaml --variant 0`;
 
 export function addWorstCommand(program: Command, run: Run): void {
@@ -31,11 +31,11 @@ export function addWorstCommand(program: Command, run: Run): void {
     .command("worst")
     .summary("find the fewest failures that break an objective")
     .description(
-      "Replaces the scenario's failures with random schedules of one failure, then two, and so on. Shrinks the first schedule that breaks an objective and writes it as a file that can be run.",
+      "Replaces the scenario's failures with random failure schedules: first single failures, then pairs, and so on. Simplifies the first schedule that breaks an objective, and saves it as a study that you can run.",
     )
     .argument("<file>", "a scenario file, a folder with scenario.yaml, or the name of a shipped scenario");
   addStudyOptions(command)
-    .addOption(wholeNumber("--tries <n>", "number of schedules to try for each length", 1).default(40))
+    .addOption(wholeNumber("--tries <n>", "schedules to try for each number of failures", 1).default(40))
     .addOption(wholeNumber("--max-failures <n>", "largest number of failures in a schedule", 1).default(3))
     .option("--out <file>", "file for the schedule", "results/worst.yaml")
     .addHelpText("after", EXAMPLES)
