@@ -28,7 +28,7 @@
  *
  * The semantics are those of etcd's raft library in 3.5, with these differences:
  * - A leader's own log counts towards a majority when its fsync is reported, not when the next batch starts.
- * - A heartbeat response for one ReadIndex request also counts for all earlier requests.
+ * - A heartbeat response for one ReadIndex request also counts towards the quorum of earlier requests.
  * - Even a single voter answers no read before the first commit of its term.
  * - A configuration change takes effect in the step that commits it, and an invalid one is rejected when
  *   proposed.

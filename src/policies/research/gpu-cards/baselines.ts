@@ -70,8 +70,8 @@ function packingScore(node: GpuNode, demand: GpuDemand): number {
 }
 
 /**
- * Places a pod on a node whose pods use the same number of GPUs each, and prefers the fullest such node. It
- * ignores CPU.
+ * Prefers nodes whose pods request the same number of GPUs as the incoming pod, and among those the fullest.
+ * It ignores CPU.
  */
 export const fgdGpuClustering = defineGpuPolicy({
   name: "FgdGpuClustering",
