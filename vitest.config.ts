@@ -2,12 +2,10 @@ import { defineConfig } from "vitest/config";
 
 /** Tests that use the built package: the CLI, worker threads and the library. */
 const BUILT = [
-  "test/app/web/page.test.ts",
   "test/app/cli/**/*.test.ts",
   "test/analysis/runner/**/*.test.ts",
   "test/library/**/*.test.ts",
   "test/docs/manual.test.ts",
-  "test/tools/fuzz/main.test.ts",
   "test/report/page.test.ts",
 ];
 

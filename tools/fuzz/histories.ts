@@ -70,13 +70,8 @@ function throwFirst(violations: readonly Violation[]): void {
  */
 function operationsOf({ records, committed }: Histories): Operation[] {
   const operations: Operation[] = [];
-  const revoked = new Set<number>();
   for (const record of records) {
     const { client, number, request, startUs, endUs } = record;
-    if (request.type === "leaseGrant") {
-      const outcome = record.response?.outcome;
-      if (outcome?.type === "lease") revoked.add(outcome.id);
-    }
     if (!isKvRequest(request) || record.op === "ser") continue;
     const base = { client, number, callUs: startUs, request };
     const outcome = record.response?.outcome;

@@ -34,11 +34,11 @@ export const CAPACITY_STAGES = {
   controlPlane: "etcd and the controller manager have leaders again",
   noticed: "the lost pod is marked not Ready",
   decided: "the lost pod is marked for deletion",
-  created: "its replacement is created",
+  created: "the replacement is created",
   scheduled: "the replacement is scheduled",
-  started: "its containers have started",
-  ready: "it is Ready",
-  endpointsIn: "the proxies send requests to it",
+  started: "the replacement's containers have started",
+  ready: "the replacement is Ready",
+  endpointsIn: "the proxies send requests to the replacement",
 } as const;
 
 export type UserStage = keyof typeof USER_STAGES;

@@ -47,7 +47,7 @@ describe("two policies", () => {
       ],
     });
     const lines = divergenceLines(found, ["BestFit", "FirstFit"]).join("\n");
-    expect(lines).toContain("After 1 placement that is the same, one differs: default/either");
+    expect(lines).toContain("After 1 identical placement, the next decision differs: default/either");
     expect(lines).toMatch(/c-large-0 +\d+ \(BestFit \d+\) +0/);
   });
 

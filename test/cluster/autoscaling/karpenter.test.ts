@@ -112,7 +112,7 @@ describe("Karpenter", () => {
     const text = scenarioText({ replicas: 1, nodes: ", expander: [random]" });
     const { problems } = loadScenario("s.yaml", memorySource({ "s.yaml": text }));
     expect(problems.list().map(formatProblem).join("\n")).toMatch(
-      /autoscaling\.nodes\.expander: expected by: cluster-autoscaler beside it/,
+      /autoscaling\.nodes\.expander: expected by: cluster-autoscaler, because only that autoscaler/,
     );
   });
 });

@@ -51,6 +51,6 @@ describe("a slow disk on the etcd leader", () => {
   });
 
   it("cannot be combined with packet loss", () => {
-    expect(() => cluster(slow("a", 3, ", loss: 0.1"))).toThrow(/expected latency alone/);
+    expect(() => cluster(slow("a", 3, ", loss: 0.1"))).toThrow(/loss: expected only latency/);
   });
 });

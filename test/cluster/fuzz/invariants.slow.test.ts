@@ -48,7 +48,7 @@ describe("the cluster fuzzer", () => {
   );
 
   it("catches a scheduler that does not check free resources", () => {
-    expect(() => fuzzWithoutFilter("NodeResourcesFit")).toThrow(/requested \d+ ≤ allocatable/);
+    expect(() => fuzzWithoutFilter("NodeResourcesFit")).toThrow(/requested \d+ exceeds allocatable/);
   });
 
   it("gives the same digest for the same seed, and a different one for another seed", () => {

@@ -8,7 +8,7 @@ import type { Run } from "../program.js";
 const EXAMPLES = `
 Examples:
   # Run 20 shards on Kubernetes
-  seatrial job study.yaml --parts 20 | kubectl apply -f -
+  seatrial job study.yaml --parts 20 > job.yaml
 
   # Run 20 shards on Slurm
   seatrial job study.yaml --parts 20 --on slurm > study.sh; sbatch study.sh
