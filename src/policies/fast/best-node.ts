@@ -1,14 +1,14 @@
 /**
- * Finds the feasible nodes with the highest total score without scoring every node. fast-scan.ts defines the
- * terms that are used here.
+ * Finds the feasible nodes with the highest total score without scoring every node.
  *
- * A node's total score has three parts. The base score comes from the plugins that do not look at resources,
- * and is computed on one representative node per node group. The resource score is added to it. A penalty for
- * the pods on the node (for example, from spreading over hostnames) is subtracted.
+ * A node's total score has three parts. The first comes from the plugins that ignore resource usage. It is
+ * computed once per group of equivalent nodes, which are nodes with the same taints and relevant labels. The
+ * node's CPU and memory score is added to it. Finally, the node may lose points because of the pods on it,
+ * for example through spreading over hostnames.
  *
- * A branch-and-bound search over each pool's usage tree finds the best resource scores. It skips the pools
- * whose upper bound is below the best total so far. Exception nodes, which differ from their group because of
- * their pods or volumes, are scored individually.
+ * Equivalent nodes with the same capacity share a k-d tree of node usage. A branch-and-bound search finds the
+ * best CPU and memory scores in these trees, and skips each tree whose upper bound is below the best total so
+ * far. Nodes that differ from their group because of their pods or volumes are scored individually.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { ClusterGroups } from "./cluster-groups.js";
@@ -26,8 +26,9 @@ import { searchTree, upperBoundOf } from "./tree-search.js";
 import { ListedTies, type Penalty, type PositionRange, type TiedNodes, Winners } from "./winners.js";
 
 /**
- * The calls that the best-node search makes to the profile's plugins. The plugins run only on one
- * representative node per group and on the nodes that differ from their group (exception nodes).
+ * The calls that the search for the best nodes makes to the profile's plugins. The plugins run on only one
+ * node of each group of equivalent nodes, and on the nodes that may differ from their group because of their
+ * pods or volumes.
  */
 export interface SearchPlugins extends SearchFilters {
   /**
@@ -36,8 +37,8 @@ export interface SearchPlugins extends SearchFilters {
    */
   score(feasible: FeasibleNodes): Float64Array;
   /**
-   * Returns the score penalties: the points that individual nodes lose against their group's representative
-   * because of the pods on them. Call it after {@link score}.
+   * Returns the points that individual nodes lose because of the pods on them, compared with the score
+   * computed for their group of equivalent nodes. Call it after {@link score}.
    */
   penalty(): Penalty | undefined;
 }
@@ -51,8 +52,9 @@ export interface SearchResult {
 }
 
 /**
- * The optimistic search (`#searchOptimistically`) is tried only if fewer than one node in this many is an
- * exception node or may have a score penalty. It is then rare that all of the best nodes have to be dropped.
+ * `#searchOptimistically` first assumes that equivalent nodes all get the same plugin results, and afterwards
+ * drops the best nodes for which that is wrong. It is tried only if fewer than one node in this many may get
+ * a different result, so that it seldom has to drop all of the best nodes.
  */
 const OPTIMISTIC_SEARCH_RATIO = 3;
 
@@ -63,16 +65,21 @@ export class BestNodeSearch {
   /** The feasible nodes of the last {@link find}. */
   readonly finder: FeasibleNodeFinder;
   /**
-   * For each node group, the sum of its scores other than the CPU and memory scores, or -Infinity if the
-   * group has no feasible node.
+   * For each group of equivalent nodes, the sum of its scores other than the CPU and memory scores, or
+   * -Infinity if the group has no feasible node.
    */
   #baseScores = new Float64Array(0);
-  /** For each pool, an upper bound on the total scores of its nodes. */
+  /**
+   * For each set of equivalent nodes with the same capacity, an upper bound on the total scores of its nodes.
+   */
   #bounds = new Float64Array(0);
   readonly #winners = new Winners();
   readonly #listedTies: ListedTies;
   readonly #tieCache: TieCache;
-  /** Scores the nodes of a scan window one by one when the tie cache has no result for the pod. */
+  /**
+   * Scores nodes one by one. It is used if `percentageOfNodesToScore` limits the attempt to a range of nodes
+   * and the best nodes for the pod are not cached.
+   */
   readonly #linearSearch = new LinearSearch();
   readonly #windowTies: ListedTies;
 
@@ -90,7 +97,8 @@ export class BestNodeSearch {
   /**
    * Returns the feasible nodes with the best total score. If `windowRequest` is given, it considers only the
    * nodes that kube-scheduler would visit under `percentageOfNodesToScore`. Returns "none" if no node is
-   * feasible, and undefined if the caller must use a linear scan (see {@link FeasibleNodeFinder.find}).
+   * feasible. Returns undefined if the caller must visit the nodes one by one instead (see {@link
+   * FeasibleNodeFinder.find}).
    */
   find(
     query: ResourceQuery,
@@ -119,9 +127,9 @@ export class BestNodeSearch {
   }
 
   /**
-   * Finds the best nodes, given the plugins' scores in `totals`. The first `representativeCount` entries of
-   * `nodes` each stand for a node group, and the rest are scored individually. Returns undefined if the
-   * scores were approximate and exact ones are needed.
+   * Finds the best nodes, given the plugins' scores in `totals`. Each of the first `representativeCount`
+   * entries of `nodes` was scored on behalf of a whole group of equivalent nodes. The remaining entries were
+   * scored individually. Returns undefined if the scores were approximate and exact ones are needed.
    */
   #search(
     query: ResourceQuery,
@@ -150,8 +158,8 @@ export class BestNodeSearch {
     const cached = this.#tieCache.find(query, baseScores, exceptions);
     if (cached !== undefined) return cached;
     if (scanWindow?.isOfWholeGroups === true) {
-      // The number of tied nodes is not known yet. Record the length of the scan window instead, because that
-      // is how many node visits the tie cache would save.
+      // The number of nodes that tie for the best score is not known yet. Record the number of nodes that
+      // this attempt evaluates instead, because caching the tied nodes would save visiting that many.
       this.#tieCache.recordTies(query, scanWindow.length);
       return this.#searchWindow(scanWindow, query, baseScores, penalty);
     }
@@ -167,12 +175,12 @@ export class BestNodeSearch {
   }
 
   /**
-   * Tries a cheaper search that treats every node like the rest of its group. Afterwards it drops the best
-   * nodes that turn out to be exception nodes or to have a score penalty. Checking only the best nodes avoids
-   * a CPU cache miss for each candidate.
+   * Tries a cheaper search, which assumes that equivalent nodes all get the same plugin results. Afterwards
+   * it drops those of the best nodes that must be evaluated individually or that lose points because of the
+   * pods on them. Checking only the best nodes avoids a CPU cache miss for each candidate.
    *
-   * Returns false if the caller must run the full search. That happens if too many nodes are exception nodes
-   * or may have a penalty, or if all of the best nodes were dropped.
+   * Returns false if the caller must run the full search. That happens if the assumption may be wrong for too
+   * many nodes, or if all of the best nodes were dropped.
    */
   #searchOptimistically(
     query: ResourceQuery,
@@ -200,7 +208,8 @@ export class BestNodeSearch {
     if (this.#bounds.length < pools.all.length) this.#bounds = new Float64Array(2 * pools.all.length);
     const bounds = this.#bounds;
     const scorer = pools.scorerFor(query);
-    // Search the pool with the highest bound first, so that most other pools can be skipped.
+    // Each set of equivalent nodes with the same capacity has its own k-d tree. Search the tree with the
+    // highest score bound first, so that most other trees can be skipped.
     let first: Pool | undefined;
     let maxTotal = Number.NEGATIVE_INFINITY;
     for (const pool of pools.all) {
@@ -227,7 +236,10 @@ export class BestNodeSearch {
     winners.setGroup(group, winners.best === best ? count : 0);
   }
 
-  /** Finds the best nodes in the scan window by scoring its feasible nodes one by one. */
+  /**
+   * Finds the best nodes in the range of nodes evaluated under `percentageOfNodesToScore`, by scoring the
+   * feasible nodes of that range one by one.
+   */
   #searchWindow(
     { start, length }: PositionRange,
     query: ResourceQuery,

@@ -3,9 +3,9 @@
  * because of the pods that already run on it, for example through anti-affinity over hostnames.
  *
  * Every scheduling decision reports its number of feasible nodes, and visiting thousands of blocked nodes for
- * each pod would be slow. The plugins report blocked nodes as lists. Each combination of such lists and a
- * resource request gets a `BlockedSet`, whose counts are updated as pods come and go. Each node has one bit
- * per set, so a change to a node updates only the sets that contain it.
+ * each pod would be slow. The plugins report blocked nodes as lists. A `BlockedSet` holds the counts for one
+ * combination of such lists and one request size (CPU and memory), and is updated as pods come and go. Each
+ * node has one bit per set, so a change to a node updates only the sets that contain it.
  */
 import type { NodeCounts, NodeWatcher } from "./node-counts.js";
 import type { NodeRows } from "./node-rows.js";
@@ -13,27 +13,27 @@ import type { ResourceQuery } from "./resource-query.js";
 import type { NodeSet } from "./winners.js";
 
 /**
- * The maximum number of blocked-node sets. Beyond it, a new set replaces an old one. Each set costs one bit
- * per node.
+ * The maximum number of cached sets of nodes that reject a pod because of the pods already on them. Beyond
+ * this number, a new set replaces an old one. Each set costs one bit per node.
  */
 export const MAX_SETS = 2048;
 /**
- * The maximum number of blocked-node sets that have the same first node list. Each of these sets must be
- * updated whenever a node of that list changes.
+ * A `BlockedSet` is the union of several lists of nodes. At most this many sets may start with the same list,
+ * because each of them must be updated whenever a node of that list changes.
  */
 const MAX_SETS_PER_LIST = 256;
 
 /**
- * The nodes that are in any of the given lists of blocked nodes, with counts of how many have enough free
- * capacity for `query`.
+ * A set of nodes that reject a pod because of the pods already on them. It is the union of `lists`. It also
+ * counts how many of its nodes have enough free capacity for the CPU and memory requests in `query`.
  */
 export interface BlockedSet extends NodeSet, NodeWatcher {
   readonly id: number;
   readonly lists: readonly NodeCounts[];
   readonly query: ResourceQuery;
   /**
-   * For each pool, the number of nodes in this set that have enough free capacity according to {@link
-   * NodeRows}. Missing entries at the end mean 0.
+   * How many of these nodes have enough free capacity, according to {@link NodeRows}. The array has one entry
+   * per set of equivalent nodes with the same capacity. Missing entries at the end mean 0.
    */
   readonly fittingCounts: number[];
 }
@@ -41,7 +41,10 @@ export interface BlockedSet extends NodeSet, NodeWatcher {
 export class BlockedNodes {
   readonly #rows: NodeRows;
   readonly #sets: BlockedSet[] = [];
-  /** Two entries per blocked-node set: the CPU request and the memory request of the set's query. */
+  /**
+   * Two entries per `BlockedSet`: the CPU request and the memory request for which it counts the nodes that
+   * fit.
+   */
   readonly #requested: number[] = [];
   readonly #byFirstList = new Map<NodeCounts | undefined, BlockedSet[]>();
   #next = 0;
@@ -55,8 +58,9 @@ export class BlockedNodes {
   }
 
   /**
-   * Returns the set of the nodes in these lists for this resource query, valid until the next call. If the
-   * set does not exist yet, it is created, which visits each of its nodes.
+   * Returns the union of these node lists, with counts of the nodes that fit the CPU and memory requests in
+   * `query`. The result is valid until the next call. If the set does not exist yet, it is created, which
+   * visits each of its nodes.
    */
   of(lists: readonly NodeCounts[], query: ResourceQuery): BlockedSet {
     const existing = this.#byFirstList
@@ -66,8 +70,9 @@ export class BlockedNodes {
   }
 
   /**
-   * Updates the sets that contain the node after its free CPU or memory changed. `pool` is the index of the
-   * node's pool. A CPU amount of NaN means that the node accepts no more pods.
+   * Updates the sets that contain the node after its free CPU or memory changed. `pool` identifies the set of
+   * equivalent nodes with the same capacity that the node belongs to. A CPU amount of NaN means that the node
+   * accepts no more pods.
    */
   changed(
     node: number,

@@ -1,12 +1,14 @@
 /**
- * Bounding boxes for the usage trees. A box bounds the resource usage of a set of nodes. It is stored in an
- * Int32Array as its low corner followed by its high corner, with one value per {@link Axis} in each.
+ * Bounding boxes for the k-d trees of node usage. A box bounds the CPU and memory usage of a set of cluster
+ * nodes. It is stored in an Int32Array as its low corner followed by its high corner, with one value per
+ * {@link Axis} in each.
  */
 import { Axis, Branch, Entry, Fraction } from "./layout.js";
 
 /**
- * Computes the smallest bounding box around `count` consecutive node entries and writes it to `boxes` at
- * offset `at`. If `count` is 0, the box's minimum usage is set above 100 %, so that searches skip it.
+ * Computes the smallest bounding box around the resource usage of `count` cluster nodes, which are stored
+ * consecutively in `entries`. It writes the box to `boxes` at offset `at`. If `count` is 0, the box's minimum
+ * usage is set above 100 %, so that searches skip it.
  */
 export function enclose(
   boxes: Int32Array,

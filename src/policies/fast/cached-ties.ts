@@ -8,41 +8,46 @@ import { searchTree } from "./tree-search.js";
 import type { Winners } from "./winners.js";
 
 /**
- * Up to this many of a pool's best-scoring nodes are stored individually (`listed`), and the nodes with the
- * next best score are stored as a bitmap (`tied`). Caching only the few best nodes would not be enough,
- * because a scan window may contain none of them.
+ * For each set of equivalent nodes with the same capacity, the cache stores up to this many of the
+ * best-scoring nodes individually. It stores the nodes with the next best score as a bitmap. Caching only the
+ * few best nodes would not be enough, because the range of nodes evaluated under `percentageOfNodesToScore`
+ * may contain none of them.
  */
 const MAX_LISTED_PER_POOL = 64;
 /**
- * The limit on individually stored nodes (`listed`) for all pools together, because every scheduling decision
- * reads all of them. Node changes may grow the list to twice this length before a pool is dropped from the
- * cache.
+ * The limit on the total number of best-scoring nodes that one cache entry stores individually (`listed`),
+ * because every scheduling decision reads all of them. Node changes may grow the list to twice this length
+ * before some of the cached results are dropped.
  */
 const MAX_LISTED = 128;
 
 /**
- * One entry of the tie cache. It holds the nodes of each pool that have the best CPU and memory score for one
- * resource query. For each pool it stores a tied set, which holds many nodes with the same score, and a list
- * of the few nodes that score higher.
+ * Caches the nodes with the best CPU and memory score for pods with the same CPU and memory requests. It
+ * keeps a separate result for each set of equivalent nodes with the same capacity (`Pool`). A result consists
+ * of many nodes that tie at one score (`tied`) and the few nodes that score higher (`listed`).
  */
 export class CachedTies {
   /**
-   * For each pool, the score that its nodes in `tied` share. NaN means that the pool is not cached. -Infinity
-   * means that only the nodes in `listed` have enough free capacity.
+   * For each set of equivalent nodes with the same capacity, the score that its nodes in `tied` share. NaN
+   * means that nothing is cached for the set. -Infinity means that only its nodes in `listed` have enough
+   * free capacity.
    */
   readonly best: Float64Array;
-  /** The tied nodes of the cached pools, as positions in the scheduler's node order. */
+  /** The nodes that tie at the scores in {@link best}, as positions in the scheduler's node order. */
   readonly tied: PositionSet;
   /**
-   * Maps node ids to resource scores. *Invariant:* for each cached pool, it holds exactly the nodes that
-   * score higher than the pool's nodes in `tied`.
+   * Maps node ids to CPU and memory scores. *Invariant:* for each cached set of equivalent nodes with the
+   * same capacity, the map holds exactly the nodes that score higher than that set's nodes in `tied`.
    */
   readonly listed = new Map<number, number>();
-  /** The maximum number of nodes per pool that {@link search} puts into `listed`. */
+  /** The maximum number of nodes that one call of {@link search} puts into `listed`. */
   readonly #maxListedPerPool: number;
   readonly #pools: ResourcePools;
 
-  /** Creates an empty entry. It is valid as long as all nodes stay in their pools. */
+  /**
+   * Creates an empty cache entry. It is valid until a node is added or removed, or moves to another set of
+   * equivalent nodes with the same capacity.
+   */
   constructor(pools: ResourcePools, positions: PoolPositions) {
     this.#pools = pools;
     this.#maxListedPerPool = Math.min(MAX_LISTED_PER_POOL, Math.floor(MAX_LISTED / pools.all.length));
@@ -85,9 +90,10 @@ export class CachedTies {
   }
 
   /**
-   * Drops a pool from the cache if its tied nodes have the total score `best` and only a few of them are
-   * left, so that the pool is searched again. Returns false if no pool was dropped. `baseScores` is indexed
-   * by node group.
+   * Drops cached results that are nearly used up, so that their nodes are searched again. The result for a
+   * set of equivalent nodes with the same capacity is dropped if its tied nodes have the total score `best`
+   * and only a few of them are left. Returns false if nothing was dropped. `baseScores` holds the scores
+   * other than CPU and memory, by group of equivalent nodes.
    */
   dropNearlyEmpty(baseScores: Float64Array, best: number): boolean {
     let hasDropped = false;
@@ -102,9 +108,9 @@ export class CachedTies {
   }
 
   /**
-   * Fills the cache for one pool. Starting from the best score, it adds nodes to `listed` until the nodes
-   * with the next score would exceed the per-pool limit. Those nodes become the pool's tied set, and their
-   * score is returned.
+   * Fills the cache for one set of equivalent nodes with the same capacity. Starting from the best score, it
+   * adds nodes to `listed` until the nodes with the next score would exceed `#maxListedPerPool`. It stores
+   * those nodes in `tied` and returns their score.
    */
   search(query: ResourceQuery, pool: Pool, winners: Winners): number {
     let listed = 0;

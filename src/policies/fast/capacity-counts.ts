@@ -1,7 +1,8 @@
 /**
- * Answers how many nodes of each pool have enough free capacity for a pod, and which resources the other
- * nodes are short of. It owns the three kinds of incremental counts (fitting nodes, shortages and blocked
- * nodes) and passes every node change on to them.
+ * Counts how many nodes have enough free capacity for a pod, and which resources the other nodes are short
+ * of. The counts are kept per set of equivalent nodes with the same capacity, and are updated incrementally.
+ * This module passes every node change on to the three classes that hold them: `FittingCounts`,
+ * `ShortageCounts` and `BlockedNodes`.
  */
 import { BlockedNodes } from "./blocked-nodes.js";
 import { FittingCounts } from "./fitting-counts.js";
@@ -14,9 +15,9 @@ import { ShortageCounts } from "./shortage-counts.js";
 import { countFitting } from "./tree-search.js";
 
 /**
- * The first count of a new CPU and memory request splits the leaves of a usage tree only down to about 1/16
- * of the tree's nodes. That count is then updated incrementally, and smaller leaves would only slow down
- * later changes to the tree.
+ * When counting the cluster nodes that fit a new request size, stop splitting a leaf of the k-d tree once it
+ * holds about 1/16 of the tree's cluster nodes. The count is updated incrementally afterwards, so smaller
+ * leaves would only slow down tree updates.
  */
 const COARSE_LEAVES = 16;
 
@@ -40,7 +41,10 @@ export class CapacityCounts {
   #fitting = new FittingCounts();
   readonly #cpuShortages = new ShortageCounts();
   readonly #memoryShortages = new ShortageCounts();
-  /** For each pool, the number of nodes with enough free capacity, as of the last {@link count}. */
+  /**
+   * For each set of equivalent nodes with the same capacity, the number of nodes that had enough free
+   * capacity in the last {@link count}.
+   */
   readonly #fittingByPool: number[] = [];
 
   constructor(rows: NodeRows) {
@@ -49,8 +53,9 @@ export class CapacityCounts {
   }
 
   /**
-   * Counts the nodes that have enough free capacity for the query, and adds them to `counts`, which is
-   * indexed by node group. `pools` must be all pools.
+   * Counts the nodes that have enough free capacity for the CPU and memory requests in `query`. It adds them
+   * to `counts`, which has one entry per group of equivalent nodes. `pools` must cover all nodes of the
+   * cluster.
    */
   count(pools: readonly Pool[], query: ResourceQuery, counts: Int32Array): void {
     const request = this.#fitting.idOf(query.cpuMilli, query.memoryBytes);
@@ -72,14 +77,17 @@ export class CapacityCounts {
     }
   }
 
-  /** Returns how many nodes of the pool lack free capacity. Valid after {@link count}. */
+  /**
+   * Returns how many nodes in this set of equivalent nodes with the same capacity lack the free capacity for
+   * the pod. Valid after {@link count}.
+   */
   unfittingCount(pool: Pool): number {
     return pool.size - (this.#fittingByPool[pool.index] as number);
   }
 
   /**
-   * Counts the nodes in the `selected` pools that lack pod slots, CPU or memory for the query. `pools` must
-   * be all pools. Call {@link count} first.
+   * Counts the nodes in `selected` that lack a pod slot, CPU or memory for a pod with the given requests.
+   * `pools` must cover all nodes of the cluster, and `selected` is a subset of it. Call {@link count} first.
    */
   shortages(
     selected: readonly Pool[],
@@ -106,8 +114,9 @@ export class CapacityCounts {
   }
 
   /**
-   * Stores a node's new resource usage (see {@link NodeRows.set}) and updates all counts. The node must be in
-   * `pool` or in no pool. If `used` is omitted, the node is removed from the pool.
+   * Stores a node's new resource usage (see {@link NodeRows.set}) and updates all counts. `pool` is the set
+   * of equivalent nodes with the same capacity that the node belongs to or is joining, and the node must not
+   * be in another such set. If `used` is omitted, the node is removed from `pool`.
    */
   change(pool: Pool, node: number, used?: Float64Array, at = 0, isFull = false): void {
     const rows = this.#rows;

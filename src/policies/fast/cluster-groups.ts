@@ -1,7 +1,8 @@
 /**
- * Counts the pods of each class per node group and per node, and keeps the counts current as pods and nodes
- * come and go. Rules about topology domains read these counts instead of iterating over all pods in every
- * attempt. See node-groups.ts for node groups and pod-class.ts for pod classes.
+ * Keeps the pod counts that inter-pod affinity and topology spread need, so that these plugins do not have to
+ * iterate over all pods in every attempt. Pods with the same namespace and labels are counted together (see
+ * pod-class.ts), both per node and per group of equivalent nodes (see node-groups.ts). The counts are updated
+ * as pods and nodes come and go.
  */
 import type { CacheObserver, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo } from "../framework/types.js";
@@ -37,8 +38,8 @@ export class ClusterGroups implements CacheObserver {
   }
 
   /**
-   * The pod counts per pod class. Counting starts at the first access, so a profile without inter-pod
-   * affinity or topology spread does not pay for it.
+   * The pod counts for each set of pods with the same namespace and labels. Counting starts at the first
+   * access, so a profile without inter-pod affinity or topology spread does not pay for it.
    */
   get pods(): PodClasses {
     if (this.#pods === undefined) {
@@ -49,8 +50,8 @@ export class ClusterGroups implements CacheObserver {
   }
 
   /**
-   * The cache of which nodes have enough free capacity for a request. Linear scans use it, and it is created
-   * on first use.
+   * A cache of which nodes have enough free capacity for a pod's requests. It is used when the scheduler
+   * filters the nodes one by one, and is created on first use.
    */
   get room(): FitCache {
     this.#fitCache ??= new FitCache(this.cache);
@@ -58,8 +59,9 @@ export class ClusterGroups implements CacheObserver {
   }
 
   /**
-   * Splits the node groups so that the nodes of a group have the same values for these label keys. Returns
-   * false if a key cannot be used because it would create too many small groups.
+   * Registers node label keys that a plugin reads. The groups of equivalent nodes are split so that the nodes
+   * of a group have the same values for these keys. Returns false if a key cannot be used because it would
+   * create too many small groups.
    */
   ask(keys: readonly string[]): boolean {
     const { generation } = this.nodes;

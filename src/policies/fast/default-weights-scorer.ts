@@ -9,7 +9,9 @@ import { Axis, Branch, Entry, Fraction, Score } from "./layout.js";
 import type { NodeRows } from "./node-rows.js";
 import type { Capacity, ResourceQuery } from "./resource-query.js";
 
-/** Returns the fastest scorer that is correct for the query. */
+/**
+ * Returns the fastest scorer that gives correct results for the pod requests and score weights in `query`.
+ */
 export function createScorer(query: ResourceQuery, rows: NodeRows): FixedPointScorer {
   const { cpuMilli, memoryBytes, fit, fitWeight, balance, balanceWeight } = query;
   const isDefault =
@@ -64,9 +66,9 @@ class DefaultWeightsScorer extends FixedPointScorer {
   }
 
   /**
-   * Returns an upper bound on the resource scores in a branch of the usage tree. It bounds the LeastAllocated
-   * score and the balance score separately. It also caps their sum, which is at most the free percentage of
-   * the scarcer resource plus 100.
+   * Returns an upper bound on the CPU and memory scores of the cluster nodes in one box of the k-d tree of
+   * node usage. It bounds the LeastAllocated score and the balance score separately. It also caps their sum,
+   * which is at most the free percentage of the scarcer resource plus 100.
    */
   override upperBound(branches: Int32Array, at: number): number {
     const cpuLeft = this.#cpuLeft;

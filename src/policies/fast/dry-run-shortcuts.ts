@@ -1,11 +1,12 @@
 /**
  * Lets preemption skip dry runs whose result is already known. The shortcuts apply only if every active
- * filter is a static plugin (see fast-scan.ts), NodeResourcesFit, InterPodAffinity or PodTopologySpread.
+ * filter is NodeResourcesFit, InterPodAffinity, PodTopologySpread or a plugin that ignores the pods on a
+ * node, such as TaintToleration.
  *
  * There are two shortcuts. First, a node that InterPodAffinity or PodTopologySpread rejected is skipped if
  * neither plugin counts a lower-priority pod on it, because removing victims cannot change that result.
- * Second, if preemption found no candidate node, that result is reused for all pods of the same shape until
- * the scheduler cache or a nomination changes.
+ * Second, if preemption found no candidate node, that result is reused for all pods with the same
+ * scheduling-relevant spec (`PodShape`) until the scheduler cache or a nomination changes.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { Nominator } from "../framework/nominator.js";
@@ -31,8 +32,8 @@ export class DryRunShortcuts {
   readonly #cache: SchedulerCache;
   readonly #nominator: Nominator;
   /**
-   * For each pod shape, the versions of the scheduler cache and the nominator at its most recent preemption
-   * attempt.
+   * For each distinct pod spec, the versions that the scheduler cache and the nominator had when such a pod
+   * last attempted preemption.
    */
   readonly #situations = new ShapeMap<Situation>();
 
@@ -47,7 +48,8 @@ export class DryRunShortcuts {
    */
   of(pod: PodInfo, filters: readonly Plugin[]): AttemptShortcuts {
     const domainFilters = filters.filter(({ grouped }) => grouped?.counts !== undefined);
-    // Removing pods does not change the result of a static plugin, and it can only increase free capacity.
+    // The effect of evicting pods is known for three kinds of filter: those that read only the Node object,
+    // NodeResourcesFit (free capacity can only increase), and those that report which pods they count.
     const isKnown = (plugin: Plugin): boolean =>
       plugin.nodeLabelsAsked !== undefined ||
       plugin.grouped?.tallyLacking !== undefined ||
@@ -66,7 +68,7 @@ export class DryRunShortcuts {
   }
 
   /**
-   * Returns a key under which a preemption result can be reused. The same object is returned for a pod shape
+   * Returns a key under which a preemption result can be reused. Pods with the same spec get the same key
    * until the scheduler cache or a nomination changes, because the supported filters depend on nothing else.
    * Returns undefined for a pod that is itself nominated, since it ignores its own nomination.
    */

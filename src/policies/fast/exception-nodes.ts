@@ -1,11 +1,11 @@
 /**
- * Tracks the exception nodes of one scheduling attempt. Plugins normally run on one representative node per
- * node group. An exception node may get a different result than the rest of its group because of the pods or
- * volumes on it (for example, through anti-affinity over hostnames).
+ * Tracks the nodes that need individual treatment in one scheduling attempt. Plugins normally run on only one
+ * node of each group of equivalent nodes, and the result applies to the whole group. But a node may get a
+ * different result because of the pods or volumes on it, for example through anti-affinity over hostnames.
  *
- * The plugins report such nodes as lists. The exception nodes that have enough free capacity are subtracted
- * from their group's count of fitting nodes. They are then filtered individually, unless they are already
- * known to reject the pod.
+ * The plugins report such nodes as lists. The reported nodes that have enough free capacity are subtracted
+ * from their group's count of nodes that fit the pod. They are then filtered individually, unless they are
+ * already known to reject the pod.
  */
 import type { BlockedSet } from "./blocked-nodes.js";
 import type { NodeCounts } from "./node-counts.js";
@@ -24,11 +24,14 @@ const MAX_TRACKED_LISTS = 8;
 
 export class ExceptionNodes implements NodeSet {
   /**
-   * The exception nodes that have enough free capacity and must be filtered individually. Filled by {@link
-   * subtractFrom}.
+   * The nodes that have enough free capacity and must be filtered individually, not with the result shared by
+   * their group of equivalent nodes. Filled by {@link subtractFrom}.
    */
   readonly individual: number[] = [];
-  /** The lists of exception nodes that the plugins reported. A node may be in several lists. */
+  /**
+   * Lists of the nodes for which a plugin's result may differ from the result for their group of equivalent
+   * nodes. A node may be in several lists.
+   */
   readonly lists: NodeCounts[] = [];
   /** The total length of the lists. */
   listed = 0;
@@ -36,7 +39,7 @@ export class ExceptionNodes implements NodeSet {
   readonly #pools: ResourcePools;
   /**
    * The nodes that are known to reject the pod, if they are counted incrementally (see blocked-nodes.ts). All
-   * other exception nodes are flagged in `#isMarked`, which is indexed by node id.
+   * other nodes in {@link lists} are flagged in `#isMarked`, which is indexed by node id.
    */
   #blocked: BlockedSet | undefined;
   #isMarked = new Uint8Array(0);
@@ -75,19 +78,26 @@ export class ExceptionNodes implements NodeSet {
   readonly isRejecting = (list: NodeCounts): boolean =>
     this.#rejectingLists.size > 0 && this.#rejectingLists.has(list);
 
-  /** Returns true if the node is an exception node. Call {@link subtractFrom} first. */
+  /**
+   * Returns true if a plugin reported that the node may differ from its group of equivalent nodes. Call
+   * {@link subtractFrom} first.
+   */
   has(node: number): boolean {
     return (this.#marked.length > 0 && this.#isMarked[node] === 1) || this.#blocked?.has(node) === true;
   }
 
-  /** Sets `marks[i]` to 1 if the i-th candidate is an exception node, and to 0 otherwise. */
+  /**
+   * Sets `marks[i]` to 1 if the i-th candidate node may differ from its group of equivalent nodes, and to 0
+   * otherwise.
+   */
   mark({ nodes, count }: Candidates, marks: Uint8Array): void {
     for (let i = 0; i < count; i++) marks[i] = +this.has(nodes[i] as number);
   }
 
   /**
-   * `counts` holds each node group's number of nodes with enough free capacity. This method subtracts the
-   * exception nodes from it. Returns false if that would visit more than `maxNodes` nodes.
+   * `counts` holds the number of nodes with enough free capacity in each group of equivalent nodes. This
+   * method subtracts the nodes that may differ from their group. Returns false if that would visit more than
+   * `maxNodes` nodes.
    */
   subtractFrom(counts: Int32Array, query: ResourceQuery, maxNodes: number): boolean {
     return this.lists.length === 0 || this.#subtractListed(counts, query, maxNodes);
@@ -95,7 +105,7 @@ export class ExceptionNodes implements NodeSet {
 
   /**
    * This code is split from `subtractFrom` for speed. It contains closures, and V8 would allocate their
-   * context on every call, even when there are no exception nodes.
+   * context on every call, even when the plugins reported no nodes.
    */
   #subtractListed(counts: Int32Array, query: ResourceQuery, maxNodes: number): boolean {
     const pools = this.#pools;

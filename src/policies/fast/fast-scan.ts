@@ -1,31 +1,35 @@
 /**
- * The entry point of the fast scan. The reference scan calls every plugin for every node, which takes
- * hundreds of milliseconds per pod on the largest clusters. The fast scan makes exactly the same decision,
- * including the rejection counts and the tie-break, in one of two ways:
+ * The entry point of the optimised scheduler. The reference implementation calls every plugin for every node,
+ * which takes hundreds of milliseconds per pod on the largest clusters. The optimised scheduler makes exactly
+ * the same decision, including the rejection counts and the tie-break, in one of two ways:
  *
- * - The best-node search ({@link FastScan.best}) finds the best nodes without visiting each one.
- * - The linear scan visits as many nodes as the reference scan does, but in batches. It handles the attempts
- *   that the search cannot.
+ * - A search ({@link FastScan.best}) finds the best nodes without visiting each one.
+ * - A linear scan visits as many nodes as the reference implementation does, but in batches. It handles the
+ *   attempts that the search cannot.
  *
- * Terms used in this folder:
+ * Both rely on groups of equivalent nodes. These are nodes with the same taints, the same `unschedulable`
+ * flag and the same values for the labels that plugins read. Most plugins give all nodes of a group the same
+ * result, so they run on only one of them.
  *
- * - Position: a node's index in the scheduler's node order.
- * - Live node: a node whose Node object is in the scheduler cache.
- * - Pod shape: the scheduling-relevant part of a pod's spec, shared by pods with the same template.
- * - Scan window: the range of positions that an attempt evaluates if `percentageOfNodesToScore` is below 100.
- * - Static plugin: a plugin that depends only on the pod's spec and the Node object, such as TaintToleration.
- * - Grouped rule: a plugin's implementation for many nodes at once (`GroupedRule`).
- * - Node group: nodes with the same taints, `unschedulable` flag and relevant labels.
- * - Pool: the nodes of one group that have the same allocatable CPU, memory and pod count.
- * - Usage tree: a k-d tree over the CPU and memory usage of one pool's nodes.
- * - Pod class: pods with the same namespace and labels, which no selector can distinguish.
- * - Representative: the node on which plugins are evaluated on behalf of its group.
- * - Represented node: a feasible node that is only counted, because its representative stands for it.
- * - Exception node: a node that must be evaluated individually because of the pods or volumes on it.
- * - Resource query: a pod's CPU and memory requests together with the weights of the resource scores.
- * - Total: the weighted sum of a node's scores.
- * - Base score: the part of a node's total that is the same for its whole group.
- * - Penalty: the amount by which the pods on a node lower its total below the base score.
+ * The identifiers in this folder use these words:
+ *
+ * - `group`: a group of equivalent nodes.
+ * - `pool`: the nodes of one group that have the same allocatable CPU, memory and pod count. It is unrelated
+ *   to a cloud provider's node pool.
+ * - `UsageTree`: a k-d tree over the CPU and memory usage of the nodes in one `pool`.
+ * - `representative`: the node on which plugins run on behalf of its group.
+ * - `represented`: the feasible nodes that share their group's result and are only counted.
+ * - `exceptionNodes`: nodes that must be evaluated individually because of their pods or volumes.
+ * - `PodClass`: pods with the same namespace and labels, which no selector can distinguish.
+ * - `shape`: the scheduling-relevant part of a pod's spec, shared by pods with the same template.
+ * - `query`: a pod's CPU and memory requests, with the weights of the resource scores.
+ * - `position`: a node's index in the scheduler's node order.
+ * - `window`: the range of positions that is evaluated under `percentageOfNodesToScore`.
+ * - `static`: a plugin that reads only the pod's spec and the Node object, such as TaintToleration.
+ * - `rule`: a plugin's implementation for many nodes at once (`GroupedRule`).
+ * - `total`: the weighted sum of a node's scores.
+ * - `baseScore`: the part of a node's total that is the same for its whole group.
+ * - `penalty`: the points that a node loses because of the pods on it.
  */
 import { dropFirst } from "../../base/units/lists.js";
 import type { SchedulerCache } from "../framework/cache.js";
@@ -51,8 +55,8 @@ import { StaticPluginCache } from "./static-plugin-cache.js";
 const CHUNK = 1024;
 
 /**
- * If a scheduling attempt evaluates fewer nodes than this, it uses a linear scan. That costs less than
- * maintaining the indexes of the best-node search.
+ * If a scheduling attempt evaluates fewer nodes than this, it visits them one by one. That costs less than
+ * maintaining the indexes that find the best nodes directly.
  */
 export const MIN_NODES_FOR_SEARCH = 200;
 
@@ -69,8 +73,8 @@ interface ActiveFilter {
 interface CandidateFilter {
   readonly plugin: Plugin;
   /**
-   * Set if the plugin has a grouped rule (a batch implementation). Such a plugin needs no PreFilter state, so
-   * all attempts share this record.
+   * Set if the plugin has an implementation that filters many nodes at once (`Plugin.grouped`). Such a plugin
+   * needs no PreFilter state, so all attempts share this record.
    */
   readonly ruleStep: ActiveFilter | undefined;
   readonly preFilter: Plugin["preFilter"];
@@ -81,11 +85,11 @@ export class FastScan {
   readonly #nominator: Nominator;
   readonly #plugins: ScanPlugins;
   readonly #staticResults: StaticPluginCache;
-  /** The grouped rules (batch implementations) of the profile's plugins, without duplicates. */
+  /** The plugins' implementations that handle many nodes at once (`Plugin.grouped`), without duplicates. */
   readonly #rules: readonly GroupedRule[];
   /**
-   * The filters that apply to the current pod. The static filters at the start of the profile are left out,
-   * because `#staticResults` runs them.
+   * The filters that apply to the current pod. The list leaves out the profile's first filters if they read
+   * only the pod's spec and the Node object, because `#staticResults` runs those and caches their results.
    */
   readonly #activeFilters: ActiveFilter[] = [];
   #areAllFiltersGrouped = true;
@@ -106,7 +110,7 @@ export class FastScan {
     this.#plugins = plugins;
     const { filters, scorers } = plugins;
     const end = filters.findIndex((plugin) => plugin.nodeLabelsAsked === undefined);
-    // The static filters that run before any other filter.
+    // The profile's first filters, as long as they read only the pod's spec and the Node object.
     const first = end < 0 ? filters : filters.slice(0, end);
     const others = filters.slice(first.length);
     const all = [...new Set([...filters, ...scorers.map(({ plugin }) => plugin)])];
@@ -128,7 +132,10 @@ export class FastScan {
     this.#rules = all.flatMap(({ grouped }) => grouped ?? []);
   }
 
-  /** Starts an attempt for the pod. Returns false if the pod needs the reference scan. */
+  /**
+   * Starts a scheduling attempt for the pod. Returns false if the optimised scheduler cannot handle the pod,
+   * so that every plugin must be called for every node.
+   */
   begin(pod: PodInfo): boolean {
     const groups = ClusterGroups.of(this.#cache);
     if (!this.#staticResults.splitGroupsFor(groups, pod.shape)) return false;

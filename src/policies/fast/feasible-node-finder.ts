@@ -1,8 +1,8 @@
 /**
- * Finds the feasible nodes without filtering each one. The filters run on one representative per node group.
- * If it passes, every node of the group with enough free capacity is feasible, and those are only counted.
- * The exception nodes, which differ from their group because of the pods or volumes on them, are filtered
- * individually.
+ * Finds the feasible nodes without filtering each one. The filters run on one node of each group of
+ * equivalent nodes. If that node passes, every node of the group with enough free capacity is feasible, and
+ * those nodes are only counted. Nodes that may differ from their group because of their pods or volumes are
+ * filtered individually.
  */
 import { assert } from "../../base/assert.js";
 import { dropFirst } from "../../base/units/lists.js";
@@ -21,40 +21,46 @@ import { ScanWindow, type WindowRequest } from "./scan-window.js";
 import { someFitting } from "./tree-search.js";
 
 /**
- * The calls that the finder makes to the profile's Filter plugins. The plugins run only on one representative
- * node per group and on the nodes that differ from their group (exception nodes).
+ * The calls that {@link FeasibleNodeFinder} makes to the profile's Filter plugins. The plugins run on only
+ * one node of each group of equivalent nodes, and on the nodes that may differ from their group because of
+ * their pods or volumes.
  */
 export interface SearchFilters {
   /**
    * Filters the first `count` nodes and writes each node's first rejection, or undefined, to `verdicts`.
-   * NodeResourcesFit is not run. `areOrdinary` is true if none of the nodes is an exception node.
+   * NodeResourcesFit is not run. `areOrdinary` is true if each of these nodes is known to get the same result
+   * as the rest of its group of equivalent nodes.
    */
   filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary: boolean): void;
   /**
-   * Like {@link filter}, but runs only the static filters (such as TaintToleration) at the start of the
-   * profile.
+   * Like {@link filter}, but runs only the profile's first filters that read nothing but the pod's spec and
+   * the Node object, such as TaintToleration.
    */
   filterStatic(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void;
   /** Adds NodeResourcesFit's rejections, such as "Insufficient cpu", for these node counts to the tally. */
   tallyLacking(tally: RejectionTally, shortages: Shortages): void;
   /**
-   * Calls `visit` for each list of exception nodes, which may get a different result than the rest of their
-   * group. `areRejected` is true if all nodes of the list are known to be infeasible.
+   * Calls `visit` with lists of the nodes that may get a different result than the rest of their group of
+   * equivalent nodes. `areRejected` is true if all nodes of the list are known to be infeasible.
    */
   reportExceptions(visit: (nodes: NodeCounts, areRejected: boolean) => void): void;
 }
 
-/** Fall back to a linear scan if more than one node in this many needs an individual check. */
+/**
+ * Fall back to filtering every node if more than one node in this many must be checked individually anyway.
+ */
 const MIN_NODES_PER_EXCEPTION = 2;
 /**
- * Searching one pool costs about as much as visiting this many nodes. If the average pool is smaller, the
- * finder falls back to a linear scan, unless there are at most ALWAYS_ALLOWED_POOLS pools.
+ * Each set of equivalent nodes with the same capacity has its own k-d tree, and searching one tree costs
+ * about as much as visiting this many nodes. If the average set is smaller, the scheduler visits the nodes
+ * one by one instead, unless there are at most ALWAYS_ALLOWED_POOLS sets.
  */
 const MIN_NODES_PER_POOL = 4;
 const ALWAYS_ALLOWED_POOLS = 256;
 /**
- * These replace the two limits above if `percentageOfNodesToScore` restricts the attempt to a scan window.
- * They are stricter because each pool must then be searched for the nodes in the window.
+ * These replace the two limits above if `percentageOfNodesToScore` restricts the attempt to a range of nodes.
+ * They are stricter because each set of equivalent nodes with the same capacity must then be searched for its
+ * nodes in that range.
  */
 const MIN_WINDOW_NODES_PER_POOL = 16;
 const ALWAYS_ALLOWED_WINDOW_POOLS = 32;
@@ -77,17 +83,21 @@ export class FeasibleNodeFinder {
   readonly #window: ScanWindow;
   #query: ResourceQuery | undefined;
   /**
-   * For each node group, the number of nodes with enough free capacity (`#fittingCounts`) and the number of
-   * feasible nodes (`#representedCounts`). Neither count includes exception nodes, which are filtered
-   * individually.
+   * For each group of equivalent nodes, the number of nodes with enough free capacity (`#fittingCounts`) and
+   * the number of feasible nodes (`#representedCounts`). Neither count includes the nodes that may differ
+   * from their group because of their pods or volumes.
    */
   #fittingCounts = new Int32Array(0);
   #representedCounts = new Int32Array(0);
-  /** For each node group, the number of feasible nodes, including those that were filtered individually. */
+  /**
+   * For each group of equivalent nodes, the number of feasible nodes, including those that were filtered
+   * individually.
+   */
   #feasible = new Int32Array(0);
   /**
-   * The nodes that the filters ran on. The array starts with one representative of each group that has nodes
-   * with enough free capacity. The exception nodes follow. `#verdicts` holds the result for each entry.
+   * The nodes that the filters ran on. The array starts with one node from each group of equivalent nodes in
+   * which the pod fits somewhere. The nodes that must be filtered individually follow. `#verdicts` holds the
+   * result for each entry.
    */
   #filtered = new Int32Array(64);
   #representativeCount = 0;
@@ -124,8 +134,9 @@ export class FeasibleNodeFinder {
   }
 
   /**
-   * Finds the feasible nodes of the cluster or of a scan window. Returns false if a linear scan is needed,
-   * for example because there are too many exception nodes.
+   * Finds the feasible nodes. If `windowRequest` is given, it keeps only those that kube-scheduler would find
+   * under `percentageOfNodesToScore`. Returns false if the caller must visit the nodes one by one instead,
+   * for example because too many of them must be filtered individually.
    */
   find(query: ResourceQuery, filters: SearchFilters, windowRequest: WindowRequest | undefined): boolean {
     const { nodeIdsEnd, nodeOrder } = this.#groups.cache;
@@ -149,8 +160,8 @@ export class FeasibleNodeFinder {
       return false;
     this.#runFilters(filters);
     this.window = undefined;
-    // If the cluster has at most `wanted` feasible nodes, kube-scheduler visits all nodes, so the result is
-    // not restricted to a scan window.
+    // If the cluster has at most `wanted` feasible nodes, kube-scheduler visits all nodes, so
+    // `percentageOfNodesToScore` does not restrict the result.
     if (windowRequest !== undefined && this.count > windowRequest.wanted)
       this.#restrictToWindow(query, windowRequest);
     return true;
@@ -207,7 +218,8 @@ export class FeasibleNodeFinder {
 
   /**
    * Counts the rejected nodes by reason when no node is feasible. The counts are correct only if every filter
-   * that runs before NodeResourcesFit is a static plugin (see fast-scan.ts).
+   * that runs before NodeResourcesFit reads nothing but the pod's spec and the Node object, as
+   * TaintToleration does.
    */
   tallyRejections(filters: SearchFilters): RejectionTally {
     const query = this.#query;
@@ -288,7 +300,10 @@ export class FeasibleNodeFinder {
     for (let i = this.#representativeCount; i < end; i++) if (this.#verdicts[i] === undefined) this.count++;
   }
 
-  /** Locates the scan window and reduces each group's count of feasible nodes to the nodes inside it. */
+  /**
+   * Finds the range of nodes that kube-scheduler would visit under `percentageOfNodesToScore`, and reduces
+   * the counts of feasible nodes to the nodes in that range.
+   */
   #restrictToWindow(query: ResourceQuery, windowRequest: WindowRequest): void {
     const counts = this.#representedCounts;
     const { sizes } = this.#groups.nodes;

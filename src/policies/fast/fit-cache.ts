@@ -1,7 +1,7 @@
 /**
- * Caches, for linear scans, whether each node has enough free capacity for a request. A request may name any
- * resources. Few nodes change between two pods with the same request, so a ring buffer records the changed
- * nodes and only those are checked again.
+ * Caches whether each node has enough free capacity for a pod's requests, which may name any resources. The
+ * scheduler uses it when it filters the nodes one by one. Few nodes change between two pods with the same
+ * requests, so a ring buffer records the changed nodes and only those are checked again.
  */
 import type { CacheObserver, SchedulerCache } from "../framework/cache.js";
 import type { NodeInfo, PodInfo, PodShape } from "../framework/types.js";

@@ -1,10 +1,12 @@
 /**
- * Counts, for each pool and each distinct request (CPU and memory), how many nodes have enough free capacity.
- * Every scheduling decision needs this number, and one change to a node can affect thousands of requests.
+ * Counts how many nodes have enough free capacity for each distinct request size (CPU and memory). The counts
+ * are kept per set of equivalent nodes with the same capacity. Every scheduling decision needs this number,
+ * and one change to a node can affect the counts of thousands of request sizes.
  *
- * Each request gets a bit. For each resource, a table maps a free amount to the bitmap of the requests that
- * it satisfies. The AND of the CPU bitmap and the memory bitmap gives the requests that fit on a node. When a
- * node changes, the bitmaps before and after are compared, and the counters are updated four at a time.
+ * Each request size gets a bit. For each resource, a table maps a free amount to the bitmap of the requests
+ * that it satisfies. The AND of the CPU bitmap and the memory bitmap gives the requests that fit on a node.
+ * When a node changes, the bitmaps before and after are compared, and the counters are updated four at a
+ * time.
  */
 import { withLength } from "../../base/units/columns.js";
 import { SortedAmounts } from "./sorted-amounts.js";
@@ -13,8 +15,8 @@ const enum Requests {
   /** The number of 32-bit words in a bitmap that has one bit per request. */
   Words = 64,
   /**
-   * The maximum number of distinct requests that are tracked. For any further request, the fitting nodes are
-   * counted in the usage trees on every attempt.
+   * The maximum number of distinct request sizes (CPU and memory) that are tracked. For any further size, the
+   * nodes that fit are counted again on every attempt, in the k-d trees of node usage.
    */
   Max = 32 * Words,
 }
@@ -32,8 +34,8 @@ const enum Delta {
 }
 
 /**
- * For one pool, counts the nodes that have enough free capacity for each tracked request (a pair of CPU and
- * memory amounts).
+ * Counts the nodes that have enough free capacity for each tracked request size (a pair of CPU and memory
+ * amounts). One instance covers one set of equivalent nodes with the same capacity.
  */
 export class PoolCounts {
   #counts = new Int32Array(0);
@@ -116,9 +118,9 @@ class SatisfiedRequests {
 }
 
 /**
- * Tracks how many nodes of each pool have enough free capacity for each request. The nodes are counted once,
- * when a request is first seen, and the counts are then updated as nodes change. The cost of an update does
- * not depend on the number of nodes.
+ * Tracks how many nodes have enough free capacity for each request size (CPU and memory), per set of
+ * equivalent nodes with the same capacity. The nodes are counted once, when a size is first seen, and the
+ * counts are then updated as nodes change. The cost of an update does not depend on the number of nodes.
  */
 export class FittingCounts {
   /** Maps a CPU request, and then a memory request, to the id of that pair. */
@@ -133,8 +135,8 @@ export class FittingCounts {
   }
 
   /**
-   * Starts tracking a request and returns its id, or undefined if there are too many. The caller must set its
-   * count in every pool.
+   * Starts tracking a request size and returns its id, or undefined if too many are tracked already. The
+   * caller must then set the initial node count for this id in every {@link PoolCounts}.
    */
   add(cpuMilli: number, memoryBytes: number): number | undefined {
     if (this.#count === Requests.Max) return undefined;
@@ -146,8 +148,9 @@ export class FittingCounts {
   }
 
   /**
-   * Updates a pool's counts after the free capacity of one of its nodes changed. A CPU amount of NaN means
-   * that the node accepts no pod.
+   * Updates the counts after a node's free capacity changed. `pool` holds the counts for the set of
+   * equivalent nodes with the same capacity that the node belongs to. A CPU amount of NaN means that the node
+   * accepts no pod.
    */
   changed(
     pool: PoolCounts,

@@ -1,8 +1,8 @@
 /**
- * Computes the CPU and memory scores of a {@link ResourceQuery} with integer arithmetic and almost no
- * branches. Its inputs are the usage fractions (requested / allocatable) that the usage trees store in fixed
- * point (see layout.ts). It computes score bounds for the bounding box of a tree branch, and scores for the
- * nodes of a leaf.
+ * Computes a pod's CPU and memory scores with integer arithmetic and almost no conditional branches. Its
+ * inputs are the usage fractions (requested / allocatable) that the k-d trees of node usage store in fixed
+ * point (see layout.ts). It computes score bounds for a box of such a tree, and scores for the cluster nodes
+ * in a leaf.
  *
  * The fractions are rounded, so every estimate includes a margin: an upper bound may be slightly too high but
  * is never too low. If a node is so close to a whole score or to being full that rounding could change the
@@ -45,8 +45,8 @@ export function fractionOf(amount: number, capacity: number): number {
 }
 
 /**
- * Computes resource scores and score bounds for one resource query. All numeric fields have an initial value,
- * because V8 checks and converts a field on every read if it was ever undefined.
+ * Computes CPU and memory scores, and bounds on them, for pods with the same requests. All numeric fields
+ * have an initial value, because V8 checks and converts a field on every read if it was ever undefined.
  */
 export class FixedPointScorer {
   readonly #rows: NodeRows;
@@ -168,9 +168,9 @@ export class FixedPointScorer {
   }
 
   /**
-   * Checks `count` consecutive node entries and writes the offset of each node on which the pod may fit to
-   * `scored`. Each offset is followed by a free element for the node's score. Returns the number of elements
-   * used.
+   * Checks `count` cluster nodes that are stored consecutively in a leaf of the k-d tree. For each node on
+   * which the pod may fit, it writes the node's offset in `entries` to `scored`, followed by a free element
+   * for the node's score. Returns the number of elements used.
    */
   listFitting(entries: Int32Array, from: number, count: number, scored: Int32Array): number {
     let end = 0;
@@ -182,8 +182,9 @@ export class FixedPointScorer {
   }
 
   /**
-   * Like {@link listFitting}, for a leaf in which the pod is known to fit on every node ({@link lowerBound}
-   * is not negative). A subclass may omit the nodes that it can cheaply show to score below `_minScore`.
+   * Like {@link listFitting}, for a leaf of the k-d tree in which the pod is known to fit on every cluster
+   * node ({@link lowerBound} is not negative). A subclass may omit the nodes that it can cheaply show to
+   * score below `_minScore`.
    */
   listCandidates(
     entries: Int32Array,
@@ -274,8 +275,8 @@ export class FixedPointScorer {
   }
 
   /**
-   * Returns a lower bound on the resource scores of the nodes in a non-empty branch of the usage tree.
-   * Returns a negative number if the pod might not fit on one of those nodes.
+   * Returns a lower bound on the CPU and memory scores of the cluster nodes in a non-empty box of the k-d
+   * tree of node usage. Returns a negative number if the pod might not fit on one of those nodes.
    */
   lowerBound(branches: Int32Array, at: number): number {
     const high = at + Branch.High;
@@ -296,12 +297,12 @@ export class FixedPointScorer {
   }
 
   /**
-   * Returns an upper bound on the resource scores of the nodes in a branch of the usage tree, or {@link
-   * Score.NoFit} if the pod fits on none of them.
+   * Returns an upper bound on the CPU and memory scores of the cluster nodes in one box of the k-d tree of
+   * node usage, or {@link Score.NoFit} if the pod fits on none of them.
    *
    * It takes the lower of two bounds. The separate bound evaluates the NodeResourcesFit score and the balance
-   * score each at its own best corner of the branch's bounding box. This is valid because each step of the
-   * arithmetic is monotonic.
+   * score each at its own best corner of the box. This is valid because each step of the arithmetic is
+   * monotonic.
    *
    * The joint bound, for LeastAllocated only, looks at the sum of both scores. The sum falls as the usage of
    * the more heavily used resource rises, so that usage is taken at its minimum. The sum is linear in the

@@ -7,16 +7,17 @@ import type { FeasibleNodes } from "./feasible-nodes.js";
 import type { StaticPluginCache } from "./static-plugin-cache.js";
 
 /**
- * Runs score plugins in the cheapest way that each one allows. A plugin with a grouped rule (a batch
- * implementation) is called once for all nodes. A static plugin, such as TaintToleration, is called once per
- * node group unless it has its own `normalizeScore`. Any other plugin is called for each node.
+ * Runs score plugins in the cheapest way that each one allows. A plugin with a batch implementation
+ * (`Plugin.grouped`) is called once for all nodes. A plugin that reads only the pod's spec and the Node
+ * object, such as TaintToleration, is called once per group of equivalent nodes, unless it has its own
+ * `normalizeScore`. Any other plugin is called for each node.
  */
 export class GroupScorer {
   readonly #cache: SchedulerCache;
   readonly #scorers: readonly ScorePlugin[];
   readonly #runner: ScoreRunner;
   readonly #staticResults: StaticPluginCache;
-  /** A reused buffer of weighted scores by group. It is all 0 between calls. */
+  /** A reused buffer with the weighted score of each group of equivalent nodes. It is all 0 between calls. */
   #groupTotals = new Float64Array(0);
   #scores = new Float64Array(0);
 
@@ -56,9 +57,10 @@ export class GroupScorer {
   }
 
   /**
-   * Scores one node per group with a static plugin and adds the weighted scores to `#groupTotals`.
-   * Normalising over the groups gives the same result as normalising over their nodes. Returns false if
-   * nothing was added, because the plugin skips the pod or scores all groups equally.
+   * Runs a plugin that reads only the pod's spec and the Node object. It scores one node per group of
+   * equivalent nodes and adds the weighted scores to `#groupTotals`. Normalising over the groups gives the
+   * same result as normalising over their nodes. Returns false if nothing was added, because the plugin skips
+   * the pod or scores all groups equally.
    */
   #scoreGroups(
     { nodes }: ClusterGroups,

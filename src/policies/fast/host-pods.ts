@@ -4,28 +4,35 @@ import type { PodClass } from "./pod-class.js";
 const NO_NODES: readonly number[] = [];
 
 /**
- * The number of pods on each node, summed over the selected pod classes (sets of pods with the same namespace
- * and labels). If only one class is selected, its own counts are read without copying.
+ * The number of pods on each node that match a selector. Pods with the same namespace and labels are already
+ * counted together (`PodClass`), so this class adds up the counts of the matching sets. If only one set
+ * matches, its counts are read without copying.
  */
 export class HostPods {
-  /** The pod counts per node of the selected pod class, if exactly one class is selected. */
+  /**
+   * The pod counts per node, if all matching pods belong to one set of pods with the same namespace and
+   * labels.
+   */
   #single: NodeCounts | undefined;
   #singleClass: PodClass | undefined;
   /**
-   * The pod counts by node id, used if several pod classes are selected. Nodes that are not in `#nodes` have
-   * 0.
+   * The pod counts by node id, used if the matching pods belong to several sets of pods with the same
+   * namespace and labels. Nodes that are not in `#nodes` have 0.
    */
   #sums = new Int32Array(0);
   #nodes: number[] = [];
   #countsOn = new Int32Array(0);
   #counts: number[] = [];
 
-  /** The nodes that run at least one pod of the selected classes, without duplicates. */
+  /** The nodes that run at least one matching pod, without duplicates. */
   get nodes(): readonly number[] {
     return this.#single?.nodes ?? (this.#nodes.length === 0 ? NO_NODES : this.#nodes);
   }
 
-  /** `countAt`, `turns` and `nodeAt` work like the members of {@link NodeCounts} with the same names. */
+  /**
+   * Returns the pod count of the node at this index of `nodes`. To iterate over the nodes, call `nodeAt` for
+   * each step from 0 to `turns` - 1, as with {@link NodeCounts}.
+   */
   countAt(index: number): number {
     return this.#single?.countAt(index) ?? (this.#counts[index] as number);
   }
@@ -43,7 +50,7 @@ export class HostPods {
     return this.#single !== undefined;
   }
 
-  /** The number of nodes that run at least one pod of the selected classes. */
+  /** The number of nodes that run at least one matching pod. */
   get size(): number {
     return this.#single?.size ?? this.#nodes.length;
   }
@@ -57,7 +64,7 @@ export class HostPods {
     return this.size === 0;
   }
 
-  /** Returns an upper bound on the number of nodes in the group that run a pod of the selected classes. */
+  /** Returns an upper bound on how many nodes in this group of equivalent nodes run a matching pod. */
   maxNodesIn(group: number): number {
     const { size } = this;
     return Math.min(size, this.#singleClass?.inGroup(group) ?? size);
@@ -72,7 +79,10 @@ export class HostPods {
     this.#counts = [];
   }
 
-  /** Selects the pod classes to count. The counts are valid until a pod is added or removed. */
+  /**
+   * Selects the pods to count, given as sets of pods with the same namespace and labels. The counts are valid
+   * until a pod is added or removed.
+   */
   set(classes: readonly PodClass[], nodeIdsEnd: number): void {
     this.clear();
     const first = classes[0];

@@ -1,7 +1,8 @@
 /**
- * Finds the end of a scan window (see scan-window.ts) without visiting its nodes. For a frequent resource
- * query, it keeps the positions of the nodes with enough free capacity in a {@link PositionSet}, which can
- * find its k-th member quickly. A cost model decides which queries get such a set.
+ * Finds the node at which kube-scheduler would stop filtering under `percentageOfNodesToScore`, without
+ * visiting the nodes before it. For a frequent request size (CPU and memory), it keeps the nodes with enough
+ * free capacity in a bitmap ({@link PositionSet}), which can find its k-th member quickly. A cost model
+ * decides which request sizes get such a bitmap.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { WindowExceptions } from "./linear-window-finder.js";
@@ -13,8 +14,9 @@ import type { ResourceQuery } from "./resource-query.js";
 
 /**
  * Estimated costs, where 1 is the cost of visiting one node in a linear pass. `Change` is the cost of
- * applying one node change to a position set. `Pool` is the cost of counting one pool's nodes in a scan
- * window. `Node` is the cost per node of building a set.
+ * applying one node change to a bitmap of the nodes that fit a request. `Pool` is the cost of counting the
+ * bits of one set of equivalent nodes with the same capacity. `Node` is the cost per node of building a
+ * bitmap.
  */
 const enum Cost {
   Change = 12,
@@ -22,19 +24,21 @@ const enum Cost {
   Node = 4,
 }
 
-/** No further position set is built once all sets together use this much memory. */
+/**
+ * No further bitmap of the nodes that fit a request is built once all bitmaps together use this much memory.
+ */
 const MAX_BYTES = 64 * 2 ** 20;
 
-/** The state for one resource query. */
+/** The state that is kept for pods with the same CPU and memory requests. */
 interface QueryState {
   /**
-   * The number of node changes that `ResourcePools` had logged when the last pod with this query was
-   * scheduled.
+   * The number of node changes that `ResourcePools` had logged when the last pod with these CPU and memory
+   * requests was scheduled.
    */
   changesSeen: number;
   /**
-   * The work that this query's position set has recently saved, or would have saved if it existed, in the
-   * units of `Cost`. It is capped at the cost of building the set.
+   * The work that the bitmap `fitting` has recently saved, or would have saved if it existed, in the units of
+   * `Cost`. It is capped at the cost of building the bitmap.
    */
   savings: number;
   fitting: PositionSet | undefined;
@@ -46,7 +50,7 @@ export class IndexedWindowFinder {
   readonly #positions: PoolPositions;
   readonly #states = new Map<ResourceQuery, QueryState>();
   #bytes = 0;
-  /** The `PoolPositions.version` for which the position sets were built. */
+  /** The `PoolPositions.version` for which the bitmaps in `#states` were built. */
   #version = -1;
 
   constructor(cache: SchedulerCache, pools: ResourcePools, positions: PoolPositions) {
@@ -56,9 +60,10 @@ export class IndexedWindowFinder {
   }
 
   /**
-   * Returns the position at which the scan window ends, like `LinearWindowFinder.endOf`. On entry, `counts`
-   * must hold each group's number of feasible nodes. Returns undefined if the caller must use the linear
-   * finder, because that is cheaper or because an exception node is feasible.
+   * Returns the position in the node order at which kube-scheduler would stop filtering, like
+   * `LinearWindowFinder.endOf`. On entry, `counts` must hold the number of feasible nodes in each group of
+   * equivalent nodes. Returns undefined if the caller must use `LinearWindowFinder`, because that is cheaper
+   * or because an individually filtered node is feasible.
    */
   endOf(
     query: ResourceQuery,
@@ -92,10 +97,10 @@ export class IndexedWindowFinder {
   }
 
   /**
-   * Returns the up-to-date set of the nodes with enough free capacity for the query, or undefined if keeping
-   * a set does not pay. A set is built once its estimated savings reach the cost of building it, and is
-   * dropped when they fall back to 0. `passLength` is the estimated number of nodes that a linear pass would
-   * visit.
+   * Returns the up-to-date set of the nodes with enough free capacity for the CPU and memory requests in
+   * `query`, or undefined if keeping a set does not pay. A set is built once its estimated savings reach the
+   * cost of building it, and is dropped when they fall back to 0. `passLength` is the estimated number of
+   * nodes that a linear pass would visit.
    */
   #refresh(query: ResourceQuery, passLength: number): PositionSet | undefined {
     const pools = this.#pools;

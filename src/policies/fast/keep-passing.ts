@@ -1,6 +1,9 @@
 import type { GroupedRule, Rejection } from "../framework/types.js";
 
-/** Implements {@link GroupedRule.keep} by calling the rule's `filter`. */
+/**
+ * Compacts `nodes[from..end)` to the nodes that pass the plugin's batch `filter`, and returns the new end.
+ * This is a generic implementation of {@link GroupedRule.keep}.
+ */
 export function keepPassing(rule: GroupedRule, nodes: Int32Array, from: number, end: number): number {
   const verdicts = new Array<Rejection | undefined>(end - from).fill(undefined);
   rule.filter?.(nodes.subarray(from, end), end - from, verdicts);

@@ -1,7 +1,7 @@
 /**
- * The memory layout of the usage trees, which are stored in typed arrays. The offsets are `const enum`s
- * because the build replaces those with number literals. V8 loads and checks an imported `const` at every
- * use, which in these loops costs more than the arithmetic.
+ * The memory layout of the k-d trees of node usage, which are stored in typed arrays. The offsets are `const
+ * enum`s because the build replaces those with number literals. V8 loads and checks an imported `const` at
+ * every use, which in these loops costs more than the arithmetic.
  */
 
 /**
@@ -17,8 +17,8 @@ export const enum Axis {
 }
 
 /**
- * Usage trees store amounts as fixed-point fractions of the node's allocatable amount, rounded down and
- * capped at `All` (100 %). Shifting a fraction right by `Bits` gives whole percent.
+ * The k-d trees of node usage store amounts as fixed-point fractions of the node's allocatable amount,
+ * rounded down and capped at `All` (100 %). Shifting a fraction right by `Bits` gives whole percent.
  */
 export const enum Fraction {
   Bits = 22,
@@ -37,8 +37,8 @@ export const enum Fraction {
 }
 
 /**
- * The layout of a node's entry in a leaf of a usage tree. The entry starts with the four usage fractions in
- * {@link Axis} order, and these fields follow.
+ * The layout of a cluster node's entry in a leaf of the k-d tree of node usage. The entry starts with the
+ * four usage fractions in {@link Axis} order, and these fields follow.
  */
 export const enum Entry {
   Node = 4,
@@ -48,18 +48,22 @@ export const enum Entry {
 }
 
 /**
- * The layout of a branch of a usage tree. A branch starts with the low corner of its bounding box (the
- * minimum usage on each {@link Axis}), and these fields follow. A branch is identified by its offset.
+ * The layout of one box (an inner vertex or a leaf) of the k-d tree of node usage. The record starts with the
+ * low corner of the box, which is the minimum usage on each {@link Axis}, and these fields follow. A box is
+ * identified by its offset in the array.
  */
 export const enum Branch {
   /** The high corner of the bounding box: the maximum usage on each axis. */
   High = 4,
   Parent = 8,
-  /** The first child, or `BranchId.None` in a leaf. The second child directly follows the first. */
+  /**
+   * The offset of the first child box, or `BranchId.None` in a leaf. The second child directly follows the
+   * first.
+   */
   FirstChild,
-  /** The number of cluster nodes in the branch. */
+  /** The number of cluster nodes in this box of the k-d tree. */
   Count,
-  /** Nodes whose value on `Axis` is less than `SplitValue` belong to the first child. */
+  /** Cluster nodes whose usage on `Axis` is less than `SplitValue` belong to the first child box. */
   Axis,
   SplitValue,
   /**
@@ -73,16 +77,16 @@ export const enum Branch {
 }
 
 /**
- * A search splits a leaf of the usage tree if it has more than `Nodes` cluster nodes. Scanning that many
- * consecutive entries costs no more than testing further bounding boxes.
+ * A search splits a leaf of the k-d tree of node usage if it holds more than `Nodes` cluster nodes. Scanning
+ * that many consecutive entries costs no more than testing further bounding boxes.
  */
 export const enum Leaf {
   Nodes = 32,
-  /** A branch with this many nodes or fewer is merged back into one leaf. */
+  /** A subtree that holds this many cluster nodes or fewer is merged back into one leaf. */
   MergeThreshold = 20,
 }
 
-/** Special branch offsets. */
+/** Special values for the offset of a box in the k-d tree. */
 export const enum BranchId {
   None = -1,
   Root,

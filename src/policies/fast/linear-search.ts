@@ -13,8 +13,8 @@ export class LinearSearch {
 
   /**
    * Finds the nodes with the best total score and stores them in `winners`. `baseScores[i]` is the score of
-   * `nodes[i]` before its CPU and memory score is added and `penalty` is subtracted. Returns false if a
-   * node's capacity is not supported (see {@link isSearchableCapacity}).
+   * `nodes[i]` without its CPU and memory score. `penalty` gives the points to subtract because of the pods
+   * on a node. Returns false if a node's capacity is not supported (see {@link isSearchableCapacity}).
    */
   find(
     query: ResourceQuery,

@@ -6,43 +6,49 @@ import { Change, type ResourcePools } from "./resource-pools.js";
 import type { ResourceQuery } from "./resource-query.js";
 
 /**
- * The exception nodes of a scheduling attempt. They were filtered individually, so their group's result does
- * not apply to them.
+ * The nodes to which the filter result of their group of equivalent nodes does not apply in this scheduling
+ * attempt, because of the pods or volumes on them.
  */
 export interface WindowExceptions {
-  /** All exception nodes. */
+  /**
+   * Lists of all nodes that may differ from their group of equivalent nodes. A node may be in several lists.
+   */
   readonly lists: readonly NodeCounts[];
-  /** The exception nodes that are feasible. */
+  /** The nodes in `lists` that passed the filters individually. */
   readonly feasible: readonly number[];
 }
 
 /**
- * During one pass, `#groupAt` holds INFEASIBLE or FEASIBLE instead of a group for a node that was filtered
- * individually (an exception node). Real group ids are stored with the offset `GROUPS`.
+ * `#groupAt` normally holds the id of each node's group of equivalent nodes, plus the offset `GROUPS`. During
+ * one pass, it holds INFEASIBLE or FEASIBLE instead for a node that has its own filter result.
  */
 const INFEASIBLE = 0;
 const FEASIBLE = 1;
 const GROUPS = 2;
 
 /**
- * Finds the end of a scan window in one sequential pass. It stores each node's free capacity and group in
- * node order, so that the pass reads contiguous memory and calls no plugin.
+ * Finds the node at which kube-scheduler would stop filtering under `percentageOfNodesToScore`, in one
+ * sequential pass. It stores each node's free capacity and group of equivalent nodes in node order, so that
+ * the pass reads contiguous memory and calls no plugin.
  */
 export class LinearWindowFinder {
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
-  /** Two entries per position: free CPU and free memory. The CPU is NaN if the node accepts no more pods. */
+  /**
+   * Two entries for each node, in the scheduler's node order: free CPU and free memory. The CPU is NaN if the
+   * node accepts no more pods.
+   */
   #free = new Float64Array(0);
   #groupAt = new Int32Array(0);
   /**
-   * The arrays above were computed for this node order and for the first `#changes` entries of the pools'
-   * change log.
+   * The arrays above were computed for this node order, and reflect the first `#changes` node changes that
+   * `ResourcePools` has logged.
    */
   #order: Int32Array | undefined;
   #changes = 0;
   /**
-   * Two buffers for one pass, indexed by node group. `#passes` is 1 if the group passes the filters.
-   * `#feasibleCounts` is the number of the group's feasible nodes visited so far.
+   * Two buffers for one pass, with one entry per group of equivalent nodes. `#passes` is 1 if the group
+   * passes the filters. `#feasibleCounts` is the number of the group's feasible nodes visited so far.
    */
   #passes = new Int32Array(0);
   #feasibleCounts = new Int32Array(0);
@@ -53,9 +59,12 @@ export class LinearWindowFinder {
   }
 
   /**
-   * Returns the position of the first feasible node after `wanted` feasible ones, starting at `start` and
-   * wrapping at the end. Such a node must exist. On entry, `counts` is 0 for the infeasible groups. On
-   * return, it holds each group's number of feasible nodes in the window, without exception nodes.
+   * Walks the node order from `start`, wrapping at the end, and returns the position of the first feasible
+   * node after `wanted` feasible ones. Such a node must exist.
+   *
+   * `counts` has one entry per group of equivalent nodes. On entry, it is 0 for the infeasible groups. On
+   * return, it holds the number of feasible nodes that the walk passed in each group, not counting the
+   * individually filtered ones.
    */
   endOf(
     query: ResourceQuery,
@@ -73,7 +82,8 @@ export class LinearWindowFinder {
     }
     this.#passes[FEASIBLE] = 1;
     for (let group = 0; group < counts.length; group++) this.#passes[GROUPS + group] = +(counts[group] !== 0);
-    // Pairs of a position and its original group, so that `#groupAt` can be restored after the pass.
+    // Pairs of an index into `#groupAt` and its original value, so that the array can be restored after the
+    // pass.
     const replaced: number[] = [];
     for (const { nodes } of exceptions.lists) {
       for (const node of nodes) {

@@ -8,16 +8,17 @@ const enum Bloom {
 }
 
 /**
- * A Bloom filter over the nodes that run a pod of one pod class. For most other nodes it answers "no" without
- * a hash table lookup. Each node sets up to three bits in one word. The words of one node group are adjacent,
- * because the best nodes for a pod are mostly in one group, so one or two CPU cache misses serve all of them.
+ * A Bloom filter over the nodes that run pods with a given namespace and labels. For most other nodes it
+ * answers "no" without a hash table lookup. Each node sets up to three bits in one word. The words for a
+ * group of equivalent nodes are adjacent. The best nodes for a pod are mostly in one group, so one or two CPU
+ * cache misses serve all of them.
  */
 export class NodeBloomFilter {
   #words: Int32Array;
   #start = 0;
   /**
-   * `#width` is the number of words per node group, and `#length` is the total number of words. Both are
-   * powers of two. The word ranges of the groups wrap around and may overlap.
+   * `#width` is the number of words per group of equivalent nodes, and `#length` is the total number of
+   * words. Both are powers of two. The word ranges of the groups wrap around and may overlap.
    */
   #width = 0;
   #length = 0;
@@ -29,7 +30,8 @@ export class NodeBloomFilter {
   }
 
   /**
-   * Empties the filter and sizes it for about `nodes` nodes, of which at most `maxPerGroup` are in one group.
+   * Empties the filter and sizes it for about `nodes` nodes, of which at most `maxPerGroup` are in the same
+   * group of equivalent nodes.
    */
   clear(nodes: number, maxPerGroup: number): void {
     this.#width = wordsFor(maxPerGroup);
@@ -51,8 +53,8 @@ export class NodeBloomFilter {
   }
 
   /**
-   * Returns the index of the word that holds the node's bits. The top bits of the node's hash select an
-   * offset within its group's range of words.
+   * Returns the index of the word that holds the node's bits. Each group of equivalent nodes has a range of
+   * words, and the top bits of the node's hash select a word in that range.
    */
   #wordOf(node: number, group: number): number {
     const inGroup = (Math.imul(node, Bloom.Multiplier) >>> 1) >>> Math.clz32(this.#width);
@@ -67,8 +69,8 @@ function wordsFor(nodes: number): number {
 
 /**
  * Returns the node's Bloom filter bits: a mask of up to three bits, each chosen by five bits of a second
- * hash. One hash is not enough, because the node ids in a group are often evenly spaced, and that pattern
- * would remain in its low bits.
+ * hash. One hash is not enough, because the ids of equivalent nodes are often evenly spaced, and that pattern
+ * would remain in the low bits of the first hash.
  */
 function bitsOf(node: number): number {
   const first = Math.imul(node, Bloom.Multiplier);

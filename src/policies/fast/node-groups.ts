@@ -1,48 +1,55 @@
 /**
- * Partitions the nodes in the scheduler cache into node groups. The nodes of a group have the same taints,
- * the same `unschedulable` flag and the same values for the label keys that plugins have registered with
- * `ask`. Either all or none of them have a hostname label.
+ * Partitions the nodes in the scheduler cache into groups of equivalent nodes. These groups are internal to
+ * the scheduler and unrelated to the Cluster Autoscaler's node groups. The nodes of a group have the same
+ * taints, the same `unschedulable` flag and the same values for the label keys that plugins have registered
+ * with `ask`. Either all or none of them have a hostname label.
  *
- * Static plugins, such as TaintToleration, give the same result for all nodes of a group, and each topology
- * domain of a registered key is a union of groups. So most plugins can work on a few groups instead of on all
- * nodes. When a plugin registers a new label key, all nodes are regrouped and `generation` is incremented.
+ * A plugin such as TaintToleration gives the same result for all nodes of a group, and each topology domain
+ * of a registered key is a union of groups. So most plugins can work on a few groups instead of on all nodes.
+ * When a plugin registers a new label key, all nodes are regrouped and `generation` is incremented.
  */
 import { labelOf } from "../../kube/api/selectors.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import type { NodeInfo } from "../framework/types.js";
 
 /**
- * A label key is not used for grouping if it would result in more than MAX_GROUPS groups and also in fewer
- * than MIN_NODES_PER_GROUP nodes per group on average.
+ * A label key is not used to divide the nodes into groups of equivalent nodes if that would give more than
+ * MAX_GROUPS groups and also fewer than MIN_NODES_PER_GROUP nodes per group on average.
  */
 const MAX_GROUPS = 1024;
 const MIN_NODES_PER_GROUP = 4;
 
 /**
- * The node groups of one cluster. Group ids are consecutive integers from 0, and keep their meaning until
- * `generation` changes.
+ * The groups of equivalent nodes (same taints and relevant labels) in one cluster. Group ids are consecutive
+ * integers from 0, and keep their meaning until `generation` changes.
  */
 export class NodeGroups {
-  /** The group of each node id, or -1 if the node is not in the scheduler cache. */
+  /**
+   * For each node id, the id of its group of equivalent nodes, or -1 if the node is not in the scheduler
+   * cache.
+   */
   of = new Int32Array(64).fill(-1);
-  /** The number of nodes in each group. */
+  /** The size of each group of equivalent nodes. */
   sizes: number[] = [];
-  /** Incremented when the nodes are regrouped, which invalidates everything that is cached by group. */
+  /**
+   * Incremented when the groups of equivalent nodes are rebuilt, which invalidates everything that is cached
+   * by group id.
+   */
   generation = 0;
-  /** The number of nodes that repeat the hostname label of another live node. */
+  /** The number of nodes that repeat the hostname label of another node in the scheduler cache. */
   #sharedHostnames = 0;
   /** The number of nodes without a hostname label. */
   #withoutHostname = 0;
   readonly #keys = new Set<string>();
   /**
-   * Label keys that are not used for grouping. These are the hostname, and any key that {@link ask} refused
-   * because it would create too many small groups (see MAX_GROUPS).
+   * Label keys that are ignored when deciding whether nodes are equivalent. These are the hostname, and any
+   * key that {@link ask} refused because it would create too many small groups (see MAX_GROUPS).
    */
   readonly #unusableKeys = new Set<string>([LABEL_HOSTNAME]);
   readonly #ids = new Map<string, number>();
-  /** For each group, a node that is or was in the group. */
+  /** For each group of equivalent nodes, a node that is or was in the group. */
   #representatives: NodeInfo[] = [];
-  /** For each group, whether its nodes have a hostname label. */
+  /** For each group of equivalent nodes, whether its nodes have a hostname label. */
   #haveHostname: boolean[] = [];
   readonly #hostnames = new Map<string, number>();
   readonly #domains = new Map<string, GroupDomains>();
@@ -82,17 +89,17 @@ export class NodeGroups {
   }
 
   /**
-   * Returns a node that is or was in the group. Its taints and its values for the grouping keys are those of
-   * the whole group.
+   * Returns a node that is or was in this group of equivalent nodes. All nodes of the group have the same
+   * taints as that node, and the same values for the label keys passed to {@link ask}.
    */
   sample(group: number): NodeInfo {
     return this.#representatives[group] as NodeInfo;
   }
 
   /**
-   * Splits the groups so that the nodes of a group have the same value for this label key. If the key is new,
-   * it regroups `nodes`, which must be all nodes in the scheduler cache. Returns false for the hostname and
-   * for a key that would create too many small groups.
+   * Registers a node label key that a plugin reads, so that nodes count as equivalent only if they have the
+   * same value for it. If the key is new, this regroups `nodes`, which must be all nodes in the scheduler
+   * cache. Returns false for the hostname and for a key that would create too many small groups.
    */
   ask(key: string, nodes: () => Iterable<NodeInfo>): boolean {
     if (this.#keys.has(key)) return true;
@@ -107,7 +114,10 @@ export class NodeGroups {
     return false;
   }
 
-  /** Returns the topology domain of each group for a key that was passed to {@link ask}. */
+  /**
+   * Returns the topology domain of each group of equivalent nodes. The topology key must have been passed to
+   * {@link ask}.
+   */
   domains(key: string): GroupDomains {
     let domains = this.#domains.get(key);
     if (domains === undefined) {
@@ -165,10 +175,15 @@ export class NodeGroups {
   }
 }
 
-/** Maps node groups to the topology domains of one key. Domains are small integers. */
+/**
+ * Maps each group of equivalent nodes to its topology domain for one topology key. Domains are small
+ * integers.
+ */
 export class GroupDomains {
   readonly key: string;
-  /** The topology domain of each node group, or -1 if the group's nodes do not have the label. */
+  /**
+   * The topology domain of each group of equivalent nodes, or -1 if the group's nodes do not have the label.
+   */
   readonly of: number[] = [];
   readonly #ids = new Map<string, number>();
 

@@ -19,8 +19,8 @@ const enum IntField {
   Pool = 12,
   PendingChange,
   /**
-   * The leaf of the usage tree that holds the node, or -1 if the node accepts no more pods and is therefore
-   * in no tree.
+   * The leaf of the k-d tree of node usage that holds the cluster node, or -1 if the node accepts no more
+   * pods and is therefore in no tree.
    */
   Leaf,
   EntryIndex,
@@ -28,8 +28,9 @@ const enum IntField {
 }
 
 /**
- * Stores the best-node search's data about each node (usage, free capacity, pool and place in the usage tree)
- * in one 64-byte row, so that one CPU cache miss loads all of it. `ResourcePools.refresh` updates the rows.
+ * Stores what the search for the best nodes needs to know about each cluster node in one 64-byte row, so that
+ * one CPU cache miss loads all of it. A row holds the node's usage, its free capacity and its place in a k-d
+ * tree of node usage. `ResourcePools.refresh` updates the rows.
  */
 export class NodeRows {
   #amounts = new Float64Array(0);
@@ -38,19 +39,22 @@ export class NodeRows {
   /** One more than the highest node id that has been marked as changed. */
   nodeIdsEnd = 0;
 
-  /** Returns the index of the node's pool, or -1 if it is in none. */
+  /**
+   * Returns the index of the set of equivalent nodes with the same capacity that the node belongs to, or -1
+   * if there is none.
+   */
   poolOf(node: number): number {
     return node < this.nodeIdsEnd ? (this.#ints[node * IntField.Row + IntField.Pool] as number) : -1;
   }
 
-  /** Returns true if the node is in a pool and has a free pod slot. */
+  /** Returns true if the node was in the scheduler cache and had a free pod slot at the last refresh. */
   acceptsPods(node: number): boolean {
     return node < this.nodeIdsEnd && this.leafOf(node) >= 0;
   }
 
   /**
-   * Returns the node's free CPU in millicores. Like {@link memoryFree}, it returns Infinity if the node is in
-   * no pool.
+   * Returns the node's free CPU in millicores. Like {@link memoryFree}, it returns Infinity if the node's row
+   * is empty, for example because the node was deleted.
    */
   cpuFree(node: number): number {
     return this.#amounts[node * Amount.Row + Amount.CpuFree] as number;
@@ -74,9 +78,10 @@ export class NodeRows {
   }
 
   /**
-   * Stores a node's pool, resource usage and free capacity. `used` holds the usage in {@link Axis} order,
-   * starting at offset `at`. The node must not be in a usage tree, and {@link markChanged} must have been
-   * called for it, which allocates its row.
+   * Stores a node's resource usage and free capacity. `pool` identifies its set of equivalent nodes with the
+   * same capacity. `used` holds the usage in {@link Axis} order, starting at offset `at`. The node must not
+   * be in a k-d tree of node usage, and {@link markChanged} must have been called for it, which allocates its
+   * row.
    */
   set(
     node: number,
@@ -96,8 +101,7 @@ export class NodeRows {
   }
 
   /**
-   * Removes the nodes with ids in `[from, end)` from their pools. The marks set by {@link markChanged} are
-   * kept.
+   * Empties the rows of the nodes with ids in `[from, end)`. The marks set by {@link markChanged} are kept.
    */
   clear(from = 0, end = this.#ints.length / IntField.Row): void {
     for (let node = from; node < end; node++) {
@@ -108,7 +112,10 @@ export class NodeRows {
     }
   }
 
-  /** Records where the node is in its tree: the leaf, and the index of its entry in that leaf. */
+  /**
+   * Records where the cluster node is stored in its k-d tree of node usage: the leaf, and the index of its
+   * entry in that leaf.
+   */
   setEntry(node: number, leaf: number, nth: number): void {
     this.#ints[node * IntField.Row + IntField.Leaf] = leaf;
     this.#ints[node * IntField.Row + IntField.EntryIndex] = nth;

@@ -1,7 +1,8 @@
 /**
- * Accounts for nominated pods in the best-node search. A nominated pod affects only the node that it is
- * nominated to, and cannot make an infeasible node feasible. So the nodes with nominated pods are filtered
- * individually, and all other nodes are searched as if there were no nominations.
+ * Accounts for nominated pods when the optimised scheduler searches for the best nodes. A nominated pod
+ * affects only the node that it is nominated to, and cannot make an infeasible node feasible. So the nodes
+ * with nominated pods are filtered individually, and all other nodes are searched as if there were no
+ * nominations.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import type { FilterRunner } from "../framework/filter-runner.js";

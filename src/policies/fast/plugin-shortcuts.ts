@@ -1,8 +1,8 @@
 /**
- * Keeps user-defined plugins from inheriting the fast paths of built-in ones. The members in `SHORTCUTS` let
- * the fast scan avoid calling a plugin for each node, and they are valid only for the plugin that defines
- * them. A modified copy such as `{ ...plugin, filter }` would inherit them, and its own `filter` would never
- * be called.
+ * Keeps user-defined plugins from inheriting the optimisations of built-in ones. The members in `SHORTCUTS`
+ * let the optimised scheduler avoid calling a plugin for each node, and they are valid only for the plugin
+ * that defines them. A modified copy such as `{ ...plugin, filter }` would inherit them, and its own `filter`
+ * would never be called.
  */
 import type { Plugin, PluginFactory } from "../framework/types.js";
 
