@@ -8,7 +8,10 @@ import { clusterOf, studyOf, threeCentresStudy } from "./scenarios.js";
 
 const AT = 180 * SECOND;
 
-/** Builds one centre with `nodes` large nodes and one etcd member. `workload` is inserted into the spec. */
+/**
+ * Returns a scenario with one centre, `nodes` large nodes and one etcd member. `workload` is YAML that is
+ * appended to its spec.
+ */
 function oneCentre(nodes: number, workload: string, horizon = "5m"): string {
   return `
 apiVersion: seatrial.dev/v1alpha1
@@ -69,8 +72,8 @@ describe("the scheduler's client rate limit", () => {
     const { cluster } = clusterOf(study);
     cluster.sim.run(study.model.horizonUs);
     const late = cluster.store.pods.find((pod) => pod.workload.includes("late"));
-    // The patch waits behind about 300 bindings at 50 per second, and so does a pod that is created in the
-    // meantime.
+    // The status patch of the unschedulable pod waits in the client's rate limiter behind about 300 bindings,
+    // which are sent at 50 per second. The scheduler is blocked meanwhile, so the `late` pod waits too.
     const waited = ((late?.boundUs ?? 0) - 61 * SECOND) / SECOND;
     expect(waited).toBeGreaterThan(3.5);
     expect(waited).toBeLessThan(8);

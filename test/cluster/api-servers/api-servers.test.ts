@@ -52,8 +52,8 @@ describe("an API server that is killed and restarted", () => {
     const { events } = cluster.recorder.finish("default", 0, "test", 0, []);
     const leaders = events.filter((event) => event.kind === "Leader" && event.atUs > 90 * SECOND);
     expect(leaders).toEqual([]);
-    // Measured: the pod is bound 16.3 s after the restart, because the scheduler's watch is in reflector
-    // back-off until then.
+    // On a real cluster, the pod was bound 16.3 s after the API server restarted, because the scheduler's
+    // watch was in reflector back-off until then.
     const pod = cluster.store.pods.find((one) => one.workload === "arrival/late");
     expect(pod?.createdUs).toBeLessThan(99 * SECOND);
     expect(pod?.boundUs).toBeGreaterThan(102 * SECOND);
@@ -67,8 +67,8 @@ describe("an API server that is killed and restarted", () => {
     );
     const { cluster } = clusterOf(study);
     cluster.sim.run(96 * SECOND);
-    // Creation is retried every second and succeeds from about 92.4 s on. Without the reset, some requests
-    // would wait for 10 s.
+    // Pod creation is retried every second and succeeds from about 92.4 s on. If the crash did not reset the
+    // connections, some requests would wait for a 10 s timeout, and their pods would not exist yet.
     expect(cluster.store.pods.filter((one) => one.workload === "arrival/late")).toHaveLength(40);
   });
 

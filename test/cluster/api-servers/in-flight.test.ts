@@ -1,4 +1,4 @@
-/** Requests that an API server rejects because it has reached its in-flight limit. */
+/** Tests the requests that an API server rejects because it has reached its in-flight limit. */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Variate } from "../../../src/base/units/variate.js";
@@ -13,8 +13,9 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
 
 /**
- * A request-by-request reference implementation. Returns when the last of `count` lists completes, if they
- * arrive evenly over `withinUs` and each is retried one second after a rejection.
+ * A reference implementation that simulates each LIST request separately. `count` requests arrive evenly over
+ * `withinUs`. Each takes `listUs`, and is retried one second later if `limit` requests are already in flight.
+ * Returns the time at which the last request completes.
  */
 function referenceCompletionUs(limit: number, count: number, withinUs: number, listUs: number): number {
   const tries = Array.from({ length: count }, (_, nth) => (nth * withinUs) / count);
@@ -68,7 +69,10 @@ describe("relists after broken watches", () => {
       const apiServers = { ...controlPlane.apiServers, maxRequestsInflight, requestUs };
       return { ...study, model: { ...study.model, controlPlane: { ...controlPlane, apiServers } } };
     };
-    /** Deletes a pod after the servers are back, and returns when its replacement is bound. */
+    /**
+     * Deletes a pod after the API servers have restarted, and returns the time at which its replacement is
+     * bound.
+     */
     const boundUs = (study: ScenarioModel): number => {
       const { cluster } = clusterOf(study);
       cluster.sim.run(3 * MINUTE + 22 * SECOND);

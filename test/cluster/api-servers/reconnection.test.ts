@@ -1,9 +1,11 @@
-/** The back-off arithmetic of reconnecting clients, compared with measurements. */
+/** Compares the back-off delays of reconnecting clients with measurements. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { RelistBackoff, reconnectedUs, relistedUs } from "../../../src/cluster/api-servers/reconnection.js";
 
-/** Makes every wait equal to its mean. */
+/**
+ * Replaces the random number generator with a constant, so that each jittered back-off delay equals its mean.
+ */
 const middle = (): number => 0.5;
 
 describe("an API server's connection to etcd", () => {
@@ -37,7 +39,8 @@ describe("a broken watch", () => {
   it("resumes at the next attempt, or one attempt later if the API server has restarted", () => {
     const resumedAt = (serverRestarted: boolean): number =>
       relistedUs(0, 5 * SECOND, serverRestarted, new RelistBackoff(), middle) / SECOND;
-    // The attempts are at 1.2, 3.6, 8.4 and 18 s.
+    // The back-off delay starts at 1.2 s and doubles, so the client retries at 1.2, 3.6, 8.4 and 18 s. The
+    // API server is back at 5 s.
     expect(resumedAt(false)).toBeCloseTo(8.4);
     expect(resumedAt(true)).toBeCloseTo(18);
   });

@@ -1,4 +1,4 @@
-/** Admission webhooks whose pods are unavailable: which workloads get no new pods, and for how long. */
+/** Tests admission webhooks whose pods are unavailable: which workloads get no new pods, and for how long. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -11,8 +11,8 @@ interface Setup {
 }
 
 /**
- * Builds a cluster with a single-pod webhook that intercepts all pods, and a Deployment that is scaled from 1
- * to 2 at 6 min.
+ * Builds a cluster with two Deployments. `guard` is a single pod that serves a webhook for pod creations.
+ * `shop` is scaled from 1 to 2 replicas at minute 6.
  */
 function cluster({ policy = "Fail", more = "", failures = "", actors = "" }: Setup) {
   const deployment = (name: string, replicas: number) => `
@@ -104,8 +104,8 @@ describe("an admission webhook", () => {
     const failures = "{ kind: power, scope: { nodeOf: deployment/guard/guard }, at: 355s }";
     const { ready, refused } = cluster({ more: `timeoutSeconds: 5\n    ${EXCLUDE_OWN_NAMESPACE}`, failures });
     expect(ready(14)).toEqual([1, 2]);
-    // Each attempt takes 5 s plus a doubling back-off, during the 40 to 56 s in which the dead pod is still
-    // an endpoint.
+    // `amount` counts the refused pod creations. The dead webhook pod remains an endpoint for 40 to 56 s.
+    // During that time, each attempt takes the 5 s webhook timeout plus a back-off delay that doubles.
     const row = refused().find(({ of }) => of === "deployment/shop/shop");
     expect(row?.amount).toBeGreaterThan(5);
     expect(row?.amount).toBeLessThan(25);

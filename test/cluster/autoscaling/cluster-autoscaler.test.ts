@@ -50,7 +50,8 @@ function clusterWith(nodes: string, autoscaling: string, replicas: number, more 
 
 describe("the Cluster Autoscaler", () => {
   it("adds the nodes that Pending pods need after the provisioning delay, allowing for DaemonSet pods", () => {
-    // A node with 4 cores minus 100m fits one pod of 3 cores, so 5 pods need 5 nodes.
+    // Each node has 4 cores, of which the DaemonSet pod requests 100m. Only one web pod (3 cores) fits on a
+    // node, so 5 replicas need 5 nodes.
     const { cluster, count, pending } = clusterWith("count: 1, max: 8", "", 5);
     cluster.sim.run(1.5 * MINUTE);
     expect([count(), pending()]).toEqual([1, 4]);
@@ -82,7 +83,10 @@ kind: PodDisruptionBudget
 metadata: { name: ${name} }
 spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
 `;
-    /** Runs two nodes with one small pod each for 20 minutes. */
+    /**
+     * Simulates two nodes with one small pod each for 20 minutes. Returns the number of nodes left, the
+     * disruption reasons of the removed pods, and how many seconds the first ToBeDeleted taint lasted.
+     */
     function drained(budgets: string) {
       const files = { "web.yaml": WEB(2).replace('cpu: "3"', "cpu: 500m") + budgets };
       const { cluster } = clusterOf(studyOf(scenario("count: 2, min: 1, max: 2", "", ""), files));
@@ -106,8 +110,8 @@ spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
     });
 
     it("which refuses a pod with two budgets, so the node is untainted after two minutes", () => {
-      // The first attempt is 5 s after the taint, with a retry every 10 s. The drain is abandoned at the
-      // first retry past the 120 s limit.
+      // The autoscaler first tries to evict the pod 5 s after it taints the node, and retries every 10 s. It
+      // abandons the drain when the retries have lasted more than 120 s, so the taint stays for 5 + 130 s.
       expect(drained(budget("one") + budget("two"))).toEqual({
         nodes: 2,
         reasons: [],

@@ -1,6 +1,6 @@
 /**
- * Differential tests on random clusters. The load model and node autoscalers reuse earlier results, and must
- * match reference implementations that recompute every step and pass.
+ * Differential tests on random clusters. The load model and the node autoscalers cache their results for
+ * speed. They must give the same results as reference implementations that recompute everything each time.
  */
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
@@ -49,7 +49,10 @@ function failuresOf({ below, pick }: RandomChoices, minutes: number): object[] {
   }));
 }
 
-/** Simulates a scenario with both implementations, and asserts that the results are equal. */
+/**
+ * Simulates a scenario with the optimised and the reference implementation, and asserts that the results are
+ * equal.
+ */
 function simulateBoth({ model, policies: [policy] }: ScenarioModel, run: number): Replication {
   if (policy === undefined) throw new Error("a study has a policy");
   const fast = simulate(model, policy, run, { events: true });
@@ -59,8 +62,8 @@ function simulateBoth({ model, policies: [policy] }: ScenarioModel, run: number)
 }
 
 /**
- * Pods with and without CPU limits share small nodes, and two Services with different client timeouts share
- * the same pods.
+ * Builds a random scenario for the load model. Pods with and without CPU limits share small nodes. Two
+ * Services select the same pods, and their clients may have different timeouts.
  */
 function loadScenarioOf(random: RandomChoices): ScenarioModel {
   const { below, pick } = random;
@@ -117,8 +120,8 @@ function loadScenarioOf(random: RandomChoices): ScenarioModel {
 }
 
 /**
- * Produces long idle periods in which only time passes: pods that cannot be evicted or scheduled, and
- * machines that never arrive.
+ * Builds a random scenario for a node autoscaler. It tends to have long periods in which nothing changes,
+ * because pods cannot be evicted or scheduled, or because requested machines never arrive.
  */
 function scalingScenarioOf(random: RandomChoices, nodes: object): ScenarioModel {
   const { below, pick } = random;

@@ -1,4 +1,4 @@
-/** Property tests of the invariants that hold after every HorizontalPodAutoscaler pass. */
+/** Property tests of the invariants that must hold after every sync of a HorizontalPodAutoscaler. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
@@ -52,8 +52,9 @@ const spec = fc
   );
 
 /**
- * Runs one pass every 15 s and returns the replica count after each. A load is the total cores used by all
- * pods. `inspect` is called after each pass.
+ * Syncs the HorizontalPodAutoscaler every 15 s, once for each entry of `loads`, and returns the replica count
+ * after each sync. An entry is the total CPU usage of all pods, in cores. `inspect` is called after each
+ * sync.
  */
 function runPasses(
   hpaSpec: HorizontalPodAutoscalerSpec,
@@ -130,7 +131,8 @@ describe("a HorizontalPodAutoscaler", () => {
         runPasses(plain, first, cores, (before, after, { recommendations }, nowUs) => {
           const recent = recommendations.filter(({ atUs }) => nowUs - atUs <= 300 * SECOND);
           const highest = Math.max(0, ...recent.map(({ replicas }) => replicas));
-          // One pass scales up to at most twice the current count, or 4.
+          // Without `behavior`, one sync scales up to at most twice the current replica count or 4 replicas,
+          // whichever is larger.
           const scaleUpLimit = Math.min(plain.maxReplicas, Math.max(4, 2 * before));
           expect(after).toBeGreaterThanOrEqual(Math.min(highest, scaleUpLimit));
         });
@@ -184,7 +186,8 @@ describe("a HorizontalPodAutoscaler", () => {
       };
       memory = horizontalPass(facts, memory, NO_STATUS).memory;
     }
-    // A 300 s window holds 21 passes including both ends, and one more entry is allowed.
+    // With one recommendation every 15 s, the 300 s stabilization window holds 21 of them, counting both
+    // ends. The test allows one more.
     expect(memory.recommendations.length).toBeLessThanOrEqual(22);
   });
 });

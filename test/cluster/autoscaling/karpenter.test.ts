@@ -18,7 +18,8 @@ interface ScenarioOptions {
 }
 
 /**
- * Small instances have 2 cores and cost 1, large ones have 8 cores and cost 3, and each pod requests 1 core.
+ * Returns a scenario with two instance types for Karpenter. A small instance has 2 cores and a price of 1,
+ * and a large one has 8 cores and a price of 3. Each pod requests 1 core.
  */
 function scenarioText({
   replicas,

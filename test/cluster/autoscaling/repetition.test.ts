@@ -1,6 +1,7 @@
 /**
- * Checks that scale-down passes really give the same result until `repeatsUntilUs`, over a period in which
- * all pod and node timers expire.
+ * While the cluster is unchanged, the simulated Cluster Autoscaler reuses its last scale-down decision until
+ * the time that `repeatsUntilUs` returns. This test checks that recomputing the decision would give the same
+ * result. It runs long enough for the timers of pods and nodes to expire.
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
@@ -51,7 +52,8 @@ describe("a scale-down pass over an unchanged cluster", () => {
     let repeated = 0;
     for (let run = 0; run < 10; run++) {
       const stream = new RandomStreams("repetition").stream(String(run));
-      // Half of these times coincide exactly with a pass.
+      // Returns a random multiple of 30 s. The scale-down check below runs once a minute, so half of these
+      // times coincide exactly with a check.
       const moment = (): number => stream.below(120) * 30 * SECOND;
       const nodes = cluster.store.nodes.map(({ id }): GroupNode => {
         return {

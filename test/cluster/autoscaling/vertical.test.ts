@@ -19,7 +19,8 @@ function recommendationAfter(minutes: number, coresAt: (minute: number) => numbe
 
 describe("a recommendation", () => {
   it("is the upper bound of the 90th percentile's bucket plus 15 %", () => {
-    // 0.5 cores fall in the bucket that ends at 0.01 × (1.05^26 − 1) / 0.05 = 0.5111.
+    // The first bucket of the CPU histogram is 0.01 cores wide, and each further one is 5 % wider. A usage of
+    // 0.5 cores falls in the 26th bucket, which ends at 0.01 × (1.05^26 − 1) / 0.05 = 0.5111 cores.
     expect(recommendationAfter(1_440, () => 0.5).cpu.target).toBeCloseTo(0.5111 * 1.15, 3);
   });
 

@@ -18,7 +18,7 @@ const verdict = (written: AddressesInput) => {
 };
 
 describe("a range for pods, Services and nodes", () => {
-  // Each row has a range, followed by the expected verdicts for pods, Services and nodes.
+  // Each row has a CIDR, followed by the expected verdict when it is used as the pod, Service and node range.
   it.each([
     ["10.20.0.0/16", "accept", "accept", "accept"],
     ["172.20.0.0/16", "accept", "accept", "accept"],
@@ -39,7 +39,7 @@ describe("a range for pods, Services and nodes", () => {
     ["240.0.0.0/16", "refuse", "refuse", "refuse"],
     ["255.255.255.0/24", "refuse", "refuse", "refuse"],
     ["fd00:10:244::/56", "accept", "refuse", "accept"], // Too large for Services, which need a prefix of at least /64.
-    ["fd00:10:96::/112", "refuse", "accept", "accept"], // Too small for one node's /64.
+    ["fd00:10:96::/112", "refuse", "accept", "accept"], // Too small for pods, because each node needs a /64.
     ["fe80::/64", "refuse", "refuse", "refuse"],
     ["ff00::/64", "refuse", "refuse", "refuse"],
     ["::1/128", "refuse", "refuse", "refuse"],
@@ -135,7 +135,9 @@ describe("the capacity of an address plan", () => {
 
   it("includes a static band for manually assigned Service addresses", () => {
     const bandOf = (services: string) => capacityOf(compilePlan({ services }).plan).servicesStatic;
-    // min(max(16, size / 16), 256)
+    // Kubernetes reserves a sixteenth of the Service range for static addresses, but at least 16 and at most
+    // 256. A /28 is too small to be split. The size excludes the network and broadcast addresses, so a /20
+    // gives 255.
     expect([
       bandOf("10.96.0.0/28"),
       bandOf("10.96.0.0/24"),

@@ -13,7 +13,7 @@ import { Problems } from "../../../src/kube/read/problems.js";
 import { compileAddresses } from "../../../src/scenario/addresses.js";
 import { deployment, Harness, service } from "../workload-harness.js";
 
-/** Creates a cluster with users in production and pods in all three centres. */
+/** Creates a cluster with pods in all three centres, and users only in the centre named production. */
 function setUp(network: ContainerNetwork, seed: string) {
   const mode = network.modes[network.defaultMode];
   if (mode === undefined) throw new Error(`${network.name} has its default mode`);
@@ -59,7 +59,8 @@ describe.each(CONTAINER_NETWORKS)("$name", (network) => {
   it("reroutes or reconverges after a ten-minute link failure, depending on its routing", () => {
     const { harness, traffic, cut: failLink, heal: restoreLink } = setUp(network, "long");
     failLink(10 * MINUTE);
-    // A mesh relays through the third centre, which is connected to both.
+    // A mesh network relays the traffic through the third centre, which still reaches both ends of the failed
+    // link. The other networks cannot reach one of the three pods.
     expect(traffic.successRate(0)).toBeCloseTo(kind === "mesh" ? 1 : 2 / 3, 12);
     restoreLink();
     expect(traffic.successRate(0)).toBeCloseTo(kind === "bgp" ? 2 / 3 : 1, 12);

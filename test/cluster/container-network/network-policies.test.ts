@@ -11,8 +11,9 @@ const DNS = WEB_MANIFEST.replaceAll("name: web", "name: kube-dns\n  namespace: k
   .replace("port: 80", "port: 53, protocol: UDP");
 
 /**
- * Returns the blocked flows and the messages for the path users → web → back (resolved by DNS) under these
- * policies.
+ * Loads a scenario in which users call `web`, and `web` looks up `back` in the cluster DNS and calls it.
+ * `specs` are the specs of its NetworkPolicies. Returns the flows that they block, and the validation
+ * messages.
  */
 function evaluate(specs: readonly string[], plugin = "calico") {
   const policies = specs.map(

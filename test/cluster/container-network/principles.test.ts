@@ -1,4 +1,7 @@
-/** Each check of the pod network is shown to fail by injecting a bug into a running cluster. */
+/**
+ * Tests the invariant checks of the pod network. For each check, it injects a bug into a running cluster and
+ * expects the check to fail.
+ */
 
 import { describe, expect, it, vi } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
@@ -9,7 +12,10 @@ import type { Container, ContainerPort, Deployment } from "../../../src/kube/api
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
 import { deployment, podTemplate } from "../workload-harness.js";
 
-/** Six pods start on three nodes. After a minute their sandboxes crash, and they get new addresses. */
+/**
+ * Runs six pods on three nodes with an injected bug. At 70 s their sandboxes crash, and the pods get new IP
+ * addresses.
+ */
 function run(injectBug: (cluster: Cluster) => void): void {
   const crash = "    - { kind: crash, scope: { sandboxesOf: deployment/shop/web }, at: 70s }";
   const { model, ...study } = threeCentresStudy(crash, { nodes: 1, replicas: 6 });
@@ -32,7 +38,8 @@ const BUGS: readonly (readonly [Principle, (cluster: Cluster) => void])[] = [
   [
     "perPod",
     ({ kubelets: { addresses } }) => {
-      // The address of a dead sandbox stays allocated beside the new one.
+      // This bug leaks the IP address of a crashed sandbox, so that the pod has both the old and the new
+      // address.
       const allocationsOf = addresses.allocationsOf.bind(addresses);
       let leaked = 0;
       vi.spyOn(addresses, "release").mockImplementation(() => {

@@ -1,4 +1,4 @@
-/** When CronJobs start their Jobs, and how overlapping runs are handled. */
+/** Tests when CronJobs start their Jobs, and how they handle overlapping runs. */
 import { describe, expect, it } from "vitest";
 import { clusterOf, studyOf } from "../scenarios.js";
 
@@ -7,8 +7,8 @@ const MINUTE = 60e6;
 const DEFAULT_TIMING = { schedule: "*/5 22 * * *", startsAt: "2026-03-02T21:58:00Z" };
 
 /**
- * Simulates a CronJob whose single pod runs for `duration`, by default every five minutes. Returns the start
- * of each run in minutes.
+ * Simulates a CronJob that is due every five minutes by default. Each Job has one pod that runs for
+ * `duration`. Returns the time at which each pod was created, in minutes.
  */
 function runs(duration: string, spec: string, more = "", minutes = 31, timing = DEFAULT_TIMING): number[] {
   const round = minutes < 10 ? 60 : 1;
@@ -55,7 +55,7 @@ spec:
 
 describe("a CronJob", () => {
   it("starts a Job whenever its schedule is due, according to the scenario's date and time", () => {
-    // 22:00 is two minutes after the start.
+    // The simulation starts at 21:58, so the first run, at 22:00, is at minute 2.
     expect(runs("1m", "")).toEqual([2, 7, 12, 17, 22, 27]);
   });
 
@@ -64,8 +64,8 @@ describe("a CronJob", () => {
   });
 
   it("with Forbid waits for the previous run, and then starts the most recent missed one", () => {
-    // Runs take 12 minutes. The first lasts from minute 2 to 14, then the run of minute 12 starts late, and
-    // so on.
+    // Each run takes 12 minutes, so the first lasts from minute 2 to 14. The run that was due at minute 12
+    // then starts late, at minute 14, and the one that was due at minute 22 starts at minute 26.
     expect(runs("12m", "concurrencyPolicy: Forbid")).toEqual([2, 14, 26]);
   });
 
@@ -91,9 +91,9 @@ describe("a CronJob", () => {
     expect(found.at(-1)).toBe(27);
   });
 
-  // Recorded with kube-controller-manager 1.34.3. The CronJobs were created 10 min 43.7 s into an hour, and
-  // their pods ran for 90 s (10 s for `@every`). The numbers are the seconds from then until each run
-  // started.
+  // These cases were recorded with kube-controller-manager 1.34.3. The CronJobs were created 10 min 43.7 s
+  // past the hour. Each row has the schedule, further spec fields, the pods' run time, and the start of each
+  // run in seconds after the CronJob's creation.
   it.each([
     ["* * * * *", "concurrencyPolicy: Allow", "90s", [16, 76, 136, 196, 256, 316]],
     ["* * * * *", "concurrencyPolicy: Forbid", "90s", [16, 111, 205, 299]],
@@ -104,8 +104,8 @@ describe("a CronJob", () => {
     const started = runs(duration, policy, "", 5.5, { schedule, startsAt: "2026-03-02T22:10:44Z" });
     const seconds = started.map((minute) => minute * 60);
     expect(seconds).toHaveLength(recorded.length);
-    // Pods take a few seconds to start, both in the simulation and in the recording, and Forbid waits for
-    // them.
+    // The tolerance allows for pod start-up, which takes a few seconds both in the simulation and in the
+    // recording. With concurrencyPolicy Forbid, that time also delays the following runs.
     for (const [nth, second] of recorded.entries())
       expect(Math.abs((seconds[nth] ?? 0) - second)).toBeLessThan(12);
   });

@@ -16,10 +16,13 @@ import { resolveIntOrPercent } from "../../../src/kube/api/int-or-percent.js";
 import { isTerminal } from "../../../src/kube/api/pods.js";
 import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.js";
 
-/** The nodes are in the order of their oldest pods. */
+/** A DaemonSet's pods by node id. The nodes are ordered by the creation of their oldest pod. */
 type PodsByNode = ReadonlyMap<number, readonly PodRecord[]>;
 
-/** Returns everything that a sync could do, without a burst limit. `nodes` is indexed by node id. */
+/**
+ * Returns all pod creations and deletions that a sync would request if there were no limit per sync. `nodes`
+ * is indexed by node id.
+ */
 export function referenceDaemonSetSync(
   set: DaemonSetRecord,
   nodes: readonly DaemonEligibility[],
@@ -45,8 +48,9 @@ export function referenceDaemonSetSync(
 }
 
 /**
- * Returns all unavailable old pods, and as many available ones as keep the number of unavailable nodes within
- * `unavailable`.
+ * Returns the outdated pods that a rolling update without surge deletes. Those that are already unavailable
+ * are all deleted. Available ones are deleted only as long as at most `unavailable` nodes lack an available
+ * pod.
  */
 function replaced(set: DaemonSetRecord, byNode: PodsByNode, unavailable: number, now: Micros): PodRecord[] {
   const broken: PodRecord[] = [];
@@ -75,7 +79,10 @@ function surgeStep(
 ): UpdateStep {
   const available = (pod: PodRecord): boolean => isAvailable(pod, set.minReadySeconds, now);
   const remove: PodRecord[] = [];
-  /** Old pods on nodes that should have none. They stay until enough other pods are available. */
+  /**
+   * Available outdated pods on nodes where the DaemonSet should no longer run. They stay until enough other
+   * pods are available.
+   */
   const misplaced: PodRecord[] = [];
   const create: number[] = [];
   const candidates: number[] = [];

@@ -115,7 +115,7 @@ describe("the DaemonSet controller", () => {
     const pods = [...harness.store.daemonSet(0).pods];
     expect(pods.map(({ revision, ready }) => [revision, ready])).toEqual(pods.map(() => [2, true]));
     expect(pods).toHaveLength(6);
-    // ⌈30 % of 6⌉ = 2.
+    // A maxUnavailable of 30 % of 6 pods is rounded up to 2, so 4 pods stay Ready.
     expect(readyMin).toBe(4);
   });
 });

@@ -1,5 +1,6 @@
 /**
- * The Progressing condition: when a rollout counts as failed, and what happens when an operator undoes it.
+ * Tests a Deployment's Progressing condition: when a rollout counts as failed, and what happens when a person
+ * undoes the rollout.
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
@@ -37,7 +38,10 @@ describe("progressAfter", () => {
   });
 });
 
-/** Builds two nodes that fit the four existing pods, but not the fifth that a rollout has to create first. */
+/**
+ * Builds a cluster whose rollout gets stuck. Its two nodes fit the four existing pods, but not the surge pod
+ * that the rollout has to create first.
+ */
 function stuck(actors: string) {
   const study = studyOf(`
 apiVersion: seatrial.dev/v1alpha1

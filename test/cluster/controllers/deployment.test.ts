@@ -67,8 +67,8 @@ describe("a Deployment's ReplicaSet sizes", () => {
     // 10 replicas, of which at least 8 must be available. 4 of the 10 old pods are unhealthy, and none of the
     // 3 new pods is available.
     const sizes = shrinkOld(record({}), sized(2, 3, 0, 10), [sized(1, 10, 6, 10)]);
-    // 10 + 3 − 8 − 3 = 2 unhealthy pods may be removed. No more are, because only 6 of the required 8 are
-    // available.
+    // The controller may remove (all pods) − (minimum available) − (unavailable new pods) = 13 − 8 − 3 = 2
+    // unhealthy old pods. It removes no healthy ones, because only 6 pods are available and 8 are required.
     expect(sizes === "stale" ? sizes : sizes.map(({ replicas }) => replicas)).toEqual([8]);
   });
 

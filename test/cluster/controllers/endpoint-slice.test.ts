@@ -45,7 +45,8 @@ describe("the EndpointSlice controller", () => {
     const late = latencies.filter((latency) => latency > 0.5);
     expect(latencies).toHaveLength(60);
     expect(late.every((latency) => latency > 1 && latency < 1.1)).toBe(true);
-    // For Binomial(60, 0.1), the range 1 to 14 has a probability of 99.8 %.
+    // Each of the 60 runs is late with probability 0.1, so the number of late runs is between 1 and 14 with
+    // probability 99.8 %.
     expect(late.length).toBeGreaterThanOrEqual(1);
     expect(late.length).toBeLessThanOrEqual(14);
   });

@@ -108,8 +108,8 @@ describe("the Job controller", () => {
   });
 
   /**
-   * Loses a pod as on a failed node: it becomes NotReady, is deleted 30 s later, and is never terminated by a
-   * kubelet.
+   * Simulates the failure of the first pod's node. The pod becomes NotReady and is deleted 30 s later, but no
+   * kubelet terminates it. Returns the time of the deletion.
    */
   function lose(harness: Harness): number {
     harness.runFor(MINUTE);

@@ -9,7 +9,7 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { Harness, podTemplate } from "../workload-harness.js";
 
-/** The number of nodes and of ordinals. */
+/** The number of nodes, which is also the number of pod ordinals that the random operations use. */
 export const SLOTS = 8;
 
 /** Picks one of its arguments at random. */
@@ -53,7 +53,7 @@ export class RandomPods {
     this.write({ type: "deletePod", pod: id, gracePeriodUs: 30 * SECOND });
   }
 
-  /** Restores etcd to its state `writes` writes ago. */
+  /** Simulates an etcd restore that undoes the last `writes` API writes. */
   rollBack(writes: number): void {
     this.#history.rollBack(
       this.store,

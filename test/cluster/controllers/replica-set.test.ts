@@ -37,7 +37,8 @@ describe("the ReplicaSet controller", () => {
     harness.apiUp = false;
     harness.runFor(100 * MILLISECOND);
     const tries = harness.store.numberPod({ kind: "ReplicaSet", id: 0 });
-    // Each sync sent only one creation, and syncs are 5, 10, 20 ms and so on apart.
+    // Each sync gave up after its first pod creation failed. The retry delay starts at 5 ms and doubles, so
+    // only a few syncs fit into 100 ms.
     expect(tries).toBeGreaterThan(1);
     expect(tries).toBeLessThan(8);
     harness.apiUp = true;

@@ -7,8 +7,8 @@ import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";
 import { deployment, Harness, type HarnessOptions } from "../workload-harness.js";
 
-// These approximate the measured single steps: 10 to 35 ms for a pair of requests, and reaction times of 20
-// to 50 ms.
+// These latencies approximate those of a real control plane, where two consecutive API requests took 10 to 35
+// ms and a controller reacted to a change in 20 to 50 ms.
 const MEASURED: HarnessOptions = {
   nodes: [20],
   syncUs: { kind: "uniform", min: 10 * MILLISECOND, max: 30 * MILLISECOND },
@@ -31,7 +31,7 @@ describe("scaling a Deployment", () => {
 
   it("from 1 to 200 creates batches of 1, 2, 4, 8 and 16 pods, then 20 per second, as measured", () => {
     expect(created).toHaveLength(199);
-    // Measured: 29 pods within 0.24 s, the 60th at 1.82 s, the last at 8.87 s.
+    // A real control plane created 29 pods within 0.24 s, the 60th at 1.82 s and the last at 8.87 s.
     const burst = created.filter((at) => at < 0.6).length;
     expect(burst).toBeGreaterThanOrEqual(26);
     expect(burst).toBeLessThanOrEqual(38);

@@ -14,8 +14,9 @@ import { isTerminal } from "../../../src/kube/api/pods.js";
 const WAIT: Action = { kind: "wait" };
 
 /**
- * Returns the next action of updateStatefulSet. With OrderedReady, it affects one pod at a time and waits for
- * the preceding pods.
+ * Returns the next action that upstream's updateStatefulSet would take. With podManagementPolicy
+ * OrderedReady, pods are created and scaled down one at a time, and each waits for the pods with lower
+ * ordinals.
  */
 export function referenceStatefulSetSync(set: StatefulSetRecord, now: Micros): Action {
   const byOrdinal = new Map<number, PodRecord>();
@@ -23,7 +24,10 @@ export function referenceStatefulSetSync(set: StatefulSetRecord, now: Micros): A
   return fill(set, byOrdinal, now) ?? condemn(set, byOrdinal, now) ?? update(set, byOrdinal, now) ?? WAIT;
 }
 
-/** Creates missing pods and deletes terminated ones, starting at ordinal 0. */
+/**
+ * Returns the action that creates missing pods or deletes Failed and Succeeded ones, starting at ordinal 0.
+ * Returns undefined if there is nothing to do or to wait for.
+ */
 function fill(
   set: StatefulSetRecord,
   byOrdinal: ReadonlyMap<number, PodRecord>,
@@ -63,15 +67,16 @@ function condemn(
   const [highest] = condemned;
   if (highest === undefined) return undefined;
   if (isTerminating(highest)) return WAIT;
-  // The controller waits for an unavailable pod, unless it is the first unhealthy one.
+  // If the highest surplus pod is unavailable, the controller waits, unless that pod is the unhealthy pod
+  // with the lowest ordinal.
   const unhealthyBelow = condemned.some((pod) => pod.ordinal < highest.ordinal && !isHealthy(pod));
   const firstUnhealthy = !isHealthy(highest) && !unhealthyBelow;
   return isServing(set, highest, now) || firstUnhealthy ? { kind: "delete", pods: [highest] } : WAIT;
 }
 
 /**
- * Performs a rolling update from the highest ordinal down to the partition, one pod at a time, also for
- * Parallel StatefulSets.
+ * Returns the next action of a rolling update, which goes from the highest ordinal down to the partition.
+ * Without `maxUnavailable`, it replaces one pod at a time, even in a Parallel StatefulSet.
  */
 function update(
   set: StatefulSetRecord,
@@ -90,9 +95,10 @@ function update(
 }
 
 /**
- * With the MaxUnavailableStatefulSet feature gate, deletes as many old pods as `maxUnavailable` still allows,
- * from the highest ordinal down to the partition. Every unavailable ordinal counts, including those below the
- * partition and those with an old pod (updateStatefulSetAfterInvariantEstablished in 1.36).
+ * Returns the next action of a rolling update with the MaxUnavailableStatefulSet feature gate. It deletes as
+ * many outdated pods as `maxUnavailable` still allows, from the highest ordinal down to the partition. Every
+ * missing or unavailable pod counts against that limit, even if it is outdated or below the partition
+ * (updateStatefulSetAfterInvariantEstablished in Kubernetes 1.36).
  */
 function updateSeveral(
   set: StatefulSetRecord,

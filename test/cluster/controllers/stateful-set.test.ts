@@ -113,7 +113,8 @@ describe("the StatefulSet controller", () => {
     alive(harness).filter((pod) => pod.ready && pod.deletingUs < 0).length;
 
   it.each([
-    // Of 6 pods, 50 % is 3, and 10 % rounds down to 0, which counts as 1.
+    // The third column is the effective maxUnavailable for 6 replicas. 50 % gives 3. 10 % rounds down to 0,
+    // and is raised to the minimum of 1.
     ["OrderedReady", { absolute: 2 }, 2, [5, 4, 3, 2, 1, 0]],
     ["OrderedReady", { percent: 50 }, 3, [5, 4, 3, 2, 1, 0]],
     ["OrderedReady", { percent: 10 }, 1, [5, 4, 3, 2, 1, 0]],
@@ -147,7 +148,8 @@ describe("the StatefulSet controller", () => {
       maxUnavailableStatefulSet: true,
     }).start();
     harness.runFor(MINUTE);
-    // db-0 is stuck terminating on an unresponsive node, which uses up one of the two allowed.
+    // db-0 gets stuck terminating on an unresponsive node. It counts against the maxUnavailable of 2, so only
+    // one other pod can be updated at a time.
     harness.silentNodes.add(harness.store.pod(0).node);
     harness.write({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND });
     harness.runFor(SECOND);

@@ -31,7 +31,9 @@ const call = (from: string, to: string, more: Partial<CallModel> = {}): CallMode
   ...more,
 });
 
-/** Users send requests to `front`, and the pods of `dns` act as CoreDNS. */
+/**
+ * Builds a cluster with four Services. Users send requests to `front`, and the pods of `dns` act as CoreDNS.
+ */
 function setUp(
   calls: readonly CallModel[],
   more: Partial<DiscoveryModel> = {},
@@ -103,7 +105,8 @@ describe("a Service with internalTrafficPolicy Local", () => {
     };
     expect(answered()).toBe(5 / 8);
     expect(traffic.successRate(0)).toBe(5 / 8);
-    // Two of the callers are on that pod's node, and their retries cannot go elsewhere.
+    // Two `front` pods share a node with the `middle` pod that is stopped here. Their calls fail, because
+    // retries cannot leave the node either.
     stop("middle", 1);
     expect(traffic.successRate(0)).toBe(3 / 8);
   });
@@ -179,8 +182,8 @@ describe("NetworkPolicies", () => {
 
 describe("a headless Service", () => {
   /**
-   * Returns the fraction of failed requests some seconds after one of two pods has died and left the
-   * EndpointSlices.
+   * Kills one of the Service's two pods and removes it from the EndpointSlices. Returns the fraction of
+   * requests that fail `seconds` later.
    */
   const lostAfter = (nodeLocal: boolean, seconds: number): number => {
     const harness = new Harness({

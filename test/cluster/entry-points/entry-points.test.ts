@@ -1,6 +1,7 @@
 /**
- * Tests entry points in a cluster: where users are sent after a failure, and whether the failover times match
- * those of the real programs.
+ * Tests the entry points through which users reach a cluster, such as virtual IPs, DNS names and load
+ * balancers. The tests check where users are sent after a failure, and whether the failover times match those
+ * of the real programs.
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
@@ -42,8 +43,8 @@ const BALANCER: EntryPointModel = {
 };
 
 /**
- * All users are in production and all pods are in the remote centre, so only the entry points affect the
- * result.
+ * Builds a cluster with all users in the production centre and all pods in the remote centre. The tests do
+ * not fail the remote centre, so only the entry points affect the success rate.
  */
 function setUp(entryPoints: readonly EntryPointModel[], seed = "1") {
   const harness = new Harness({
@@ -75,8 +76,8 @@ function setUp(entryPoints: readonly EntryPointModel[], seed = "1") {
 }
 
 /**
- * For each of several seeds, returns the seconds from the injected failure until the last change in the
- * success rate, in ascending order.
+ * Injects a failure in `count` runs with different seeds. Returns the seconds from the failure to the last
+ * change in the success rate of each run, in ascending order.
  */
 function lastChanges(
   entryPoints: readonly EntryPointModel[],
@@ -187,7 +188,8 @@ describe("a BGP route over a flapping link", () => {
     const [first = [], second = []] = [0, 1].map((failure) =>
       withdrawnSeconds.map((times) => times[failure] ?? 0),
     );
-    // The session ended up to 4.4 s before the link recovered.
+    // The times are measured from the link's recovery, but the wait starts when the BGP session ends, up to
+    // 4.4 s earlier. The lower bounds are therefore 5 s below the nominal 45 and 90 s.
     expect(Math.min(...first)).toBeGreaterThan(40);
     expect(Math.max(...first)).toBeLessThan(66);
     expect(Math.min(...second)).toBeGreaterThan(85);
@@ -202,7 +204,8 @@ describe("a DNS name", () => {
     harness.runFor(3 * MINUTE);
     const [, first] = successRates;
     const last = successRates.at(-1);
-    // The third check starts after 20 to 30 s and fails 4 s later. Users then move in 50 steps over 60 s.
+    // The third failing health check starts 20 to 30 s after the failure and times out 4 s later. Users then
+    // move in 50 steps over the 60 s TTL, so the first step comes 1.2 s after that timeout.
     const noticedUs = (first?.[0] ?? 0) - atUs - 1.2 * SECOND;
     expect(noticedUs).toBeGreaterThanOrEqual(24 * SECOND);
     expect(noticedUs).toBeLessThanOrEqual(34 * SECOND);
@@ -289,8 +292,8 @@ describe("nginx in front of the nodes", () => {
   });
 
   /**
-   * Stops some pods for a while. Returns the success rate during the outage, and its changes with the seconds
-   * since the pods returned.
+   * Stops `stopped` pods for `forUs`. `during` is the success rate at the end of that outage. `ends` lists
+   * the later changes, each as the seconds since the pods came back and the new success rate.
    */
   const outage = (stopped: number, forUs: number, ratePerSecond: number) => {
     const harness = new Harness({

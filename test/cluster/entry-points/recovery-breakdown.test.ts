@@ -1,6 +1,7 @@
 /**
- * Checks, for random failures and entry points, that the stages of the users' recovery breakdown add up to
- * their recovery time.
+ * A run splits the time until users are served again into stages, such as waiting for DNS or for the load
+ * balancer. This test checks, for random failures and entry points, that the stages add up to the recovery
+ * time.
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
@@ -12,12 +13,15 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import { randomStudy } from "../fuzz/random-study.js";
 
 /**
- * These seeds run with a random chain of entry points, and GENERATED_PATH_SEEDS with the network that the
- * fuzzer generates. Together they cover the stages of the request path.
+ * For `SEEDS`, the test replaces the fuzzer's entry points (DNS name, virtual IP, load balancer) with a
+ * random chain of its own. For `GENERATED_PATH_SEEDS`, it keeps the fuzzer's network. Together the seeds
+ * produce all recovery stages that the test expects.
  */
 const SEEDS = [12, 17, 18, 24, 27, 33];
 const GENERATED_PATH_SEEDS = [15, 43, 56, 141];
-/** These seeds also check all invariants after every event, including those of the pod network. */
+/**
+ * The runs with these seeds also check all invariants after every event, including those of the pod network.
+ */
 const CHECKED = [12, 17];
 const ENTRY_POINT_CRASH: FailureModel = {
   name: "door-crash",
@@ -109,6 +113,7 @@ function randomEntryPoints(seed: number): EntryPointModel[] {
     check,
     redispatch: stream.below(2) === 0,
   };
-  // Consecutive seeds cycle through all non-empty combinations.
+  // The bits of a number from 1 to 7 select the entry points, so consecutive seeds cycle through all
+  // non-empty combinations.
   return [name, address, balancer].filter((_, bit) => (((seed % 7) + 1) >> bit) & 1);
 }

@@ -193,9 +193,11 @@ describe("BIRD", () => {
   it("closes an expired session when its main loop wakes up, after at most 3 s", () => {
     const quiet = { holdMs: 240_000, otherSessions: 0 };
     expect(closingMs(quiet, () => 0.5)).toBe(3000);
-    // The next device scan, which runs every 60 s, is due in 0.6 s.
+    // BIRD's periodic scan of the network devices also wakes the main loop. It runs every 60 s, and with a
+    // random number of 0.01 the next scan is due in 0.6 s.
     expect(closingMs(quiet, () => 0.01)).toBe(600);
-    // Another session exchanges keepalives every 2.25 to 3 s.
+    // The keepalives of a second BGP session also wake the main loop. They are sent every 2.25 to 3 s, which
+    // is a third of the hold time, reduced by jitter.
     expect(closingMs({ holdMs: 9000, otherSessions: 1 }, () => 0.5)).toBe(0.5 * 3000 * 0.875);
   });
 
@@ -215,8 +217,9 @@ describe("BIRD", () => {
   });
 
   it("retries after each refusal until the other peer's error wait has ended", () => {
-    // One peer's wait ends at 45 s and it retries every 5 s. The other accepts from 57 s on, and would first
-    // connect at 62 s.
+    // The first peer's error wait ends at 45 s, and it then tries to connect every 5 s. The second peer
+    // accepts connections from 57 s on, and would not connect by itself until 62 s. The first peer's attempt
+    // at 60 s therefore succeeds.
     expect(reconnectMs({ lostMs: 0, wait: 0 }, { lostMs: 0, wait: 0.8 }, () => 1)).toBe(60_000);
   });
 

@@ -1,6 +1,6 @@
 /**
- * Compares the loss of a centre, with 2+2+1 etcd members, with measurements of a real cluster
- * (docs/concepts/control-plane.md).
+ * Compares the loss of a data centre with measurements of a real cluster (docs/concepts/control-plane.md).
+ * The five etcd members are spread 2+2+1 over three centres.
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
@@ -81,7 +81,8 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
     sim.run(AT + 290 * SECOND);
     expect(store.revision).toBe(revision);
     expect(store.nodes.every((node) => node.ready === "True" && node.taints.length === 0)).toBe(true);
-    // Users in the remote centre are served only by the third of the endpoints that run there.
+    // The Service still lists all nine endpoints, but only the three in the remote centre are alive, so a
+    // third of the requests succeed.
     expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1 / 3, 6);
     const remote = [...store.livePods].filter(
       (pod) => study.model.topology.nodes[pod.node]?.centre === REMOTE_DR,
@@ -97,7 +98,8 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
   });
 
   it("changes no node, taint, pod or endpoint if only the etcd processes of the quorum are down", () => {
-    // This held for every measured outage, from 5 to 120 s.
+    // On a real cluster, no such object changed during any of the measured etcd outages, which lasted from 5
+    // to 120 s.
     const members = ["production-0", "production-1", "local-dr-0"];
     const failures = members
       .map((name) => `    - { kind: crash, scope: { etcdMember: etcd-${name} }, at: 3m, for: 2m }`)
@@ -129,7 +131,8 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
     expect([LOCAL_DR, REMOTE_DR]).toContain(etcd.memberCentre(etcd.leader()));
     expect(cluster.api.writable(PRODUCTION)).toBe(false);
     expect(cluster.api.writable(LOCAL_DR)).toBe(true);
-    // The isolated centre gets no updates, so its proxies still send to all nine endpoints and reach three.
+    // The isolated centre gets no EndpointSlice updates, so kube-proxy there still uses all nine endpoints,
+    // of which only the three local ones are reachable.
     expect(cluster.traffic.successRateAt(0, PRODUCTION)).toBeCloseTo(1 / 3, 6);
     expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1, 6);
 

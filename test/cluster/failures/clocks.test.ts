@@ -8,8 +8,8 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf, threeCentresStudy } from "../scenarios.js";
 
 /**
- * Skews the clock of node 1 from minute 3 to 7, and returns the seconds (sampled every 2 s) at which it is
- * not Ready.
+ * Skews the clock of node 1 from minute 3 to minute 7. Checks the node every 2 s, and returns the times, in
+ * seconds, at which it is not Ready.
  */
 function notReadySeconds(fault: string): number[] {
   const failure = `    - { kind: clock, scope: { node: production-web-1 }, at: 3m, for: 4m, ${fault} }`;
@@ -28,7 +28,8 @@ describe("a clock that drifts", () => {
   it("does no harm while it is fast, but makes the node Unknown when it is corrected backwards", () => {
     const seconds = notReadySeconds("rate: 1.5");
     expect(seconds[0]).toBeGreaterThan(CORRECTED_AT_SECONDS + 40);
-    // The clock was 2 min ahead, so renewals count again 2 min after the correction.
+    // The clock had gained 2 min (4 min at 1.5 times the normal rate). The node controller ignores lease
+    // renewals until their timestamps pass the last one that it saw, which takes 2 min after the correction.
     expect(seconds.at(-1)).toBeLessThan(CORRECTED_AT_SECONDS + 135);
   });
 

@@ -52,7 +52,7 @@ describe("a crash in a pod", () => {
       runCrash("sandboxesOf: deployment/web", manifest)
         .run.events.filter(({ kind, atUs }) => kind === "Pod/stopped" && atUs >= 120e6)
         .map(({ atUs }) => atUs - 120e6);
-    // The hook takes 7 s, and SIGTERM comes after it.
+    // The preStop hook sleeps for 7 s, and the container receives SIGTERM only after that.
     expect(Math.min(...stops(graceful))).toBeGreaterThanOrEqual(7e6);
     expect(stops(shared)).toEqual([0, 0]);
   });

@@ -44,7 +44,8 @@ function autoscalingStudy(seed: number): ScenarioModel {
     "",
     "behavior: { scaleDown: { stabilizationWindowSeconds: 30, policies: [{ type: Pods, value: 2, periodSeconds: 60 }] } }",
   ]);
-  // One run in three can scale to zero, using a metric of waiting requests.
+  // In about a third of the runs, the HorizontalPodAutoscaler may scale to zero. It then uses an external
+  // metric, the number of waiting requests.
   const isZero = random.below(3) === 0;
   const metrics = isZero
     ? 'metrics: [{ type: External, external: { metric: { name: waiting }, target: { type: AverageValue, averageValue: "20" } } }]'

@@ -11,7 +11,7 @@ import { clusterOf } from "../scenarios.js";
 import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
 import { FUZZED_FAILURES, kindOf, randomStudy, SLOW_DISK } from "./random-study.js";
 
-/** `npm run nightly` uses more runs. */
+/** The number of fuzz runs. `npm run nightly` raises it through the environment variable. */
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 200);
 const TIMES_MIN = 10;
 
@@ -65,8 +65,8 @@ describe("the cluster fuzzer", () => {
 });
 
 /**
- * Checks the state after the last repair: there are leaders, nodes are Ready and untainted, workloads have
- * all pods that fit, and no pod is stuck.
+ * Checks that the cluster has recovered after the last repair. Leaders are elected, nodes are Ready and
+ * untainted, each workload has as many of its pods as fit, and no pod is stuck.
  */
 function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
   const { store, etcd, api } = cluster;

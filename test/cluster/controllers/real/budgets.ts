@@ -29,8 +29,9 @@ export function readBudgetCases(): BudgetCase[] {
 }
 
 /**
- * Formats a result. `ready` and `unready` say whether a pod of that kind may be evicted, and are undefined if
- * there is no such pod.
+ * Formats the result of one case for budgets.txt. `allowed` is the budget's disruptionsAllowed. `ready` says
+ * whether a Ready pod may be evicted, and `unready` says the same for a pod that is not Ready. Each is
+ * undefined if there is no such pod.
  */
 export function answerOf(allowed: number, ready: boolean | undefined, unready: boolean | undefined): string {
   const describePod = (may: boolean | undefined, which: string): string[] =>

@@ -27,8 +27,8 @@ interface Pod {
 
 const START_MS = 3_000;
 /**
- * Pods of a namespace that are bound within this time become Ready together, so that a busy machine does not
- * split them into separate rounds.
+ * Pods of one namespace that are bound within this time of the first become Ready at the same moment.
+ * Otherwise, delays on a busy machine could split one batch of pods into two in the recording.
  */
 const TOGETHER_MS = 1_000;
 const TERMINATION_MS = 1_500;
@@ -56,7 +56,7 @@ export class FakeKubelets {
   readonly #ending = new Set<string>();
   readonly #created = new Set<string>();
   readonly #running = new Map<string, Pod>();
-  /** For each namespace, when its most recently bound pods become Ready. */
+  /** For each namespace, the time at which its most recently bound pods become Ready. */
   readonly #readyMs = new Map<string, number>();
   readonly #unready = new Set<string>();
   readonly #watch = new AbortController();
@@ -213,7 +213,8 @@ export class FakeKubelets {
   }
 
   /**
-   * Finishes a deletion as a kubelet does, which first reports a pod that is not always restarted as Failed.
+   * Finishes a pod's deletion as a kubelet does. Unless its restartPolicy is Always, the pod is first
+   * reported as Failed.
    */
   async #end(pod: Pod): Promise<void> {
     if (pod.spec.restartPolicy !== "Always") await this.#report(pod, "Failed");

@@ -5,7 +5,9 @@ import { manifestOf } from "../../../kube/api-server/cases.js";
 import { answerOf, type BudgetCase } from "./budgets.js";
 import { type FakeKubelets, send } from "./fake-kubelets.js";
 
-/** The time for pods to become Ready, and for the disruption controller to sync. */
+/**
+ * How long to wait for the pods to become Ready. `SYNC_MS` is the wait for the disruption controller to sync.
+ */
 const START_MS = 6_000;
 const SYNC_MS = 2_000;
 

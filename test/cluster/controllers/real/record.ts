@@ -13,7 +13,7 @@ import { RealControlPlane } from "./real-control-plane.js";
 import { readStories, runStory, STORIES } from "./stories.js";
 
 const NODES = 4;
-/** More parallel cases would delay each other. */
+/** The number of cases that are recorded in parallel. With more, the cases would delay each other. */
 const AT_A_TIME = 4;
 
 const [, , server, word = ""] = process.argv;

@@ -1,6 +1,7 @@
 /**
- * A story is a workload, a sequence of operations on it, and the rounds in which its controller creates and
- * deletes pods in response.
+ * Reads and runs the test cases in stories.txt. A case, or story, consists of a workload, a sequence of
+ * operations on it, and the recorded reaction of its controller. The reaction is a list of rounds, each a
+ * group of pod creations and deletions that are close together in time.
  */
 import { readFileSync } from "node:fs";
 import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
@@ -8,7 +9,7 @@ import { type Manifest, manifestOf } from "../../../kube/api-server/cases.js";
 export const STORIES = new URL("stories.txt", import.meta.url);
 
 export interface Story {
-  /** The story's line in the file. */
+  /** The text of the line in stories.txt that defines this test case. */
   readonly line: string;
   readonly manifest: Manifest;
   readonly steps: readonly Step[];
@@ -17,7 +18,10 @@ export interface Story {
 }
 
 export interface Step {
-  /** The delay since the previous step, or undefined to wait until that step has settled. */
+  /**
+   * The delay after the previous step. If undefined, this step waits until the controller has stopped
+   * creating and deleting pods.
+   */
   readonly afterMs: number | undefined;
   readonly what: "create" | "roll out" | "undo" | "scale" | "fail" | "evict";
   readonly amount: number;
@@ -41,11 +45,14 @@ export interface ControlPlane {
   outcome(): Promise<string>;
 }
 
-/** Changes that are further apart than this belong to different rounds. */
+/**
+ * A gap longer than this between two pod creations or deletions starts a new group (a round) in the
+ * recording.
+ */
 const ROUND_MS = 1_250;
 /**
- * A step has settled after this long without changes. It exceeds every wait of a controller, including a
- * Job's 10 s back-off.
+ * The controller is assumed to have finished reacting when it has not created or deleted a pod for this long.
+ * The values exceed the delays that occur in the test cases, such as a Job's 10 s back-off.
  */
 const SETTLE_MS = { Job: 13_000, other: 8_500 };
 
@@ -74,7 +81,10 @@ function stepOf(text: string): Step {
   };
 }
 
-/** Runs the story and returns a description of the rounds of each step. */
+/**
+ * Applies the steps of a test case to the control plane. Returns one line per step, which describes the pods
+ * that the controller created and deleted. For a Job, a last line gives its final condition.
+ */
 export async function runStory(controlPlane: ControlPlane, { manifest, steps }: Story): Promise<string[]> {
   const isJob = manifest.kind === "Job";
   const starts: number[] = [];
@@ -119,7 +129,10 @@ function roundsOf(changes: readonly PodChange[]): PodChange[][] {
   return rounds;
 }
 
-/** Formats a round like `+3 of v2 -2 of v1`. */
+/**
+ * Formats a group of pod creations (+) and deletions (-) as counts per template version, such as `+3 of v2 -2
+ * of v1`.
+ */
 function byVersion(round: readonly PodChange[], versions: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const { isNew, version } of round) {
@@ -133,7 +146,10 @@ function byVersion(round: readonly PodChange[], versions: readonly string[]): st
     .join(" ");
 }
 
-/** Formats a round like `+db-2 -db-2`, in sorted order. */
+/**
+ * Formats a group of pod creations (+) and deletions (-) as a sorted list of pod names, such as `+db-2
+ * -db-2`.
+ */
 function byOrdinal(round: readonly PodChange[]): string {
   return round
     .map(({ isNew, name }) => `${isNew ? "+" : "-"}${name}`)
