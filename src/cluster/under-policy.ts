@@ -1,6 +1,6 @@
 /**
- * Derives the model that is simulated for one policy of a comparison. A policy can leave out autoscalers, the
- * descheduler, isolation rules or workloads.
+ * Derives the model that is simulated for one policy of a comparison. A policy can turn off autoscalers, the
+ * descheduler or isolation rules, and it can leave out workloads.
  */
 
 import { subjectOf } from "../kube/rules/workload-kinds.js";
@@ -10,9 +10,14 @@ import { arrivingWorkload } from "./isolation/rules/workloads.js";
 import type { Model, PolicyModel } from "./model.js";
 
 /**
- * Returns the model without the parts that the policy's `without` list names. An entry is `horizontal` or
- * `nodes` for an autoscaler, `descheduler`, `isolation`, `isolation/<rule>`, or a workload as
- * `kind/namespace/name`.
+ * Returns a model that reflects the policy's `without` list. The list can contain these values:
+ *
+ * - `horizontal` disables the HorizontalPodAutoscalers.
+ * - `nodes` disables the node autoscaler.
+ * - `descheduler` removes the descheduler.
+ * - `isolation` stops enforcing all isolation rules, and `isolation/<rule>` stops enforcing one. Violations
+ *   are still reported.
+ * - `<kind>/<namespace>/<name>` removes that workload.
  */
 export function modelForPolicy(all: Model, { without = [] }: PolicyModel): Model {
   if (without.length === 0) return all;

@@ -1,4 +1,7 @@
-/** To update the output that the pages quote: npx vitest run test/docs/commands.slow.test.ts -u */
+/**
+ * Runs the commands in the manual and checks that they print the output that the pages quote. To update the
+ * quoted output, run `npx vitest run test/docs/commands.slow.test.ts -u`.
+ */
 import { describe, it } from "vitest";
 import { expectPageToMatchCommands } from "./page-runner.js";
 import { GUIDES } from "./pages.js";

@@ -56,7 +56,10 @@ function missingPaths(text: string): string[] {
   return paths.filter((path) => !hasMatch(ROOT, path.split("/").filter(Boolean)));
 }
 
-/** In a segment, `*` matches any characters. */
+/**
+ * Returns whether a path, given as a list of segments, exists under `folder`. In a segment, `*` matches any
+ * characters.
+ */
 function hasMatch(folder: string, [segment, ...rest]: readonly string[]): boolean {
   if (segment === undefined) return true;
   const pattern = new RegExp(`^${segment.replace(/[^\w*]/g, "\\$&").replaceAll("*", ".*")}$`);

@@ -19,13 +19,17 @@ import { ROOT } from "./pages.js";
 
 const BLOCK = /^(?:<!-- ([^\n]*) -->\n)?( *)```(\w+)\n(.*?)^\2```$/gms;
 
-/** Fails if a command fails or the page quotes other output. `vitest run FILE -u` updates the quoted output. */
+/**
+ * Runs the commands on a page of the manual. Fails if a command has an unexpected exit code or its output
+ * differs from what the page quotes. `vitest run FILE -u` updates the quoted output.
+ */
 export async function expectPageToMatchCommands(page: string): Promise<void> {
   const file = join(ROOT, page);
   const text = readFileSync(file, "utf8");
   const shell = new Shell();
   try {
-    // A page that tells the reader to link the command has to work with that link alone.
+    // If the page tells the reader to run `npm link`, that step alone must make `seatrial` available. For
+    // other pages, the test puts the command on the PATH itself.
     if (!text.includes("```sh\nnpm link\n```")) shell.installCommand();
     const updated = text.replace(BLOCK, (block, comment = "", indent, language, body) => {
       const opening = block.slice(0, block.length - `${body}${indent}\`\`\``.length);
@@ -48,7 +52,9 @@ function parseOptions(comment: string): Options {
   );
 }
 
-/** Returns the text that the block should contain. */
+/**
+ * Runs a code block of the page, if it holds commands, and returns the text that the block should contain.
+ */
 function runBlock(shell: Shell, language: string, body: string, options: Options): string {
   const file = options.get("file");
   if (file !== undefined) return readFileSync(join(ROOT, file), "utf8");
@@ -60,7 +66,10 @@ function runBlock(shell: Shell, language: string, body: string, options: Options
   return `$ ${command}\n${excerpt(shell.run(command, exitCode), options.get("paragraphs"))}\n`;
 }
 
-/** Keeps the listed paragraphs, and marks each omission with an ellipsis. */
+/**
+ * Shortens a command's output to the paragraphs whose numbers are in `list`, such as "2 3". Omitted
+ * paragraphs are replaced by an ellipsis.
+ */
 function excerpt(output: string, list: string | undefined): string {
   if (list === undefined) return output;
   const paragraphs = output.split("\n\n");
@@ -87,7 +96,7 @@ class Shell {
     symlinkSync(join(ROOT, "dist/cli/main.js"), join(this.#bin, "seatrial"));
   }
 
-  /** Returns the standard output. */
+  /** Runs a shell script, checks its exit code and returns its standard output. */
   run(script: string, exitCode: number): string {
     const { status, stdout, stderr } = spawnSync("sh", ["-ec", script], {
       cwd: script.startsWith("npm link") ? ROOT : this.#folder,
@@ -97,7 +106,8 @@ class Shell {
         PATH: `${this.#bin}${delimiter}${process.env.PATH}`,
         npm_config_prefix: this.#prefix,
         npm_config_offline: "true",
-        // Other tests are using the build, so `prepare` must not replace it. The shell `true` runs nothing.
+        // `npm link` would run the `prepare` script and replace the build while other tests use it. With
+        // `true` as npm's shell, package scripts do nothing.
         npm_config_script_shell: "true",
       },
     });

@@ -22,7 +22,7 @@ export function readPage(page: string): string {
   return readFileSync(join(ROOT, page), "utf8");
 }
 
-/** Returns the first group of every match. */
+/** Returns the first capture group of every match of `pattern`. */
 export function captures(text: string, pattern: RegExp): string[] {
   return [...text.matchAll(pattern)].map(([, group = ""]) => group);
 }

@@ -1,4 +1,7 @@
-/** Keeps the generated parts of docs/reference equal to their sources. `npm run docs` updates them. */
+/**
+ * Checks that the generated parts of docs/reference are up to date with the code. `npm run docs` regenerates
+ * them.
+ */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { EXIT } from "../../src/app/cli/exit.js";

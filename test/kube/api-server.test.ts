@@ -50,12 +50,13 @@ const DELIBERATE_DIFFERENCES = new Set([
   "Deployment {apiVersion: null}",
   "Pod {spec.containers.0.image: null}",
   'Pod {spec.containers.0.image: ""}',
-  // Pods exported from a cluster contain the fields that admission has set.
+  // Seatrial accepts fields that only admission may set, because pods exported from a cluster contain them.
   "Pod {spec.overhead: {cpu: 1}}",
   "Pod {spec.preemptionPolicy: Never}",
-  // The API server accepts this, but the controller could never create a pod.
+  // The API server accepts an unknown PriorityClass in a template. Seatrial rejects it, because the
+  // controller could never create a pod.
   "Deployment {spec.template.spec.priorityClassName: none}",
-  // Newer Kubernetes versions accept this.
+  // Newer Kubernetes versions accept a Service name that starts with a digit.
   "Service {metadata.name: 1web}",
   "NetworkPolicy {spec.ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8, except: [11.0.0.0/16]}}]}]}",
 ]);
@@ -99,7 +100,10 @@ interface BoundedNamespace {
   readonly pods: ApiCase[];
 }
 
-/** Reads namespaces.txt. A LimitRange or ResourceQuota that follows a pod starts the next namespace. */
+/**
+ * Reads the cases in namespaces.txt and groups them by namespace. Each group consists of LimitRanges and
+ * ResourceQuotas followed by pods, so the first such object after a pod starts a new group.
+ */
 function readNamespaces(): BoundedNamespace[] {
   const namespaces: BoundedNamespace[] = [];
   for (const testCase of readCases("namespaces.txt")) {
@@ -138,7 +142,11 @@ describe("A namespace with LimitRanges and ResourceQuotas", () => {
   });
 });
 
-/** The server starts a rejection with the pod's name, and words its "is invalid" rejections differently. */
+/**
+ * Compares Seatrial's admission result for a pod (`got`) with the API server's (`real`). The server puts the
+ * pod's name before a rejection, so its message only has to contain Seatrial's reason. If the server's
+ * message says "is invalid", any rejection matches, because Seatrial words those differently.
+ */
 function isSameAnswer(got: readonly string[], real: readonly string[]): boolean {
   const [first = ""] = real;
   const isRefused = got[0]?.startsWith("refused: ") === true;
@@ -155,7 +163,8 @@ function listOf(amounts: ResourceList): string {
   return list.length === 0 ? "none" : list.sort().join(" ");
 }
 
-// Recording is not a test. It is defined only on request, so that it does not appear as skipped.
+// The block below records the API server's responses and tests nothing. It is defined only if
+// SEATRIAL_API_SERVER is set, so that normal runs do not list it as skipped.
 if (server !== undefined)
   describe("A real API server", () => {
     it("records its responses to the manifests", { timeout: 600_000 }, async () => {

@@ -27,9 +27,11 @@ describe("a CronJob schedule", () => {
       ["2026-03-02T02:00", "2026-03-03T02:00", "2026-03-04T02:00"],
     ],
     ["30 5,17 29 2 *", "2027-01-01T00:00Z", "2029-01-01T00:00Z", ["2028-02-29T05:30", "2028-02-29T17:30"]],
-    // If both day fields are restricted, a day has to match only one of them.
+    // If both the day of the month and the day of the week are restricted, a date has to match only one of
+    // them.
     ["0 0 13 * FRI", "2026-03-10T00:00Z", "2026-03-21T00:00Z", ["2026-03-13T00:00", "2026-03-20T00:00"]],
-    // A star with a step above 1 counts as a restriction in robfig/cron.
+    // In robfig/cron, `*\/10` counts as restricting the day of the month, so a date may match either day
+    // field. `*\/1` does not count.
     [
       "0 0 */10 * 1",
       "2026-03-01T00:00Z",
@@ -43,7 +45,7 @@ describe("a CronJob schedule", () => {
       "2027-02-15T00:00Z",
       ["2026-12-01T00:00", "2027-01-01T00:00", "2027-02-01T00:00"],
     ],
-    // An interval counts from the creation of the CronJob.
+    // An `@every` interval counts from the creation of the CronJob, which is the `from` time here.
     ["@every 90m", "2026-03-02T00:10Z", "2026-03-02T04:00Z", ["2026-03-02T01:40", "2026-03-02T03:10"]],
     ["1,,2 0 2 * *", "2026-03-02T00:00Z", "2026-03-03T00:00Z", ["2026-03-02T00:01", "2026-03-02T00:02"]],
     [

@@ -93,15 +93,16 @@ describe("Reading a pod", () => {
   it.each([
     // With only pod-level limits, the requests default to the limits.
     ["{limits: {cpu: 2}}", "{}", { cpu: "2" }],
-    // If containers have requests, their sum is used, but only for CPU and memory.
+    // If the containers have requests, the pod-level requests default to their sum. This applies only to CPU
+    // and memory.
     [
       "{limits: {cpu: 2}}",
       "{requests: {cpu: 250m, memory: 1Gi, x.io/y: 1}, limits: {x.io/y: 1}}",
       { cpu: "250m", memory: "1Gi" },
     ],
-    // A container's limit first becomes its request.
+    // A container's request defaults to its limit, and the pod-level request then defaults to that request.
     ["{limits: {cpu: 2}}", "{limits: {cpu: 500m}}", { cpu: "500m" }],
-    // Without pod-level limits, nothing is added.
+    // Without pod-level limits, the pod-level requests get no defaults.
     ["{requests: {cpu: 1}}", "{requests: {cpu: 250m, memory: 1Gi}}", { cpu: "1" }],
     ["{requests: {cpu: 1}, limits: {cpu: 2, memory: 2Gi}}", "{}", { cpu: "1", memory: "2Gi" }],
   ])("defaults the pod-level resources %s from the container resources %s", (resources, container, expected) => {
@@ -118,7 +119,8 @@ describe("Reading a pod", () => {
         "  - {name: s, restartPolicy: Always, resources: {requests: {cpu: 2}}}\n" +
         "  - {name: i, resources: {requests: {cpu: 3}}}\n",
     ).spec;
-    // The pod needs 2 + 3 cores during initialisation (sidecar and init container), and 2 + 1 afterwards.
+    // During initialisation, the sidecar (2 CPUs) runs with the init container (3 CPUs). Afterwards it runs
+    // with the main container (1 CPU). The larger sum is 5.
     expect(spec.resources?.requests).toEqual({ cpu: q("5") });
   });
 
@@ -191,7 +193,8 @@ describe("Reading a pod", () => {
   it.each([
     ["-10", -10],
     ["2147483647", 2_147_483_647],
-    // GetDeletionCostFromPodAnnotations rejects a plus sign, a leading zero and values outside int32.
+    // Kubernetes (GetDeletionCostFromPodAnnotations) rejects a plus sign, a leading zero and values outside
+    // int32. The cost is then 0.
     ["+5", 0],
     ["05", 0],
     ["2147483648", 0],
@@ -321,7 +324,8 @@ describe("Reading a workload", () => {
       ).status;
     expect(ended("Complete")).toEqual({ finished: "Complete", succeeded: 1, failed: 2 });
     expect(ended("Failed").finished).toBe("Failed");
-    // A Job with FailureTarget is still waiting for its pods to terminate.
+    // A Job with the condition FailureTarget has not finished yet, because it is still waiting for its pods
+    // to terminate.
     expect("finished" in ended("FailureTarget")).toBe(false);
   });
 

@@ -35,21 +35,21 @@ describe("Poisson arrivals", () => {
   const list = generateArrivals(arrivals(), streams(), 2 * HOUR);
 
   it("have the configured rate and exponentially distributed gaps", () => {
-    // At 2/s for 7200 s, the mean is 14400 and the standard deviation is 120. The tolerance is four standard
-    // deviations.
+    // At 2 arrivals per second for 7200 s, the expected count is 14400. The count is Poisson distributed, so
+    // its standard deviation is √14400 = 120. The tolerance is four standard deviations.
     expect(Math.abs(list.length - 14_400)).toBeLessThan(480);
     const gaps = list.slice(1).map(({ atUs }, i) => atUs - (list[i]?.atUs ?? 0));
     const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length;
     const variance = gaps.reduce((sum, gap) => sum + (gap - mean) ** 2, 0) / gaps.length;
-    // An exponential distribution has a coefficient of variation of 1. Its standard error here is about
-    // 1/120.
+    // For exponentially distributed gaps, the standard deviation divided by the mean is 1. With 14400 gaps,
+    // the standard error of this ratio is about 1/120, well below the tolerance.
     expect(Math.abs(Math.sqrt(variance) / mean - 1)).toBeLessThan(0.04);
   });
 
   it("choose classes by weight and sample durations", () => {
     const small = list.filter(({ template: index }) => index === 0);
-    // A fraction of 3/4 of 14400 samples has a standard deviation of 0.0036. The tolerance is four standard
-    // deviations.
+    // The weights 3 and 1 give the class `small` 75 % of the arrivals. For 14400 arrivals, this fraction has
+    // a standard deviation of √(0.75 × 0.25 / 14400) = 0.0036. The tolerance is four times that.
     expect(Math.abs(small.length / list.length - 0.75)).toBeLessThan(0.0145);
     const mean = small.reduce((sum, { durationUs = 0 }) => sum + durationUs, 0) / small.length;
     expect(Math.abs(mean / (60 * SECOND) - 1)).toBeLessThan(0.04);

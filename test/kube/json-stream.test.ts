@@ -63,7 +63,10 @@ function* randomChunks(bytes: Uint8Array, choose: (count: number) => number): Ge
   }
 }
 
-/** Returns a seeded random number generator. It is called too often to use fast-check's arbitraries. */
+/**
+ * Returns a seeded generator of random integers below `count`. The tests need too many numbers to draw each
+ * from fast-check.
+ */
 function chooser(seed: number): (count: number) => number {
   let state = seed >>> 0;
   return (count) => {
@@ -72,7 +75,10 @@ function chooser(seed: number): (count: number) => number {
   };
 }
 
-/** Reads JSON in chunks as small as one byte, and splits any list of more than a few bytes into its items. */
+/**
+ * Parses JSON text with the streaming reader, in random chunks as small as one byte. A list longer than
+ * `wholeLengthMax` bytes is returned as one document per item.
+ */
 function stream(
   written: string,
   { seed = 1, wholeLengthMax = 40, reread = false } = {},
@@ -169,7 +175,10 @@ describe("Chunked JSON", () => {
   });
 });
 
-/** Reassembles items by their paths, including nested lists. */
+/**
+ * Rebuilds a list's `items` array, including nested lists, from the separate documents that the streaming
+ * reader returned for its items.
+ */
 function reassemble(documents: readonly YamlDocument[]): unknown[] {
   const root: { items: unknown[] } = { items: [] };
   for (const { data, itemOf } of documents) {
@@ -298,7 +307,8 @@ describe("Errors in streamed JSON", () => {
       fc.property(fc.nat(), fc.constantFrom("", ...'{}[],:"\\x1\n'), fc.integer(), (at, inserted, seed) => {
         const cut = at % lists.length;
         const written = lists.slice(0, cut) + inserted + (inserted === "" ? "" : lists.slice(cut + 1));
-        // Corrupting a letter of "List" leaves valid JSON whose kind is not a list.
+        // Ignore errors about the kind. Corrupting a letter of "List" causes one although the JSON is still
+        // well-formed.
         const messages = stream(written, { seed }).messages.filter(
           (line) => !line.includes("expected a kind"),
         );

@@ -4,7 +4,10 @@ import { JsonLocator, jsonErrorOffset } from "../../src/kube/read/json-locator.j
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 
-/** This many items exceed a million characters, above which a YAML list is read item by item. */
+/**
+ * The number of items in the test list. It makes the text longer than a million characters, which is the size
+ * above which a YAML list is parsed item by item.
+ */
 const COUNT = 9_000;
 
 function item(n: number, change: (text: string) => string = (text) => text): string {
@@ -36,7 +39,8 @@ describe("A large list", () => {
     expect(second?.data).toEqual(first?.data);
     const last = ["items", COUNT - 1, "spec", "nodeName"];
     expect(first?.positionOf(last)).toEqual({ line: 2 + (COUNT - 1) * LINES_OF_ITEM + 7, column: 15 });
-    // The header adds two lines, item 7 is one line shorter, and the comment before item 9 adds one.
+    // In the second text, the last item starts two lines later. The comment and `---` at the top add two
+    // lines, item 7 is one line shorter, and the comment before item 9 adds one.
     expect(second?.positionOf(last)).toEqual({ line: 4 + (COUNT - 1) * LINES_OF_ITEM + 7, column: 15 });
     expect(first?.positionOf(["items", 3])).toEqual({ line: 3 + 3 * LINES_OF_ITEM, column: 3 });
   });

@@ -231,7 +231,7 @@ describe.skipIf(absent)("The real openb trace", () => {
   it("has pods that are restricted to certain GPU models in the gpuspec list", () => {
     const { pods: list, messages } = pods(text("openb_pod_list_gpuspec33.csv"));
     expect(messages).toEqual([]);
-    // The list restricts a third of the GPU pods.
+    // In this pod list, a third of the pods that request GPUs accept only certain GPU models.
     const fraction =
       list.filter(({ models }) => models.length > 0).length / list.filter(({ gpus }) => gpus > 0).length;
     expect(fraction).toBeGreaterThan(0.32);

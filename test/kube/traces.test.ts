@@ -43,8 +43,8 @@ const task = (more: Partial<TraceTask>): TraceTask => ({
 });
 
 describe("The Google 2011 importer", () => {
-  // The columns are time, missing info, job, task, machine, event, user, class, priority, CPU, memory, disk
-  // and different machines.
+  // Builds a row of the trace's task events table. The columns are time, missing info, job, task, machine,
+  // event type, user, scheduling class, priority, CPU, memory, disk and the different-machines flag.
   const event = (seconds: number, job: number, type: number, request = "0.1,0.2"): string =>
     `${(600 + seconds) * 1e6},,${job},0,,${type},u,1,2,${request},0.0001,0`;
 
@@ -52,15 +52,15 @@ describe("The Google 2011 importer", () => {
     const rows = [
       event(1, 7, 0),
       event(2, 7, 1),
-      event(12, 7, 2), // evicted after 10 s
+      event(12, 7, 2), // Job 7 is evicted after running for 10 s.
       event(13, 7, 0),
       event(20, 7, 1),
       event(21, 8, 0),
-      event(25, 7, 4), // finished after 5 more
-      event(26, 8, 5), // killed before it ran
+      event(25, 7, 4), // Job 7 finishes after running for another 5 s.
+      event(26, 8, 5), // Job 8 is killed before it has run.
       event(30, 9, 0, ","),
       event(31, 9, 1, ","),
-      event(32, 6, 4), // its start is not in the trace
+      event(32, 6, 4), // Job 6 finishes, but its start is not in the trace.
     ];
     expect(read("google-2011", rows.join("\n"))).toEqual({
       tasks: [

@@ -25,7 +25,10 @@ function errorsIn(text: string): string[] {
   return problems.list().map(formatProblem);
 }
 
-/** Expected values, derived from the rules in resolve.go of go-yaml v2. */
+/**
+ * Unquoted YAML scalars and the values that they must resolve to. The values follow the rules in resolve.go
+ * of go-yaml v2.
+ */
 const WORDS: readonly (readonly [written: string, value: unknown])[] = [
   ...["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"].map(
     (word) => [word, true] as const,
@@ -251,7 +254,7 @@ describe("The fast parser", () => {
         const fast = readPlainYaml(source);
         if (fast === undefined) return;
         plain += 1;
-        // A directive forces the use of the full parser.
+        // The `%YAML` directive makes `readYaml` use the full parser instead of the fast one.
         const problems = new Problems();
         const [full] = readYaml(`%YAML 1.2\n---\n${source}`, "f.yaml", problems);
         expect(problems.list().map(formatProblem), source).toEqual([]);

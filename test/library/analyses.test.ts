@@ -1,4 +1,4 @@
-/** The analyses behind the commands, called as library functions without a terminal. */
+/** Tests the library functions that implement the CLI's commands, by calling them directly. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import {

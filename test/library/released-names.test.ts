@@ -31,7 +31,10 @@ const TYPES = words(`
   Suggestion Summary SummaryRow Verdict WriteOptions ZoneUtilisation
 `);
 
-/** The names that the package's type declarations export, its own and those for policy files. */
+/**
+ * Returns the names that the package's type declarations export. They include the names that dist/index.d.ts
+ * re-exports for authors of policy files.
+ */
 function declaredNames(): string[] {
   const entry = new URL("../../dist/index.d.ts", import.meta.url);
   const text = readFileSync(entry, "utf8");

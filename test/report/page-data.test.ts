@@ -1,10 +1,13 @@
-/** Tests the chart data with constructed tables. */
+/** Tests how the data for the charts in report.html is derived, using hand-made results. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { pageDataOf } from "../../src/report/page-data.js";
 import type { ReportInput } from "../../src/report/report-input.js";
 
-/** One run of ten seconds with a constant success rate for each Service. */
+/**
+ * Returns the chart data for one run of ten seconds in which each Service has the given constant success
+ * rate.
+ */
 function dataOf(successRates: Readonly<Record<string, number>>) {
   const result: ReportInput = {
     name: "study",

@@ -8,7 +8,10 @@ import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, Workspace } from "../app/cli/harness.js";
 
-/** A question with markup, which must be shown as text. */
+/**
+ * A text with HTML and scripts in it. The scenario uses it as its opening comment, which becomes the report's
+ * title and must be shown as plain text.
+ */
 const HOSTILE =
   "</script><script>window.ran = 1</script><img src=x onerror='window.ran = 2'> & who is served?";
 
@@ -95,8 +98,9 @@ describe("report.html", () => {
         const drawn = await page.evaluate(
           "['series', 'breakdowns', 'comparison'].map((id) => document.querySelectorAll('#' + id + ' svg').length)",
         );
-        // There are time series for the Service and the nodes, breakdowns for the success rate and the
-        // replicas, and six non-zero metrics including cost.
+        // The report has two time series charts (the Service and the nodes), two recovery breakdowns (the
+        // success rate and the replicas), and six comparison charts, one for each non-zero metric including
+        // cost.
         expect(drawn, `${width} px`).toEqual([2, 2, 6]);
         expect(await page.evaluate("document.documentElement.scrollWidth"), `${width} px`).toBe(width);
         await page.close();

@@ -1,4 +1,7 @@
-/** Scenarios modelled on public post-mortems. The summary must say what happened and why. */
+/**
+ * Simulates scenarios that are modelled on public post-mortems and other known incidents. For each, the text
+ * summary of the run must say what happened and why.
+ */
 import { expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
@@ -55,7 +58,7 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
     spec: "failures: [{ at: 5m, kind: cut, scope: { between: [a, c] }, for: 6m }]",
     manifests: SHOP,
     expected: [/^The link between a and c was down at 5m, for 6m\.$/],
-    // The API server there uses another etcd member, so no node is marked NotReady.
+    // An API server whose etcd member is affected uses another member, so no node may be marked NotReady.
     unexpected: /NotReady/,
   },
   {

@@ -1,4 +1,4 @@
-/** Tests the summary sentences with constructed rows. */
+/** Tests the sentences that summarise a run, using hand-made results. */
 
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
@@ -14,8 +14,8 @@ import { summaryOf } from "../../src/report/summary.js";
 import { listText, nameText, subjectText } from "../../src/report/words.js";
 
 /**
- * A node fails at 3m. The success rate recovers after `rto` seconds, and the replicas after `full` seconds
- * (null for never).
+ * Returns the result row for a node that loses power at 3m. The request success rate recovers after `rto`
+ * seconds. All replicas are back after `full` seconds, or never if `full` is null.
  */
 function failure(rto: number, full: number | null): FailureRow {
   const noticedUs = (rto - 2) * SECOND;
@@ -283,7 +283,7 @@ describe("the text helpers", () => {
       "10m",
       "2h 05m",
     ]);
-    // A value is never rounded to exactly 0 % or 100 %.
+    // A value close to 0 % or 100 % gets more digits, so that it is not rounded to exactly that.
     expect([1, 0.99996, 0.981, 0.5, 0.0004, 0].map(percentText)).toEqual([
       "100 %",
       "99.996 %",

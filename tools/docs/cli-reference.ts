@@ -1,4 +1,4 @@
-/** Generates the commands of docs/reference/cli.md from the definitions that `--help` prints. */
+/** Generates the command sections of docs/reference/cli.md from the same definitions that `--help` prints. */
 import { type Argument, Command, Help, type Option } from "commander";
 import { addCommands } from "../../src/app/cli/program.js";
 import { code, escaped, headingLink, markdownTable } from "./markdown.js";
@@ -11,7 +11,7 @@ export async function cliReference(): Promise<string> {
   return [commandTable(program), ...program.commands.flatMap((command) => sections(command, 2))].join("\n");
 }
 
-/** Returns the blocks of a command, followed by those of its subcommands. */
+/** Returns the Markdown blocks that document a command, followed by the blocks for its subcommands. */
 function sections(command: Command, level: number): string[] {
   const options = command.options.filter(({ hidden }) => !hidden);
   const examples = textAfterHelp(command);
@@ -48,7 +48,10 @@ function optionRow(option: Option): string[] {
   ];
 }
 
-/** Commander has no getter for the text of `addHelpText`, so this prints the help without its standard part. */
+/**
+ * Returns the extra help text of a command, such as its examples. Commander has no getter for the text passed
+ * to `addHelpText`, so this function captures the help output with the standard part turned off.
+ */
 function textAfterHelp(command: Command): string {
   const printed: string[] = [];
   command
@@ -70,7 +73,10 @@ function textBlock(text: string): string {
   return `\`\`\`text\n${text}\n\`\`\`\n`;
 }
 
-/** Capitalises the first word, unless it is a name such as `etcd` or starts a list of literal values. */
+/**
+ * Turns a help text into a Markdown sentence that ends with a full stop. The first word is capitalised,
+ * unless it is a name such as `etcd` or starts a list of literal values.
+ */
 function sentence(text: string): string {
   const capitalised = text.replace(/^(?!etcd|kube)[a-z](?=[a-z]*[ ;])/, (letter) => letter.toUpperCase());
   return `${escaped(capitalised).replace(/\.$/, "")}.`;

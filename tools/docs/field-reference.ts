@@ -33,17 +33,26 @@ export function studyReference(): string {
   return referenceOf(documentedJsonSchema(studySchema));
 }
 
-/** Leaves out the fields of distributions, which the Scenario reference lists. */
+/**
+ * Returns the field tables for an EtcdStudy. The table for probability distributions is left out, because the
+ * Scenario reference has it.
+ */
 export function etcdStudyReference(): string {
   const { $defs: _, ...schema } = documentedJsonSchema(etcdStudySchema);
   return referenceOf(schema);
 }
 
-/** Returns one section for each object. Objects with identical fields share the section of the first. */
+/**
+ * Returns Markdown with one section for each object in the schema. If several objects have identical fields,
+ * only the first gets a section and the others link to it.
+ */
 function referenceOf(root: Schema): string {
   const sections: string[] = [];
   const headingsByFields = new Map<string, string>();
-  /** Returns the heading of the object's section, or undefined if the schema has no fields. */
+  /**
+   * Adds a section for an object, unless an identical one exists, and returns the section's heading. Returns
+   * undefined if the schema has no fields.
+   */
   const addSection = (schema: Schema, path: string): string | undefined => {
     const { properties, required = [] } =
       alternativesOf(schema).find((option) => option.properties !== undefined) ?? {};
@@ -53,7 +62,8 @@ function referenceOf(root: Schema): string {
     if (existing !== undefined) return existing;
     const heading = path === "" ? "Top level" : code(path);
     headingsByFields.set(fields, heading);
-    // The section's position is reserved, because its rows add the sections of nested objects.
+    // Reserve this section's position first. Building its rows adds the sections of nested objects, which
+    // must come after it.
     const position = sections.push("") - 1;
     const rows = Object.entries(properties).map(([name, field]) => {
       const fieldPath = path === "" ? name : `${path}.${name}`;
@@ -111,7 +121,10 @@ function listText({ items, prefixItems }: Schema): string {
   return typeof items === "object" ? `list of ${plural(typeText(items))}` : "list";
 }
 
-/** A map whose values have several forms is just a "map", because the list of forms would be unreadable. */
+/**
+ * Describes the type of an object or a map. If a map's values can have several types, the text is just "map",
+ * because listing the types would be unreadable.
+ */
 function objectText({ properties, additionalProperties: values }: Schema): string {
   if (properties !== undefined || typeof values !== "object" || Object.keys(values).length === 0)
     return "object";
@@ -127,7 +140,10 @@ function plural(type: string): string {
   );
 }
 
-/** Zod gives an unbounded integer the minimum of the safe integers, which is not shown. */
+/**
+ * Returns a number's lower bound as text, such as " ≥ 1". Zod gives an unbounded integer the minimum
+ * `Number.MIN_SAFE_INTEGER`, which is treated as no bound.
+ */
 function boundText({ minimum, exclusiveMinimum }: Schema): string {
   if (exclusiveMinimum !== undefined) return ` > ${exclusiveMinimum}`;
   return minimum === undefined || minimum === Number.MIN_SAFE_INTEGER ? "" : ` ≥ ${minimum}`;

@@ -1,4 +1,7 @@
-/** Generates the tables of docs/reference/former-names.md from the tables of aliases. */
+/**
+ * Generates the tables of docs/reference/former-names.md from the aliases that the code defines for renamed
+ * keys, values, commands, flags and exports.
+ */
 import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { COMMAND_ALIASES, FLAG_ALIASES } from "../../src/app/cli/aliases.js";
@@ -37,7 +40,9 @@ interface Use {
   readonly path: string;
 }
 
-/** Returns each table by the name of its generated section. */
+/**
+ * Returns the Markdown tables, keyed by the name of the generated section of the page that each one fills.
+ */
 export function formerNamesReference(): Record<string, string> {
   const uses = Object.entries(FORMATS).flatMap(([format, schema]) =>
     usesIn(z.toJSONSchema(schema, { io: "input" }) as Schema, format, ""),
@@ -85,7 +90,10 @@ function fileTable(renamed: ReadonlyMap<string, string>, uses: readonly Use[]): 
   return markdownTable([...HEADER, "Where"], rows);
 }
 
-/** Leaves out synonyms such as `--without-zone`, which are not deprecated. */
+/**
+ * Returns the former and the current name of each renamed flag. Synonyms such as `--without-zone` are left
+ * out, because they are not deprecated.
+ */
 function renamedFlags(): [string, string][] {
   const isSynonym = (flag: string, alias: string): boolean =>
     Object.entries(SYNONYMS).some(([word, others]) =>
@@ -96,7 +104,10 @@ function renamedFlags(): [string, string][] {
   );
 }
 
-/** Reads the source text, because deprecated types do not exist at run time. */
+/**
+ * Returns the former and the current name of each deprecated export of a module. It searches the module's
+ * source text, because deprecated types do not exist at run time.
+ */
 function deprecatedExports(module: string): [string, string][] {
   const source = readFileSync(new URL(module, import.meta.url), "utf8");
   const found = [...source.matchAll(/@deprecated Use `(\w+)`\. \*\/\s+(?:\w+ as )?(\w+),/g)];

@@ -1,4 +1,4 @@
-/** Generates the tables of docs/reference/metrics.md from the metric table. */
+/** Generates the tables of docs/reference/metrics.md from the metric definitions in the code. */
 import { SUBJECT_FORMS } from "../../src/base/metrics/metric-definition.js";
 import type { MetricTable } from "../../src/base/metrics/metric-table.js";
 import { BOUND_FORMATS } from "../../src/scenario/objectives.js";
@@ -17,7 +17,9 @@ export function metricReference({ all }: MetricTable): string {
   );
 }
 
-/** How the bound of an objective is written for each unit. */
+/**
+ * Returns a table that shows, for each metric unit, how to write an objective's `atLeast` or `atMost` value.
+ */
 export function boundReference(): string {
   const formats = Object.entries(BOUND_FORMATS);
   const forms = [...new Set(formats.map(([, { expected }]) => expected))];

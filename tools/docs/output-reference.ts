@@ -4,7 +4,9 @@ import { EVENT_KINDS, type EventKindDefinition } from "../../src/base/metrics/ev
 import { CAPACITY_STAGES, USER_STAGES } from "../../src/base/metrics/recovery-breakdown.js";
 import { code, markdownTable } from "./markdown.js";
 
-/** Returns each table by the name of its generated section. */
+/**
+ * Returns the Markdown tables, keyed by the name of the generated section of the page that each one fills.
+ */
 export function outputReference(): Record<string, string> {
   return {
     "user stages": valueTable(["Stage of `users`", "Ends when"], USER_STAGES),

@@ -88,8 +88,9 @@ interface Stoppable {
 /** A history that also counts stale serializable reads. */
 class FuzzHistory extends History {
   /**
-   * The number of serializable reads that returned an older revision than some client had seen before they
-   * began.
+   * The number of stale serializable reads. A read is stale if it returns a lower revision than one that was
+   * returned to any client before the read began. Only successful writes (including lease operations) and
+   * linearizable reads count as such earlier responses. Other serializable reads do not.
    */
   staleReads = 0;
   #knownRevision = 0;

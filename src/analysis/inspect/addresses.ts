@@ -1,6 +1,6 @@
 /**
- * For a scenario's IP address ranges, reports how many nodes, pods and Services they have addresses for, and
- * how many the scenario uses.
+ * Reports how many nodes, pods and Services fit into a scenario's IP address ranges, compared with how many
+ * the scenario uses.
  */
 
 import { wholeValue } from "../../base/units/quantity.js";

@@ -30,9 +30,10 @@ export function fixesFor(sandbox: Sandbox, node: string, refusal: Rejection, sid
 }
 
 /**
- * Returns candidate fixes for the plugin that rejected the node. For most plugins, the list has all kinds of
- * fix (changing the pod, changing the node, evicting pods). Spread and affinity fixes need scheduler checks,
- * so `side` is passed on to skip the kinds that are not wanted.
+ * Returns candidate fixes for the plugin that rejected the node. Most cases ignore `side` (whether a fix
+ * changes the pod, changes the node or evicts pods), and the caller filters the result by it. Fixes for
+ * topology spread and pod affinity are expensive to find, so those two cases compute only the fixes for
+ * `side`.
  */
 function proposals(sandbox: Sandbox, node: string, { plugin, reasons }: Rejection, side: Side): Fix[] {
   switch (plugin) {

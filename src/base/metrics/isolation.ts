@@ -7,8 +7,8 @@ import type { Micros } from "../units/time.js";
 /** The violations of one rule by one workload, in the period from one failure to the next. */
 export interface IsolationRow {
   /**
-   * The name of the isolation rule. If the rule is a constraint from a manifest, the name consists of the
-   * manifest's field and its key.
+   * The name of the isolation rule. For a scheduling constraint from a manifest, the name has the form
+   * `<field>/<node label key>`, such as `podAntiAffinity/kubernetes.io/hostname`.
    */
   readonly rule: string;
   readonly source: "scenario" | "manifest";

@@ -1,7 +1,8 @@
 /**
- * The Karpenter controller. It batches Pending pods and launches the cheapest instances that fit them. Every
- * 10 s it searches for nodes to consolidate, and it acts only if a second search 15 s later gives the same
- * result.
+ * The Karpenter controller. It batches Pending pods and launches the cheapest instances that fit them.
+ *
+ * It also searches for nodes to consolidate every 10 s, and acts only if a second search 15 s later gives the
+ * same result. The search is skipped while a pod is Pending or a node is being launched or removed.
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";

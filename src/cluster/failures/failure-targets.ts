@@ -10,8 +10,9 @@ import type { ControlPlaneModel, FailureTarget, Model } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 
 /**
- * Replaces each `nodeOf` target with the node that currently runs the workload. If the workload has several
- * active pods, the oldest one decides. If none of its pods is bound to a node, the target is dropped.
+ * Replaces each `nodeOf` target, which names a workload or a single pod, with a node. Among the matching pods
+ * that are active and bound to a node, the oldest one is chosen, and its node becomes the target. If there is
+ * no such pod, the target is dropped.
  */
 export function resolveTargets(
   targets: readonly FailureTarget[],

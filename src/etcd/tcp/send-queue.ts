@@ -134,7 +134,9 @@ export class SendQueue {
   }
 
   /**
-   * Gives each delivered or in-flight segment whose ACK was lost a new ACK, which takes `delayUs` to arrive.
+   * Schedules a new ACK for the delivered and in-flight segments that have no ACK on its way, because the
+   * first one was lost. The new ACK arrives `delayUs` from now, or `delayUs` after the segment's arrival if
+   * that is later.
    */
   acknowledgeAgain(now: Micros, delayUs: Micros): void {
     for (let i = this.#acked; i < this.#pending; i++) {

@@ -2,7 +2,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type CapacityResult, findCapacity } from "../../../src/analysis/capacity/bisection.js";
 
-/** Runs a search over a known predicate, and records the counts that it evaluated. */
+/**
+ * Runs the capacity search with `met` deciding which node counts pass, and records the counts that it
+ * evaluated.
+ */
 async function search(
   min: number,
   max: number,
@@ -59,7 +62,8 @@ describe("the capacity search", () => {
   });
 
   it("reports a non-monotonic result, and returns the smaller passing count that it found", async () => {
-    // Counts from 50 on pass, and so does 48, which is probed because it is two below the answer.
+    // All counts from 50 on pass, and so does 48. Bisection finds 50, and the search then finds 48 because it
+    // also tries the count two below its result.
     const result = await search(1, 100, (n) => n >= 50 || n === 48);
     expect(result.count).toBe(48);
     expect(result.tooFew).toMatchObject({ count: 47, met: false });

@@ -1,6 +1,7 @@
 /**
- * Compares `plan` with simulating every combination of node counts under every loss, on small random
- * clusters. `SEATRIAL_CASES=50` runs more cases, as `npm run nightly` does.
+ * Compares `seatrial plan` with a brute-force search on small random clusters. The brute-force search
+ * simulates combinations of node counts, cheapest first, under each node or centre failure that the plan must
+ * survive. `SEATRIAL_CASES=50` runs more cases, as `npm run nightly` does.
  */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -30,7 +31,8 @@ interface PlanCase {
 }
 
 /**
- * Generates one to three centres with one pool each, one or two Deployments, and at most one kind of loss.
+ * Generates a random scenario. It has one to three centres with one node pool each, and one or two
+ * Deployments. Its plan must survive the loss of any node, the loss of any centre, or no failure at all.
  */
 function randomCase(seed: number): PlanCase {
   const random = new RandomStreams("plan against brute force").counted("estates");
@@ -67,8 +69,9 @@ ${deployments.join("\n")}
 }
 
 /**
- * Returns the lowest cost at which all pods run and the control plane has leaders after every loss, or null
- * if no combination does.
+ * Finds by brute force the lowest cost of any combination of node counts that is sufficient, or returns null
+ * if none is. A combination is sufficient if all pods run and the control plane has leaders, both without a
+ * failure and after each node or centre loss that the plan must survive.
  */
 async function leastCost(parsed: ScenarioFile, { prices, survive }: PlanCase): Promise<number | null> {
   const costOf = (counts: readonly number[]): number =>
@@ -133,7 +136,8 @@ describe("a plan verified by simulation", () => {
     if (scenario === undefined) throw new Error("the case is a scenario");
     const found = plan.search.counts === null ? null : plan.search.cost;
     expect(found, planCase.text).toBe(await leastCost(scenario, planCase));
-    // Running a counter-example by itself must show the failure.
+    // For node counts that failed in simulation, `plan` prints a command that repeats the simulation. That
+    // command must also miss an objective (exit code 1).
     const replay = proofs
       .find(({ met }) => !met)
       ?.replay?.split(" ")

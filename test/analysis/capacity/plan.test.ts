@@ -1,4 +1,7 @@
-/** Tests the multi-pool search against trying every combination, and the growth and loss options. */
+/**
+ * Tests capacity planning for several node pools. The search is compared with trying every combination of
+ * node counts. Other tests cover workload growth and the loss of a node or centre.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { monthsLeft, scaleWorkloads } from "../../../src/analysis/capacity/growth.js";
@@ -20,8 +23,8 @@ interface Work {
 }
 
 /**
- * Builds one centre with a one-node pool for each entry of `pools`, and one Deployment for each entry of
- * `work`.
+ * Builds a cluster model. Each entry of `pools` becomes a centre with a single node that has this many CPUs,
+ * and each entry of `work` becomes a Deployment.
  */
 function modelOf(pools: readonly string[], work: readonly Work[]): Model {
   const centres = pools.map(
@@ -75,7 +78,8 @@ it("never gives an extra replica a negative cost", () => {
   const planCluster = planClusterOf(modelOf(["2", "4"], [{ replicas: 6, cpu: "1", spread: false }]), []);
   const pools = ["c0/p", "c1/p"].map((name) => ({ name, min: 0, max: 4, price: 1 }));
   const task = { pools, ratios: [], now: { "c0/p": 1, "c1/p": 1 } };
-  // Two large nodes would hold eight pods, and three small ones hold six.
+  // The given plan has three 2-CPU nodes at a cost of 3, and they are full with six 1-CPU pods. Seven pods
+  // fit on two 4-CPU nodes at a cost of 2. The extra replica must be priced at 0 and not at -1.
   const price = priceOfReplica(
     planCluster,
     task,
@@ -143,7 +147,8 @@ describe("a plan for several pools", () => {
     const pools = planCluster.pools.map((name) => ({ name, min: 0, max: 4, price: 1 }));
     const now = Object.fromEntries(planCluster.pools.map((name) => [name, 1]));
     const { search, oneLess } = planStatic({ pools, ratios: [], now }, new FitCache(planCluster));
-    // Two centres with two nodes of three cores each hold the twelve pods.
+    // After one centre is lost, the other two must hold the twelve 1-CPU pods. With 3 CPUs per node, that
+    // takes two nodes in each centre.
     expect(search.counts).toEqual({ "c0/p": 2, "c1/p": 2, "c2/p": 2 });
     expect(oneLess).toHaveLength(3);
     for (const { answer } of oneLess) {
@@ -180,7 +185,8 @@ describe("growth", () => {
     const model = modelOf(["4"], [{ replicas: 2, cpu: "1", spread: false }]);
     expect(scaleWorkloads(model.objects, 1.5)[0]).toMatchObject({ replicas: 3 });
     const planCluster = planClusterOf(model, []);
-    // 2 × 1.25^n rounds to 3, 3, 4, 5, and the node holds four pods.
+    // Two replicas that grow by 25 % a month are 2 × 1.25^n after n months, which rounds to 3, 3, 4 and 5.
+    // The node holds four pods, so it is sufficient for three months.
     expect(monthsLeft(planCluster, {}, 0.25)).toMatchObject({ months: 3, after: { left: [{}] } });
   });
 });

@@ -1,7 +1,10 @@
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { Model, ScenarioModel } from "../../../src/cluster/model.js";
 
-/** A scenario whose model has only a name, a seed and times, for tests that run a fake task. */
+/**
+ * Returns a stub scenario for tests that replace the simulation with a fake. Its model has only a name, a
+ * seed, a warm-up and a horizon.
+ */
 export function scenarioOf(policies: readonly string[], replications: number, seed = "test"): ScenarioModel {
   const head: Partial<Model> = { name: "a scenario", seed, warmUpUs: 60_000_000, horizonUs: 3_600_000_000 };
   return {
@@ -12,7 +15,10 @@ export function scenarioOf(policies: readonly string[], replications: number, se
   };
 }
 
-/** A replication with the given fields. The others are empty. */
+/**
+ * Returns the result of one run with the given fields. The remaining fields are empty or hold placeholder
+ * values.
+ */
 export function replicationOf(
   parts: Partial<Replication> & Pick<Replication, "policy" | "replication">,
 ): Replication {
@@ -30,5 +36,5 @@ export function replicationOf(
   };
 }
 
-/** The URL of the fake simulation. */
+/** The URL of the module that worker threads run in place of the real simulation. */
 export const TASK = new URL("./fixtures/task.mjs", import.meta.url).href;

@@ -1,4 +1,4 @@
-/** Tests how jobs are assigned to lanes, on a simulated clock. */
+/** Tests how the job queue distributes runs among lanes (one lane per worker), using a simulated clock. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { JobQueue } from "../../../src/analysis/runner/job-queue.js";
@@ -8,7 +8,10 @@ interface Assignment extends RunIndex {
   readonly lane: number;
 }
 
-/** Assigns each run to the lane that is free first, until the queue returns no job. */
+/**
+ * Simulates workers (lanes) that take runs from the job queue until it is empty. The worker that becomes free
+ * first takes the next run. Returns which worker took which run.
+ */
 function assignRuns(
   policies: number,
   replications: number,

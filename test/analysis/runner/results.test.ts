@@ -26,8 +26,9 @@ const noStages = Object.fromEntries(STAGES.map((stage) => [stage, null])) as Fai
 const FRONTEND = "service/shop/frontend";
 
 /**
- * Two policies with two replications each and round values. The second RTO of the policy `spread` is
- * censored.
+ * Returns hand-made results for two policies with two replications each. In the second replication of the
+ * policy `spread`, the recovery time (RTO) is censored, which means that the run ended before the workload
+ * recovered.
  */
 function runs(): Replication[] {
   const metrics = (availability: number, rto: number, censored = false): MetricValue[] => [
@@ -181,7 +182,9 @@ describe("the summary", () => {
       "rto: spread - default",
       "lost: spread - default",
     ]);
-    // The difference is 0.25 in both replications. Without variance, no test is possible.
+    // Availability differs between the policies by 0.25 in both replications, so the differences have no
+    // variance and no t-test is possible. The effect size is the difference divided by the standard deviation
+    // within a policy, whose two values lie 0.125 from their mean.
     const spread = Math.sqrt((0.125 * 0.125 * 2) / 1);
     expect(comparison[0]?.difference).toMatchObject({ n: 2, mean: 0.25, significant: null, constant: true });
     expect(comparison[0]?.difference.effectSize).toBeCloseTo(0.25 / spread, 12);
@@ -194,7 +197,8 @@ describe("the summary", () => {
         policy,
         replication,
         metrics: [
-          // Policy b differs by 1, 2, 1, 2 in `clear` (t = 5.196, p = 0.0138) and by 1, -1, 2, -1 in `noise`.
+          // In the four replications, policy b exceeds policy a by 1, 2, 1 and 2 in the metric `clear`, which
+          // is significant (paired t = 5.196, p = 0.0138). In `noise`, the differences are 1, -1, 2 and -1.
           { metric: "clear", of: "x", value: policy === "a" ? 0 : 1 + (replication % 2), unit: "s" },
           {
             metric: "noise",
@@ -208,7 +212,8 @@ describe("the summary", () => {
     );
     const [clear, noise, equal] = summarise(["a", "b"], measured).comparison;
     expect(clear?.difference.pValue).toBeCloseTo(0.01385, 4);
-    // Only two rows are tested, because a metric that is equal in every replication has no p-value.
+    // Holm's correction multiplies the smallest p-value by the number of tests. That number is 2, because the
+    // metric `equal` never differs between the policies and so has no p-value.
     expect(clear?.pCorrected).toBeCloseTo(2 * (clear?.difference.pValue ?? 0), 14);
     expect(clear?.significantCorrected).toBe(true);
     expect(noise).toMatchObject({ significantCorrected: false });
@@ -295,8 +300,9 @@ spread,1,availability,service/shop/frontend,1,share,false
 spread,1,rto,deployment/shop/web,3540,s,true
 spread,1,lost,cluster,0,count,false
 `);
-    // For two values 0.25 apart, the interval is the mean ± 12.7062 × 0.125. For the RTO it is 61 ± 12.7062 ×
-    // 1. Quantiles are interpolated linearly.
+    // The 95 % interval is the mean ± t × the standard error. With two values, t is 12.7062 and the standard
+    // error is half their distance: 0.125 for availability and 1 for the RTO. Quantiles are interpolated
+    // linearly.
     expect(
       files["summary.csv"],
     ).toBe(`policy,metric,of,unit,n,censored,mean,sd,ci95Low,ci95High,min,p50,p95,max,zeroFailureUpper95,p50Low,p50High,p95Low,p95High
@@ -520,7 +526,7 @@ describe("an experiment", () => {
       ["throws", 1],
       ["ok", 2],
     ]);
-    // Only replication 0 has both policies.
+    // The comparison has one pair, because replication 1 of the policy `throws` failed.
     expect(result.comparison[0]?.difference).toMatchObject({ n: 1, mean: 1, significant: null });
   });
 
@@ -593,7 +599,7 @@ describe("docs/reference/output-files.md", () => {
       const columns = file.endsWith(".csv")
         ? (whole.split("\n")[0] ?? "").split(",")
         : Object.keys(JSON.parse(whole));
-      // The page explains these two columns once for all tables.
+      // The page explains `policy` and `replication` once for all tables, so these columns are skipped.
       for (const column of columns.filter((name) => name !== "policy" && name !== "replication"))
         expect(section, `${file}: ${column}`).toMatch(new RegExp(`^\\|[^|]*\`${column}\``, "m"));
     }

@@ -1,4 +1,7 @@
-/** The first decision that two policies take differently, told with the scores of both. */
+/**
+ * Tests the search for the first pod that two policies place on different nodes, and the report of both
+ * policies' scores.
+ */
 import { describe, expect, it } from "vitest";
 import { firstDivergence } from "../../../src/analysis/search/divergence.js";
 import { divergenceLines } from "../../../src/report/terminal/divergence.js";
@@ -40,7 +43,8 @@ describe("two policies", () => {
     expect(found).toMatchObject({
       pod: "default/either",
       same: 1,
-      // 1 of 8 cores left on the large node, 2 of 4 on the small one.
+      // The pod would leave 1 of 8 CPUs free on the large node and 2 of 4 on the small one. BestFit prefers
+      // the tighter fit, and FirstFit takes the first node.
       sides: [
         { policy: "BestFit", node: "c-large-0", nodes: [{ node: "c-large-0" }, { node: "c-small-0" }] },
         { policy: "FirstFit", node: "c-small-0" },

@@ -1,4 +1,7 @@
-/** The search for the shortest schedule of failures, with a judge whose rule is known. */
+/**
+ * Tests the search for the shortest sequence of failures that violates an objective. A simple predicate
+ * replaces the simulation, so that the correct answer is known.
+ */
 import { describe, expect, it } from "vitest";
 import {
   type FailureTargets,

@@ -1,4 +1,7 @@
-/** Tests finding the blocking constraint from kube-scheduler's messages. */
+/**
+ * Tests how kube-scheduler's FailedScheduling messages are parsed to find the constraint that keeps a pod
+ * Pending.
+ */
 import { describe, expect, it } from "vitest";
 import { bindingConstraints, parseReasons } from "../../../src/analysis/snapshot/binding-from-messages.js";
 

@@ -19,7 +19,10 @@ import { objectsOf } from "./support.js";
 const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url);
 const names = readdirSync(FOLDER).filter((name) => /^[0-2][0-9]-.*\.json\.gz$/.test(name));
 
-/** The number of failed attempts to check in each file, which is enough to cover every kind of message. */
+/**
+ * The maximum number of failed scheduling attempts to check in each recording. It is enough to cover every
+ * kind of message.
+ */
 const ATTEMPTS_MAX = 15;
 
 describe("explain, compared with kube-scheduler v1.34.1", () => {
@@ -59,7 +62,10 @@ function expectNodes({ nodes, preFilter }: RecordedStep, answers: Explanation["n
   }
 }
 
-/** Checks that the verdict agrees with the recorded preemption. */
+/**
+ * Checks the verdict of `explain` (whether removing other pods could help) against the recorded Filter
+ * results and preemption.
+ */
 function expectVerdict(
   { postFilter, nodes, preFilter }: RecordedStep,
   verdict: Explanation["verdict"],
@@ -79,7 +85,10 @@ function expectVerdict(
 /** The start time of the recordings' pods: 2025-06-01T00:00:00Z, in seconds. */
 const START_SECONDS = 1_748_736_000;
 
-/** Replays the recording's own choices and explains the attempts that failed. */
+/**
+ * Replays a recording, binding each pod to the node that the real scheduler chose. Yields the output of
+ * `explain` for each failed scheduling attempt, up to `ATTEMPTS_MAX`.
+ */
 function* failedAttempts(recording: Recording): Iterable<{ step: RecordedStep; explanation: Explanation }> {
   const objects = [...ownersOf(recording), ...objectsIn(recording.cluster)];
   const cluster = PlacementCluster.of(objects, { profiles: [profileOf(recording)], seed: "golden" });
@@ -124,7 +133,10 @@ function objectsIn(cluster: Recording["cluster"]): KubernetesObject[] {
   return objectsOf([...namespaces, ...services, ...podDisruptionBudgets, ...nodes, ...pods], /hostPort$/);
 }
 
-/** The recordings hold only the selector of a controller. */
+/**
+ * Builds stubs of the recording's ReplicaSets, StatefulSets and ReplicationControllers. They have only
+ * metadata and a selector, because the recordings contain nothing else.
+ */
 function ownersOf({ cluster }: Recording): KubernetesObject[] {
   const owner = (kind: "ReplicaSet" | "StatefulSet" | "ReplicationController") => (json: Json) => {
     const { metadata, spec } = json as {
@@ -151,6 +163,6 @@ function profileOf(recording: Recording): ProfileSpec {
   const read = readSchedulerConfiguration(recording.schedulerConfig, place, pluginNames, new Problems());
   const [profile] = read?.profiles ?? [];
   if (profile === undefined) throw new Error(`${recording.name}: expected a profile`);
-  // The recorded messages omit the text that DynamicResources adds.
+  // The DynamicResources plugin is removed, because the recorded messages omit the text that it adds.
   return { ...profile, plugins: profile.plugins.filter(({ name }) => name !== "DynamicResources") };
 }

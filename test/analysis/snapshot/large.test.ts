@@ -1,4 +1,7 @@
-/** With 5,000 nodes and 50,000 pods in the cache, an explanation must take less than two CPU-seconds. */
+/**
+ * Tests that explaining a Pending pod takes less than two seconds of CPU time in a cluster of 5,000 nodes and
+ * 50,000 pods.
+ */
 import { describe, expect, it } from "vitest";
 import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
 import { Explainer } from "../../../src/analysis/snapshot/explain.js";
@@ -25,8 +28,8 @@ describe("a large snapshot", () => {
 });
 
 /**
- * Builds nodes in three zones that are nearly full of pods of 200 workloads. Every tenth workload has
- * anti-affinity and spread constraints.
+ * Builds a three-zone cluster with two Pending pods. Its nodes are nearly full of running pods, which belong
+ * to 200 workloads. Every tenth workload has anti-affinity and spread constraints.
  */
 function snapshot(): KubernetesObject[] {
   const constraintsFor = (app: string) => ({

@@ -1,4 +1,4 @@
-/** Tests policies that order the scheduling queue, on a static cluster. */
+/** Tests the policies that order the scheduling queue, by scheduling the Pending pods of a snapshot. */
 import { describe, expect, it } from "vitest";
 import { schedulePending } from "../../../src/analysis/snapshot/schedule.js";
 import { profileOf } from "../../../src/policies/profiles.js";
@@ -19,8 +19,8 @@ function placedBy(policy: string, items: readonly Json[]): string[] {
 }
 
 describe("DominantResourceFairness", () => {
-  // The example from the paper (NSDI 2011, section 4.1) has 9 CPUs and 18 GB. A's tasks need 1 CPU and 4 GB,
-  // and B's need 3 CPUs and 1 GB.
+  // This is the example from the Dominant Resource Fairness paper (NSDI 2011, section 4.1). The cluster has 9
+  // CPUs and 18 GB. Each task of user A needs 1 CPU and 4 GB, and each task of user B needs 3 CPUs and 1 GB.
   const users = [
     ...Array.from({ length: 6 }, (_, i) => pod("b", `b${i}`, { cpu: "3", memory: "1Gi" })),
     ...Array.from({ length: 6 }, (_, i) => pod("a", `a${i}`, { cpu: "1", memory: "4Gi" })),

@@ -1,4 +1,7 @@
-/** Generates small random clusters with every workload kind, for comparing the snapshot what-if with the simulation. */
+/**
+ * Generates small random clusters with every workload kind. Tests use them to compare the what-if analysis of
+ * a snapshot (`seatrial schedule`) with the simulation.
+ */
 import { type RandomStream, RandomStreams } from "../../../src/engine/random.js";
 import { WORKLOAD_KINDS } from "../../../src/kube/rules/workload-kinds.js";
 import type { Json } from "./support.js";
@@ -6,9 +9,12 @@ import type { Json } from "./support.js";
 export interface RandomCluster {
   /** Each pool has one node, which is large enough for all pods. */
   readonly nodePools: readonly Json[];
-  /** Objects that admission and the eviction API consult. */
+  /**
+   * The objects that admission and the eviction API consult: a ResourceQuota, a LimitRange, a RuntimeClass
+   * and PodDisruptionBudgets.
+   */
   readonly policies: readonly Json[];
-  /** Workloads and bare pods. All pods of one have the same value of the label `app`. */
+  /** Workloads and pods without a controller. Each entry gives its pods its own value of the label `app`. */
   readonly workloads: readonly Json[];
   readonly drainedPool: number;
 }
@@ -32,7 +38,8 @@ export function randomCluster(seed: number): RandomCluster {
   for (let index = 0; kinds.length > 0; index++) {
     const [kind = ""] = kinds.splice(random.below(kinds.length), 1);
     const app = `w${index}`;
-    // The simulated DaemonSet controller competes with the others for a quota, so the outcome would depend on timing.
+    // DaemonSets go into the namespace without a quota. Otherwise their controller would race the other
+    // controllers for the quota, and the simulated outcome would depend on timing.
     const namespace = kind === "DaemonSet" ? "free" : pick(random, ["free", "limited"]);
     workloads.push(randomWorkload(random, kind, app, namespace));
     for (let count = pick(random, [0, 1, 1, 1, 2]); count > 0; count--) {
@@ -111,7 +118,8 @@ function randomWorkload(random: RandomStream, kind: string, app: string, namespa
     case "ReplicaSet":
       return { ...head, spec: replicated };
     case "StatefulSet": {
-      // OrderedReady stops at the first pod that finds no node, whereas the what-if shows all of them.
+      // A node selector can make pods unschedulable, so it requires Parallel. With OrderedReady, the
+      // simulation would stop at the first Pending pod, whereas the what-if analysis creates all pods.
       const podManagementPolicy = hasSelector ? "Parallel" : pick(random, ["Parallel", "OrderedReady"]);
       return { ...head, spec: { ...replicated, serviceName: app, podManagementPolicy } };
     }

@@ -1,6 +1,6 @@
 /**
- * Tests that the suggestions for a Pending pod are those an operator would choose, and that they cover all
- * identical pods.
+ * Tests that the suggested fixes for a Pending pod are those an operator would choose, and that they take all
+ * identical Pending replicas into account.
  */
 import { describe, expect, it } from "vitest";
 import { describeChanges } from "../../../src/analysis/snapshot/change-text.js";
@@ -27,7 +27,10 @@ const spread = (topologyKey: string, more: Json = {}): Json => ({
   ],
 });
 
-/** Builds replicas of one ReplicaSet, each bound to the given node or Pending. */
+/**
+ * Builds one pod of a ReplicaSet for each entry of `nodes`. The pod is bound to that node, or Pending if the
+ * entry is undefined.
+ */
 function replicas(nodes: readonly (string | undefined)[], spec: Json): Json[] {
   const owner = { kind: "ReplicaSet", name: "web" };
   return nodes.map((node, index) =>
@@ -42,7 +45,8 @@ function explained(items: readonly Json[]): Explanation {
 }
 
 /**
- * Returns the suggestions as text, with the number of pods that each schedules if that is not all of them.
+ * Returns the suggestions as text. If a suggestion would schedule only some of the Pending pods, a count such
+ * as "(3 of 4)" is appended.
  */
 function remedies({ suggestions }: Explanation): string[] {
   return suggestions.map(({ changes, places }) => {
@@ -67,7 +71,8 @@ describe("a spread constraint that counts a domain which cannot take pods", () =
     ]);
     const texts = remedies(found);
     expect(texts[0]).toBe(`set nodeTaintsPolicy: Honor in the spread constraint over ${HOSTNAME}`);
-    // With maxSkew 2, the three workers take two pods each, so the seventh stays Pending.
+    // The tainted node has no pods, so maxSkew 2 allows two pods on each of the three workers. That schedules
+    // three of the four Pending pods.
     expect(texts).toContain(`set maxSkew: 2 in the spread constraint over ${HOSTNAME} (3 of 4)`);
     expect(texts).toContain("add 4 nodes like w-1");
     expect(texts.join()).not.toContain("remove pod");
@@ -126,7 +131,8 @@ describe("a lack of free capacity", () => {
       podJson("three", { node: "g-3", ...gpus("3") }),
       podJson("train", gpus("4")),
     ]);
-    // Moving "one" to g-3 lets "pair" move to g-1, which frees g-2.
+    // The pod "train" needs all 4 GPUs of a node. Moving "one" to g-3 frees enough of g-1 for "pair", and
+    // moving "pair" there empties g-2.
     expect(remedies(found)).toContain(
       "move pod default/one from node g-1 to g-3, and move pod default/pair from node g-2 to g-1",
     );

@@ -1,4 +1,7 @@
-/** A property test: given the same random cluster, the snapshot what-if and the simulation end with the same pods. */
+/**
+ * A property test: for the same random cluster, the what-if analysis of a snapshot (`seatrial schedule`) and
+ * the simulation must end with the same pods.
+ */
 import { expect, it } from "vitest";
 import { scheduleAfterChanges } from "../../../src/analysis/snapshot/schedule-after-changes.js";
 import { type SnapshotChanges, whatIf } from "../../../src/analysis/snapshot/what-if.js";
@@ -13,7 +16,10 @@ import { clusterOf, objectsOf } from "./support.js";
 
 const SEEDS = 24;
 
-/** Labels whose values come from a hash of the template, which each side computes in its own way. */
+/**
+ * Labels that are not compared. Their values are hashes of the pod template, which the what-if analysis and
+ * the simulation compute differently.
+ */
 const HASH_LABELS = ["pod-template-hash", "controller-revision-hash"];
 
 it("the what-if and the simulation create the same pods, and a drain moves the same pods", () => {
@@ -52,7 +58,8 @@ it("the what-if and the simulation create the same pods, and a drain moves the s
     const applied = podsAfter(emptyCluster, { add: objectsOf(workloads) });
     expect(summary(applied), `seed ${seed}, after applying`).toEqual(summary(podsIn(beforeDrain)));
 
-    // Both sides drain the simulation's placement, because they break ties between nodes differently.
+    // The what-if drain starts from the simulation's pod placement. Its own placement could differ, because
+    // it breaks ties between nodes differently.
     const moved = summary(podsAfter(beforeDrain, { drain: [drained] }), drained);
     expect(moved, `seed ${seed}, after draining ${drained}`).toEqual(summary(podsIn(afterDrain), drained));
     for (const line of moved) seen.add(line.split(" ")[1] ?? "");

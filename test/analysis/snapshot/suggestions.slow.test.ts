@@ -1,4 +1,7 @@
-/** A property test: applying any one suggestion to the objects makes the pod schedulable. */
+/**
+ * A property test: each fix that `explain` suggests for a Pending pod must be enough to make that pod
+ * schedulable.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { applyChanges, type Change } from "../../../src/analysis/snapshot/changes.js";
@@ -114,7 +117,10 @@ const pods = fc.record({
   labels,
   priority: fc.constantFrom(0, 0, 10),
   spec: specs,
-  /** The node of a bound pod, whether or not it satisfies the pod's constraints. */
+  /**
+   * Selects the node for a pod that is already bound, modulo the number of nodes. The node need not satisfy
+   * the pod's constraints.
+   */
   at: fc.nat(),
   daemon: fc.oneof({ weight: 5, arbitrary: fc.constant(false) }, fc.constant(true)),
 });
@@ -176,7 +182,8 @@ describe("a suggestion", () => {
           for (const { changes, nodes: opened, evicts } of suggestions) {
             for (const { kind } of changes) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
             if (evicts !== undefined) {
-              // With a higher priority, the capacity is freed by preemption.
+              // This suggestion raises the pod's priority, so the pods that it would preempt are removed
+              // before the check.
               const after = applyChanges(applyChanges(objects, changes), evicts.map(gone));
               expect(feasibleAfter(after, [], key)).toEqual(expect.arrayContaining([...opened]));
               continue;
@@ -185,7 +192,8 @@ describe("a suggestion", () => {
             expect(feasibleAfter(objects, changes, key)).toEqual(expect.arrayContaining([...opened]));
             for (const change of changes) {
               const others = changes.filter((other) => other !== change);
-              // Without this change, at least one of the nodes is infeasible.
+              // Each change must be necessary: without it, the pod must not fit on at least one of the
+              // suggested nodes.
               expect(feasibleAfter(objects, others, key)).not.toEqual(expect.arrayContaining([...opened]));
             }
           }
@@ -193,7 +201,8 @@ describe("a suggestion", () => {
       }),
       { numRuns: 40, seed: 7 },
     );
-    // The search finds a suggestion for nearly every pod, and all these kinds of change occur.
+    // More than 95 % of the unschedulable pods must get a suggestion, and each kind of change listed below
+    // must occur.
     expect(unschedulable).toBeGreaterThan(40);
     expect(helped / unschedulable).toBeGreaterThan(0.95);
     expect([...kinds.keys()].sort()).toEqual([
@@ -220,7 +229,10 @@ describe("a suggestion", () => {
   });
 });
 
-/** Returns the sorted names of the feasible nodes after the changes. A gated pod has none. */
+/**
+ * Applies the changes and returns the sorted names of the nodes on which the pod `key` fits. The list is
+ * empty if the pod has scheduling gates.
+ */
 function feasibleAfter(
   objects: ReturnType<typeof objectsOf>,
   changes: Parameters<typeof applyChanges>[1],

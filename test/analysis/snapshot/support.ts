@@ -6,7 +6,10 @@ import { defaultProfile } from "../../../src/policies/profiles.js";
 
 export type Json = Readonly<Record<string, unknown>>;
 
-/** Reads objects as Seatrial does. Errors at paths that match `ignoredPaths` are ignored. */
+/**
+ * Parses Kubernetes objects as a snapshot and throws on a validation error, unless the error's field path
+ * matches `ignoredPaths`.
+ */
 export function objectsOf(items: readonly Json[], ignoredPaths?: RegExp): KubernetesObject[] {
   const problems = new Problems();
   const data = { apiVersion: "v1", kind: "List", items };

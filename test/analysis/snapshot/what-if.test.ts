@@ -1,5 +1,6 @@
 /**
- * Tests changes to a snapshot: lost zones, drains with disruption budgets, StatefulSet claims and headroom.
+ * Tests the what-if analysis of a snapshot: losing a zone, draining a node under a PodDisruptionBudget,
+ * adding a StatefulSet with volume claims, and counting how many more pods fit.
  */
 import { describe, expect, it } from "vitest";
 import { headroomFor } from "../../../src/analysis/snapshot/headroom.js";
@@ -26,7 +27,10 @@ function scheduleWith(
   return { ...scheduleAfterChanges(cluster, changed), stranded: changed.stranded };
 }
 
-/** Returns each pod with its node, or with the kind of outcome if it has none. */
+/**
+ * Returns one line per pod, with the pod's name and its node. For a pod without a node, the line has the
+ * outcome instead, such as "pending".
+ */
 function outcomes({ placements }: ScheduledChanges): string[] {
   return placements.map(
     ({ pod, outcome }) => `${pod} ${outcome.kind === "placed" ? outcome.node : outcome.kind}`,
@@ -165,7 +169,8 @@ describe("headroom", () => {
     const cluster = clusterOf(objectsOf(items));
     const [pod] = objectsOf([podJson("small", { cpu: "150m" })]);
     if (pod?.kind !== "Pod") throw new Error("a pod");
-    // 700m and 500m hold four and three pods of 150m.
+    // Node n-1 has 700m of CPU free, which holds four pods of 150m, and n-2 has 500m, which holds three. The
+    // tainted n-3 holds none.
     expect(headroomFor(cluster, pod)).toMatchObject({
       more: 7,
       nodes: new Map([

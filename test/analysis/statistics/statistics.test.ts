@@ -25,7 +25,8 @@ describe("the interval of a quantile", () => {
       );
       return [p50Interval.low, p50Interval.high, p95Interval.low, p95Interval.high];
     };
-    // Ranks for the median: Conover, Practical Nonparametric Statistics, table A3.
+    // The values are 1 to n, so each bound of an interval equals its rank. The expected ranks for the median
+    // are from Conover, Practical Nonparametric Statistics, table A3.
     expect(ranks(5)).toEqual([null, null, 4, null]);
     expect(ranks(6)).toEqual([1, 6, 4, null]);
     expect(ranks(20)).toEqual([6, 15, 17, null]);
@@ -52,7 +53,8 @@ describe("the interval of a quantile", () => {
 
 describe("Student's t", () => {
   it("has the quantiles of the printed tables", () => {
-    // Two-sided 95 % and 99 % (NIST/SEMATECH e-Handbook, 1.3.6.7.2)
+    // Each row has the degrees of freedom and the critical values of t for two-sided 95 % and 99 % intervals
+    // (NIST/SEMATECH e-Handbook, 1.3.6.7.2).
     const table = [
       [1, 12.706, 63.657],
       [2, 4.303, 9.925],
@@ -99,13 +101,14 @@ describe("Student's t", () => {
 describe("figures over replications", () => {
   it("are those worked out by hand", () => {
     const figures = statisticsOf(seen(12, 10, 14, 8));
-    // mean 11; squares 1 + 1 + 9 + 9 = 20; sd √(20/3); t(3) = 3.182446
+    // The mean is 11 and the squared deviations add up to 20, so the sample variance is 20/3. The half-width
+    // of the 95 % interval is t × √(variance / n), where n = 4 and t = 3.182446 for 3 degrees of freedom.
     const half = 3.182446305284263 * Math.sqrt(20 / 3 / 4);
     expect(figures).toMatchObject({ n: 4, censored: 0, mean: 11, min: 8, max: 14, p50: 11 });
     expect(figures.sd).toBeCloseTo(Math.sqrt(20 / 3), 14);
     expect(figures.ci95Low).toBeCloseTo(11 - half, 10);
     expect(figures.ci95High).toBeCloseTo(11 + half, 10);
-    expect(figures.p95).toBeCloseTo(13.7, 12); // position 2.85: 12 + 0.85 × 2
+    expect(figures.p95).toBeCloseTo(13.7, 12); // Index 0.95 × (n − 1) = 2.85 lies 85 % of the way from 12 to 14.
   });
 
   it("give no spread and no interval for one value, and nothing for none", () => {
@@ -130,7 +133,8 @@ describe("figures over replications", () => {
   it("never average a censored value, and give the quantiles that it cannot move", () => {
     const figures = statisticsOf([...seen(10, 20, 30, 40), cut(5)]);
     expect(figures).toMatchObject({ n: 4, censored: 1, mean: null, sd: null, ci95Low: null, ci95High: null });
-    // ascending: 10 20 30 40 ∞
+    // A censored value (one that was not observed before the run ended) sorts as infinity. The median of the
+    // five values is therefore 30, while p95 and the maximum are unknown.
     expect(figures).toMatchObject({ min: 10, p50: 30, p95: null, max: null });
     expect(statisticsOf([cut(9), cut(9)])).toMatchObject({
       n: 0,
@@ -139,12 +143,13 @@ describe("figures over replications", () => {
       min: null,
       p50: null,
     });
-    expect(statisticsOf([...seen(1, 2), cut(9)]).p50).toBe(2); // exactly on the last observed
-    expect(statisticsOf([...seen(1, 2), cut(9), cut(9)]).p50).toBeNull(); // between 2 and ∞
+    expect(statisticsOf([...seen(1, 2), cut(9)]).p50).toBe(2); // The median is the last uncensored value.
+    expect(statisticsOf([...seen(1, 2), cut(9), cut(9)]).p50).toBeNull(); // The median lies between 2 and a censored value.
   });
 
   it("hold the true mean in 95 of 100 samples", () => {
-    // Normal-ish sums of twelve uniforms from a fixed congruential sequence (Numerical Recipes' constants).
+    // Each value is a sum of twelve uniform random numbers, so it is roughly normal with a mean of 6. The
+    // numbers come from a linear congruential generator with the constants from Numerical Recipes.
     let state = 1;
     const uniform = (): number => {
       state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -158,7 +163,8 @@ describe("figures over replications", () => {
       const interval = meanInterval(values);
       if (interval !== undefined && interval.low <= 6 && 6 <= interval.high) covered++;
     }
-    // Four standard errors of a share of 0.95 over 2,000
+    // The fraction of intervals that contain the true mean must be 0.95, within four standard errors for
+    // 2,000 trials.
     expect(Math.abs(covered / 2_000 - 0.95)).toBeLessThan(4 * Math.sqrt((0.95 * 0.05) / 2_000));
   });
 });
@@ -168,7 +174,8 @@ describe("paired differences", () => {
     const baseline = byReplication(seen(100, 200, 300, 400));
     const other = byReplication(seen(101, 202, 301, 402));
     const difference = pairedDifference(baseline, other);
-    // differences 1 2 1 2: mean 1.5, sd √(1/3), half-width 3.182446 √(1/12)
+    // The paired differences 1, 2, 1 and 2 have a mean of 1.5 and a variance of 1/3. The half-width of the 95
+    // % interval is t × √(variance / n), where n = 4 and t = 3.182446 for 3 degrees of freedom.
     expect(difference).toMatchObject({ n: 4, censored: 0, mean: 1.5, significant: true });
     expect(difference.ci95Low).toBeCloseTo(1.5 - 3.182446305284263 * Math.sqrt(1 / 12), 10);
     expect(difference.ci95High).toBeCloseTo(1.5 + 3.182446305284263 * Math.sqrt(1 / 12), 10);
@@ -214,7 +221,8 @@ describe("paired differences", () => {
       pValue: null,
       effectSize: null,
     });
-    // 0.3 − 0.2 and 0.2 − 0.1 differ in the last bit.
+    // In floating point, 0.3 − 0.2 and 0.2 − 0.1 are slightly different. They must still count as the same
+    // difference.
     const rounded = pairedDifference(byReplication(seen(0.2, 0.1)), byReplication(seen(0.3, 0.2)));
     expect(rounded).toMatchObject({ significant: null, constant: true });
     const same = pairedDifference(byReplication(seen(0.3, 0.3)), byReplication(seen(0.1 + 0.2, 0.1 + 0.2)));
@@ -225,10 +233,12 @@ describe("paired differences", () => {
   });
 
   it("have the probability and the effect size worked out by hand", () => {
-    // Differences 1 and 3: mean 2, sd √2, t = 2 with one degree of freedom: p = 1 − 2 atan(2)/π.
+    // The paired differences 1 and 3 have a mean of 2 and a standard error of 1, so t = 2. With one degree of
+    // freedom, the two-sided p-value is 1 − 2 atan(t)/π.
     const { pValue, effectSize } = pairedDifference(byReplication(seen(0, 2)), byReplication(seen(1, 5)));
     expect(pValue).toBeCloseTo(1 - (2 * Math.atan(2)) / Math.PI, 12);
-    // Variances 2 and 8: the root of their mean is √5.
+    // The effect size is the mean difference (2) divided by the pooled standard deviation. The two samples
+    // have variances of 2 and 8, so that is √((2 + 8) / 2) = √5.
     expect(effectSize).toBeCloseTo(2 / Math.sqrt(5), 12);
   });
 
@@ -248,7 +258,8 @@ describe("Holm's correction", () => {
   it("multiplies the smallest by how many were tested, the next by one less, and never falls", () => {
     const corrected = holmCorrected([0.04, null, 0.01, 0.03, 0.9]);
     expect(corrected[1]).toBeNull();
-    // 4 × 0.01, 3 × 0.03, then 2 × 0.04 = 0.08 raised to 0.09.
+    // The four p-values are multiplied by 4, 3, 2 and 1 in ascending order, which gives 0.04, 0.09, 0.08 and
+    // 0.9. A corrected value may not be below the previous one, so 0.08 becomes 0.09.
     for (const [index, p] of [0.09, null, 0.04, 0.09, 0.9].entries()) {
       if (p !== null) expect(corrected[index]).toBeCloseTo(p, 12);
     }
@@ -275,7 +286,9 @@ describe("Holm's correction", () => {
       if ((corrected.at(-1) ?? 1) < 0.05) found++;
       if (equal.some(({ significant }) => significant)) wrongUncorrected++;
     }
-    // 5 % and four standard errors; 1 − 0.95¹² = 46 % without the correction.
+    // With the correction, at most 5 % of the studies may report a false difference, plus a tolerance of four
+    // standard errors. Without it, twelve tests at the 5 % level would do so in 1 − 0.95¹² = 46 % of the
+    // studies.
     expect(wrong / studies).toBeLessThan(0.05 + 4 * Math.sqrt((0.05 * 0.95) / studies));
     expect(wrongUncorrected / studies).toBeGreaterThan(0.35);
     expect(found / studies).toBeGreaterThan(0.7);

@@ -1,6 +1,6 @@
 /**
- * Validation of IP address ranges: each is rejected with its line and exit code 2, accepted with a warning,
- * or accepted silently.
+ * Tests how `seatrial validate` checks IP address ranges. A range is either rejected with its line number and
+ * exit code 2, accepted with a warning, or accepted silently.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
@@ -14,12 +14,15 @@ beforeAll(() => {
 
 afterAll(() => workspace.remove());
 
-/** The line of the first address field: PLACEMENT's first seven lines, then `network:` and `addresses:`. */
+/**
+ * The line number of the first address field in the test scenario. It follows the first seven lines of
+ * `PLACEMENT` and the lines `network:` and `addresses:`.
+ */
 const FIRST_LINE = 10;
 
 /**
- * Validates a scenario with one line of `spec.network.addresses` for each entry. `lines` are the indexes of
- * the entries that the messages point to.
+ * Validates a scenario in which each entry of `addresses` is one line under `spec.network.addresses`. In the
+ * result, `lines` holds the indexes of the entries that got an error or a warning.
  */
 async function validateAddresses(addresses: readonly string[]) {
   const text = addresses.map((one) => `      ${one}\n`).join("");
@@ -39,7 +42,8 @@ async function validateAddresses(addresses: readonly string[]) {
 }
 
 describe("validation of one address range", () => {
-  // Each row has the range, its name in the message, and the verdicts for pods, Services and nodes.
+  // Each row has an address range and a text that its error or warning must contain. The last three columns
+  // are the expected verdicts when the range is used for pods, for Services and for nodes.
   it.each([
     ["10.20.0.0/16", "", "accept", "accept", "accept"],
     ["172.20.0.0/16", "", "accept", "accept", "accept"],
@@ -96,7 +100,7 @@ describe("validation of two address ranges", () => {
     ["warn", "pods: 10.244.0.0/16", peer("10.244.0.0/16", false)],
     ["warn", "services: 10.96.0.0/16", peer("10.0.0.0/8", false)],
     ["warn", "pods: 10.244.0.0/16", two("10.9.0.0/16", "10.9.7.0/24", false)],
-    ["warn", "pods: 10.244.0.0/16", "nodes: 172.16.0.0/12"], // Docker's bridge
+    ["warn", "pods: 10.244.0.0/16", "nodes: 172.16.0.0/12"], // Contains Docker's 172.17.0.0/16.
     ["accept", "pods: 10.244.0.0/16", "services: 10.245.0.0/16"],
     ["accept", "pods: 10.244.0.0/16", peer("10.245.0.0/16")],
     ["accept", "pods: 10.244.0.0/16", "services: 10.96.0.0/12"],

@@ -1,4 +1,7 @@
-/** The released and alternative spellings of commands and flags work, and the help does not show them. */
+/**
+ * Tests that the former names and alternative spellings of commands and flags still work, and that the help
+ * does not show them.
+ */
 import { afterAll, describe, expect, it } from "vitest";
 import { deployment, Workspace } from "./harness.js";
 

@@ -135,7 +135,8 @@ profiles:
           .filter((row) => row.startsWith(`${policy},0,`))
           .map((row) => row.split(",")[4]),
       ).size;
-    // Five pods of 1 CPU on nodes of 4 CPUs are either spread over three nodes or packed onto two.
+    // There are five 1-CPU pods and three 4-CPU nodes. WorstFit spreads the pods over all three nodes, and
+    // LeastMemory packs them onto two.
     expect([nodes("WorstFit"), nodes("LeastMemory")]).toEqual([3, 2]);
   });
 
@@ -255,7 +256,8 @@ spec:
       "--out",
       "stopped",
     );
-    // Once the third run has started, two have finished.
+    // The policy appends one character to the log when a run starts. With one worker, three characters mean
+    // that two runs have finished.
     while (readFileSync(log, "utf8").length < 3 && child.exitCode === null) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }

@@ -1,6 +1,7 @@
 /**
- * The same scenario and seed must always produce byte-identical files. Every scenario runs without workers
- * and with two. The flagship scenario also runs with one worker, and with two a second time.
+ * The same scenario and seed must always produce byte-identical files. Each shipped scenario runs once
+ * without worker threads and once with two. The scenario `production-centre-lost` also runs with one worker,
+ * and a second time with two.
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -41,7 +42,8 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     const { study, problems } = loadScenario(file, fileSource());
     expect(problems.hasErrors).toBe(false);
     if (study === undefined) return;
-    // This makes two runs: the first and the last policy, or two replications if there is only one policy.
+    // The command always simulates two runs: one each for the first and the last policy, or two replications
+    // if there is only one policy.
     const policies = [...new Set([study.policies[0]?.name ?? "", study.policies.at(-1)?.name ?? ""])];
     const args = [
       "compare",
@@ -57,8 +59,8 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     for (const [folder, workers] of name === FLAGSHIP ? ALL_RUNS : RUNS) {
       const out = `${name}/${folder}`;
       const all = [...args, "--workers", workers, "--quiet", "--out", out];
-      // The flagship runs as a real process. For the others, starting a process would take longer than the
-      // run.
+      // Only the `FLAGSHIP` scenario runs in a child process. For the others, starting a process would take
+      // longer than the simulation.
       const ended = name === FLAGSHIP ? workspace.seatrial(...all) : workspace.inProcess(...all);
       const { code, stderr } = await ended;
       expect({ code: code === 1 ? 0 : code, stderr }).toEqual({ code: 0, stderr: "" });
@@ -66,7 +68,8 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     }
     const [inline, ...others] = folders;
     const files = Object.keys(inline ?? {});
-    // The isolation files exist only if rules or manifests require isolation.
+    // The CSV files of the isolation audit are written only if the scenario has isolation rules or its
+    // manifests have such constraints.
     const audited = ISOLATION_FILES.filter((file) => files.includes(file));
     if (study.model.isolation !== undefined) expect(audited).toEqual(ISOLATION_FILES);
     expect(files.filter((file) => !ISOLATION_FILES.some((one) => one === file))).toEqual([
@@ -121,7 +124,10 @@ describe("the last variant of each shipped EtcdStudy, with a shorter horizon", (
   });
 });
 
-/** A horizon shortly after the first scheduled failure or rollout, but no later than the scenario's own. */
+/**
+ * Returns a shorter duration for the run. It ends 75 s after the first scheduled failure or rollout, and at
+ * least a minute after the warm-up, but never later than the scenario's own horizon.
+ */
 function shortenedHorizonUs({ horizonUs, warmUpUs, failures, rollouts }: Model): number {
   const timesUs = [
     ...failures.flatMap(({ occurrence }) => (occurrence.kind === "at" ? occurrence.timesUs : [])),

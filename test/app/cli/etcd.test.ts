@@ -69,8 +69,8 @@ describe("seatrial etcd", () => {
     expect(elections[0]).toBe(
       "cell,electionTimeout,replication,atSeconds,term,leader,centre,before,cause,campaigns,leaderlessSeconds",
     );
-    // There are two variants with two replications, and each run elects a first leader and another after the
-    // crash.
+    // The file has a header and eight rows: there are four runs (two variants with two replications each),
+    // and each run has one election at the start and one after the crash.
     expect(elections).toHaveLength(1 + 8);
     const occurrences = workspace.read("out/occurrences.csv").trimEnd().split("\n");
     expect(occurrences).toHaveLength(1 + 4);

@@ -1,4 +1,7 @@
-/** Invalid input must report every error with its line, exit with 2 and write nothing. */
+/**
+ * Tests that for invalid input, a command reports every error with its line number, exits with code 2 and
+ * writes no results.
+ */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
@@ -11,7 +14,7 @@ beforeAll(() => {
 afterAll(() => workspace.remove());
 
 interface InvalidCase {
-  /** The replacement that makes the scenario invalid. */
+  /** A text replacement that makes the valid base scenario invalid. */
   readonly scenario?: readonly [from: string | RegExp, to: string];
   readonly manifest?: readonly [from: string | RegExp, to: string];
   readonly expected: readonly RegExp[];

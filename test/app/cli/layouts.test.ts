@@ -1,4 +1,7 @@
-/** `seatrial compare` with several scenarios, which compares them as layouts. */
+/**
+ * Tests `seatrial compare` with several scenario files. Each file describes one cluster layout, and the
+ * command compares how the layouts recover from their failures.
+ */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Workspace } from "./harness.js";
 

@@ -64,7 +64,8 @@ describe("docs/reference/output-files.md", () => {
     expect([code, stderr]).toEqual([0, ""]);
     const chapter = sectionOf(page, `## ${heading}`);
     for (const [file, text] of Object.entries(workspace.texts(heading))) {
-      // A chapter refers to the scenario's tables and to objectives.csv instead of repeating their columns.
+      // The page does not repeat the columns of a file that it documents elsewhere. The Scenario chapter's
+      // section on the file therefore counts too, and so does the section on objectives.csv.
       const shared = file === "objectives.csv" ? page : sectionOf(page, "## Files of a Scenario");
       const explained =
         chapter + sectionOf(shared, `### \`${file === "primary.csv" ? "comparison.csv" : file}\``);

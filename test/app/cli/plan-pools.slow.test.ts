@@ -1,13 +1,14 @@
 /**
- * `seatrial plan` with several pools: the search by placement, its verification by simulation, and the
- * counter-examples.
+ * Tests `seatrial plan` with several node pools. The command searches for node counts by scheduling the pods
+ * without simulating, and verifies the result by simulation. It also writes counter-examples, which are
+ * scenarios that fail with fewer nodes.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, Workspace } from "./harness.js";
 
 /**
- * Twelve pods of 1 CPU on nodes of 3 CPUs. With two nodes in each centre, the cluster survives the loss of
- * any one centre.
+ * A scenario with three centres and 3-CPU nodes, for a workload of twelve 1-CPU pods. Four nodes must remain
+ * after the loss of any one centre.
  */
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -57,8 +58,8 @@ describe("a plan for several pools", () => {
     );
     expect(code).toBe(0);
     const { plan, proofs, settled } = JSON.parse(stdout) as Printed;
-    // Without the expensive centre the other two need four nodes each, which costs 8. Two nodes in every
-    // centre cost 10.
+    // Four nodes must remain after the loss of any centre. A node costs 1 in centres a and b, and 3 in centre
+    // c. Four nodes each in a and b cost 8, whereas two nodes in every centre would cost 10.
     expect(plan.search).toMatchObject({
       counts: { "a/web": 4, "b/web": 4, "c/web": 0 },
       cost: 8,
@@ -94,8 +95,8 @@ describe("a plan for several pools", () => {
 
   it("reports the cost of one more replica", async () => {
     const args = ["plan", "three.yaml", "--no-simulate", "--replica", "default/web", "--out", "replica"];
-    // After the loss of a centre the remaining nodes are full, and the cheap pools are already at their
-    // maximum.
+    // After the loss of a centre the remaining nodes are full, so another replica needs another node. The
+    // pools in a and b are at their maximum size, so the node must be in c, where it costs 3.
     expect((await workspace.inProcess(...args)).stdout).toContain("One more replica of default/web costs 3.");
   });
 

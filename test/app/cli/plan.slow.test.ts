@@ -17,7 +17,10 @@ interface Case {
   readonly replicas: number;
   readonly cpu: string;
   readonly objective: string;
-  /** A failure to inject. It also turns on the full control plane. */
+  /**
+   * A failure to inject. If it is set, the scenario simulates the full control plane instead of the ideal
+   * one.
+   */
   readonly failure?: string;
   readonly policy?: string;
 }
@@ -85,7 +88,9 @@ function writeCase(folder: string, { replicas, cpu, objective, failure }: Case):
   return workspace.write(`${folder}/scenario.yaml`, text);
 }
 
-/** Returns whether the objectives are met for each count from 1 to 6. */
+/**
+ * Simulates the scenario with 1 to 6 nodes and returns, for each node count, whether the objectives are met.
+ */
 async function bruteForce(file: string, policyName = "default"): Promise<boolean[]> {
   const files = fileSource(workspace.folder);
   const { scenario } = parseScenario(file, files);
@@ -148,7 +153,8 @@ describe("plan", () => {
       codes.push((await workspace.runPrinted(`${command} --quiet --workers 0`)).code);
     }
     expect(codes).toEqual([0, 1]);
-    // The printed command writes the same results as the search did.
+    // The last printed command, which uses three nodes, must write the same summary as the search wrote for
+    // three nodes.
     expect(workspace.read("results/placement/summary.csv")).toEqual(
       workspace.read("results/placement-plan/nodes-3/summary.csv"),
     );

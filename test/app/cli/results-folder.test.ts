@@ -1,6 +1,6 @@
 /**
- * The results folder: partial results never replace complete ones, and one unwritable file does not prevent
- * the summary or the other files.
+ * Tests how commands write their results folder. Partial results must not replace complete ones. If one file
+ * cannot be written, the command must still print its summary and write the other files.
  */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** Every kind of experiment can be killed and resumed, or sharded and merged, with the same bytes as an undisturbed run. */
+/**
+ * Tests that each kind of experiment can be killed and resumed, or split into shards and merged. The result
+ * files must be byte-identical to those of an uninterrupted run.
+ */
 import { cpSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -134,7 +137,7 @@ describe.each([
       const ended = await run(`shards/shard-${shard}-of-3`, "--shard", `${shard}/3`, "--quiet");
       expect(ended).toMatchObject({ code: 0, stderr: "" });
     }
-    // A batch system restarts a shard that has already finished.
+    // Rerunning a finished shard must succeed, because a batch system may restart it.
     expect((await run("shards/shard-2-of-3", "--shard", "2/3", "--resume", "--quiet")).code).toBe(0);
     const merged = await workspace.inProcess("merge", `out-${kind}/shards`, "--out", `out-${kind}/merged`);
     expect(merged.code, merged.stderr).toBe(code);

@@ -51,7 +51,8 @@ describe("seatrial schedule", () => {
     return JSON.parse(stdout) as Report;
   };
   /**
-   * Returns `name → node` for each pod in order, with the outcome in place of the node for an unplaced pod.
+   * Returns `name → node` for each pod in order. For a pod without a node, the outcome is shown instead, as
+   * in `name → pending`.
    */
   const where = ({ placements }: Report): string[] =>
     placements.map(({ name, node, outcome }) => `${name} → ${node ?? outcome}`);
@@ -115,7 +116,8 @@ describe("seatrial schedule", () => {
     );
     const result = await report("--snapshot", "empty.json", "--add", "workloads.json");
     const names = result.placements.map(({ name }) => name.replace(/^web-[a-z0-9]{6}/, "web-HASH")).sort();
-    // The DaemonSet does not tolerate the taint of n3. It does run on n4, because DaemonSets ignore a cordon.
+    // The DaemonSet `agent` gets no pod on n3, whose taint it does not tolerate. It does get one on the
+    // cordoned n4, because DaemonSet pods tolerate a cordon.
     const agents = ["agent-n1", "agent-n2", "agent-n4"];
     const jobs = ["batch-1", "batch-2"];
     expect(names).toEqual([
@@ -350,7 +352,8 @@ describe("seatrial schedule", () => {
       priorityClassName: "important",
       containers: [{ name: "mail", image: "registry.example/mail:2.0" }],
     });
-    // The manifests parse as a snapshot. The only error is the PriorityClass that the new snapshot lacks.
+    // The printed manifests must be readable as part of a snapshot. `explain` then reports that this snapshot
+    // lacks the pods' PriorityClass.
     workspace.write("placed.yaml", stdout);
     snapshot("nodes.json", nodeJson("prod-1"), nodeJson("prod-2"), nodeJson("dr-1"), nodeJson("remote-1"));
     const again = await workspace.inProcess("explain", "--snapshot", "nodes.json", "placed.yaml");

@@ -61,8 +61,8 @@ describe("a study", () => {
     expect(stdout).toContain("How many nodes?\nnodes: 3 variants, 2 policies, 30 runs");
     expect(stdout).toMatch(/^podsPending of cluster is lowest with .+ \(.+\), highest with .+ \(.+\)\.$/m);
     const rows = workspace.read("whole/primary.csv").trim().split("\n");
-    // There are 3 comparisons between policies (one for each variant) and 2 × 2 between variants (two for
-    // each policy).
+    // The file has a header and seven comparisons. The two policies are compared in each of the three
+    // variants (3 rows), and for each policy two variants are compared with the first variant (4 rows).
     expect(rows).toHaveLength(1 + 7);
     expect(rows[0]).toMatch(
       /^count,metric,of,unit,baseline,policy,n,.*,detectableDifference,baselineVariant$/,
@@ -213,11 +213,15 @@ export default definePolicy({ name: "Bad", dependsOn: "node", score: () => { thr
   });
 });
 
-/** Builds a journal that has all runs but no results yet, as it is just before a study finishes. */
+/**
+ * Builds the CSV journal that version 0.1 kept in `unfinished/` for resuming a study. The journal lists all
+ * runs, as it would just before the study writes its results.
+ */
 async function keepUnfinished(): Promise<{ readonly kept: string }> {
   const kept = join(workspace.folder, "half/unfinished");
   if (sizeOf(kept) > 0) return { kept };
-  // The finished tables have the same lines as the journal, in a different order.
+  // The result files of the finished study can serve as the journal, because they have the same lines in a
+  // different order.
   for (const name of ["cells.csv", "replications.csv"])
     cpSync(join(workspace.folder, "whole", name), join(kept, name));
   const {

@@ -1,4 +1,7 @@
-/** Manual changes are written into the scenario's text without altering anything else. */
+/**
+ * Tests that the changes a user makes on the web page are written into the scenario's YAML text without
+ * altering anything else.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -53,7 +56,7 @@ function read(text: string): Written {
   return document?.data as Written;
 }
 
-/** The reference implementation, which applies {@link CHANGES} to the parsed data. */
+/** Returns the expected result: the parsed scenario with the effects of {@link CHANGES} added by hand. */
 function changed({ spec, ...others }: Written) {
   const { failures = [], workload = {}, controlPlane = {}, actors = [], topology = {}, policies = [] } = spec;
   const rollout = { at: "100s", deployment: "shop/web", change: { replicas: 3 } };

@@ -1,4 +1,8 @@
-/** A change must not affect anything before its time, and the observed state must follow the actual state. */
+/**
+ * Tests changes that a user makes on the web page, such as injecting a failure. A change must not affect the
+ * run before the time at which it happens. The page must also show how each component's view of a node lags
+ * behind the node's actual state.
+ */
 import { describe, expect, it } from "vitest";
 import { nodePlaces } from "../../../src/analysis/results/report-input.js";
 import { changedScenario } from "../../../src/app/web/changed-scenario.js";

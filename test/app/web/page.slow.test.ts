@@ -17,7 +17,10 @@ const browserFile = (process.env.PATH ?? "")
   .find((file) => existsSync(file));
 if (browserFile === undefined) console.warn("seatrial.html is not opened: no Chromium on the PATH");
 
-/** `npm run nightly` runs all shipped scenarios. */
+/**
+ * Only one scenario is run by default. `npm run nightly` sets SEATRIAL_SCENARIOS=all to run all shipped
+ * scenarios.
+ */
 const SCENARIOS = process.env.SEATRIAL_SCENARIOS === "all" ? shippedScenarios(ROOT) : ["late-service"];
 /** The timeout is generous because the machine may be busy. */
 const TIMEOUT_MS = 150_000;
@@ -58,7 +61,10 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     await context.close();
   });
 
-  /** Waits for the run to finish and returns the digest of each policy. */
+  /**
+   * Waits until the page has finished simulating, and returns the digest (a hash of the run) that it shows
+   * for each policy.
+   */
   async function digests(): Promise<Record<string, string>> {
     await page.waitForSelector("code[data-policy], .errors", { timeout: 300_000 });
     expect(await page.locator(".errors").allTextContents()).toEqual([]);

@@ -1,4 +1,7 @@
-/** The replayed state must agree with the run's pod table at every time. */
+/**
+ * Tests the web page's playback of a run. At any time, it must show the same pods on each node as the run's
+ * pod table (pods.csv).
+ */
 import nodePath from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -13,7 +16,9 @@ import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** A running pod, a Pending pod, and a StatefulSet whose pod is recreated under the same name. */
+/**
+ * A scenario with a running pod, a Pending pod, and a StatefulSet whose pod is recreated under the same name.
+ */
 const SNAPSHOT = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: snapshot }
@@ -40,7 +45,10 @@ function simulated(file: string, from = fileSource()): { run: Replication; playb
   return { run, playback: playbackOf(run, study.model, nodePlaces(study.model.topology)) };
 }
 
-/** The pods on each node and the number of Pending pods, according to the pod table. */
+/**
+ * Computes from the run's pod table which pods are on each node at the given time, and how many pods have no
+ * node yet.
+ */
 function byTables({ pods }: Replication, { nodes }: Playback, seconds: number) {
   const at = seconds * 1e6;
   const existing = pods
@@ -66,7 +74,8 @@ describe("a replayed run", () => {
   ])("places the pods as the pod table does, moving forwards and backwards: %s", (_, simulateCase) => {
     const { run, playback } = simulateCase();
     const state = new ClusterState(playback);
-    // The offset puts each time between two events, so that the order of simultaneous events does not matter.
+    // Events happen at whole microseconds. Adding half a microsecond puts each sample between events, so that
+    // the order of simultaneous events does not matter.
     const times = Array.from({ length: 40 }, (_, index) => (index * playback.endSeconds) / 40 + 0.000_000_5);
     for (const seconds of [...times, ...times.toReversed()]) {
       state.moveTo(seconds);

@@ -1,4 +1,7 @@
-/** The page reuses the trial runs of a generated scenario, so they must equal a fresh run of it. */
+/**
+ * When the web page generates a scenario from manifests, it simulates the scenario as a trial and caches the
+ * result. This tests that the cached result equals that of a new simulation.
+ */
 import { expect, it } from "vitest";
 import { openFiles, trialResult } from "../../../src/app/web/open.js";
 import { runFolder } from "../../../src/app/web/run.js";
@@ -21,6 +24,7 @@ it("gives the same result from the cached trial as from running the generated sc
     if (ran.kind !== "ran") throw new Error(ran.lines.join("\n"));
     return ran;
   };
-  // An explicit number of replications bypasses the cached trial, even if it is the same number.
+  // An empty `runs` option uses the cached result. An explicit number of replications forces a new
+  // simulation, even if it equals the default of 5.
   expect(await shown("")).toEqual(await shown("5"));
 });

@@ -9,7 +9,8 @@ describe("a tally", () => {
   it("computes the mean and the sample variance", () => {
     const tally = new Tally();
     for (const value of [2, 4, 4, 4, 5, 5, 7, 9]) tally.add(value);
-    // mean 40/8; squares 9+1+1+1+0+0+4+16 = 32, over 7
+    // The mean is 40 / 8 = 5. The sample variance is the sum of the squared deviations from the mean (32)
+    // divided by n − 1 (7).
     expect(tally).toMatchObject({ count: 8, mean: 5, min: 2, max: 9 });
     expect(tally.variance).toBeCloseTo(32 / 7, 14);
   });
@@ -27,15 +28,15 @@ describe("a tally", () => {
   it("stays accurate for large values that are close together", () => {
     const tally = new Tally();
     for (const value of [1e15 + 4, 1e15 + 7, 1e15 + 13, 1e15 + 16]) tally.add(value);
-    expect(tally.variance).toBe(30); // 36 + 9 + 9 + 36 over 3
+    expect(tally.variance).toBe(30); // The squared deviations from the mean add up to 90, and n − 1 is 3.
   });
 });
 
 describe("a level", () => {
   it("weights each value by its duration", () => {
     const level = new Level();
-    level.set(10, 4); // 0 for 10 µs
-    level.add(30, -1); // 4 for 20 µs, then 3
+    level.set(10, 4); // The value is 0 until 10 µs, and then 4.
+    level.add(30, -1); // The value drops to 3 at 30 µs.
     expect(level.value).toBe(3);
     expect(level.integral(40)).toBe(4 * 20 + 3 * 10);
     expect(level.mean(40)).toBe(110 / 40);
@@ -73,7 +74,8 @@ describe("quantiles", () => {
   it("interpolate linearly between the nearest values", () => {
     const quantiles = new Quantiles();
     for (const value of [40, 10, 30, 20]) quantiles.add(value);
-    // positions 0, 0.75, 1.5, 2.7, 3
+    // Quantile p lies at index p × (n − 1) of the sorted values. Here the indexes are 0, 0.75, 1.5, 2.7 and
+    // 3.
     expect([0, 0.25, 0.5, 0.9, 1].map((p) => quantiles.quantile(p))).toEqual([10, 17.5, 25, 37, 40]);
     quantiles.add(0);
     expect(quantiles.quantile(0.5)).toBe(20);
@@ -107,8 +109,8 @@ describe("quantiles", () => {
 describe("a series", () => {
   it("has the time-weighted mean of each column in each interval", () => {
     const series = new SeriesRecorder(10, ["a", "b"]);
-    series.set(0, 5, 8); // a: 0 for 5, then 8
-    series.add(0, 27, -6); // … until 27, then 2
+    series.set(0, 5, 8); // Column a is 0 until 5 µs, and then 8.
+    series.add(0, 27, -6); // Column a drops to 2 at 27 µs.
     series.set(1, 0, 1);
     series.set(1, 20, 3);
     expect(series.table(34)).toEqual({
@@ -118,7 +120,7 @@ describe("a series", () => {
         [4, 1],
         [8, 1],
         [(8 * 7 + 2 * 3) / 10, 3],
-        [2, 3], // the last interval is only 4 µs long
+        [2, 3], // The last interval is only 4 µs long.
       ],
     });
   });

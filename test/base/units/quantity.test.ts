@@ -12,7 +12,7 @@ import {
 const GIGA = 1_000_000_000n;
 const NANO_EXPONENT = 9;
 
-/** The factor of each suffix, as a numerator and a denominator. */
+/** The multiplier that each quantity suffix stands for, as a numerator and a denominator. */
 const SUFFIXES: readonly (readonly [suffix: string, up: bigint, down: bigint])[] = [
   ["n", 1n, GIGA],
   ["u", 1n, 1_000_000n],

@@ -74,7 +74,10 @@ describe("Durations", () => {
   });
 });
 
-/** Durations of a second or more are rounded to milliseconds. */
+/**
+ * Rounds a duration as `formatDuration` does: to whole milliseconds if it is a second or more, and not at all
+ * otherwise.
+ */
 function roundedAsShown(micros: number): number {
   if (Math.abs(micros) < SECOND) return micros;
   return Math.sign(micros) * Math.round(Math.abs(micros) / 1000) * 1000;

@@ -26,8 +26,9 @@ interface Status {
 }
 
 /**
- * Submits a manifest as a dry run. Returns "taken", or each reason for the rejection without its examples and
- * regular expressions.
+ * Submits a manifest to the API server as a dry run. Returns ["taken"] if the server accepts it, and
+ * otherwise the reasons for the rejection. The examples and regular expressions that the server appends to a
+ * reason are removed.
  */
 export async function submitDryRun(server: string, manifest: Manifest): Promise<string[]> {
   const { apiVersion = "", kind = "", metadata } = manifest;
@@ -64,8 +65,9 @@ interface Container {
 type Amounts = Readonly<Record<string, string>>;
 
 /**
- * Creates the pods one at a time in a temporary namespace that has these LimitRanges and ResourceQuotas.
- * Returns the resources of each pod's containers, or the reason why the pod was rejected.
+ * Creates a temporary namespace with the LimitRanges and ResourceQuotas in `bounds`, and then creates the
+ * pods in it one at a time. Returns, for each pod, the resources of its containers or the reason why it was
+ * rejected.
  */
 export async function createPods(
   server: string,

@@ -1,11 +1,15 @@
 /**
- * A brute-force reference implementation of the linearizability check. It tries every order of every subset
- * of the operations that includes all those with a response.
+ * A brute-force reference implementation of the linearizability check. It tries every order of the operations
+ * that is consistent with their call and return times. An operation without a response may also be left out,
+ * because it may never have taken effect.
  */
 import type { KeyValue, KvOutcome, KvRequest, Operation } from "../../../tools/consistency/history.js";
 import { NaiveStore } from "./naive-store.js";
 
-/** Practical for up to about seven operations. */
+/**
+ * Returns whether the history is linearizable. The search is only fast enough for up to about seven
+ * operations.
+ */
 export function isLinearizableByBruteForce(history: readonly Operation[], usesRevisions = true): boolean {
   const place = (store: NaiveStore, left: readonly Operation[]): boolean => {
     if (left.every((operation) => operation.answer === undefined)) return true;
@@ -32,9 +36,10 @@ export function isLinearizableByBruteForce(history: readonly Operation[], usesRe
 }
 
 /**
- * Returns the requests to try for an operation. When revisions are ignored, a comparison with a revision
- * above 0 may succeed or fail if the key exists, and always fails if it does not. It is therefore replaced by
- * two variants: "the key exists" and "false".
+ * Returns the requests to try for an operation, which is normally just its own request. The exception is a
+ * transaction that compares modRevision with a value above 0 while revisions are ignored. That comparison may
+ * succeed or fail if the key exists, and always fails otherwise. The transaction is therefore tried twice:
+ * once with a condition that the key exists, and once with a condition that is always false.
  */
 function variantsOf({ request }: Operation, usesRevisions: boolean): readonly KvRequest[] {
   if (usesRevisions || request.type !== "txn") return [request];

@@ -1,11 +1,13 @@
-/** Corrupts a valid history, to test that the checkers detect it. */
+/**
+ * Corrupts a valid history of etcd operations, to test that the consistency checkers detect the corruption.
+ */
 
 import type { RandomStream } from "../../../src/engine/random.js";
 import type { KeyValue, KvOutcome, Operation, RangeOutcome } from "../../../tools/consistency/history.js";
 
 /**
- * Returns the history with one field of one response changed. A history without responses is returned
- * unchanged.
+ * Returns the history with a random change to one response, either to its revision or to its result. The
+ * change can happen to leave the response valid. A history without responses is returned unchanged.
  */
 export function corrupt(history: readonly Operation[], random: RandomStream): readonly Operation[] {
   const answered = [...history.keys()].filter((at) => history[at]?.answer !== undefined);
@@ -37,7 +39,10 @@ function corruptOutcome(outcome: KvOutcome, history: readonly Operation[], rando
   }
 }
 
-/** Substitutes another read result from the same history, or alters one field of the first key. */
+/**
+ * Corrupts the result of a read. It either substitutes the result of a random read from the same history, or
+ * alters one field of the first key-value pair.
+ */
 function corruptRange(
   outcome: RangeOutcome,
   history: readonly Operation[],

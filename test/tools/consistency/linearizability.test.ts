@@ -268,7 +268,8 @@ describe("linearizability of random histories", () => {
         expect(order.filter((one) => one.answer !== undefined)).toHaveLength(
           history.filter((one) => one.answer !== undefined).length,
         );
-        // Without overlapping operations, this order is the only possible linearization.
+        // Give the operations consecutive, non-overlapping times in the returned order. The checker then
+        // cannot reorder those with a response, so it confirms that this order reproduces the responses.
         const oneByOne = order.map((one, at) => ({
           ...one,
           callUs: 2 * at,

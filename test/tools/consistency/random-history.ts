@@ -12,13 +12,16 @@ export interface HistoryShape {
   readonly clients: number;
   readonly operations: number;
   readonly keys: number;
-  /** The number of operations without a response. Half of them take effect, some much later. */
+  /**
+   * The number of operations that get no response. Each takes effect with a probability of one half,
+   * sometimes long after its call.
+   */
   readonly unknown?: number;
   /**
    * Relative weights of the request types. The defaults are put 4, get 4, delete 1 and compare-and-swap 2.
    */
   readonly mix?: Partial<Mix>;
-  /** The number of distinct values. By default each operation has its own. */
+  /** The number of distinct values that are written. By default each operation writes its own value. */
   readonly values?: number;
   /**
    * The upper bound of each random delay: from call to effect, from effect to return, and between operations.
@@ -84,8 +87,8 @@ export function randomHistory(shape: HistoryShape): Operation[] {
 }
 
 /**
- * Gives a modRevision comparison the current revision half of the time, as if the client had just read the
- * key.
+ * With a probability of one half, rewrites a transaction to compare modRevision with the key's current
+ * modRevision, as if the client had just read the key. Other requests are returned unchanged.
  */
 function withCurrentRevision(request: KvRequest, store: NaiveStore, random: RandomStream): KvRequest {
   if (request.type !== "txn" || random.below(2) === 0) return request;

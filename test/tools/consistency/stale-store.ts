@@ -1,4 +1,7 @@
-/** Generates valid stale reads and watch streams for a store. */
+/**
+ * Generates serializable reads and watch streams that lag behind an etcd store but are valid, as input for
+ * the consistency checkers.
+ */
 
 import type { RandomStream } from "../../../src/engine/random.js";
 import {
@@ -12,7 +15,10 @@ import type { SerializableRead } from "../../../tools/consistency/serializable.j
 import type { WatchRecord, WatchRecordResponse } from "../../../tools/consistency/watches.js";
 import { randomHistory } from "./random-history.js";
 
-/** Returns a random history in which every write has a response, and the changes that it made. */
+/**
+ * Returns a random history in which every operation has a response, together with the changes that the
+ * history made to the store at each revision.
+ */
 export function randomStore(seed: number, operations = 80): { history: Operation[]; store: StoreHistory } {
   const history = randomHistory({
     seed,

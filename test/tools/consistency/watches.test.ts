@@ -1,4 +1,7 @@
-/** Violates each watch guarantee once, and corrupts one response in random watches of random stores. */
+/**
+ * Tests the checker of etcd's watch guarantees. Hand-written watches violate each guarantee in turn, and a
+ * property test corrupts one response of a random watch.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -30,7 +33,10 @@ const store = new StoreHistory([
   { revision: 6, events: [z6], calledUs: 500 },
 ]);
 
-/** Each response is given as its events or, for a progress notification, as its revision. */
+/**
+ * Builds the record of a watch on the key range [a, c). Each entry of `responses` is either a list of events
+ * or, for a progress notification, a revision.
+ */
 function watch(
   startRevision: number,
   ...responses: readonly (readonly ChangeEvent[] | number)[]

@@ -11,7 +11,8 @@ const RUNS = 60;
 const SHRINK_TRIES = 60;
 
 /**
- * For each injected bug, the seed range in which a run must expose it and the first rule that it violates.
+ * For each bug that can be injected, the seeds to try (`from` up to but excluding `to`) and a correctness
+ * rule. At least one of these fuzz runs must report a violation of that rule.
  */
 const CAUGHT: Readonly<
   Record<BugName, { readonly from: number; readonly to: number; readonly rule: string }>

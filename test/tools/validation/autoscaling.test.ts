@@ -20,7 +20,9 @@ const replay = (data: Json) => {
 };
 
 /**
- * The first timeline of each family and all single-rule timelines. `npm run conformance` replays the rest.
+ * Selects the HorizontalPodAutoscaler recordings to replay here: all that test a single rule (`h-*`), and the
+ * first of each group whose file names differ only in the `r<number>-` prefix. `npm run conformance` also
+ * replays the rest.
  */
 const seen = new Set<string>();
 const QUICK = HORIZONTAL.filter((name) => {

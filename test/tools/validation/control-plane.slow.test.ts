@@ -7,7 +7,10 @@ import { median, quantileOf, ranksApart, spread } from "../../../tools/validatio
 
 const FOLDER = "tools/recordings/control-plane-1.36";
 
-/** Enough seeds for meaningful ranges. The command itself uses 20. */
+/**
+ * The number of simulations per recording, which is enough to give a meaningful range of values. The
+ * validation command uses 20 by default.
+ */
 const SEEDS = 10;
 
 function recorded(name: string): string {

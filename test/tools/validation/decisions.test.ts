@@ -21,8 +21,9 @@ const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-schedul
 const present = readdirSync(RECORDINGS).filter((name) => name.endsWith(".json.gz"));
 
 /**
- * One recording of each small family. `npm run conformance` also replays the second recording of each (`…b`)
- * and the large ones.
+ * The recordings to replay here: one for each scheduler feature, such as taints or preemption. `npm run
+ * conformance` also replays the second recording of each feature (such as `06b-taints`) and the large
+ * clusters (`9*`).
  */
 const QUICK = present.filter((name) => /^[0-8][0-9]-/.test(name)).sort();
 const read = (name: string) => readRecording(readFileSync(join(RECORDINGS, name)));
@@ -123,8 +124,10 @@ describe("a scheduler recording", () => {
       ],
     },
     nodeOrder: ["a"],
-    // 50% of the CPU and 824 of 1024 MiB (80%) remain free, which averages 65. The requested fractions 0.5
-    // and 0 have a standard deviation of 0.25.
+    // NodeResourcesFit averages the free percentages of CPU (50) and memory (80, because it assumes 200 MiB
+    // for a pod without a memory request), which gives 65. NodeResourcesBalancedAllocation scores 100 × (1 −
+    // the standard deviation of the requested fractions). These are 0.5 for CPU and 0 for memory, so the
+    // deviation is 0.25 and the score is 75.
     steps: [
       {
         index: 0,

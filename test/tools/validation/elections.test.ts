@@ -18,7 +18,10 @@ import { splitVoteProbability } from "../../../tools/validation/elections/split-
 
 const PUBLISHED = "tools/recordings/etcd-3.5/raft-paper-figure16.json";
 
-/** The tolerance of the full run plus the sampling error of a few hundred trials. */
+/**
+ * The allowed relative error of the mean and of the tail quantile of the election time. It is wider than in
+ * `npm run validate:raft-paper`, because a few hundred trials have a larger sampling error.
+ */
 const LOOSE = { mean: 0.12, tail: 0.25 };
 
 function row(rows: readonly PublishedRow[], name: string): PublishedRow {
@@ -27,7 +30,10 @@ function row(rows: readonly PublishedRow[], name: string): PublishedRow {
   return found;
 }
 
-/** A setting without randomness: timers take 10 ms, messages 1 ms and writes 2 ms. */
+/**
+ * Election parameters without randomness. The election timeout is 10 ms, a message takes 1 ms and a disk
+ * write takes 2 ms.
+ */
 const DETERMINISTIC: ElectionSetting = {
   servers: 3,
   logLengths: [1, 1],

@@ -1,4 +1,7 @@
-/** Tests that recordings of entry point failures are parsed, simulated and compared correctly. */
+/**
+ * Tests the tool that compares simulated entry points (load balancers, DNS and virtual IPs) with recordings
+ * of real ones during a failure.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -14,8 +17,8 @@ const FOLDER = "tools/recordings/front-doors";
 const TRIALS = 100;
 
 /**
- * A recording of a Service with two endpoints, one of which is killed. The rules are updated after `rulesMs`,
- * and every second request fails until `untilMs`.
+ * Returns a made-up recording of a Service with two endpoints, one of which is killed. The nftables rules are
+ * updated `rulesMs` after the kill, and every second request fails until `untilMs`.
  */
 function recorded(rulesMs: number, untilMs: number): string {
   const failed = untilMs / 40;

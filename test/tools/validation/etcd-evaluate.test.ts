@@ -16,8 +16,9 @@ function verdicts(rule: Rule, measured: readonly (number | null)[], simulated: r
 
 describe("a measured statistic", () => {
   it("passes if it lies in the band of simulated resamples of the same size", () => {
-    // The mean of 25 samples from a uniform range of 1000 has a standard deviation of 57.7, so 99% of the
-    // means lie within 149 of 1499.5.
+    // The simulated values are uniform over a range of 1000, so their standard deviation is 288.7 and that of
+    // a mean of 25 is 57.7. The band for 99 % of the means is therefore 1499.5 ± 2.576 × 57.7, or about 1351
+    // to 1648.
     const [evaluated] = evaluate(
       [
         statistic(
@@ -101,8 +102,8 @@ describe("an invariant", () => {
 
 describe("multiple statistics in one file", () => {
   /**
-   * Without the correction for multiple comparisons, two or three of these correct values would lie outside
-   * their bands.
+   * The test makes 240 comparisons (20 files, 6 statistics, mean and median), each against a 99 % band.
+   * Without the correction for multiple comparisons, two or three would be expected to fail by chance.
    */
   it("are evaluated together, so that a correct model rarely fails", () => {
     let failed = 0;

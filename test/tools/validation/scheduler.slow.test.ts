@@ -40,7 +40,8 @@ describe("scheduler timing recordings", () => {
   it("a scheduler that waits out the backoff while its active queue is empty is detected", () => {
     const file = recorded("sched");
     const attempts = file.attempts_ms as Record<string, number[]>;
-    // Keep about as many attempts as a backoff that doubles from 1 s to 10 s would allow.
+    // Keep every fifth recorded scheduling attempt. That is about as many as a scheduler would make if it
+    // always waited for its backoff, which doubles from 1 s to 10 s.
     const few = { ...attempts, "retry-0": (attempts["retry-0"] ?? []).filter((_, index) => index % 5 === 0) };
     expect(missedOf({ ...file, attempts_ms: few, bursts: [] })).toContain("unusable nodes: attempts");
   });

@@ -25,7 +25,9 @@ describe("the statistics of a study", () => {
   });
 
   it.each([4, 8, 12])("find the minimum detectable difference of %i replications in 80% of studies", (n) => {
-    // The differences have a standard deviation s of 1. The half-width of an interval is t × s / √n.
+    // The differences between the policies are drawn from a standard normal distribution. The minimum
+    // detectable difference is computed from the root mean square of the confidence intervals' half-widths in
+    // 500 studies.
     const values = (study: number): number[] =>
       Array.from({ length: n }, (_, i) => normal(study + 5_000 * n, i));
     const halves = Array.from({ length: 500 }, (_, study) => {

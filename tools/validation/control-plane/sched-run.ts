@@ -188,7 +188,7 @@ interface Step {
   run(user: User): void;
 }
 
-/** Simulates one replication of the rebuilt cluster. */
+/** Simulates the model of the recorded cluster once, with the random numbers of the given replication. */
 export function simulateSched(
   recording: SchedRecording,
   { model, policy }: Rebuilt,

@@ -1,7 +1,7 @@
 /**
  * Replays the injected actions of a recording on a simulated cluster: it kills, pauses and restarts
- * processes, and creates and deletes pods. Node crashes are handled separately, as failures of the rebuilt
- * model.
+ * processes, and creates and deletes pods. Node crashes are not replayed here, because the model of the
+ * recorded cluster already contains them as scheduled failures.
  */
 
 import { MILLISECOND } from "../../../src/base/units/time.js";

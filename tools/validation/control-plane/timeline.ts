@@ -16,8 +16,8 @@ import { watchRows } from "./watcher.js";
 const PHASE_KNOWN_TO_MS = 100;
 
 /**
- * Simulates the rebuilt cluster once and returns its timeline, which includes the creation of the initial
- * objects.
+ * Simulates the model of the recorded cluster once. Returns the simulated timeline, which includes the
+ * creation of the initial objects.
  */
 export function simulateTimeline(
   recording: Recording,

@@ -18,7 +18,11 @@ export interface PodKind {
 
 /** Identifies the rule and workload that a check evaluates. */
 export interface CheckedRule {
-  /** The rule's name. For a constraint in a manifest, this is the field name and the topology key. */
+  /**
+   * The rule's name. For a scheduling constraint in a manifest, the name has the form `<field>/<node label
+   * key>`, such as `podAntiAffinity/kubernetes.io/hostname`. The key is the constraint's topologyKey, except
+   * for `nodeAffinity`, where it can be any label key that the pod selects nodes by.
+   */
   readonly rule: string;
   /** Whether the rule comes from the scenario or from the workload's manifest. */
   readonly source: "scenario" | "manifest";
