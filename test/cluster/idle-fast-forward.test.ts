@@ -1,6 +1,7 @@
 /**
- * A differential test of idle fast-forward on whole clusters. The reference implementation simulates every
- * tick, heartbeat and node visit.
+ * A differential test on whole clusters. While a cluster is idle, the simulator skips periodic events (idle
+ * fast-forward). The results must equal those of a reference implementation that simulates every Raft tick,
+ * heartbeat and node health check.
  */
 import { describe, expect, it } from "vitest";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -11,8 +12,8 @@ import { threeCentresStudy } from "./scenarios.js";
 const RUNS = 10;
 
 /**
- * Four kinds of link: fast, slow, long-tailed, and one that is lossy and slow enough for responses to outlast
- * a tick.
+ * Four kinds of network link: a fast one, a slow one, one with long-tailed latency, and a lossy one whose
+ * round trip can take longer than a Raft tick.
  */
 const LINKS: readonly { readonly oneWayUs: Variate; readonly loss: number }[] = [
   { oneWayUs: { kind: "constant", value: 1_000 }, loss: 0 },

@@ -38,19 +38,24 @@ export interface HarnessOptions {
   readonly graceSeconds?: number;
   readonly periodSeconds?: number;
   readonly requestUs?: Variate;
-  /** The model's objects, for lookups only. They are not applied to the store. */
+  /**
+   * Kubernetes objects that the components can look up in the model. They are not created in the API store.
+   */
   readonly objects?: readonly KubernetesObject[];
-  /** A third of it is reserved for critical pods. */
+  /** The kubelet's shutdownGracePeriod, in seconds. A third of it is reserved for critical pods. */
   readonly shutdownGraceSeconds?: number;
   /** The time from a container's start until it responds; 0.5 s by default. */
   readonly readinessUs?: Micros;
   readonly taints?: readonly Taint[];
   /**
-   * Use the reference implementation of the node lifecycle controller, which visits every node in every pass
-   * and runs every tick.
+   * If true, the harness uses the unoptimised node lifecycle controller, which checks every node in every
+   * monitor period and skips no timer tick.
    */
   readonly literal?: boolean;
-  /** The allocatable resources of each node, in nano-units. By default every pod fits. */
+  /**
+   * The allocatable resources of each node, in billionths of the resource's unit (nanocores for CPU). By
+   * default every pod fits.
+   */
   readonly allocatable?: ResourceList;
 }
 
@@ -70,7 +75,7 @@ export class NodeHarness {
   readonly lifecycle: NodeLifecycle;
   readonly eviction: TaintEviction;
   readonly gc: PodGc;
-  /** For each centre, whether its API accepts writes. */
+  /** For each centre (zone), whether clients there can write to the API. */
   readonly #writable: boolean[];
   readonly #requestUs: Variate;
   #availability: (() => void)[] = [];

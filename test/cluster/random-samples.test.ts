@@ -1,6 +1,6 @@
 /**
- * Tests that random numbers are addressed by purpose, so that extra steps under one policy do not shift other
- * samples.
+ * Tests that each use of randomness, such as watch latency or pod start-up time, has its own sequence of
+ * random numbers. A policy that causes extra samples of one kind then does not change the samples of another.
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
@@ -51,7 +51,7 @@ describe("a node that lost power briefly", () => {
     const { model, ...study } = threeCentresStudy(
       "    - { kind: power, scope: { node: remote-dr-web-1 }, at: 3m, for: 2s }",
     );
-    // The node is back before the grace period ends.
+    // With a 5 s boot time, the node is back before the node monitor grace period ends.
     const kubelet = { ...model.kubelet, bootUs: { kind: "constant" as const, value: 5 * SECOND } };
     const { cluster } = clusterOf({ ...study, model: { ...model, kubelet } });
     const { sim, store } = cluster;

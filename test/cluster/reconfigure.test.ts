@@ -7,7 +7,10 @@ import { loadScenario } from "../../src/scenario/compile/compile.js";
 
 const MINUTE = 60e6;
 
-/** Builds three centres of three nodes. `more` holds further lines of the spec. */
+/**
+ * Loads a scenario with three centres of three nodes each. `more` holds further YAML lines for its spec, and
+ * `joining` lists the nodes that join during the run.
+ */
 function loaded(more: string, replicas = 9, joining = "") {
   const centre = (name: string) =>
     `          - { name: ${name}, nodePools: [{ name: web, count: 3, allocatable: { cpu: "4", memory: 8Gi } }] }\n`;
@@ -53,7 +56,8 @@ describe("during a run", () => {
       expect(late).toHaveLength(6);
       return new Set(late.map(({ node }) => node)).size;
     };
-    // BestFit fills nodes with three free cores one after another, whereas WorstFit spreads the pods.
+    // Each node has three free cores, and the six new pods request one core each. BestFit packs them onto two
+    // nodes, whereas WorstFit spreads them over six.
     expect(nodesOfLate("BestFit")).toBe(2);
     expect(nodesOfLate("WorstFit")).toBe(6);
   });
@@ -78,7 +82,7 @@ describe("during a run", () => {
   it("nodes join with the labels of their centre, and take the Pending pods", () => {
     const waiting = (pods: ReturnType<typeof run>["pods"]) =>
       pods.filter(({ scheduledUs }) => scheduledUs === null);
-    // There are 36 cores for 38 pods.
+    // After the scale-up there are 38 pods of one core each, but the nine nodes have only 36 cores.
     expect(waiting(run("", 32).pods)).toHaveLength(2);
     const { pods } = run("", 32, "{ name: more, at: 6m, count: 2, like: a-web-0, centre: b }");
     expect(waiting(pods)).toEqual([]);

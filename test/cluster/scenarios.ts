@@ -9,8 +9,8 @@ import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 
 /**
- * Compiles a scenario. `files` holds the other files that it references. Throws an error that lists all
- * problems.
+ * Compiles the YAML text of a scenario. `files` holds the other files that it references. If the scenario is
+ * invalid, throws an error that lists the validation messages.
  */
 export function studyOf(text: string, files: Readonly<Record<string, string>> = {}): ScenarioModel {
   const all: Readonly<Record<string, string>> = { ...files, "scenario.yaml": text };
@@ -52,8 +52,9 @@ export function clusterOf(
 }
 
 /**
- * Returns a scenario with three centres of `nodes` nodes in two sites, 2+2+1 etcd members, a Deployment
- * spread over the zones, and traffic in every centre.
+ * Returns the YAML of a scenario with three centres in two sites. Each centre has `nodes` nodes and its own
+ * users. The five etcd members are placed 2+2+1, and one Deployment is spread over the centres. The manifests
+ * follow the scenario after a `---FILE---` line.
  */
 export function threeCentres(
   failures: string,
@@ -117,7 +118,7 @@ spec: { selector: { app: web }, ports: [{ port: 80 }] }
 `;
 }
 
-/** Compiles {@link threeCentres}. */
+/** Compiles the scenario that {@link threeCentres} returns. */
 export function threeCentresStudy(
   failures: string,
   options: Parameters<typeof threeCentres>[1] = {},

@@ -27,7 +27,10 @@ ${more}
   failures: [${failures}]`);
 }
 
-/** Returns a function that gives the success rate at a time. It must be called with increasing times. */
+/**
+ * Starts a cluster with these failures, and returns a function that gives the request success rate at a given
+ * minute. That function advances the simulation, so call it with increasing times.
+ */
 function successRateUnder(failures: string): (atMinutes: number) => number {
   const study = studyWith(failures);
   const { cluster } = clusterOf(study);
@@ -59,7 +62,7 @@ describe("a standby cluster", () => {
     const { model, policies } = studyWith("{ kind: power, scope: { centre: first }, at: 5m }", load);
     const { metrics } = simulate(model, present(policies[0], "a study has a policy"), 0);
     const lost = metrics.find(({ metric }) => metric === "requestsLost")?.value;
-    // 10 requests per second are lost for one minute.
+    // Users send 10 requests per second and the failover takes 60 s, so about 600 requests are lost.
     expect(lost).toBeGreaterThan(550);
     expect(lost).toBeLessThan(650);
   });

@@ -25,7 +25,8 @@ it.each([
       isReversed = true;
       heap.reorder();
     }
-    // The queue grows in the first half and shrinks in the second.
+    // Pop 0.5 entries per push on average in the first half of the test and 1.5 in the second, so that the
+    // heap first grows and then shrinks.
     for (let i = random.below(id < 6_000 ? 2 : 4); i > 0; i--) {
       expected.sort(compare);
       expect(heap.peek()).toEqual(expected[0]);

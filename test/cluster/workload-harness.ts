@@ -1,7 +1,7 @@
 /**
- * A minimal cluster for controller tests. Its API applies a write a few milliseconds after the client's rate
- * limiter allows it. There is one watch, the scheduler picks the emptiest node, and kubelets start and stop
- * pods in constant time.
+ * A minimal cluster for controller tests. Its fake API applies each write a few milliseconds after the
+ * client's rate limiter lets it through, and all components share one watch. A fake scheduler picks the
+ * untainted node with the fewest pods, and fake kubelets start and stop pods after fixed delays.
  */
 
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
@@ -49,7 +49,10 @@ import { layOutTopology, type PlacedNodeSpec } from "../../src/topology/topology
 export interface HarnessOptions {
   readonly seed?: string;
   readonly objects?: readonly KubernetesObject[];
-  /** The number of nodes in each centre: production and recovery in one site, and remote in another. */
+  /**
+   * The number of nodes in each of up to three centres, named `production`, `recovery` and `remote`. The
+   * first two share a site.
+   */
   readonly nodes?: readonly number[];
   readonly nodeSpec?: (name: string) => Partial<PlacedNodeSpec>;
   readonly startUs?: Micros;
@@ -101,15 +104,18 @@ export class Harness implements ClusterCore {
 
   readonly downCentres = new Set<number>();
   readonly isolatedNodes = new Set<number>();
-  /** The links that are down in both directions, as `a-b`. */
+  /**
+   * The links that are down in both directions. Each is a pair of centre ids with the lower one first, such
+   * as "0-2".
+   */
   readonly cutLinks = new Set<string>();
   loss = 0;
-  /** The nodes whose kubelets do nothing. */
+  /** The nodes whose kubelets are unresponsive, so that their pods neither start nor finish terminating. */
   readonly silentNodes = new Set<number>();
   /** The pods whose containers run and serve requests. */
   readonly serving = new Set<PodRecord>();
   readonly servingListeners: ((pod: PodRecord) => void)[] = [];
-  /** Every applied write, with its time. */
+  /** Every write that reached the store, with its time and its client. */
   readonly writes: { readonly atUs: Micros; readonly operation: ApiWrite; readonly client: string }[] = [];
   apiUp = true;
 
@@ -168,7 +174,10 @@ export class Harness implements ClusterCore {
     return this;
   }
 
-  /** Starts the controllers in a centre, or stops them for -1. */
+  /**
+   * Starts the controllers in a centre, as a newly elected leader would. If `centre` is -1, stops them
+   * instead.
+   */
   lead(centre: number): void {
     this.#leading = centre;
     for (const controller of this.controllers) {
@@ -379,7 +388,8 @@ function modelOf(options: HarnessOptions): Model {
     ...(options.maxUnavailableStatefulSet === undefined ? {} : { maxUnavailableStatefulSet: true }),
   };
   const apiServers = { instances: names.map((name, index) => ({ name, centre: index })) };
-  // The model has only the fields that these components read.
+  // This partial model has only the fields that the components under test read, which is why it needs the
+  // cast.
   return {
     name: "test",
     seed: "test",

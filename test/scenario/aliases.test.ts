@@ -132,7 +132,8 @@ describe("a replaced name", () => {
   const schemas = JSON.stringify([scenarioJsonSchema(), etcdStudyJsonSchema()]);
   const tables = scenarioReference() + etcdStudyReference();
 
-  // `says` belongs to the file of a container network, which has no JSON Schema.
+  // `says` is the old name of `description` in a container network file. Those files have no JSON Schema, so
+  // this alias is tested by loading one.
   it.each(["says", "description"])("%s describes a container network", (key) => {
     const files = {
       "s.yaml": STANDARD.replace("  network:\n", "  network:\n    container: { file: net.yaml }\n"),

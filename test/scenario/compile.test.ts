@@ -503,7 +503,8 @@ profiles:
         percentageOfNodesToScore: 30,
       })),
     );
-    // A built-in policy also has a profile for every scheduler name.
+    // The built-in BestFit policy also gets one profile for each schedulerName in the scheduler
+    // configuration.
     expect(policies[1]).toEqual({
       name: "BestFit",
       profiles: [profileOf("BestFit"), profileOf("BestFit", "second")],

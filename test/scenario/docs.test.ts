@@ -1,4 +1,6 @@
-/** Compiles the examples of the Scenario reference and of the page on failure kinds. */
+/**
+ * Checks that the YAML examples in docs/reference/scenario.md and docs/reference/failure-kinds.md compile.
+ */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../src/kube/read/problems.js";

@@ -68,7 +68,8 @@ describe("a small study", () => {
     ]);
     expect(operatorHost).toBe(4);
     expect(etcd.paths[0]?.[2]?.oneWayUs).toEqual({ kind: "constant", value: 5000 });
-    // The operator has the delay within a centre to every member, in any centre.
+    // The host for manual actions (host 4) reaches each member with the default delay within a centre, 170
+    // µs, even if the member is in another centre.
     expect(etcd.paths[4]?.[2]?.oneWayUs).toEqual({ kind: "constant", value: 170 });
   });
 

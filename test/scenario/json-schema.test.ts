@@ -75,7 +75,8 @@ describe("the JSON Schema of scenarios", () => {
     visit(scenarioJsonSchema(), "", (field, path) => {
       if (!("description" in field)) undescribed.push(path);
     });
-    // The parameters of a distribution are described together with the distribution.
+    // The parameters of a probability distribution need no description of their own, because the
+    // distribution's description covers them.
     expect(
       undescribed.filter((path) => !/\.(min|max|mean|median|p90|p99|sigma|sd|shape|scale)$/.test(path)),
     ).toEqual([]);

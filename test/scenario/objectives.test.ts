@@ -12,7 +12,10 @@ const DATA = `  data:
     - { of: deployment/web, copies: { from: production, to: local-dr, mode: async, lag: 2s }, writes: 100/s }
 `;
 
-/** The small scenario with these objectives before its own, and with replicated data. */
+/**
+ * Compiles the shared small test scenario, with a replicated data set added and with these objectives
+ * inserted before its existing one.
+ */
 function load(...objectives: readonly string[]) {
   return edited(
     "  objectives:\n",
@@ -30,7 +33,10 @@ function run(...written: readonly string[]) {
   return { objectives: own, rows, verdicts: evaluateObjectives(own, [policy.name], rows) };
 }
 
-/** A bound as it is written, and its value in the metric's unit. Counts are plain numbers. */
+/**
+ * For each metric unit, an example bound as a user would write it, and the number that it must compile to.
+ * Metrics with other units take a plain number.
+ */
 const BOUNDS: Partial<Record<MetricUnit, readonly [string, number]>> = {
   share: ["50%", 0.5],
   s: ["1m30s", 90],
@@ -73,7 +79,8 @@ describe("an objective", () => {
       { met: false, detail: "descheduled of cluster: no run produced this metric" },
       { met: false, detail: "rpo of etcd/objects: no run produced this metric" },
     ]);
-    // A different failure could produce the second metric, so the worst-case search continues.
+    // Only the second objective counts as untested. A different failure could produce its metric, so the
+    // search for the worst failure must keep going.
     expect(objectives.map((objective) => isUntested(objective, rows))).toEqual([false, true]);
   });
 

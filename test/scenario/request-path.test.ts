@@ -43,7 +43,8 @@ describe("entry points", () => {
     });
     expect(messages).toEqual([]);
     expect(study?.model.network.doors).toMatchObject([{ hostCapacity: 5 }]);
-    // One host holds the address and receives twice its capacity.
+    // Users send 10 requests per second. Only one host holds the virtual IP at a time, and it can serve 5 per
+    // second, so half of the requests succeed.
     const [policy] = study?.policies ?? [];
     if (study === undefined || policy === undefined) throw new Error("the scenario compiles");
     const { metrics } = simulate({ ...study.model, failures: [] }, policy, 0);

@@ -33,7 +33,8 @@ describe("distributions", () => {
     // A gamma distribution with shape 1 is exponential too.
     ["gamma by scale", { gamma: { shape: 1, scale: "10s" } }, 10 * SECOND * Math.LN2, 10 * SECOND],
     ["gamma by mean", { gamma: { shape: 4, mean: "10s" } }, 9.18015 * SECOND, 10 * SECOND],
-    // Bounded Pareto with shape 1 on [1, 2]: F(x) = 2 (1 − 1/x), mean = 2 ln 2.
+    // A bounded Pareto distribution with shape 1 on [1, 2] has the CDF 2 × (1 − 1/x). Its median is therefore
+    // 4/3 and its mean 2 ln 2.
     ["Pareto", { pareto: { shape: 1, min: "1s", max: "2s" } }, (4 / 3) * SECOND, 2 * Math.LN2 * SECOND],
     ["empirical, in any order", { empirical: ["9s", "1s", "2s"] }, 2 * SECOND, 4 * SECOND],
   ];

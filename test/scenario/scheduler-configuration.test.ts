@@ -26,8 +26,9 @@ function read(body: string): { configuration: SchedulerConfiguration | undefined
 }
 
 /**
- * Describes each plugin by its name and weight, such as `NodeResourcesFit 1`, followed by any disabled
- * extension points.
+ * Parses a scheduler configuration and returns one line per plugin of its first profile. A line has the
+ * plugin's name and score weight, such as `NodeResourcesFit 1`, followed by `-filter` or `-postFilter` if
+ * that extension point is disabled.
  */
 function pluginSummary(body: string): string[] {
   const { configuration, shown } = read(body);
@@ -125,7 +126,8 @@ describe("a KubeSchedulerConfiguration's plugins", () => {
         VolumeBinding: "0",
         PodTopologySpread: "0",
         InterPodAffinity: "0",
-        // BalancedAllocation remains at preScore, and ImageLocality has no extension point left.
+        // NodeResourcesBalancedAllocation stays in the profile, because it is still enabled at preScore.
+        // ImageLocality only implements score, so it is dropped.
         NodeResourcesBalancedAllocation: "0",
         ImageLocality: undefined,
       }),

@@ -1,4 +1,4 @@
-/** Compiles the example of the Study reference. */
+/** Checks that the YAML example in docs/reference/study.md is valid. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";

@@ -6,8 +6,8 @@ import { edited, memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./suppor
 const OTHER_MANIFEST = WEB_MANIFEST.replaceAll("name: web\n", "name: api\n");
 
 /**
- * A description of the error, the text to replace, its replacement, the expected messages and any additional
- * files. A message that ends in "…" is matched as a prefix.
+ * A test case that edits the small test scenario to cause an error or a warning. `from` is replaced by `to`,
+ * and `shown` lists the expected messages. An expected message that ends in "…" is matched as a prefix.
  */
 type ErrorCase = readonly [
   what: string,

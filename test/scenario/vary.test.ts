@@ -1,4 +1,7 @@
-/** Study and EtcdStudy share one sweep syntax and one failure vocabulary. */
+/**
+ * Tests that an EtcdStudy accepts the `vary` syntax of a Study and the failure kinds of a Scenario, as well
+ * as its own older spellings.
+ */
 import { describe, expect, it } from "vitest";
 import { runEtcdVariant } from "../../src/etcd/standalone/run.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";

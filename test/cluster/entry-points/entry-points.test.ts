@@ -327,7 +327,9 @@ describe("nginx in front of the nodes", () => {
   });
 
   it("ejects all nodes because of one dead pod in four, if the request rate is high enough", () => {
-    // With 5 nodes and a quarter of the attempts refused, all nodes are ejected after 15 requests.
+    // nginx balances over two nodes and ejects a node after one failed attempt. One pod in four refuses
+    // connections, so about three requests succeed per failure, and both nodes are ejected after about 6
+    // requests. At 1 request per second, the 3 s outage is too short for that.
     expect(outage(1, 3 * SECOND, 300).during).toBe(0);
     expect(outage(1, 3 * SECOND, 1).during).toBe(1);
   });
@@ -394,7 +396,8 @@ describe("ingress controller pods", () => {
     };
     expect(successRateWith()).toBeCloseTo(3 / 4, 12);
     expect(successRateWith({ failures: 1, forMs: 10_000, most: 1 })).toBe(1);
-    // Envoy's outlier detection ejects one of the four pods, so the third try reaches the healthy one.
+    // As with Envoy's outlier detection, a limit of 10 % still allows one of the four pods to be ejected.
+    // Three tries are then enough to reach the healthy pod.
     expect(successRateWith({ failures: 1, forMs: 30_000, most: 0.1 })).toBe(1);
   });
 

@@ -99,7 +99,8 @@ function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
   for (const { workload, replicas } of store.statefulSets) {
     const own = [...store.livePods].filter((pod) => pod.workload === workload && pod.deletingUs < 0);
     const there = own.filter((pod) => pod.ready || pod.message !== "");
-    // A StatefulSet creates no pods after one that is Pending.
+    // A StatefulSet creates its pods in order, so no pod exists with a higher ordinal than an unscheduled
+    // one.
     const waiting = there.find(({ node }) => node < 0);
     const least = waiting === undefined ? replicas : waiting.ordinal + 1;
     expect(there.length, `${workload} has its pods`).toBeGreaterThanOrEqual(least);
@@ -114,7 +115,8 @@ function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
     (pod) => pod.services.includes(0) && pod.ready && pod.deletingUs < 0,
   );
   expect([...serving].sort(), "endpoints are the ready pods").toEqual(ready.map((pod) => pod.id).sort());
-  // Requests can only succeed if every service has a pod that fits.
+  // Check the success rate only if every Service has an endpoint. A Service may have none because its pods do
+  // not fit on any node.
   if (store.services.every(({ endpoints }) => endpoints.length > 0))
     expect(cluster.traffic.successRate(0), "requests succeed").toBeGreaterThan(0.98);
 }

@@ -1,12 +1,16 @@
 /**
- * Generates a request path (entry points, DNS and service calls) and failures on it for half of the fuzz
- * runs, from a separate random stream.
+ * Generates the components that user requests pass through (entry points such as load balancers, the cluster
+ * DNS, and calls between Services), and failures of those components. About half of the fuzz runs get them.
+ * They use their own random stream, so that they do not change the rest of a seed's scenario.
  */
 
 import { CONTAINER_NETWORKS } from "../../../src/cluster/container-network/rules/cni/registry.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 
-/** The failures, as `kindOf` names them. Containers and sandboxes restart without a repair. */
+/**
+ * The failures that this file generates, named as by `kindOf` in random-study.ts. "door" stands for an entry
+ * point. Only that failure needs a repair time, because the kubelet restarts containers and sandboxes.
+ */
 export const REQUEST_PATH_FAILURES = [
   "crash/door",
   "crash/containers",
@@ -15,7 +19,7 @@ export const REQUEST_PATH_FAILURES = [
 ] as const;
 
 export interface RandomRequestPath {
-  /** Lines of the scenario file, already indented. */
+  /** This and the next two fields hold YAML lines for the scenario file, already indented. */
   readonly network: string;
   readonly calls: string;
   readonly failures: readonly string[];
@@ -58,7 +62,10 @@ ${inner}`,
   };
 }
 
-/** The settings of an entry point, and whether it has hosts that can be killed. */
+/**
+ * Each entry has the YAML settings of an entry point (such as a virtual IP or a load balancer), and whether
+ * it runs on hosts that a failure can crash.
+ */
 const ENTRY_POINTS = [
   ["kind: dns, ttl: 20s", true],
   ["kind: vrrp, in: [alpha, beta]", true],

@@ -1,5 +1,6 @@
 /**
- * Generates small random clusters with random failures for the fuzzer. Each study depends only on its seed.
+ * Generates scenarios with small random clusters and random failures for the fuzzer. The seed alone
+ * determines the scenario.
  */
 
 import { present } from "../../../src/base/assert.js";
@@ -19,7 +20,9 @@ import { randomRequestPath } from "./random-request-path.js";
 export const FAILURES_END_MINUTES = 8;
 export const HORIZON_MINUTES = 14;
 
-/** The scopes that {@link randomStudy} can generate. */
+/**
+ * The failure scopes (what a failure hits, such as a node or a rack) that {@link randomStudy} can generate.
+ */
 const GENERATED_SCOPES: readonly FailureScope[] = [
   "node",
   "rack",
@@ -34,8 +37,9 @@ const GENERATED_SCOPES: readonly FailureScope[] = [
 ];
 
 /**
- * The scopes with which each kind is injected. A kind that is not listed is injected with the first of its scopes that
- * can be generated, so a new kind is fuzzed without an edit here. The order determines what each seed generates.
+ * For each failure kind, the scopes (such as a node or a rack) in which the fuzzer injects it. An unlisted
+ * kind uses the first of its scopes that is in `GENERATED_SCOPES`, so a new kind is fuzzed without an edit
+ * here. Reordering the entries changes the scenario that each seed generates.
  */
 const CHOSEN_SCOPES: Partial<Record<FailureKindName, readonly FailureScope[]>> = {
   power: ["node", "rack", "centre", "site"],
@@ -46,11 +50,11 @@ const CHOSEN_SCOPES: Partial<Record<FailureKindName, readonly FailureScope[]>> =
   terminate: ["scheduler"],
   pause: ["etcdMember", "apiServer", "controllerManager", "scheduler"],
   loseApi: ["node", "centre"],
-  // Certificate failures are generated from a separate random stream.
+  // `randomStudy` adds certificate failures separately, using their own random stream.
   certificate: [],
 };
 
-/** Every pair of kind and scope that the fuzzer injects, as "kind/scope". */
+/** The pairs of failure kind and scope from which the fuzzer picks, such as "power/node". */
 export const FUZZED_FAILURES = [
   ...new Set([...(Object.keys(CHOSEN_SCOPES) as FailureKindName[]), ...FAILURE_KIND_NAMES]),
 ].flatMap((kind) => {
@@ -63,16 +67,22 @@ export const FUZZED_FAILURES = [
   return scopes.map((scope) => `${kind}/${scope}`);
 });
 
-/** Injected in addition to the other failures, from a separate random stream. */
+/**
+ * The "kind/scope" name of a slow etcd disk. `randomStudy` adds this failure to some runs, using its own
+ * random stream.
+ */
 export const SLOW_DISK = "slow/etcdMember";
 const CERTIFICATE_PROBABILITY = 0.25;
 const SLOW_DISK_PROBABILITY = 0.3;
 
-/** The init containers that pods have in half of the runs, chosen by a separate random stream. */
+/** The init containers that the fuzzer adds to most workloads in about half of the runs. */
 const INIT_CONTAINERS =
   "initContainers: [{ name: fetch, image: fetch }, { name: proxy, image: proxy, restartPolicy: Always }]";
 
-/** Returns the entry of {@link FUZZED_FAILURES} that a compiled failure belongs to. */
+/**
+ * Returns the "kind/scope" name of a compiled failure, such as "power/node", in the format of {@link
+ * FUZZED_FAILURES}.
+ */
 export function kindOf(failure: FailureModel): string {
   const [first] = failure.targets;
   if (first?.kind === "podsOf") return `crash/${first.workload.endsWith("/coredns") ? "dns" : first.what}`;
@@ -201,7 +211,10 @@ ${actors.join("\n")}
   );
 }
 
-/** Manual actions during the failures. None of them prevents the later recovery. */
+/**
+ * Manual actions (such as cordoning a node) that the fuzzer runs alongside the failures. None of them
+ * prevents the cluster from recovering.
+ */
 const ACTORS: readonly ((node: string) => string)[] = [
   (node) => `at: 150s, do: [{ cordon: { node: ${node} } }, { wait: 60s }, { uncordon: { node: ${node} } }]`,
   () => "when: { podTerminatingFor: 60s }, do: [{ deletePods: { force: true } }]",

@@ -21,13 +21,16 @@ interface Fixture {
   emit(change: ApiChange): void;
   later(us: Micros): void;
   check(): void;
-  /** Values that the checks receive instead of the components' real answers. */
+  /** Fake values that the invariant checks see instead of the real state of the cluster's components. */
   readonly overrides: {
     memberUp?: boolean;
     leaders?: number[];
     onNetwork?: boolean;
     serving?: boolean;
-    /** `offset` and `allocations` apply to all pods, and `successRate` applies to all Services. */
+    /**
+     * `offset` fakes every pod's position in its IP address range, and `allocations` the number of addresses
+     * that it holds. `successRate` fakes the success rate of every Service.
+     */
     offset?: number;
     allocations?: number;
     connected?: (a: number, b: number) => boolean;
@@ -99,7 +102,8 @@ function fixture(): Fixture {
     store: new Proxy(fakeStore, {
       get: (target, key) => (key === "revision" ? revision : Reflect.get(target, key)),
     }),
-    // Raft's invariants must observe every event from the start, so they are violated in test/raft instead.
+    // Raft's invariant checks have to see every event from the start of the run, so this fixture gives them
+    // no Raft nodes. They are tested in test/raft instead.
     etcd: overriding(etcd, {
       memberUp: (member: number) => overrides.memberUp ?? etcd.memberUp(member),
       nodes: () => [],
@@ -307,7 +311,8 @@ const VIOLATIONS: readonly (readonly [rule: string, violate: (fixture: Fixture) 
     [
       "a running pod is removed",
       ({ pod, emit }) => {
-        // A graceful deletion has a grace period.
+        // A non-zero grace period marks this as a graceful deletion. A forced deletion would be allowed to
+        // remove a running pod.
         Object.assign(pod("web"), { gracePeriodUs: 30 * SECOND });
         emit({ type: "podRemoved", pod: pod("web") });
       },
@@ -365,7 +370,10 @@ function everyOther(): () => boolean {
   return () => asked++ % 2 === 0;
 }
 
-/** Invariants of the pod network and the request path, each with an override that violates it. */
+/**
+ * Cases for the invariants of the pod network and of user traffic. Each has a description, the fake values
+ * that violate the invariant, and the expected message.
+ */
 const OVERRIDE_CASES: readonly (readonly [rule: string, override: Fixture["overrides"], message: RegExp])[] =
   [
     ["two pods share an address", { offset: 7 }, /every pod has an address of its own/],

@@ -1,4 +1,7 @@
-/** The invariants in runs that start with bound pods, which may overcommit their nodes as in a snapshot. */
+/**
+ * Tests that the invariants hold in runs that start with pods already bound to nodes. As in a snapshot of a
+ * real cluster, those pods may overcommit their nodes.
+ */
 import { describe, expect, it } from "vitest";
 import { clusterOf, studyOf } from "../scenarios.js";
 

@@ -14,7 +14,10 @@ function studyOfSeed(seed: number, ideal: boolean): ScenarioModel {
   return studyOf(scenario, { "objects.yaml": objects });
 }
 
-/** Returns the same scenario with its rules audited but not enforced. */
+/**
+ * Returns a copy of the scenario in which the isolation rules are not enforced, although their violations are
+ * still recorded.
+ */
 function unenforced({ model, policies, ...study }: ScenarioModel): ScenarioModel {
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");

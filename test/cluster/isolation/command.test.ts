@@ -25,8 +25,8 @@ import { studyOf } from "../scenarios.js";
 import { randomIsolation } from "./random-rules.js";
 
 /**
- * Creates a snapshot with two zones of two nodes each. `nodeNames` gives the node of each shop/web pod, which
- * has a zone spread constraint.
+ * Returns a cluster snapshot, as JSON, with two zones of two nodes each. It has one shop/web pod for each
+ * entry of `nodeNames`, bound to that node. The pods have a topology spread constraint over zones.
  */
 function cluster(nodeNames: readonly string[]): string {
   const items = [
@@ -141,7 +141,8 @@ describe("seatrial isolation export", () => {
   }
 
   it("writes manifests that, without the rules, produce the same run as the scenario with rules", async () => {
-    // Only seeds without exclusive nodes work, because manifests cannot carry the nodes' taints.
+    // The seed must not generate a rule that reserves nodes for one workload. Such a rule needs node taints,
+    // which the exported manifests cannot contain.
     for (const seed of [2]) {
       const [scenario, objects] = randomIsolation(seed, { ideal: true });
       workspace.write("scenario.yaml", scenario);
@@ -212,7 +213,10 @@ function add(target: unknown, path: readonly string[], value: unknown): void {
 const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url));
 
 describe("recorded pods whose constraints come from rules", () => {
-  /** Converts the constraint to a rule, or returns undefined if no rule can express it. */
+  /**
+   * Converts a topology spread constraint to the equivalent isolation rule, or returns undefined if there is
+   * none.
+   */
   function ruleOf(constraint: TopologySpreadConstraint, of: string): IsolationRule | undefined {
     const { topologyKey, maxSkew: skew, minDomains, nodeAffinityPolicy, nodeTaintsPolicy } = constraint;
     const over = DOMAINS.find((domain) => TOPOLOGY_KEYS[domain] === topologyKey);

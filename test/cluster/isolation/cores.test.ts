@@ -36,7 +36,10 @@ describe("quality of service", () => {
 });
 
 describe("exclusive cores by NUMA node", () => {
-  /** Creates two NUMA nodes of four cores each, and admits pods with the given core counts. */
+  /**
+   * Creates a machine with two NUMA nodes of four cores each. Each argument is the number of exclusive cores
+   * of a pod that is already running on it.
+   */
   function machine(...before: readonly number[]): NodeCores {
     const cores = new NodeCores(8, 2);
     for (const count of before) cores.admit([count], "best-effort");
@@ -48,10 +51,12 @@ describe("exclusive cores by NUMA node", () => {
     ["restricted", [3, 3], 2, "refused"],
     ["best-effort", [3, 3], 2, "scattered"],
     ["none", [3, 3], 2, "scattered"],
-    // Without hints, the fullest NUMA node is used first, even though the other could fit all the cores.
+    // The policy `none` gives the CPU manager no topology hints. It takes the last free core of the fuller
+    // NUMA node first, even though the other NUMA node could provide both cores.
     ["none", [3], 2, "scattered"],
     ["best-effort", [3], 2, "together"],
-    // Six cores need two NUMA nodes, which is minimal but violates single-numa-node.
+    // Six cores cannot fit on one NUMA node of four. `restricted` accepts two NUMA nodes because that is the
+    // minimum, but `single-numa-node` rejects the pod.
     ["restricted", [], 6, "together"],
     ["single-numa-node", [], 6, "refused"],
     ["best-effort", [3, 3], 3, "refused"],

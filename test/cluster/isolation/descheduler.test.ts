@@ -61,7 +61,7 @@ function evicted(
 describe("the descheduler", () => {
   it("evicts just enough pods to balance the zones, and none if the skew is within maxSkew", () => {
     const plugin = "RemovePodsViolatingTopologySpreadConstraint";
-    // The zones have 4, 2 and 0 pods, so two must leave the first.
+    // The three zones have 4, 2 and 0 pods. Evicting two pods from the first zone allows two in each.
     expect(evicted(plugin, pods([0, 0, 1, 1, 2, 3], SPREAD))).toHaveLength(2);
     expect(evicted(plugin, pods([0, 1, 2, 3, 4], SPREAD))).toEqual([]);
     const soft = SPREAD.topologySpreadConstraints.map((one) => ({
@@ -81,7 +81,8 @@ describe("the descheduler", () => {
 
   it("evicts a controller's pods that exceed an even count per node", () => {
     expect(evicted("RemoveDuplicates", pods([0, 0, 0, 2], emptyPodSpec()))).toEqual([1, 2]);
-    // With seven pods on five eligible nodes, two pods per node are allowed.
+    // The limit per node is the number of pods divided by the number of nodes that can run them, rounded up.
+    // Seven pods on five untainted nodes give a limit of two, which no node exceeds.
     expect(evicted("RemoveDuplicates", pods([0, 0, 2, 2, 3, 4, 5], emptyPodSpec()))).toEqual([]);
   });
 

@@ -1,4 +1,7 @@
-/** Checks that docs/how-to/isolate-workloads.md shows a valid rule for each dimension. */
+/**
+ * Checks that docs/how-to/isolate-workloads.md shows a valid example rule for each kind of isolation in
+ * `DIMENSIONS`.
+ */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";

@@ -1,6 +1,6 @@
 /**
- * Generates small random clusters with isolation rules for differential tests of the audit. The seed
- * determines the cluster.
+ * Generates small random clusters with isolation rules, for differential tests of the code that detects rule
+ * violations. The seed alone determines the cluster.
  */
 import { RandomStreams } from "../../../src/engine/random.js";
 

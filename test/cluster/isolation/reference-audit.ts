@@ -1,6 +1,7 @@
 /**
- * The reference implementation of the audit. It scans all pods for every query, and evaluates each rule
- * directly from its definition.
+ * A slow reference implementation of the isolation audit, which measures how far the placement of pods
+ * violates each isolation rule. It scans all pods for every query, and evaluates each rule directly from its
+ * definition.
  */
 import type { Cluster } from "../../../src/cluster/cluster.js";
 import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.js";
@@ -21,7 +22,10 @@ export class ReferenceAudit {
   /** The pods whose containers are running, regardless of their status in the API. */
   #running: PodRecord[] = [];
 
-  /** Counts container starts and stops, which the API revision does not reflect. */
+  /**
+   * The number of container starts and stops so far. Tests use it to notice these changes, because they do
+   * not increase the API revision.
+   */
   changes = 0;
 
   constructor(cluster: Cluster, model: Model) {
@@ -55,7 +59,11 @@ export class ReferenceAudit {
     return [...deployments, ...statefulSets].find((one) => one.workload === workload)?.replicas ?? 0;
   }
 
-  /** Records which workloads have had all their pods. Must be called after every event. */
+  /**
+   * Adds a workload to `#complete` once all its desired replicas are bound to nodes that are up. A
+   * `survivors` rule (how many pods must survive the loss of a zone or node) is checked only from then on, so
+   * that the initial start-up is not a violation. Call this method after every simulation event.
+   */
   update(): void {
     const running = this.#pods().filter(({ node }) => this.#isUp(node));
     const { deployments, statefulSets } = this.#cluster.store;
@@ -65,7 +73,10 @@ export class ReferenceAudit {
     }
   }
 
-  /** Like {@link extent}, for the single spread constraint in a Deployment's manifest. */
+  /**
+   * Returns the number of pods by which a Deployment's skew across zones exceeds the maxSkew of its own
+   * topology spread constraint. The Deployment must have exactly one such constraint.
+   */
   manifestExtent(workload: string): number {
     const deployment = this.#cluster.store.deployments.find((one) => one.workload === workload);
     const { spec } = deployment?.template ?? {};
@@ -87,7 +98,10 @@ export class ReferenceAudit {
     return Math.max(0, (sorted.at(-1) ?? 0) - (sorted[0] ?? 0) - constraint.maxSkew);
   }
 
-  /** Returns the number of pods that are misplaced or missing under the rule. */
+  /**
+   * Returns the size of a workload's violation of an isolation rule, as a number of misplaced or missing
+   * pods. Zero means that the rule is satisfied.
+   */
   extent({ demand, of }: IsolationRule, workload: string): number {
     const pods = this.#pods();
     const own = pods.filter((pod) => pod.workload === workload);

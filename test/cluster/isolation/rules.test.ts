@@ -9,8 +9,8 @@ import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { edited, memory, messages, WEB_MANIFEST } from "../../scenario/support.js";
 
 /**
- * Compiles the small scenario with these rules. It has three nodes in two racks in production, and two nodes
- * in local-dr.
+ * Compiles the shared small test scenario with these isolation rules added. Its centre `production` has three
+ * nodes in two racks, and its centre `local-dr` has two nodes.
  */
 function withRules(...rules: readonly string[]) {
   return edited(
@@ -222,8 +222,8 @@ ${spec}
 const cpu = (cores: number) => `resources: { requests: { cpu: "${cores}", memory: 64Mi } }`;
 
 /**
- * For each policy, returns the largest violation of the rule and the number of pods that were bound to a
- * node.
+ * Simulates the scenario once per policy. Returns a pair for each: the worst violation of the named isolation
+ * rule, in pods, and the number of pods that were bound to a node.
  */
 function outcome(compiled: ReturnType<typeof load>, rule: string) {
   const { study, problems } = compiled;
@@ -256,7 +256,7 @@ kind: PriorityClass
 metadata: { name: high }
 value: 1000
 `;
-    // The high-priority pods are created when both nodes are full.
+    // This scale-up creates the high-priority pods at minute 1, when both nodes are already full.
     const rollout = "{ at: 1m, deployment: shop/late, change: { replicas: 2 } }";
     const compiled = load(
       { rules: ["{ name: polite, of: deployment/shop/late, preempts: never }"], rollout },
@@ -288,7 +288,8 @@ describe("a manifest's own constraint", () => {
   });
 
   it("ignores nodes that lack the topology label of another constraint", () => {
-    // Only production has racks, so the empty local-dr does not count for the spread over centres either.
+    // Only the nodes in the centre `production` have a rack label. The nodes in `local-dr` are therefore
+    // ignored by both spread constraints, and it is no violation that they have no pods.
     const compiled = withRules(
       `{ name: racks, ${WEB}, over: rack }`,
       `{ name: centres, ${WEB}, over: centre }`,
@@ -311,7 +312,7 @@ describe("exclusive cores", () => {
 
   it("are refused by a single-numa-node kubelet if they would span NUMA nodes", () => {
     const rules = ["{ name: together, of: deployment/shop/web, compute: aligned }"];
-    // Three cores never fit on a NUMA node that has two.
+    // The node's four cores are split over two NUMA nodes, so a pod with three cores has to span both.
     const pods = deployment("web", 1, cpu(3));
     const lenient = load({ rules, more: KUBELET("best-effort"), horizon: "1m" }, pods);
     expect(outcome(lenient, "together")[0]).toEqual([0, 1]);
@@ -343,7 +344,8 @@ overhead: { podFixed: { cpu: "1" } }
 
   it("add the RuntimeClass's overhead to each pod", () => {
     const rules = ["{ name: boxed, of: deployment/shop/web, runtimeClass: kata }"];
-    // Eight cores fit four pods that each request one core plus one core of overhead.
+    // With the RuntimeClass, each pod needs one core plus one core of overhead, so only four pods fit on the
+    // cluster's eight cores.
     expect(outcome(load({ rules }, KATA, deployment("web", 8, cpu(1))), "boxed")).toEqual([
       [0, 4],
       [8, 8],

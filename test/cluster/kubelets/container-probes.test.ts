@@ -1,5 +1,6 @@
 /**
- * Probe outcomes during an application's start. The expected values are worked out from pkg/kubelet/prober.
+ * Tests when probes make a starting container Ready, or get it killed. The expected values are derived from
+ * Kubernetes' pkg/kubelet/prober.
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
@@ -28,8 +29,9 @@ function container(probes: Probes): Container {
 }
 
 /**
- * The pod is admitted at 0 s, started at 4 s and observed at 4.5 s. The application responds `listening`
- * seconds after the start.
+ * Returns the times, in seconds, at which a pod becomes Ready and is killed (Infinity for never). The kubelet
+ * admits the pod at 0 s, starts its containers at 4 s and sees them running at 4.5 s. The application answers
+ * probes from `listening` seconds after the containers start.
  */
 function outcome(containers: readonly Probes[], listening: number): readonly [ready: number, killed: number] {
   const start = { admittedUs: 0, startedUs: 4 * SECOND, observedUs: 4.5 * SECOND };
@@ -88,7 +90,8 @@ describe("a starting pod", () => {
 
   it("is killed by a liveness probe that reaches its failure threshold before the application responds", () => {
     const hasty = { livenessProbe: { periodSeconds: 5, failureThreshold: 2 } };
-    // The probe runs 5 s and 10 s after the pod's admission.
+    // The liveness probe runs at 5 s and 10 s. The container starts at 4 s, so it is killed if it needs more
+    // than 6 s to respond.
     expect(outcome([hasty], 5.9)).toEqual([4.5, NEVER]);
     expect(outcome([hasty], 6.1)).toEqual([4.5, 10]);
     const patient = { livenessProbe: { periodSeconds: 5, failureThreshold: 2, initialDelaySeconds: 20 } };

@@ -1,4 +1,4 @@
-/** Image pulls from a registry that runs in one centre. */
+/** Tests image pulls while the centre that hosts the image registry is down. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -45,7 +45,8 @@ describe("a registry in its own centre", () => {
     const { cluster: simulated, ready, rows } = cluster("shop/web:1.2");
     expect(ready(4)).toBe(1);
     const [first] = simulated.store.livePods;
-    // The pods are spread over both nodes, so half of them are on the node without the image.
+    // The four pods are spread over both nodes. The two on the node that has not pulled the image yet cannot
+    // start.
     expect(ready(14)).toBe(2);
     expect(
       [...simulated.store.livePods].filter((pod) => pod.ready).every(({ node }) => node === first?.node),

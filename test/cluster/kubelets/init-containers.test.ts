@@ -4,9 +4,9 @@ import { sidecarsTerminationUs } from "../../../src/cluster/kubelets/termination
 import type { Container, Probe } from "../../../src/kube/api/objects.js";
 import { NodeHarness } from "../node-harness.js";
 
-// In the harness, the sandbox, the image pull and each container start take 0.5 s, and an init container runs
-// for 3 s. An application takes 0.5 s to respond and 1 s to terminate. A watch event takes 3 ms and a status
-// write another 8 ms.
+// The expected times in this file follow from the fixed delays of NodeHarness. Creating the sandbox, pulling
+// the image and starting a container take 0.5 s each, and an init container runs for 3 s. An application
+// needs 0.5 s before it responds, and 1 s to terminate. A watch event takes 3 ms, and a status write 8 ms.
 const container = (name: string, more: Partial<Container> = {}): Container => {
   return { name, image: name, resources: { requests: {}, limits: {} }, ports: [], ...more };
 };
@@ -23,7 +23,8 @@ describe("init containers", () => {
     const harness = new NodeHarness({ zones: [1] });
     harness.pod(0, { initContainers: [container("fetch"), container("migrate")], containers: web });
     harness.run(20);
-    // 1 s for the sandbox and the pull, 3.5 s for each init container, and 0.5 s for the regular container.
+    // The sandbox and the image pull take 1 s, each init container 3.5 s, and starting the regular container
+    // 0.5 s. The watch event and the status write add 11 ms.
     expect(harness.when("podStatus p0")).toEqual([8.511]);
     expect(harness.when("podStatus p0 on 0 Running ready")).toEqual([8.511]);
   });
@@ -39,7 +40,8 @@ describe("init containers", () => {
       return moments;
     };
     expect(starts(false)).toEqual([5.503, 11]);
-    // The old container first takes 1 s to terminate.
+    // When the sandbox is lost, the old container takes 1 s to terminate. The whole 5.5 s start-up, including
+    // the init container, is then repeated.
     expect(starts(true)).toEqual([5.503, 16.5]);
   });
 
@@ -60,10 +62,11 @@ describe("sidecars", () => {
       harness.run(40);
       return harness.when("podStatus p0 on 0 Running ready");
     };
-    // 1 s for the sandbox and the pull, 0.5 s for the sidecar, 3.5 s for the init container, and 0.5 s for
-    // the regular container.
+    // The sandbox and the image pull take 1 s, starting the sidecar 0.5 s, the init container 3.5 s, and
+    // starting the regular container 0.5 s. The watch event and the status write add 11 ms.
     expect(running({})).toEqual([5.511]);
-    // The sidecar responds from 2.003 s on, and is probed every 10 s counting from 0.003 s.
+    // The sidecar responds from about 2 s on, but its startup probe runs only every 10 s after the pod's
+    // admission. The remaining 4 s of the start-up therefore begin at 10 s.
     expect(running({ startupProbe: probe({}) })).toEqual([14.011]);
   });
 
@@ -82,7 +85,8 @@ describe("sidecars", () => {
     const pod = harness.pod(0, { initContainers: [sidecar("proxy", { startupProbe })], containers: web });
     harness.run(100);
     expect(harness.when("Running")).toEqual([]);
-    // Each run takes about 5 s plus 1 s to terminate, and the back-offs are 0, 10, 20 and 40 s.
+    // The sidecar is killed after about 5 s of failed probes and takes 1 s to terminate. With restart
+    // back-offs of 0, 10, 20 and 40 s, it has restarted four times by 100 s.
     harness.at(101, () => harness.kubelets.evict(pod));
     harness.run(102);
     expect(pod).toMatchObject({ phase: "Failed", restarts: 4 });
@@ -119,10 +123,11 @@ describe("sidecars", () => {
     expect(ending([], 30, 7)).toBe(7);
     expect(ending([sidecar("a")], 30, 7)).toBe(12);
     expect(ending([sidecar("a"), sidecar("b")], 30, 7)).toBe(17);
-    // Of the 10 s, 3 s remain for the first sidecar after 7 s, and the second gets the minimum of 2 s.
+    // The regular containers use 7 s of the 10 s grace period. The sidecar that stops first gets the
+    // remaining 3 s, and the other gets the minimum of 2 s.
     expect(ending([sidecar("a"), sidecar("b")], 10, 7)).toBe(12);
-    // The hook runs while the regular containers terminate. If they finish sooner, the sidecar waits for its
-    // hook.
+    // The sidecar's 4 s preStop hook runs while the regular containers terminate. The sidecar's own 5 s of
+    // termination begin when both the hook and those containers have finished.
     expect(ending([sidecar("a", hook)], 30, 7)).toBe(12);
     expect(ending([sidecar("a", hook)], 30, 1)).toBe(9);
   });

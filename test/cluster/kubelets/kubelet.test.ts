@@ -56,8 +56,8 @@ describe("a pod bound to a node", () => {
     harness.run(11.9);
     expect(pod && harness.kubelets.isServing(pod)).toBe(false);
     harness.run(20);
-    // 3 ms for the watch, three stages of 0.5 s, and 8 ms for the status write. The application needs another
-    // 0.5 s.
+    // The pod is bound at 10 s. The watch event takes 3 ms, the sandbox, image pull and container start 0.5 s
+    // each, and the status write 8 ms. The application starts serving 0.5 s after its container has started.
     expect(harness.when("podStatus p0 on 1 Running ready")).toEqual([11.511]);
     expect(rows).toEqual([[12.003, "p0", true]]);
   });
@@ -104,8 +104,8 @@ describe("a pod bound to a node", () => {
     harness.run(300);
     expect(harness.when("podStatus job on 0 Succeeded")).toEqual([61.511]);
     const starts = rows.filter(([, pod, is]) => pod === "loop" && is).map(([at]) => at);
-    // Each run takes 60 s. The first restart is immediate, followed by CrashLoopBackOff of 10 s and 20 s.
-    // Container start and readiness take 1 s.
+    // The container runs for 60 s each time, and takes 0.5 s to start again. The first restart is immediate,
+    // and the next two wait for a CrashLoopBackOff of 10 s and 20 s.
     expect(starts).toEqual([2.003, 62.503, 133.003, 213.503]);
   });
 });
@@ -131,7 +131,8 @@ describe("a terminating pod", () => {
     const rows = serving(harness);
     harness.at(10, () => harness.apply({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND }));
     harness.run(60);
-    // The container needs only 1 s to exit.
+    // The hook is cut off at 40 s, when the grace period ends. The container then exits after 1 s, within the
+    // extra 2 s that it is allowed.
     expect(rows.at(-1)).toEqual([41.003, "p0", false]);
   });
 });
@@ -150,8 +151,8 @@ describe("a container that a liveness probe kills", () => {
     const container = { name: "c", image: "i", resources: { requests: {}, limits: {} }, ports: [] };
     const pod = harness.pod(0, { containers: [{ ...container, livenessProbe }] });
     harness.run(30);
-    // The container runs from 1.5 s, fails probes at 2 s and 4 s, and stops within 1 s. The second back-off
-    // is 10 s.
+    // The container starts at 1.5 s, fails its liveness probes at 2 s and 4 s, and takes 1 s to stop. The
+    // first restart is immediate, and the second waits for a back-off of 10 s.
     expect(harness.when("podStatus p0 on 0 Running ready")).toEqual([1.511, 5.511, 19.511]);
     expect(pod.restarts).toBe(3);
     expect(rows).toEqual([]);
@@ -171,7 +172,8 @@ describe("a node that loses power", () => {
     harness.run(20);
     expect([never.phase, never.restarts]).toEqual(["Failed", 0]);
     expect([retried.phase, retried.restarts]).toEqual(["Running", 1]);
-    // This pod's containers had not been created before the power loss.
+    // The pod `young` starts normally despite restartPolicy Never, because its containers had not been
+    // created before the power loss.
     expect(harness.when("podStatus young on 0 Running ready")).toEqual([8.508]);
   });
 

@@ -1,14 +1,14 @@
 /**
- * A node under memory pressure reports it, gets no new pods, and recovers five minutes after the shortage has
- * ended.
+ * Tests that a node under memory pressure reports the condition, gets no new pods, and recovers five minutes
+ * after the shortage has ended.
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
 
 /**
- * The interval of the kubelets' memory check, and the time until the result is visible: a status loop (10 s
- * plus 4 %) and the writes of the kubelet and the controller.
+ * The interval at which the kubelet checks for memory pressure. `REPORT_US` is the longest delay from a check
+ * to the taint: one node status period (10 s plus 4 % jitter), plus 1 s for the API writes.
  */
 const CHECK_US = 10 * SECOND;
 const REPORT_US = 10.4 * SECOND + SECOND;
@@ -20,8 +20,8 @@ const deployment = (name: string, memory: string): string =>
   `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name} }, spec: { replicas: 1, selector: { matchLabels: { app: ${name} } }, template: { metadata: { labels: { app: ${name} } }, spec: { nodeSelector: { kubernetes.io/hostname: dc-w-0 }, containers: [{ name: c, image: c, resources: { requests: { memory: ${memory} } } }] } } } }`;
 
 /**
- * Builds a 4 GiB node with two pods that use 50 MiB more than it has available for them, and that cannot run
- * elsewhere.
+ * Builds a cluster in which two pods are pinned to a node with 4 GiB of allocatable memory. Together they use
+ * 50 MiB more than that.
  */
 function shortNode({ plugins = "", failures = "" } = {}) {
   const gated = "schedulingGates: [{ name: wait }]";
@@ -80,7 +80,8 @@ describe("a node under memory pressure", () => {
     expect(taintedUs).toBeLessThanOrEqual(firstUs + REPORT_US);
     expect(freeUs).toBeGreaterThan(lastUs + TRANSITION_US);
     expect(freeUs).toBeLessThanOrEqual(lastUs + TRANSITION_US + REPORT_US);
-    // No pod is bound while the node is tainted. After that, the cycle repeats.
+    // No pod is bound while the node is tainted. Once the taint is removed, the replacement pod is bound and
+    // causes memory pressure again.
     expect(times("bound").filter((atUs) => atUs > taintedUs && atUs < freeUs)).toEqual([]);
     expect(again).toHaveLength(1);
   });
@@ -95,7 +96,8 @@ describe("a node under memory pressure", () => {
   it("rejects BestEffort pods that are bound to it anyway, unless they are critical or tolerate the taint", () => {
     const { cluster } = shortNode();
     const { store, sim, core } = cluster;
-    // The kubelet notices at its first check, and the API learns of it a few seconds later.
+    // Run until just after the kubelet's first memory check. The kubelet then knows about the memory
+    // pressure, although it may not have reported it yet.
     sim.run(CHECK_US + SECOND);
     const client = core.api.client("test", () => 0, 0, 0);
     const bare = store.pods.filter(({ owner }) => owner.kind === "None");

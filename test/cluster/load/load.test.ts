@@ -54,8 +54,9 @@ function run(text: string, manifests: string) {
 
 describe("response times in a cluster", () => {
   it("match M/M/1 if a pod processes one request at a time", () => {
-    // Each of two pods gets 50 requests/s of 10 ms, so ρ = 0.5, the mean is 20 ms, and the 99th percentile is
-    // ln 100 × 20 ms.
+    // Each of the two pods gets 50 requests/s that take 10 ms each, so its utilisation is 0.5. In an M/M/1
+    // queue, the mean response time is then 10 ms / (1 − 0.5) = 20 ms, and the 99th percentile is ln(100) ×
+    // 20 ms = 92 ms.
     const { metric } = run(scenario("100/s", "cpu: 10ms, concurrency: 1"), WEB(2));
     expect(metric("responseTime")).toBeCloseTo(0.02, 3);
     expect(metric("responseTimeP99")).toBeCloseTo(0.0921, 2);
@@ -110,7 +111,8 @@ spec:
   const growing = scenario("100/s }, shape: { steps: [{ at: 2m, times: 4 }]", "cpu: 10ms");
 
   it("brings CPU utilisation to its target when the load grows", () => {
-    // 400 requests/s of 10 ms need 4 cores, which is 8 pods at half a core each.
+    // 400 requests/s at 10 ms of CPU each use 4 cores. Each pod requests 1 core and the target utilisation is
+    // 50 %, so 8 pods are needed.
     const { metric, last } = run(growing, WEB(2, HPA));
     expect(last("replicas/deployment/default/web")).toBe(8);
     expect(metric("replicasMax")).toBeLessThanOrEqual(12);

@@ -6,7 +6,9 @@ import { clusterOf, studyOf } from "../scenarios.js";
 const deployment = (name: string, replicas: number, resources: string, more = ""): string =>
   `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name} }, spec: { replicas: ${replicas}, selector: { matchLabels: { app: ${name} } }, template: { metadata: { labels: { app: ${name} } }, spec: { containers: [{ name: c, image: c, resources: ${resources} }]${more} } } } }`;
 
-/** Runs two nodes with 4 GiB each. `load` specifies the pods' memory usage. */
+/**
+ * Simulates two nodes with 4 GiB each for five minutes. `load` is YAML that specifies the pods' memory usage.
+ */
 function cluster(objects: readonly string[], load: string) {
   const study = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
@@ -45,8 +47,8 @@ describe("excess memory usage", () => {
   });
 
   it("on a node evicts the pod that exceeds its request the most", () => {
-    // Both pods are pinned to the first node, and their 2 GiB + 2.05 GiB exceed its allocatable memory by
-    // less than 100 MiB.
+    // Both pods are pinned to the first node. Together they use 52 MiB more than its 4 GiB of allocatable
+    // memory, which is little enough for the kubelet to evict a pod before the kernel kills one.
     const here = ", nodeSelector: { kubernetes.io/hostname: dc-w-0 }";
     const objects = [
       deployment("modest", 1, "{ requests: { memory: 2Gi } }", here),
@@ -59,7 +61,8 @@ describe("excess memory usage", () => {
     expect(ended.length).toBeGreaterThan(0);
     expect(new Set(ended)).toEqual(new Set(["deployment/default/greedy"]));
     expect(counts.memoryKills).toBe(0);
-    // The API may not reflect the last eviction yet.
+    // The metric may be one higher, because the kubelet may not have reported the last evicted pod as Failed
+    // yet.
     expect((counts.memoryEvictions ?? 0) - ended.length).toBeLessThanOrEqual(1);
   });
 

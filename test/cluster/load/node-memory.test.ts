@@ -54,8 +54,8 @@ describe("the kernel", () => {
     ["Guaranteed", 1, 0, -997],
     ["BestEffort", 0, 0, 1_000],
     ["Burstable", 1, 0, 900],
-    // With a tiny request or a request for the whole node, the score stays between those of the other
-    // classes.
+    // The score of a Burstable pod is clamped to the range 3 to 999, so that it stays between those of
+    // Guaranteed and BestEffort pods.
     ["Burstable", 0.001, 0, 999],
     ["Burstable", 10, 0, 3],
     ["Burstable", 1, 2_000_001_000, -997],

@@ -1,12 +1,15 @@
 /**
- * Tests the queue formulas and the fluid model against theory: M/M/1, M/M/c, overload, and conservation of
- * requests.
+ * Tests the queueing formulas, and the fluid queue model that treats requests as a continuous flow. The
+ * expected values come from M/M/1 and M/M/c theory, and from the conservation of requests.
  */
 import { describe, expect, it } from "vitest";
 import { QueueCurve, responseTime } from "../../../src/cluster/load/rules/queue.js";
 import { meanInSystem, slowerThan, waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 
-/** Runs one-second steps until the queue has reached its steady state. */
+/**
+ * Advances the queue in one-second steps until it is in its steady state, and returns the number of requests
+ * that are queued or being served.
+ */
 function settle(curve: QueueCurve, perSecond: number, capacity: number): number {
   let inSystem = 0;
   for (let second = 0; second < 20_000; second++) {
@@ -25,7 +28,8 @@ describe("the queueing formulas", () => {
   });
 
   it("match the published Erlang C tables for M/M/c", () => {
-    // Two servers at ρ = 0.5 give 2ρ²/(1 + ρ) = 1/3, and ten servers at ρ = 0.8 give 0.4092.
+    // The Erlang C formula gives the probability that a request has to wait. For two servers at utilisation ρ
+    // = 0.5, it is 2ρ²/(1 + ρ) = 1/3. For ten servers at ρ = 0.8, published tables give 0.4092.
     expect(waitingProbability(2, 0.5)).toBeCloseTo(1 / 3, 12);
     expect(waitingProbability(10, 0.8)).toBeCloseTo(0.4092, 4);
   });
@@ -62,8 +66,8 @@ describe("the fluid queue", () => {
     }
     expect(inSystem).toBeGreaterThan(49 * 100);
     expect(inSystem).toBeLessThan(51 * 100);
-    // A backlog of 5,000 requests at 100 per second takes 50 s, so none finish within 40 s and all within 60
-    // s.
+    // A new request waits about 50 s behind the backlog of 5,000, which is served at 100 per second. Nearly
+    // all requests therefore miss a 40 s timeout and meet a 60 s timeout.
     const serviceTime = 0.02;
     expect(responseTime(curve, inSystem, 1.5, serviceTime, 40).late).toBeGreaterThan(0.99);
     expect(responseTime(curve, inSystem, 1.5, serviceTime, 60).late).toBeLessThan(0.01);

@@ -1,4 +1,7 @@
-/** Manual actions on a small cluster, which must behave as they do with kubectl. */
+/**
+ * Tests that simulated manual actions, such as draining a node or force-deleting a pod, have the same effect
+ * as they do with kubectl.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";

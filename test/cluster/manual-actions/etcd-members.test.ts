@@ -1,6 +1,6 @@
 /**
- * Membership changes of the cluster's etcd: learners, promotion, removal, addition, forcing a new cluster and
- * restoring a backup.
+ * Tests manual changes to the cluster's etcd: adding, promoting and removing members, forcing a new cluster,
+ * and restoring a backup.
  */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
@@ -39,8 +39,8 @@ spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: { metada
 }
 
 /**
- * Disables only Raft's invariants, which do not hold for a member whose log was truncated or whose disk was
- * replaced.
+ * Builds a cluster with all invariant checks except Raft's. Those do not hold once a member's log has been
+ * truncated or its disk replaced.
  */
 function withoutRaftInvariants(study: ScenarioModel): Cluster {
   vi.spyOn(RaftInvariants.prototype, "observe").mockReturnValue(undefined);
@@ -119,8 +119,8 @@ describe("a member restarted with --force-new-cluster", () => {
     const tables = simulated.results(0);
     const loss = tables.conditions?.find(({ cause }) => cause === "restored");
     expect(loss?.amount).toBeGreaterThanOrEqual(3);
-    // The loss extends from the first write that the member missed, at 5 min, until the quorum was lost at 6
-    // min.
+    // `detail` is the length, in seconds, of the period whose writes were lost. It runs from the first write
+    // that the surviving member missed (minute 5) to the loss of quorum (minute 6).
     expect(Number(loss?.detail)).toBeGreaterThan(55);
     expect(Number(loss?.detail)).toBeLessThan(63);
   });
@@ -156,7 +156,8 @@ describe("etcd restored from a backup", () => {
     run(30);
     expect(voters()).toEqual(["etcd-a-0", "etcd-b-0"]);
     expect(simulated.store.deployments[0]?.replicas).toBe(2);
-    // The pods from before the backup ran throughout. The later ones are gone.
+    // The two pods that existed at the time of the backup kept running. The two that were created later are
+    // gone.
     expect(readyPods(simulated)).toEqual(before.slice(0, 2));
     const { metrics } = simulated.results(0);
     const metricValue = (name: string) =>

@@ -1,4 +1,6 @@
-/** Manual rolling upgrades of nodes. */
+/**
+ * Tests rolling node upgrades, in which an administrator drains, restarts and uncordons the nodes in turn.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";

@@ -9,8 +9,8 @@ const RENEW_US = 10 * SECOND;
 type Switch = { readonly at: number; readonly what: "api" | "node" | "power"; readonly on: boolean };
 
 /**
- * Returns random outages of one node's API access, network and power. Each of them alternates between off and
- * on.
+ * Returns a random schedule of outages for one node, sorted by time. Its API access, its network and its
+ * power are each switched off and on again three times.
  */
 function outages(seed: string): Switch[] {
   const random = new RandomStreams(seed).stream("outages");
@@ -26,8 +26,8 @@ function outages(seed: string): Switch[] {
 }
 
 /**
- * The reference implementation, which simulates every renewal attempt of the node and returns the times of
- * the successful ones.
+ * A reference implementation that simulates each of the node's attempts to renew its Lease. Returns the times
+ * of the successful attempts.
  */
 function referenceRenewals(seed: string, switches: readonly Switch[], end: number): number[] {
   const streams = new RandomStreams(seed);
@@ -51,7 +51,8 @@ function referenceRenewals(seed: string, switches: readonly Switch[], end: numbe
     } else if (state.api && state.node) {
       renewals.push(next);
       failures = 0;
-      // Two consecutive intervals add up to 20.4 s.
+      // Each renewal interval is 10 s plus up to 4 % jitter. The simulator pairs the intervals so that each
+      // pair adds up to exactly 20.4 s, and this reference does the same.
       const first = Math.round(RENEW_US * (1 + 0.04 * jitter.uniform(0, beats >> 1)));
       next += beats++ % 2 === 0 ? first : 2.04 * RENEW_US - first;
     } else {

@@ -1,6 +1,6 @@
 /**
- * Differential test of the node lifecycle controller against its unoptimised mode, which visits every node in
- * every pass and skips no tick.
+ * Differential test of the node lifecycle controller against its unoptimised implementation, which checks
+ * every node in every monitor period and skips no timer tick.
  */
 import { describe, expect, it } from "vitest";
 import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
@@ -10,7 +10,8 @@ const END = 1_500;
 const SEEDS = 24;
 
 /**
- * Schedules power, network and API outages and a change of leader. Both modes get the same script for a seed.
+ * Schedules random power, network and API outages, and one change of the controller's leader. For a given
+ * seed, the optimised and the unoptimised controller get the same events.
  */
 function script(harness: NodeHarness, zones: readonly number[], stream: CounterBasedStream): void {
   const nodes = zones.reduce((sum, count) => sum + count, 0);
@@ -62,7 +63,8 @@ describe("the node lifecycle controller", () => {
       expect(optimised.events, `seed ${seed} takes fewer events`).toBeLessThan(unoptimised.events - 10_000);
       seen += optimised.harness.rows.map(([, what]) => what).join("\n");
     }
-    // Check that the runs covered every behaviour that the optimisations could affect.
+    // Check that the runs included nodes becoming Unknown and Ready again, both kinds of taint, and pod
+    // removal. Otherwise the comparison above would prove little.
     for (const what of ["Unknown", "unreachable:NoExecute", "unreachable:NoSchedule", "True", "podRemoved"]) {
       expect(seen).toContain(what);
     }

@@ -9,7 +9,7 @@ function gaps(moments: readonly number[]): number[] {
   return moments.slice(1).map((at, i) => at - (moments[i] as number));
 }
 
-/** Returns when each node first got a NoExecute taint, in chronological order. */
+/** Returns the time at which each tainted node first got a NoExecute taint, in chronological order. */
 function tainted(harness: NodeHarness): { at: number; node: number }[] {
   const seen = new Set<string>();
   const found: { at: number; node: number }[] = [];
@@ -35,14 +35,14 @@ describe("a single node", () => {
       });
       harness.run(220);
       const unknown = harness.when("node 7 Unknown")[0] as number;
-      // The grace period of 50 s takes ten passes of 5.010 to 5.055 s, plus up to one more until the renewal
-      // is seen.
+      // The controller checks the nodes every 5.010 to 5.055 s. It sees the last lease renewal up to one
+      // check late, and the 50 s grace period then takes ten more checks.
       expect(unknown - renewed, `seed ${seed}`).toBeGreaterThan(50.1);
       expect(unknown - renewed, `seed ${seed}`).toBeLessThan(55.7);
       const noSchedule = harness.when(UNREACHABLE_SCHEDULE)[0] as number;
       const noExecute = harness.when(UNREACHABLE_EXECUTE)[0] as number;
-      // Measured: 9 to 136 ms. A write that conflicts with that of the other taint is retried after 100 to
-      // 200 ms.
+      // On a real cluster, the taints followed the Unknown status by 9 to 136 ms. The limits are higher
+      // because the two taint writes can conflict, and the failed one is retried after 100 to 200 ms.
       expect(noSchedule - unknown).toBeLessThan(0.35);
       expect(noExecute - unknown).toBeGreaterThan(0);
       expect(noExecute - unknown).toBeLessThan(0.4);
@@ -51,7 +51,7 @@ describe("a single node", () => {
       const deleting = harness.when(`podDeleting ${pod.name}`)[0] as number;
       expect(deleting - noExecute).toBeGreaterThan(30);
       expect(deleting - noExecute).toBeLessThan(30.2);
-      // No kubelet confirms that the containers have terminated.
+      // The pod stays Terminating, because no kubelet confirms that its containers have stopped.
       expect(harness.when(`podRemoved ${pod.name}`)).toEqual([]);
     }
   });
@@ -91,12 +91,14 @@ describe("a single node", () => {
     harness.at(60, () => {
       for (const node of zone) harness.isolate(node);
     });
-    // The nodes return before the last one gets its NoExecute taint (one per 10 s), whose removal would count
-    // as a Node update.
+    // The controller adds one NoExecute taint every 10 s, and the nodes reconnect before the third node gets
+    // its own. Removing that taint would update the Node, which would make the controller retry the removal
+    // of the NoSchedule taint early.
     harness.at(118, () => {
       for (const node of zone) harness.reconnect(node);
     });
-    // The controller's centre loses the API just as its watch shows a node Ready again.
+    // Whenever a node becomes Ready again, cut the controller off from the API for 0.5 s, so that its removal
+    // of the NoSchedule taint fails.
     harness.core.store.listen((change) => {
       if (change.type !== "nodeReady" || change.ready !== "True") return;
       harness.setWritable(0, false);
@@ -123,12 +125,13 @@ describe("a single node", () => {
     harness.run(900);
     const unknown = harness.when("node 3 Unknown");
     const ready = harness.when("node 3 True");
-    // The last renewal that counted was up to 10 s earlier. The grace period is 50 s, and passes are 5 s
-    // apart.
+    // The clock is set back at 100 s, and the last valid lease renewal was up to 10 s before that. The node
+    // becomes Unknown after the 50 s grace period, plus up to one 5 s monitor period.
     expect(unknown[0]).toBeGreaterThan(140);
     expect(unknown[0]).toBeLessThan(157);
     ready.forEach((at, nth) => {
-      // The kubelet's next status loop notices and sends a report, which counts as a heartbeat.
+      // Within one status period (10 s), the kubelet notices that its Node is Unknown and posts its status,
+      // which counts as a heartbeat.
       const silentUs = at - (unknown[nth] as number);
       expect(silentUs).toBeLessThan(10.5);
     });
@@ -163,7 +166,7 @@ describe("a single node", () => {
       .filter(([at, what]) => at >= unknown && /^podStatus .* on 2 Running notReady/.test(what))
       .map(([at]) => at);
     expect(marks).toHaveLength(30);
-    // Measured: 1.2 to 1.8 s until the last of 25 to 31 pods is marked.
+    // On a real cluster, the controller took 1.2 to 1.8 s to mark all of a node's 25 to 31 pods as not Ready.
     expect((marks.at(-1) as number) - unknown).toBeGreaterThan(1.0);
     expect((marks.at(-1) as number) - unknown).toBeLessThan(2.0);
     const end = (harness.when(UNREACHABLE_EXECUTE)[0] as number) + 30;
@@ -188,7 +191,8 @@ describe("zone disruption", () => {
     const taints = tainted(harness);
     expect(taints).toHaveLength(20);
     const between = gaps(taints.map((taint) => taint.at));
-    // The first gap is shorter, because the first taint waited longer in the busy client.
+    // Skip the first gap. It is shorter, because the first taint was delayed by other requests in the
+    // controller's rate-limited API client.
     for (const gap of between.slice(1)) {
       expect(gap).toBeGreaterThan(9.9);
       expect(gap).toBeLessThan(10.2);
@@ -255,8 +259,8 @@ describe("zone disruption", () => {
     expect(harness.store.nodes.map((node) => node.taints.map((taint) => taint.effect).join())).toEqual(
       Array(30).fill("NoSchedule"),
     );
-    // Each zone uses its first token before the disruption is detected, and a second one if the zones fail in
-    // different passes.
+    // A few nodes are tainted before the controller sees that all zones are down. Each of the three zones can
+    // taint one node immediately, and a second one if the zones are detected as down at different times.
     const escaped = tainted(harness).length;
     expect(escaped).toBeGreaterThan(0);
     expect(escaped).toBeLessThanOrEqual(6);
@@ -296,8 +300,8 @@ describe("a new leader", () => {
     expect(had.length).toBeGreaterThanOrEqual(5);
     harness.at(192.5, () => harness.lead());
     harness.run(193.4);
-    // All taints are removed within 51 ms (measured) and then added one by one. The first token is available
-    // immediately.
+    // The new leader removes all NoExecute taints (within 51 ms on a real cluster) and adds them again at the
+    // eviction rate. The rate limiter allows the first one immediately, so one node may already have it back.
     expect(harness.store.nodes.filter((node) => node.taints.length === 2).length).toBeLessThanOrEqual(1);
     harness.run(400);
     const again = harness.rows
@@ -315,7 +319,8 @@ describe("a kubelet that reports Ready=False", () => {
     const harness = new NodeHarness({ zones: [10], requestUs: constant(5 * MILLISECOND) });
     const pod = harness.pod(4, { tolerations: tolerations(60) });
     harness.lead();
-    // The test writes the condition on the node's behalf, so the kubelet reverts it in its next status loop.
+    // The test sets Ready=False directly in the API store. The kubelet is actually healthy, so it reverts the
+    // condition with its next status update.
     harness.run(30);
     harness.at(30.1, () => harness.apply({ type: "nodeReady", node: 4, ready: "False" }));
     harness.run(30.3);

@@ -51,8 +51,9 @@ describe("the time for which a pod tolerates its node's taints", () => {
   });
 });
 
-// Recorded with kube-controller-manager 1.34.3: the seconds from the taint a=v:NoExecute to the deletion,
-// rounded. NEVER means not within 13 s.
+// These cases were recorded with kube-controller-manager 1.34.3. The first column is the time, in whole
+// seconds, from adding the taint a=v:NoExecute until the pod's deletion. NEVER means that the pod was not
+// deleted within 13 s.
 describe("a real taint eviction controller", () => {
   const of = (key: string, tolerationSeconds?: number, more: Partial<Toleration> = {}): Toleration => ({
     key,

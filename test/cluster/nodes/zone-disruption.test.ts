@@ -8,9 +8,9 @@ describe("the state of a zone", () => {
     [20, 0, "Normal"],
     [0, 20, "FullDisruption"],
     [0, 1, "FullDisruption"],
-    [9, 11, "PartialDisruption"], // Exactly 0.55.
+    [9, 11, "PartialDisruption"], // 11 of 20 is exactly the threshold of 0.55.
     [10, 10, "Normal"],
-    [1, 2, "Normal"], // Two unready nodes never count as a partial disruption.
+    [1, 2, "Normal"], // A partial disruption needs at least three unready nodes.
     [2, 3, "PartialDisruption"],
     [1, 11, "PartialDisruption"],
     [0, 0, "Normal"],

@@ -7,8 +7,8 @@ const DAYS = 3;
 const RUNS = [0, 1, 2, 3];
 
 /**
- * Nodes and etcd members fail and are repaired independently. Pods are never evicted, and startup takes no
- * time.
+ * Simulates a one-node cluster for several days with the given recurring failure, and returns a function that
+ * looks up a metric. To match the textbook formulas, pods are never evicted and start instantly.
  */
 function longRun(failure: string, replication: number) {
   const study = studyOf(`
@@ -36,7 +36,8 @@ spec:
 function meanOf(runs: readonly number[]): { mean: number; halfWidth: number } {
   const mean = runs.reduce((sum, value) => sum + value, 0) / runs.length;
   const variance = runs.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (runs.length - 1);
-  // The interval is four standard errors wide on each side. The seed is fixed, so the test is not flaky.
+  // The tolerance is four standard errors on either side of the mean. The seed is fixed, so the test is not
+  // flaky.
   return { mean, halfWidth: 4 * Math.sqrt(variance / runs.length) };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Tests the conditions that report leaderless components, missed CronJob runs, preemptions and duplicate
- * pods.
+ * Tests that a run's results report these problems with their causes: components without a leader, missed
+ * CronJob runs, preempted pods, and pods that run twice.
  */
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";

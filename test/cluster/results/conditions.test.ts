@@ -1,4 +1,7 @@
-/** Tests each kind of condition with a small scenario whose cause is known. */
+/**
+ * Tests the conditions in a run's results. A condition is a row that reports a problem, such as a blocked
+ * drain, with its period and cause. Each test provokes a known problem in a small scenario.
+ */
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import { SECOND } from "../../../src/base/units/time.js";
@@ -209,7 +212,8 @@ describe("conditions", () => {
     expect(rows).toMatchObject([
       { condition: "notReplaced", cause: "evictionsHeldBack", detail: "4 of 5 nodes of a are not Ready" },
     ]);
-    // At most one node is tainted before the zone is found to be unhealthy.
+    // Of the four failed nodes, at most one is tainted before the controller finds the zone unhealthy and
+    // stops evictions. The pods of the other three are not replaced.
     expect(rows[0]?.amount).toBeGreaterThanOrEqual(3);
   });
 
@@ -267,7 +271,8 @@ describe("conditions", () => {
     const [byName] = calls("address");
     expect(byName).toMatchObject({ of: "service/default/web", untilUs: 180 * SECOND });
     expect(byName?.detail).toBe("default/back at 3m");
-    // Environment variables give the callers the address only after their containers restart.
+    // Callers that find the Service through environment variables get its address only when the rollout at
+    // minute 6 replaces their pods.
     const [byVariable] = calls("environment");
     expect(byVariable?.detail).toBe("default/back at 3m by environment");
     expect(byVariable?.untilUs).toBeGreaterThan(360 * SECOND);

@@ -1,6 +1,6 @@
 /**
- * Tests the acknowledged writes that a failure loses. The values are exact because writes have a constant
- * rate.
+ * Tests how many acknowledged writes a failure loses. The expected values are exact, because the writes
+ * arrive at a constant rate.
  */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -8,7 +8,9 @@ import { studyOf } from "../scenarios.js";
 
 const NODES = 'nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory: 8Gi } }]';
 
-/** Runs a database in `a` with a replica in `b`, at 100 writes per second for 20 minutes. */
+/**
+ * Simulates a database in centre `a` with a replica in centre `b`, at 100 writes per second for 20 minutes.
+ */
 function run(copies: string, failures: readonly string[], members = "{ a: 1, b: 1, c: 1 }") {
   const study = studyOf(`
 apiVersion: seatrial.dev/v1alpha1
@@ -48,7 +50,8 @@ describe("replicated data", () => {
   it("loses nothing with a synchronous replica, but stops writes while it is unreachable", () => {
     const cut = run("mode: sync", [CUT]);
     expect([cut.of("rpo"), cut.losses.length]).toEqual([0, 0]);
-    // The link carries traffic again only from TCP's next retransmission.
+    // Writes can stop for longer than the 60 s partition, because traffic resumes only with the next TCP
+    // retransmission.
     expect(cut.of("writesStopped")).toBeGreaterThanOrEqual(60);
     expect(run("mode: sync", [CUT, LOST]).of("writesLost")).toBe(0);
   });

@@ -1,4 +1,7 @@
-/** Checks that the manual and the tables from which it is generated list what a run writes. */
+/**
+ * Checks that the metrics, recovery stages, conditions and event kinds in a run's output are listed in
+ * docs/reference/output-files.md, or in the tables of the source code from which that page is generated.
+ */
 
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -25,8 +28,9 @@ function names(heading: string): string[] {
 }
 
 /**
- * Simulates a run with traffic, evictions, a centre that is lost and returns, and the loss of all three
- * leaders.
+ * Simulates a run that produces most kinds of metric and event. It has user traffic and evictions, and a
+ * centre that fails and returns. That centre hosts the leaders of etcd, the scheduler and the controller
+ * manager.
  */
 function richRun() {
   const file = `${root}scenarios/production-centre-lost/scenario.yaml`;
@@ -62,7 +66,8 @@ describe("docs/reference/output-files.md", () => {
   });
 
   it("lists the kinds of event", () => {
-    // This run has no entry points or manual actions, and it keeps its nodes and etcd members.
+    // These event kinds are documented but do not occur in this run, which has no manual actions or entry
+    // points ("Door"), and removes no etcd members or nodes.
     const others = ["Actor", "Door", "Members", "Node/removed"];
     const kinds = [...new Set([...events.map(({ kind }) => kind), ...others])].sort();
     expect(kinds).toEqual(names("| Kind | What happened | Subject | Detail |").sort());

@@ -1,4 +1,7 @@
-/** Tests that the two recovery breakdowns add up to their totals under any failure. */
+/**
+ * For each failure, a run splits two recovery times into stages: the time until users are served again, and
+ * the time until all lost pods are replaced. These tests check that the stages add up to those totals.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js";
@@ -13,7 +16,10 @@ function run({ model, policies }: ReturnType<typeof studyOf>, replication = 0): 
   return simulate(model, policy, replication);
 }
 
-/** Checks that the spans are consecutive from 0, and returns their end. */
+/**
+ * Checks that the stages start at 0 and follow each other without gaps, and returns the time at which the
+ * last one ends.
+ */
 function endOf(spans: readonly StageSpan[]): number {
   let at = 0;
   for (const { fromUs, toUs } of spans) {
@@ -71,8 +77,8 @@ describe("the users and capacity breakdowns", () => {
 });
 
 /**
- * Builds three nodes, each with one pod of a StatefulSet and one of a Deployment. Both workloads receive
- * traffic.
+ * Returns a scenario in which one of three nodes loses power at minute 3. Each node runs one pod of a
+ * StatefulSet and one of a Deployment, and both workloads receive traffic.
  */
 function oneNodeLost(repaired: string): string {
   const workload = (kind: string, name: string): string => `
@@ -112,7 +118,8 @@ describe("users and capacity after the loss of a node", () => {
   it("differ: users wait for the grace period, a Deployment's pod for its toleration, a StatefulSet's for its node", () => {
     const replication = run(studyOf(oneNodeLost("")));
     const { "deployment/default/site": site, "statefulset/default/queue": queue } = rowsOf(replication);
-    // The grace period of 50 s runs from the last renewal, at most 10 s before the fault. The toleration is
+    // The failure is noticed when the 50 s node monitor grace period ends. That period starts at the last
+    // lease renewal, up to 10 s before the failure. The pod is then evicted after its default toleration of
     // 300 s.
     expect(seconds(site?.users).noticed).toBeGreaterThanOrEqual(40);
     expect(seconds(site?.users).noticed).toBeLessThanOrEqual(56);

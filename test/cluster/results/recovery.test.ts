@@ -1,4 +1,8 @@
-/** Tests that failures.csv attributes each effect to its cause, and marks lower bounds as censored. */
+/**
+ * Tests the recovery times in failures.csv. Each effect must be attributed to the failure that caused it. A
+ * recovery that is unfinished when the run ends must be marked as censored, which means that its time is only
+ * a lower bound.
+ */
 import { describe, expect, it } from "vitest";
 import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
@@ -39,7 +43,8 @@ describe("the recovery time of a success rate", () => {
     recoveryOf(successRates, faultAt * SECOND, horizon * SECOND, METRICS);
 
   it("runs from the fault until the rate recovers and stays up", () => {
-    // The rate drops at 100 s, recovers at 140 s for only 20 s, and stays up from 170 s on.
+    // The success rate drops at 100 s. It is back from 140 to 160 s, which is less than the 30 s required to
+    // count as recovered. It stays up from 170 s on, so the recovery takes 70 s.
     const successRates = history([0, 1], [100, 0.5], [140, 1], [160, 0.9], [170, 1]);
     const found = recovery(successRates, 100, 300);
     expect(found).toMatchObject({ rtoUs: 70 * SECOND, censoredAtUs: null, preShare: 1, minShare: 0.5 });
@@ -49,10 +54,12 @@ describe("the recovery time of a success rate", () => {
   it("is censored at the last time below the threshold if the run ends first", () => {
     const successRates = history([0, 1], [100, 0.5], [140, 1]);
     expect(recovery(successRates, 100, 130)).toMatchObject({ rtoUs: null, censoredAtUs: 30 * SECOND });
-    // The rate is back, but not yet for 30 s, so the RTO is at least 40 s.
+    // At 165 s, the success rate has been back for less than the required 30 s. The recovery time is
+    // therefore only known to be at least 40 s.
     expect(recovery(successRates, 100, 165)).toMatchObject({ rtoUs: null, censoredAtUs: 40 * SECOND });
     expect(recovery(successRates, 100, 170)).toMatchObject({ rtoUs: 40 * SECOND, censoredAtUs: null });
-    // There is no drop, but the run ends before the hold period does.
+    // The success rate does not drop, but the run ends only 10 s after the fault. Confirming a recovery takes
+    // 30 s.
     expect(recovery(successRates, 90, 100)).toMatchObject({ rtoUs: null, censoredAtUs: 0 });
   });
 

@@ -1,6 +1,6 @@
 /**
- * Policies that change the queue order or make pods wait, tested in whole clusters with all invariants
- * enabled.
+ * Tests the scheduling policies that change the queue order or make pods wait. They run in whole clusters
+ * with all invariant checks enabled.
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
@@ -52,8 +52,8 @@ spec:
 }
 
 describe("EasyBackfill", () => {
-  // The node has ten cores. The second pod needs eight, which are reserved for it from when the first pod
-  // ends after four minutes.
+  // The node has ten cores, and `a-runs` uses six of them for four minutes. `b-waits` needs eight, so the
+  // policy reserves them for it from minute 4.
   const pods: readonly PodParameters[] = [
     { name: "a-runs", cpu: 6, minutes: 4 },
     { name: "b-waits", cpu: 8, minutes: 1 },
@@ -75,7 +75,8 @@ describe("EasyBackfill", () => {
   });
 
   it("differs from the default policy, under which any pod that fits goes first and the second pod waits for three others", () => {
-    // Pods a, c and e end after 4, 6 and 4 + 3 minutes.
+    // `a-runs` and `c-too-long` start first and end at minutes 4 and 6. `e-short` runs from minute 4 to 7.
+    // Only then are eight cores free for `b-waits`.
     expect(startedAt("default")).toMatchObject({ "b-waits": 7, "c-too-long": 0, "e-short": 4 });
   });
 });
@@ -87,8 +88,9 @@ describe("Coscheduling", () => {
   ];
 
   /**
-   * Returns the most pods of group `b` that were bound while the group was incomplete, the time between its
-   * first and last binding, and the time of its first binding.
+   * Runs two pod groups of three pods on four nodes, and reports on the second group. `partial` is the
+   * largest number of its pods that were bound while others were not. `spreadUs` is the time from its first
+   * to its last binding, and `bUs` is the time of its first binding.
    */
   const run = (policy: string) => {
     const cluster = clusterWith(policy, 4, 2, [...gang("a"), ...gang("b")]);
@@ -108,7 +110,8 @@ describe("Coscheduling", () => {
     const { partial, spreadUs, bUs } = run("Coscheduling");
     expect(partial).toBe(0);
     expect(spreadUs).toBeLessThan(SECOND);
-    // The first group runs for three minutes. A rejected group is retried within 10 s of back-off.
+    // The second group has to wait until the first has run for three minutes. Its next scheduling attempt
+    // follows after a back-off of at most 10 s.
     expect(bUs).toBeGreaterThan(3 * MINUTE);
     expect(bUs).toBeLessThan(3 * MINUTE + 30 * SECOND);
   });

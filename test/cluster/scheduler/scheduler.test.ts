@@ -1,6 +1,6 @@
 /**
- * Runs the scheduler against an API whose responses the test controls. Its assumed pods must follow what
- * actually happened.
+ * Runs the scheduler against a fake API whose responses the test controls. The tests check that the
+ * scheduler's cache of assumed pods stays correct when bind requests time out or fail.
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
@@ -23,8 +23,8 @@ interface Sent {
 }
 
 /**
- * Builds a leading scheduler for `nodes` nodes of 2 CPUs. It receives changes only when the test calls
- * `show()`.
+ * Builds a scheduler that is already the leader, for `nodes` nodes of 2 CPUs. It receives watch events only
+ * when the test calls `show()`.
  */
 function schedulerOver(nodes: number) {
   const { model, policies } = studyOf(`
@@ -127,7 +127,10 @@ spec: { priorityClassName: some, containers: [{ name: c, image: c, resources: { 
     if (pod === undefined) throw new Error("the pod was made");
     return pod;
   };
-  /** Takes the next request, which must be a bind. Returns its node, its pod and a function to respond. */
+  /**
+   * Takes the scheduler's next API request, which must be a binding. Returns the node, the pod and a function
+   * that answers the request.
+   */
   const nextBind = () => {
     const next = sent.shift();
     if (next?.operation.type !== "bindPod") throw new Error(`a bind, not ${next?.operation.type}`);
@@ -150,12 +153,13 @@ describe("the scheduler", () => {
     show(15);
     const again = nextBind();
     expect([again.pod, again.node]).toEqual([pod.id, 1 - given.node]);
-    // The first bind is committed late, so the second one conflicts.
+    // The bind request that timed out is committed after all, so the second bind request gets a conflict.
     expect(store.apply({ type: "bindPod", pod: pod.id, node: given.node }, sim.now)).toBe("ok");
     show();
     again.answer("conflict");
     show();
-    // The node of the second attempt is empty, so a pod that needs all of it fits there.
+    // The scheduler must have released the node that it chose in the second attempt, so a pod that needs a
+    // whole node fits there.
     const third = create("third", "2");
     show();
     const last = nextBind();
@@ -174,8 +178,8 @@ describe("the scheduler", () => {
     patch?.answer("ok");
     show(5);
     expect(sent).toEqual([]);
-    // The first pod is deleted before its bind arrives. The second pod must be retried after its back-off,
-    // not after five minutes.
+    // The first pod is deleted before its bind request arrives, which frees the node. The scheduler must
+    // retry the second pod after its back-off, and not leave it in the unschedulable queue for five minutes.
     store.apply({ type: "deletePod", pod: first.id, gracePeriodUs: 0 }, sim.now);
     bind.answer("notFound");
     show(12);
@@ -214,11 +218,11 @@ describe("the scheduler", () => {
     bind.answer("ok");
     show();
     const high = create("high", "2", 1000);
-    show(0); // The cycle has begun but not finished.
+    show(0); // The scheduling cycle for `high` has begun but not finished.
     store.apply({ type: "deletePod", pod: high.id, gracePeriodUs: 0 }, sim.now);
     show();
     expect(sent.map(({ operation }) => operation.type)).toEqual([]);
-    // No pod is nominated, so another pod gets the node once the low-priority pod is gone.
+    // The node is not reserved for the deleted pod, so another pod gets it once the low-priority pod is gone.
     store.apply({ type: "deletePod", pod: low.id, gracePeriodUs: 0 }, sim.now);
     show();
     const next = create("next", "2");

@@ -1,6 +1,6 @@
 /**
- * Compares the modelled cost of an attempt with the thresholds of kube-scheduler's performance tests for
- * 5,000 nodes.
+ * Compares the simulated duration of a scheduling attempt with the throughput thresholds of kube-scheduler's
+ * performance tests (scheduler_perf) for 5,000 nodes.
  */
 import { describe, expect, it } from "vitest";
 import { parseDuration } from "../../../src/base/units/time.js";
@@ -9,7 +9,10 @@ import type { Decision, PodShape } from "../../../src/policies/framework/types.j
 import { SCHEDULER_DEFAULTS } from "../../../src/scenario/defaults.js";
 
 const NODES = 5000;
-/** The default percentageOfNodesToScore is 50 − 5000/125 = 10 %. */
+/**
+ * The number of nodes that the scheduler scores. By default, percentageOfNodesToScore is 50 − nodes/125,
+ * which is 10 % for 5,000 nodes.
+ */
 const SCORED = 500;
 const PLAIN = {
   nodeAffinity: undefined,
@@ -24,8 +27,9 @@ const PLAIN = {
 const costs = { cyclePerNodeUs: parseDuration(SCHEDULER_DEFAULTS.cyclePerNode) ?? Number.NaN };
 
 /**
- * Returns the mean of the log-normal default, median × e^(σ²/2). σ follows from the 99th percentile, which is
- * 2.326 σ above the median.
+ * Returns the mean of the default duration of a scheduling cycle. The duration is log-normal, so its mean is
+ * median × e^(σ²/2). σ is derived from the 99th percentile, whose logarithm lies 2.326 σ above that of the
+ * median.
  */
 function meanCycleUs(): number {
   const { median, p99 } = SCHEDULER_DEFAULTS.cycle.logNormal;
@@ -56,7 +60,8 @@ describe("the thresholds of scheduler_perf, in pods per second", () => {
     ["pod anti-affinity", 60, () => scheduled(with1("requiredAntiAffinity"))],
     ["pod affinity", 35, () => scheduled(with1("requiredAffinity"))],
     ["node affinity", 220, () => scheduled({ ...PLAIN, nodeAffinity: () => true })],
-    // The first attempt finds no node, and the second evaluates only the nominated node.
+    // A preemption takes two attempts. The first finds no feasible node, and the second evaluates only the
+    // nominated node.
     ["preemption", 570, () => rejected(PLAIN) + scheduled(PLAIN, 1)],
   ])("%s: %d, within 10 per cent", (_, threshold, costUs) => {
     expect(Math.abs(1e6 / costUs() / threshold - 1)).toBeLessThan(0.1);

@@ -1,5 +1,6 @@
 /**
- * Tests the scheduling queue's rules one by one, and against a reference implementation under random scripts.
+ * Tests the scheduling queue's rules one by one, and compares the queue with a reference implementation under
+ * random sequences of operations.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -19,7 +20,10 @@ const LIMITS = {
   popFromBackoff: true,
 };
 
-/** The event that each plugin registers for. No event ever helps pod 13. */
+/**
+ * For each of two fake plugins, the cluster event that requeues the pods it rejected. The pod with id
+ * `NEVER_HELPED` is an exception, which no event requeues.
+ */
 const REGISTERED_EVENTS: Readonly<Record<string, ClusterEvent>> = {
   Fit: "AssignedPodDelete",
   Taint: "NodeTaintUpdate",
@@ -52,7 +56,7 @@ function queueWith(limits: Partial<typeof LIMITS> = {}) {
     queue.add(record, info, now, gated);
   };
   const popped = (): number => queue.pop()?.record.id ?? -1;
-  /** Pops a pod and rejects it. */
+  /** Pops the next pod and returns it to the queue as unschedulable, rejected by `plugins`. */
   const reject = (now: number, plugins: ReadonlySet<string> = FIT): WaitingPod => {
     const pod = queue.pop();
     if (pod === undefined) throw new Error("there is a pod to reject");
@@ -116,14 +120,15 @@ describe("the scheduling queue", () => {
     for (let n = 1; n < rejections; n++) {
       reject(now);
       now += MINUTE;
-      queue.moveOn(DELETED, now); // Its back-off ended long ago.
+      queue.moveOn(DELETED, now); // The back-off has ended by now, so the pod becomes active.
     }
     now += 300 * MILLISECOND;
     const pod = reject(now);
     queue.moveOn(DELETED, now);
     expect(pod.subQueue).toBe("backoff");
     expect(pod.backoffUntilUs).toBe(now + seconds * SECOND - 300 * MILLISECOND);
-    // The back-off lasts until the end of the second in which it expires (isPodBackingoff).
+    // As in kube-scheduler's isPodBackingoff, times are compared in whole seconds. The pod therefore stays in
+    // back-off until the end of the second in which its back-off expires.
     queue.flushBackoff(pod.backoffUntilUs);
     expect(pod.subQueue).toBe("backoff");
     queue.flushBackoff(pod.backoffUntilUs + SECOND);
@@ -136,7 +141,8 @@ describe("the scheduling queue", () => {
     add(2, 1);
     add(3, 2, 5);
     for (const now of [100, 900, 1200]) reject(now * MILLISECOND);
-    // Pod 3 is rejected first (highest priority), then 1, then 2. Their back-offs end at 1 s, 1 s and 2 s.
+    // Pod 3 has the highest priority and is rejected at 0.1 s, followed by pod 1 at 0.9 s and pod 2 at 1.2 s.
+    // Rounded down to whole seconds, their 1 s back-offs end at 1 s, 1 s and 2 s.
     queue.moveOn(DELETED, 1300 * MILLISECOND);
     add(4, 1400 * MILLISECOND);
     expect([popped(), popped(), popped(), popped(), popped()]).toEqual([4, 3, 1, 2, -1]);
@@ -168,7 +174,8 @@ describe("the scheduling queue", () => {
     expect(popped()).toBe(-1);
     queue.flushBackoff(4 * MINUTE + 2 * SECOND);
     expect(popped()).toBe(1);
-    // This is the pod's fourth rejection.
+    // This is the pod's fourth rejection, because the error does not count. The back-off doubles from 1 s, so
+    // it is 8 s.
     queue.rejected(pod, FIT, 5 * MINUTE);
     expect([pod.errors, pod.backoffUntilUs]).toEqual([0, 5 * MINUTE + 8 * SECOND]);
   });
@@ -232,7 +239,7 @@ describe("the scheduling queue", () => {
   });
 });
 
-/** One step of a random script. */
+/** One operation in a random sequence of queue operations. */
 type Step =
   | { readonly do: "add"; readonly id: number; readonly priority: number; readonly gated: boolean }
   | { readonly do: "pop" }
@@ -287,7 +294,10 @@ interface ReferencePod {
   preempting: boolean;
 }
 
-/** The reference implementation, which applies the same rules by searching and sorting a list each time. */
+/**
+ * A reference implementation of the scheduling queue. It keeps all pods in one list, which it searches and
+ * sorts for each operation.
+ */
 class ReferenceQueue {
   pods: ReferencePod[] = [];
   inFlight: ReferencePod | undefined;
@@ -417,7 +427,10 @@ describe("the scheduling queue and its reference implementation", () => {
   });
 });
 
-/** Applies one step to both queues, and returns the pod that is in flight afterwards. */
+/**
+ * Applies one operation to both the real and the reference queue. Returns the pod that is being scheduled (in
+ * flight) afterwards, if any.
+ */
 function applyStep(
   queue: SchedulingQueue,
   reference: ReferenceQueue,

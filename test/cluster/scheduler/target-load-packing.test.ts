@@ -1,4 +1,7 @@
-/** Packing by actual usage, tested in a whole cluster with a metrics-server. */
+/**
+ * Tests the TargetLoadPacking policy, which packs pods by measured CPU usage instead of requests, in a whole
+ * cluster with a metrics-server.
+ */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { clusterOf, studyOf } from "../scenarios.js";
@@ -15,7 +18,10 @@ spec:
     spec: { containers: [{ name: c, image: c, resources: { requests: { cpu: "${cpu}" } } }] }
 `;
 
-/** Returns whether a later pod lands on the same node as a pod that requests 4 of 8 cores and uses one. */
+/**
+ * Runs a pod that requests 4 of its node's 8 cores, and adds a second pod five minutes later. Returns whether
+ * the policy puts both on the same node.
+ */
 function together(policy: string, load: string): boolean {
   const text = `
 apiVersion: seatrial.dev/v1alpha1
@@ -47,8 +53,9 @@ spec: { selector: { app: web }, ports: [{ port: 80 }] }
 }
 
 describe("TargetLoadPacking", () => {
-  // The later pod is predicted to use 1.5 cores. That makes 19 % on an empty node, and 31 % together with one
-  // measured core.
+  // The policy prefers the node that comes closest to 40 % CPU usage without exceeding it. It predicts 1.5
+  // cores for the second pod (1.5 times its request). That is 19 % of an empty 8-core node, or 31 % together
+  // with the first pod's measured usage of 1 core.
   const measured = "load: [{ of: deployment/default/web, cpu: 10ms, concurrency: 8 }]";
 
   it("fills a node whose capacity is requested but hardly used", () => {
@@ -57,7 +64,8 @@ describe("TargetLoadPacking", () => {
   });
 
   it("assumes 1.5 times the request if there are no metrics", () => {
-    // 6 + 1.5 of 8 cores is 94 %.
+    // Without metrics, the two pods are predicted to use 6 and 1.5 cores. Together that is 94 % of an 8-core
+    // node, far above the target of 40 %.
     expect(together("TargetLoadPacking", "")).toBe(false);
   });
 });

@@ -91,8 +91,8 @@ describe("initial objects", () => {
     expect(store.service(0).endpoints).toEqual([0, 1]);
     harness.runFor(MINUTE);
     const created = store.pods.slice(6);
-    // The only new pod is the daemon of the third node. db-0 stays Pending, because production-2 does not
-    // exist.
+    // The only new pod is the DaemonSet pod for the third node. db-0 is not replaced. It stays Pending,
+    // because its node production-2 does not exist.
     expect(created.map(({ workload, node }) => [workload, node])).toEqual([["daemonset/shop/agent", 2]]);
     expect(store.pods.slice(0, 6).every((one) => !one.removed && one.deletingUs < 0)).toBe(true);
     expect(store.pods.slice(0, 2).map(({ owner, node }) => [owner.kind, node])).toEqual([

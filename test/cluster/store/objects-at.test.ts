@@ -1,6 +1,6 @@
 /**
- * Snapshots of a running simulation. `explain` must give the same result for one as the run's own scheduler
- * did.
+ * Tests cluster snapshots taken from a running simulation. For a Pending pod in a snapshot, `explain` must
+ * give the same message as the simulated scheduler did.
  */
 import { describe, expect, it } from "vitest";
 import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
@@ -10,7 +10,10 @@ import { objectsAt } from "../../../src/cluster/store/objects-at.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
-/** Two of five nodes are lost, the rest are too small for all pods, and one claim has no volume. */
+/**
+ * A scenario that leaves pods Pending. Two of its five nodes lose power, the other three cannot fit all pods,
+ * and one PersistentVolumeClaim gets no volume.
+ */
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: full }

@@ -39,7 +39,8 @@ describe("the pod indexes", () => {
       revision = store.revision;
       const { ready, all } = endpointsByScan(store, 0);
       expect(endpoints.ready(0)).toEqual(ready);
-      // Terminating pods have the same condition whether or not they are Ready.
+      // Each pod is listed as "id ready terminating". A terminating pod is not a ready endpoint even if the
+      // pod is Ready, so treat both cases as the same state.
       const known = all.replaceAll("true true", "false true");
       expect(fingerprints.get(known) ?? endpoints.fingerprint(0)).toBe(endpoints.fingerprint(0));
       fingerprints.set(known, endpoints.fingerprint(0));

@@ -1,4 +1,4 @@
-/** Compares network latency with values calculated directly for links with constant delays. */
+/** Compares the simulated request latency with values calculated by hand, for links with constant delays. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { CallModel } from "../../../src/cluster/discovery/rules/model.js";
@@ -9,8 +9,8 @@ import { Traffic } from "../../../src/cluster/traffic/traffic.js";
 import { deployment, Harness, service } from "../workload-harness.js";
 
 /**
- * A round trip within a centre (2 × 100 µs) and to the other site (2 × 15 ms), each plus 10 µs for the
- * container network and 5 µs for kube-proxy.
+ * The round-trip time within a centre: 2 × 100 µs on the wire, 10 µs for the container network and 5 µs for
+ * kube-proxy. `FAR_US` is the same for the other site, which is 15 ms away.
  */
 const NEAR_US = 200 + 10 + 5;
 const FAR_US = 30_000 + 10 + 5;
@@ -18,7 +18,7 @@ const FAR_US = 30_000 + 10 + 5;
 function latencies(more: Partial<TrafficModel>, calls: readonly CallModel[] = []) {
   const harness = new Harness({
     objects: [service("web"), deployment("web", 1), service("back"), deployment("back", 1)],
-    // All pods run in the remote centre.
+    // The other nodes are unschedulable, so all pods run in the remote centre.
     nodes: [1, 1, 1],
     nodeSpec: (name) => ({ unschedulable: !name.startsWith("remote") }),
     traffic: [{ namespace: "shop", service: "web", ratePerSecond: [3, 0, 1], ...more }],
@@ -54,7 +54,8 @@ describe("latency", () => {
     const opened = latencies({});
     expect(opened["latencyP50 production"]).toBeCloseTo(2 * FAR_US, 0);
     expect(opened["latencyP99 remote"]).toBeCloseTo(2 * NEAR_US, 0);
-    // Three quarters of the users are at the other site.
+    // Three quarters of the requests come from `production`, which is in a different site from the pods. They
+    // determine the overall median.
     expect(opened["latencyP50 all"]).toBeCloseTo(2 * FAR_US, 0);
     expect(latencies({ kept: 1 })["latencyP50 production"]).toBeCloseTo(FAR_US, 0);
   });

@@ -26,7 +26,8 @@ describe("the random numbers of a request", () => {
       random.begin(request);
       if (random.happens(0.3)) happened++;
     }
-    // The tolerance is four standard deviations: 4 × √(0.3 × 0.7 / 10,000) = 0.018.
+    // The tolerance is four standard deviations of the observed fraction, which for 10,000 trials with
+    // probability 0.3 is 4 × √(0.3 × 0.7 / 10,000) = 0.018.
     expect(Math.abs(happened / 10_000 - 0.3)).toBeLessThan(0.018);
   });
 });

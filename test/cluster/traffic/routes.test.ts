@@ -27,8 +27,9 @@ function objectsOf(text: string) {
 }
 
 /**
- * Describes the backends for each `host path` request as "name", "30 % name" or "503 name", or as "404" if no
- * rule matches.
+ * Routes each request, given as "host path", and describes where it goes. A backend appears as its Service
+ * name ("web"), preceded by its percentage if the traffic is split ("30 % web") and by the HTTP status if the
+ * proxy rejects the request ("503 web"). The result is "404" if no rule matches.
  */
 function backendsFor(text: string, requests: readonly string[], more: Partial<HttpRequest> = {}): string[] {
   const { objects } = objectsOf(text);
@@ -147,7 +148,8 @@ describe("an HTTPRoute", () => {
     expect(requests({})).toBe("web");
     expect(requests({ headers: { CANARY: "1" } })).toBe("new");
     expect(requests({ headers: { canary: "12" } })).toBe("web");
-    // The method takes precedence over headers, and headers over the query.
+    // If several rules match, a method match takes precedence over a header match, and a header match over a
+    // query parameter match.
     expect(requests({ headers: { canary: "1" }, method: "POST" })).toBe("cart");
     expect(requests({ headers: { canary: "1" }, query: { v: "old" } })).toBe("new");
     expect(requests({ query: { v: "old" } })).toBe("old");

@@ -1,4 +1,7 @@
-/** Tests the proxies' view of endpoints, where users enter the cluster, and the resulting success rate. */
+/**
+ * Tests which endpoints kube-proxy knows in each centre, at which centre user requests enter the cluster, and
+ * the resulting success rate.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -11,7 +14,10 @@ import { Traffic } from "../../../src/cluster/traffic/traffic.js";
 import type { Service, ServiceRouting } from "../../../src/kube/api/objects.js";
 import { constant, deployment, Harness, type HarnessOptions, service } from "../workload-harness.js";
 
-/** Creates two pods in each of three centres, with users in production (rate 3) and in remote (rate 1). */
+/**
+ * Creates a Service with two pods in each of three centres. Users send 3 requests per second from the centre
+ * `production`, and 1 from `remote`.
+ */
 function setUp(options: HarnessOptions = {}) {
   const harness = new Harness({
     objects: [service("web"), deployment("web", 6)],
@@ -105,7 +111,8 @@ describe("the success rate", () => {
     harness.runFor(20 * SECOND);
     harness.cutLinks.add("0-2");
     traffic.networkChanged();
-    // Users in production and in remote each reach 4 of the 6 pods.
+    // The link between the two centres with users is down, so each group of users reaches only 4 of the 6
+    // pods.
     expect(traffic.successRate(0)).toBeCloseTo(4 / 6, 12);
     harness.cutLinks.clear();
     harness.isolatedNodes.add(0);
@@ -114,7 +121,8 @@ describe("the success rate", () => {
     harness.isolatedNodes.clear();
     harness.loss = 0.12;
     traffic.networkChanged();
-    // A third of the pods are in the user's own centre, and requests to the other two thirds have 12 % loss.
+    // A third of the pods are in the user's own centre. Requests to the other two thirds cross a link, where
+    // 12 % of them are lost.
     expect(traffic.successRate(0)).toBeCloseTo(1 / 3 + (2 / 3) * 0.88, 12);
   });
 });
@@ -124,13 +132,15 @@ describe("users whose centre loses power", () => {
     const { harness, traffic, powerOff, powerOn } = setUp();
     harness.runFor(20 * SECOND);
     powerOff(0);
-    // Production's requests (3 of 4) fail, and remote's reach 4 of the 6 endpoints.
+    // The users of the powered-off centre send 3/4 of the requests, which all fail. The other 1/4 come from
+    // the remote centre and reach 4 of the 6 endpoints.
     expect(traffic.successRate(0)).toBeCloseTo((1 / 4) * (4 / 6), 12);
     harness.runFor(60 * SECOND - 1);
     expect(traffic.successRate(0)).toBeCloseTo((1 / 4) * (4 / 6), 12);
     harness.runFor(1);
     expect(traffic.successRate(0)).toBeCloseTo(4 / 6, 12);
-    // They now enter at the recovery centre (1), so its link to remote affects them.
+    // The users of centre 0 now enter at centre 1. With the link between centres 1 and 2 down, all users
+    // reach only the 2 pods in the centre where they enter.
     harness.cutLinks.add("1-2");
     traffic.networkChanged();
     expect(traffic.successRate(0)).toBeCloseTo(2 / 6, 12);
@@ -151,7 +161,8 @@ describe("users whose centre loses power", () => {
     harness.cutLinks.add("1-2");
     harness.runFor(60 * SECOND);
     traffic.networkChanged();
-    // Production's users still enter at production, which the failed link does not affect.
+    // The users of centre 0 still enter there, so the failed link between centres 1 and 2 does not affect
+    // them.
     expect(traffic.successRateAt(0, 0)).toBe(1);
     expect(traffic.successRate(0)).toBeCloseTo(3 / 4 + (1 / 4) * (4 / 6), 12);
   });
@@ -182,7 +193,8 @@ describe("a Service's request totals", () => {
     expect(traffic.services).toEqual([0]);
     expect(traffic.ratePerSecond(0)).toBe(4);
     expect(traffic.requested(0, 60 * SECOND)).toBe(120);
-    // The success rate was 5/6 for 10 of the 30 s.
+    // Users send 4 requests per second during the 30 s after the warm-up. One of the six pods was down for
+    // the first 10 s, so only 5/6 of the requests succeeded in that time.
     expect(traffic.answered(0, 60 * SECOND)).toBeCloseTo(4 * (20 + 10 * (5 / 6)), 9);
   });
 
@@ -212,14 +224,16 @@ describe("a Service's request totals", () => {
           else toggle(harness.isolatedNodes, which % 3);
           traffic.networkChanged();
           for (let ms = 0; ms < 2_000; ms += 100) {
-            // The harness does not change during a step, so the success rates must equal their definition.
+            // Compare the cached success rate of each entry centre with one computed from scratch, pod by
+            // pod.
             const entering = [0, 1, 2].map((centre) => expectedSuccessRate(harness, proxies, centre));
             expect([0, 1, 2].map((centre) => traffic.successRateAt(0, centre))).toEqual(entering);
             sum += traffic.successRate(0) * 4 * 0.1;
             harness.runFor(100 * MILLISECOND);
           }
         }
-        // The sum is exact because failovers happen at multiples of 100 ms and the endpoints never change.
+        // Summing in 100 ms steps is exact, because the success rate changes only at multiples of 100 ms.
+        // Failures and failovers happen at such times, and the endpoints never change.
         expect(traffic.answered(0, harness.sim.now) - before).toBeCloseTo(sum, 6);
       }),
       { numRuns: 40 },
@@ -227,7 +241,10 @@ describe("a Service's request totals", () => {
   });
 });
 
-/** Computes the success rate from its definition, pod by pod. */
+/**
+ * Returns the fraction of the Service's endpoints that are serving and reachable from the centre `entry`, by
+ * checking each pod.
+ */
 function expectedSuccessRate(harness: Harness, proxies: Proxies, entry: number): number {
   const pods = proxies.endpoints(0, entry).map((id) => harness.store.pod(id));
   const centreOf = ({ node }: PodRecord): number => harness.model.topology.nodes[node]?.centre ?? -1;

@@ -1,6 +1,7 @@
 /**
- * Block volumes that follow their pods. The expected values are worked out from
- * pkg/controller/volume/attachdetach. Attaching takes 2 s and detaching 1 s.
+ * Tests how a block volume is detached and attached when its pod moves to another node. The expected values
+ * are derived from Kubernetes' pkg/controller/volume/attachdetach. In the harness, attaching takes 2 s and
+ * detaching 1 s.
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
@@ -57,10 +58,11 @@ describe("a block volume", () => {
   it("is attached before its pod starts, and moves to the next pod's node once the old node has unmounted it", () => {
     const { run, when } = bound(harness());
     run(130);
-    // The volume is attached 2 s after the binding, followed by three stages of 0.5 s.
+    // The pod is bound at 1 s and its volume is attached 2 s later. The sandbox, the image pull and the
+    // container start then take 0.5 s each.
     expect(when("podStatus old on 0 Running ready")[0]).toBeCloseTo(4.5, 1);
-    // The old pod exits after 1 s, and its node reports the unmount within 10 s. Detaching takes 1 s,
-    // attaching 2 s and starting 1.5 s.
+    // The old pod is deleted at 100 s and exits 1 s later. Its node reports the unmount within 10 s.
+    // Detaching then takes 1 s, attaching 2 s and starting the new pod 1.5 s.
     const [ready] = when("podStatus new on 1 Running ready");
     expect(ready).toBeGreaterThan(105.5);
     expect(ready).toBeLessThan(115.6);
