@@ -13,8 +13,9 @@ interface QueueRun {
   /** Fraction of the customers after the warm-up that had to wait. */
   readonly waited: number;
   /**
-   * The integral of the number of customers in the system, and the sum of their times in it, both in
-   * customer-µs.
+   * `integralUs` is the number of customers in the system, integrated over time. `sojournsUs` is the sum of
+   * the times that the customers spent in the system. Both are in customer-microseconds, and Little's law
+   * says that they are equal.
    */
   readonly integralUs: number;
   readonly sojournsUs: number;
@@ -100,8 +101,8 @@ function erlangC(servers: number, load: number): number {
 const T_9_999 = 4.781;
 
 /**
- * Checks that the confidence interval of ten runs contains the expected mean and is narrow enough to be
- * meaningful.
+ * Checks that the 99.9% confidence interval for the mean of ten runs contains `expected`. Half the interval's
+ * width must also be below `maxRelativeWidth` times `expected`, because a wide interval would prove nothing.
  */
 function expectMean(values: readonly number[], expected: number, maxRelativeWidth: number): void {
   const n = values.length;
@@ -114,8 +115,9 @@ function expectMean(values: readonly number[], expected: number, maxRelativeWidt
 }
 
 describe("queues with known analytic results", () => {
-  // With load a = λ/μ and ρ = a/c, the mean wait is C(c, a) / (cμ − λ) and the number in the system is λ
-  // (wait + 1/μ).
+  // An M/M/c queue has c servers, arrival rate λ and service rate μ per server, so its utilisation is ρ =
+  // λ/(cμ). The mean wait is C / (cμ − λ), where C is the Erlang C probability of waiting. By Little's law,
+  // the mean number of customers in the system is λ × (mean wait + 1/μ).
   it.each([
     [1, 0.5],
     [1, 0.8],
@@ -164,7 +166,9 @@ describe("queues with known analytic results", () => {
       const runs = Array.from({ length: 10 }, (_, i) =>
         simulate(queue, 33_000, 3_000, `mg1/${service.kind}/${i}`),
       );
-      // ρ/(1−ρ) × mean service × (1 + c²)/2
+      // By the Pollaczek–Khinchine formula, the mean wait is ρ/(1 − ρ) × mean service time × (1 + c²)/2. Here
+      // the mean service time is 0.1 s, the utilisation ρ is 7 per second × 0.1 s = 0.7, and c² is the
+      // squared coefficient of variation of the service time.
       const waiting = ((0.7 / 0.3) * 0.1 * (1 + squaredVariation)) / 2;
       expectMean(
         runs.map((run) => run.waiting),

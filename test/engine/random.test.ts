@@ -4,7 +4,7 @@ import { inverseLowerGamma } from "../../src/engine/special-functions.js";
 
 const SAMPLES = 20_000;
 
-// seedrandom.alea("pinned/x")
+// The expected first values of one stream. They come from the seedrandom library's `alea("pinned/x")`.
 const PINNED_STREAM = [0.725020861485973, 0.6137211546301842, 794];
 const PINNED_COUNTED = [0.8752177788410336, 0.8063042466528714, 0.9996732610743493, 0.4219581938814372];
 
@@ -15,7 +15,8 @@ function chiSquare(numbers: readonly number[], bins: number): { value: number; l
     counts[Math.floor(sampleOf * bins)] = (counts[Math.floor(sampleOf * bins)] ?? 0) + 1;
   const expected = numbers.length / bins;
   const value = counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0);
-  // Chi-square with k degrees of freedom is Gamma(k/2, 2).
+  // The chi-square distribution with k = bins − 1 degrees of freedom is the gamma distribution with shape k/2
+  // and scale 2, so the critical value is a gamma quantile.
   return { value, limit: 2 * inverseLowerGamma((bins - 1) / 2, 0.9999) };
 }
 
@@ -33,7 +34,10 @@ function correlation(a: readonly number[], b: readonly number[]): number {
   return ab / Math.sqrt(aa * bb);
 }
 
-/** Four standard errors (1/√n each) of the correlation between independent samples. */
+/**
+ * The largest correlation that the tests accept between independent samples. It is four standard errors,
+ * where one standard error is 1/√n for n samples.
+ */
 const CORRELATION_LIMIT = 4 / Math.sqrt(SAMPLES);
 
 const take = (next: () => number, n = SAMPLES): number[] => Array.from({ length: n }, next);
@@ -159,7 +163,8 @@ describe("counter-based streams", () => {
   });
 
   it("do not give permutations of one sequence for similar keys", () => {
-    // With a single key word XORed into the counter, key 5 at counter 0 would equal key 4 at counter 1.
+    // This guards against a weak generator that only XORs its key into the counter. In such a generator, key
+    // 5 at counter 0 would give the same number as key 4 at counter 1.
     const a = new Set(
       take(
         indexed((n) => new CounterBasedStream(4, 77).uniform(n)),

@@ -20,33 +20,39 @@ import {
   variance,
 } from "../../src/engine/variates.js";
 
-/** Each distribution with the mean and variance from its closed form. */
+/** Each row holds a distribution, its exact mean and its exact variance. */
 const TABLE: readonly (readonly [Variate, number, number])[] = [
   [{ kind: "constant", value: 42 }, 42, 0],
-  [{ kind: "uniform", min: 2, max: 8 }, 5, 3], // 6² / 12
+  [{ kind: "uniform", min: 2, max: 8 }, 5, 3], // The variance is (max − min)² / 12.
   [{ kind: "exponential", mean: 4 }, 4, 16],
-  [{ kind: "weibull", shape: 1, scale: 4 }, 4, 16], // the exponential
-  [{ kind: "weibull", shape: 2, scale: 2 }, Math.sqrt(Math.PI), 4 - Math.PI], // Rayleigh: 2 Γ(3/2) = √π
-  [{ kind: "weibull", shape: 0.5, scale: 1 }, 2, 20], // Γ(3) = 2, Γ(5) − 4
+  [{ kind: "weibull", shape: 1, scale: 4 }, 4, 16], // With shape 1, this is the exponential distribution.
+  [{ kind: "weibull", shape: 2, scale: 2 }, Math.sqrt(Math.PI), 4 - Math.PI], // The mean is scale × Γ(1 + 1/shape).
+  [{ kind: "weibull", shape: 0.5, scale: 1 }, 2, 20], // The mean is Γ(3) = 2, and the variance is Γ(5) − 2² = 20.
   [{ kind: "logNormal", mu: 1, sigma: 0.5 }, Math.exp(1.125), (Math.exp(0.25) - 1) * Math.exp(2.25)],
   [{ kind: "logNormal", mu: 0, sigma: 0 }, 1, 0],
-  // α = 1 on [1, e]: mean e/(e−1); E[X²] = (e/(e−1)) (e−1) = e
+  // A bounded Pareto distribution with shape 1 on [1, e] has the density c/x², with c = e/(e − 1).
+  // Integration gives the mean c and E[X²] = c(e − 1) = e. The variance is E[X²] − mean².
   [
     { kind: "boundedPareto", shape: 1, min: 1, max: Math.E },
     Math.E / (Math.E - 1),
     Math.E - (Math.E / (Math.E - 1)) ** 2,
   ],
-  // α = 2 on [1, 2]: c = 2/(1 − 1/4) = 8/3; mean c (1 − 1/2) = 4/3; E[X²] = c ln 2
+  // A bounded Pareto distribution with shape 2 on [1, 2] has the density c/x³, with c = 2/(1 − 1/4) = 8/3.
+  // Integration gives the mean c(1 − 1/2) = 4/3 and E[X²] = c ln 2. The variance is E[X²] − mean².
   [{ kind: "boundedPareto", shape: 2, min: 1, max: 2 }, 4 / 3, (8 / 3) * Math.LN2 - 16 / 9],
-  // α = 3 on [2, 4]: c = 3·8/(7/8) = 192/7; mean c (1/2² − 1/4²)/2 = 18/7; E[X²] = c (1/2 − 1/4) = 48/7
+  // A bounded Pareto distribution with shape 3 on [2, 4] has the density c/x⁴, with c = 3 × 8/(7/8) = 192/7.
+  // Integration gives the mean c(1/2² − 1/4²)/2 = 18/7 and E[X²] = c(1/2 − 1/4) = 48/7. The variance is E[X²]
+  // − mean².
   [{ kind: "boundedPareto", shape: 3, min: 2, max: 4 }, 18 / 7, 48 / 7 - (18 / 7) ** 2],
   [{ kind: "gamma", shape: 3, scale: 2 }, 6, 12],
   [{ kind: "gamma", shape: 0.4, scale: 5 }, 2, 10],
-  [{ kind: "empirical", values: [1, 2, 6] }, 3, 14 / 3], // (4 + 1 + 9) / 3
-  [{ kind: "empirical", values: [0, 10], weights: [3, 1] }, 2.5, 18.75], // (3·6.25 + 56.25) / 4
+  [{ kind: "empirical", values: [1, 2, 6] }, 3, 14 / 3], // The squared deviations are 4, 1 and 9.
+  [{ kind: "empirical", values: [0, 10], weights: [3, 1] }, 2.5, 18.75],
 ];
 
-/** A new kind of distribution is a compile error until it is listed here. */
+/**
+ * Lists every kind of distribution. Adding a kind to `VariateKind` is a compile error until it is added here.
+ */
 const KINDS: Readonly<Record<VariateKind, true>> = {
   constant: true,
   uniform: true,
@@ -78,8 +84,8 @@ describe("variates", () => {
     const squares = samples.map((x) => (x - m) ** 2);
     const sampleVariance = squares.reduce((sum, x) => sum + x, 0) / n;
     const fourth = squares.reduce((sum, x) => sum + (x - v) ** 2, 0) / n;
-    // A deviation of four standard errors occurs randomly once in 16,000 runs. The variance gets five because
-    // of heavy tails.
+    // The sample mean may be off by four standard errors, which chance exceeds only once in 16,000 runs. The
+    // sample variance may be off by five, because some of the distributions have heavy tails.
     expect(Math.abs(sampleMean - m)).toBeLessThanOrEqual(4 * Math.sqrt(v / n));
     expect(Math.abs(sampleVariance - v)).toBeLessThanOrEqual(5 * Math.sqrt(fourth / n));
   });
@@ -88,7 +94,8 @@ describe("variates", () => {
     const intervals = 50_000;
     let sum = 0;
     for (let i = 0; i < intervals; i++) sum += quantile(variate, (i + 0.5) / intervals);
-    // The error of the midpoint rule comes from the last interval of an unbounded tail.
+    // The tolerance allows for the error of the midpoint rule. That error comes mostly from the last
+    // interval, where the quantiles of an unbounded distribution rise steeply.
     expect(Math.abs(sum / intervals - m)).toBeLessThanOrEqual(0.002 * Math.sqrt(v) + 1e-9);
   });
 
@@ -133,7 +140,8 @@ describe("variates", () => {
     expect(quantile({ kind: "exponential", mean: 3 }, 0.5)).toBeCloseTo(3 * Math.LN2, 14);
     expect(quantile({ kind: "weibull", shape: 2, scale: 5 }, 0.5)).toBeCloseTo(5 * Math.sqrt(Math.LN2), 13);
     expect(quantile({ kind: "logNormal", mu: 2, sigma: 1.3 }, 0.5)).toBeCloseTo(Math.exp(2), 13);
-    // The distribution function (1 − 1/x²) / (3/4) equals 1/2 at x = √(8/5).
+    // The cumulative distribution function of this bounded Pareto distribution is (1 − 1/x²) / (3/4). It
+    // equals 1/2 at x = √1.6, which is therefore the median.
     expect(quantile({ kind: "boundedPareto", shape: 2, min: 1, max: 2 }, 0.5)).toBeCloseTo(
       Math.sqrt(1.6),
       14,
@@ -185,7 +193,8 @@ describe("special functions", () => {
     for (let n = 1, factorial = 1; n <= 20; factorial *= n++)
       expect(logGamma(n)).toBeCloseTo(Math.log(factorial), 12);
     expect(logGamma(0.5)).toBeCloseTo(Math.log(Math.PI) / 2, 14);
-    // Stirling's series at 1e6: x ln x − x − ln(x)/2 + ln(2π)/2 + 1/(12x)
+    // Stirling's series gives ln Γ(x) ≈ x ln x − x − ln(x)/2 + ln(2π)/2 + 1/(12x). It is evaluated at x =
+    // 1e6.
     const stirling = 1e6 * Math.log(1e6) - 1e6 - Math.log(1e6) / 2 + Math.log(2 * Math.PI) / 2 + 1 / 12e6;
     expect(Math.abs(logGamma(1e6) / stirling - 1)).toBeLessThan(1e-14);
   });
@@ -193,7 +202,7 @@ describe("special functions", () => {
   it("agree with closed forms of the incomplete gamma function", () => {
     for (const x of [0.01, 0.5, 1, 3, 10, 40]) {
       expect(incompleteGamma(1, x).lower).toBeCloseTo(-Math.expm1(-x), 14);
-      // Erlang-3: 1 − e^−x (1 + x + x²/2)
+      // For shape 3 (an Erlang distribution), the upper tail has the closed form e^−x × (1 + x + x²/2).
       expect(incompleteGamma(3, x).upper).toBeCloseTo(Math.exp(-x) * (1 + x + (x * x) / 2), 13);
     }
     expect(incompleteGamma(2, 0)).toEqual({ lower: 0, upper: 1 });
@@ -209,7 +218,8 @@ describe("special functions", () => {
   });
 
   it("agree with tabulated normal quantiles", () => {
-    // Abramowitz and Stegun, table 26.5, and its reflection
+    // Each row holds a probability and its standard normal quantile. The values are from Abramowitz and
+    // Stegun, table 26.5. The negative quantile follows by symmetry.
     const known = [
       [0.9, 1.2815515655446004],
       [0.975, 1.959963984540054],
@@ -228,7 +238,7 @@ describe("special functions", () => {
       expect(incompleteBeta(1, 1, x)).toBeCloseTo(x, 14);
       expect(incompleteBeta(3, 1, x)).toBeCloseTo(x ** 3, 14);
       expect(incompleteBeta(2, 2, x)).toBeCloseTo(x * x * (3 - 2 * x), 13);
-      // The arcsine law
+      // Beta(1/2, 1/2) is the arcsine distribution, whose cumulative distribution function is (2/π) asin(√x).
       expect(incompleteBeta(0.5, 0.5, x)).toBeCloseTo((2 / Math.PI) * Math.asin(Math.sqrt(x)), 13);
     }
   });

@@ -1,4 +1,4 @@
-/** Runs a bare Raft group and logs all observable events and, at the end, the members' internal state. */
+/** The result of running a bare Raft group, whose members run only the Raft algorithm and no etcd server. */
 
 import type { Micros } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -9,13 +9,16 @@ import type { BareGroupModel } from "../../tools/bare-raft/model.js";
 export interface BareRun {
   readonly group: BareGroup;
   /**
-   * One line per role, term or leader change, applied entry, response and crash, plus the sampled states of
-   * the members.
+   * The log of the run. It has one line for each change of role, term or leader, each applied entry, each
+   * client response and each crash. It also has the members' internal state at the sample times.
    */
   readonly lines: readonly string[];
 }
 
-/** Logs the members' full state at each of `samplesUs` and at the end. */
+/**
+ * Runs a group of Raft members without etcd servers until `untilUs` and logs its events. The members' full
+ * state is logged at each time in `samplesUs` and at the end.
+ */
 export function runBareGroup(
   model: BareGroupModel,
   seed: number,
@@ -38,7 +41,9 @@ export function runBareGroup(
   return { group, lines };
 }
 
-/** Returns a path matrix with the same path between all members. */
+/**
+ * Returns a matrix of network paths in which every pair of members has the same one-way delay and loss rate.
+ */
 export function paths(members: number, oneWayUs: Variate, loss = 0): BareGroupModel["paths"] {
   return Array.from({ length: members }, () => Array.from({ length: members }, () => ({ oneWayUs, loss })));
 }

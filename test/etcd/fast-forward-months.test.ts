@@ -1,4 +1,7 @@
-/** Simulates months of hourly leader crashes with idle fast-forward. bench/idle.ts runs a whole year. */
+/**
+ * Simulates months of hourly leader crashes with idle fast-forward, which skips the heartbeats of an idle
+ * Raft group. bench/idle.ts runs a whole year.
+ */
 import { expect, it } from "vitest";
 import { HOUR, MINUTE, type Micros, SECOND } from "../../src/base/units/time.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -9,8 +12,8 @@ import { paths } from "./bare-run.js";
 const THREE_MONTHS = 91 * 24 * HOUR;
 
 /**
- * Five members in nearby centres. In each period, the leader crashes and restarts a minute later, and a
- * client writes twice.
+ * Returns a model of five Raft members, 0.5 to 15 ms apart. Once every `periodUs`, the leader crashes and
+ * restarts a minute later. A client writes twice per period. `skips` turns on idle fast-forward.
  */
 function crashing(periods: number, periodUs: Micros, skips: boolean): BareGroupModel {
   const plan = Array.from({ length: periods - 1 }, (_, i): BareFault => {
@@ -71,7 +74,8 @@ it("three months take under a thousandth of the events, and each crash causes on
   expect(outcomes.applied + outcomes.refused + outcomes.timeout).toBeGreaterThan(1.98 * hours);
   // Some writes fail because the client's own member is the one that crashed.
   expect(outcomes.applied).toBeGreaterThan(1.8 * hours);
-  // Without fast-forward, there are 130 events per second.
+  // Without fast-forward, the group would need 130 simulation events per simulated second. With it, the run
+  // must take less than a thousandth of that.
   expect(group.steps).toBeLessThan((130 * hours * 3600) / 1000);
   expect(group.roundsSkipped).toBeGreaterThan(0.999 * hours * 36_000);
 });

@@ -1,4 +1,7 @@
-/** Checks that an etcd group behaves the same with and without idle fast-forward. */
+/**
+ * Checks that an etcd cluster behaves the same with and without idle fast-forward, which skips the heartbeat
+ * rounds of an idle cluster.
+ */
 import { expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -21,8 +24,8 @@ const DELAYS: readonly Variate[] = [
 const LOSSES = [0, 0, 1e-3, 0.02];
 
 /**
- * Runs a random group and logs all observable events. The plan uses the same random numbers whether or not
- * `skips` is set.
+ * Runs a random etcd cluster with random faults and logs the observable events. `skips` turns on idle
+ * fast-forward. The cluster, its clients and its faults depend only on `seed`, not on `skips`.
  */
 function randomRun(seed: number, skips: boolean) {
   const random = new RandomStreams(`quiet-lives/${seed}`).stream("plan");
@@ -89,7 +92,10 @@ function addWriter(
   });
 }
 
-/** Schedules a random crash with restart, power failure, or one-way or two-way partition. */
+/**
+ * Schedules one random, temporary fault. It is a process crash, a power failure, or a one-way or two-way
+ * network partition.
+ */
 function scheduleFault(world: EtcdSimulation, random: RandomStream, count: number): void {
   const { group, network } = world;
   const atUs = 8 * SECOND + random.below(END - 10 * SECOND);
@@ -141,7 +147,8 @@ it("idle fast-forward changes no leader, term, applied entry, response or state 
   }
   const roundsPerRun = END / (100 * MILLISECOND);
   expect(rounds).toBeGreaterThan(0.25 * runs * roundsPerRun);
-  // A lost heartbeat and its consequences must be simulated, so only lossless runs can skip most rounds.
+  // Fast-forward cannot skip a lost heartbeat or its consequences. Runs without packet loss must therefore
+  // skip a larger fraction of their heartbeat rounds.
   expect(lossless.runs).toBeGreaterThan(2);
   expect(lossless.rounds).toBeGreaterThan(0.4 * lossless.runs * roundsPerRun);
 });

@@ -1,6 +1,6 @@
 /**
- * Tests whole groups in the situations that were measured on real etcd, and checks that runs are
- * reproducible.
+ * Tests whole simulated etcd clusters in the situations that were measured on real etcd, and checks that runs
+ * are reproducible.
  */
 import { describe, expect, it } from "vitest";
 import { RunDigest } from "../../src/engine/digest.js";
@@ -45,8 +45,9 @@ describe("when the leader crashes", () => {
     const first = changes.find(({ what }) => what === "pre-candidate");
     const elected = changes.find(({ what }) => what === "leader");
     const afterUs = (first?.atUs ?? 0) - from;
-    // The bounds allow for the time since the last heartbeat (less than a tick), its delay, and the
-    // follower's tick phase.
+    // The election timeout is 10 to 19 ticks of 100 ms, counted from the last heartbeat. Measured from the
+    // crash, it can be up to two ticks shorter: the last heartbeat was up to a tick earlier, and the
+    // follower's next tick can come right after it. The upper bound adds 2 ms for network delay.
     expect(afterUs).toBeGreaterThan((10 - 2) * 100 * MS);
     expect(afterUs).toBeLessThanOrEqual(19 * 100 * MS + 2 * MS);
     if (changes.filter(({ what }) => what === "pre-candidate").length === 1)

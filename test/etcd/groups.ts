@@ -1,5 +1,6 @@
 /**
- * Test groups in which every delay and cost is constant, so that expected times can be calculated exactly.
+ * Helpers that build etcd clusters for tests. Every delay and cost is constant, so expected times can be
+ * calculated exactly.
  */
 
 import { MILLISECOND, type Micros, SECOND } from "../../src/base/units/time.js";
@@ -18,8 +19,8 @@ export function constant(value: number): Variate {
 }
 
 /**
- * Returns a model with `voters` initial members on separate hosts and one client host. A one-way delay, an
- * fsync and handling a request each take 1 ms.
+ * Returns a model with `voters` initial members on separate hosts and one client host. The one-way network
+ * delay, an fsync and the handling of a request each take 1 ms.
  */
 export function modelOf(
   voters: number,
@@ -119,8 +120,8 @@ export class TestGroup {
   }
 
   /**
-   * Sends a request and runs until the response arrives. It retries once if the pooled connection led to an
-   * exited process.
+   * Sends a request and runs the simulation until the response arrives. If the connection fails, for example
+   * because it was a pooled connection to a process that has since exited, the request is sent once more.
    */
   request(member: MemberNumber, request: Request, limitUs: Micros = 20 * S): TimedResponse {
     let call = this.send(member, request);

@@ -1,4 +1,7 @@
-/** Differential tests that run random bare Raft groups with and without idle fast-forward. */
+/**
+ * Differential tests of idle fast-forward, which skips the heartbeats of an idle Raft group. Random groups of
+ * Raft members (without etcd servers) must behave the same with and without it.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
@@ -9,7 +12,10 @@ import { type BareRun, paths, runBareGroup } from "./bare-run.js";
 const TICK = 100 * MILLISECOND;
 const END = 40 * SECOND;
 
-/** Generates times either on a coarse grid, so that events often coincide, or anywhere. */
+/**
+ * Generates times from 0 to `max`. About half of them are multiples of half a tick, so that events often
+ * coincide.
+ */
 const moment = (max: number) =>
   fc.oneof(
     fc.integer({ min: 0, max: Math.floor(max / (TICK / 2)) }).map((half) => half * (TICK / 2)),
@@ -34,7 +40,8 @@ const unbounded: fc.Arbitrary<Variate> = fc.constantFrom<Variate>(
   { kind: "logNormal", mu: 9, sigma: 0.5 },
   { kind: "gamma", shape: 2, scale: 3_000 },
   { kind: "weibull", shape: 0.8, scale: 4_000 },
-  // This one is bounded, but a response may arrive after the next tick.
+  // Unlike the others, this delay has an upper bound. But a round trip can take a whole 100 ms tick, so a
+  // heartbeat response may not arrive before the next tick.
   { kind: "uniform", min: 1_000, max: 50_000 },
 );
 
@@ -76,7 +83,8 @@ function models(oneWayUs: fc.Arbitrary<Variate>, loss: fc.Arbitrary<number>) {
       ),
       paths: fc.tuple(oneWayUs, oneWayUs, loss).map(([near, far, fraction]) => {
         const table = paths(members, near, fraction).map((row) => [...row]);
-        // One direction has a different delay from the others.
+        // The path from the first member to the last gets its own delay, so that the network is not
+        // symmetric.
         (table[0] as (typeof table)[number])[members - 1] = { oneWayUs: far, loss: fraction };
         return table;
       }),
@@ -123,7 +131,7 @@ describe("idle fast-forward", () => {
       ),
       { seed: 44, numRuns: 150 },
     );
-    // The comparison is meaningless unless rounds were really skipped.
+    // Comparing the two runs proves nothing unless fast-forward really skipped heartbeat rounds.
     expect(skipping).toBeGreaterThan(0.8 * cases);
     expect(fraction / cases).toBeGreaterThan(0.4);
   });

@@ -7,7 +7,9 @@ import { DELAY_US, FakeNetwork, respondingAfter } from "./fake-members.js";
 const PUT: PutRequest = { type: "put", key: "k", value: "12345" };
 const TIMEOUT_US = 200_000;
 
-/** Schedules a call and appends its end time and result to `results`. */
+/**
+ * Schedules a put request at `atUs`. When the call ends, the time and the result are appended to `results`.
+ */
 function callAt(
   world: FakeNetwork,
   atUs: number,
@@ -146,7 +148,8 @@ describe("client calls", () => {
     });
     world.simulation.run(10_000_000);
     expect(calls).toBe(1001);
-    // 1,000 calls of 2 ms take 2 s. That is ten timeout periods, plus a last timer that finds no call.
+    // The 1,000 calls take 2 ms each, or 2 s in total. The shared timer fires about once per 200 ms timeout,
+    // which makes ten times, and once more after the last call has ended.
     expect(timers).toBeLessThanOrEqual(12);
     expect(timers).toBeGreaterThanOrEqual(10);
   });

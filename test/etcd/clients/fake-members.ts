@@ -11,7 +11,10 @@ import type { CloseReason, Network, Socket, SocketOwner } from "../../../src/etc
 
 export const DELAY_US: Micros = 1000;
 
-/** A member's script. `answer` returns an outcome and its delay, or undefined for no response. */
+/**
+ * Describes how a fake etcd member behaves. `answer` returns the outcome of a request and the delay before
+ * the member responds, or undefined if the member never responds.
+ */
 export interface Behaviour {
   dial?: "accept" | "refuse" | "silent";
   answer?: (
@@ -58,7 +61,7 @@ export class FakeSocket implements Socket {
     this.isClosed = true;
   }
 
-  /** Closes the connection from the member's side. The client notices one delay later. */
+  /** Closes the connection from the member's side. The client notices after the one-way network delay. */
   closeRemotely(reason: CloseReason): void {
     this.world.later(DELAY_US, () => {
       if (this.isClosed) return;
@@ -157,7 +160,7 @@ export class FakeNetwork implements Pick<Network, "dial"> {
   }
 }
 
-/** Returns a member that responds successfully to every request after a delay. */
+/** Returns the behaviour of a fake member that responds successfully to each request after `afterUs`. */
 export function respondingAfter(afterUs: Micros): Behaviour {
   return { answer: (request) => ({ afterUs, outcome: plainOutcome(request) }) };
 }

@@ -1,6 +1,6 @@
 /**
- * Tests how link and host failures affect clients on the real TCP model, with a stub member that responds to
- * everything.
+ * Tests how link and host failures affect etcd clients. The tests use the simulator's full TCP model and a
+ * stub member that responds to every request.
  */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -18,7 +18,10 @@ const SECOND = 1_000_000;
 const MEMBER = { member: 0, host: 0 };
 const RESPONSE: Response = { header: { member: 0, term: 1, revision: 1 }, outcome: { type: "put" } };
 
-/** Runs a writer on host 1 against a member on host 0, performing the planned actions at their times. */
+/**
+ * Runs a writing client on host 1 against a stub member on host 0. Each entry of `plan` is a time in µs and
+ * an action to perform at that time.
+ */
 function run(plan: readonly [number, (network: TcpNetwork, listen: () => void) => void][]): {
   records: readonly ClientRecord[];
   arrived: number;
@@ -85,7 +88,8 @@ describe("clients on TCP", () => {
     ]);
     const failed = records.filter((record) => record.error !== undefined);
     expect(new Set(failed.map((record) => record.error))).toEqual(new Set(["refused"]));
-    // Each attempt is refused after a round trip, and the next one comes 5 ms later.
+    // The process is down for about 200 ms. Each attempt is refused after a 2 ms round trip and is followed
+    // by a 5 ms pause, so about 200 / 7 = 28 attempts fail.
     expect(failed.length).toBeGreaterThan(25);
     expect(failed.length).toBeLessThan(30);
     expect(failed.every((record) => outcomeClass(record) === "failed")).toBe(true);
@@ -95,7 +99,9 @@ describe("clients on TCP", () => {
   });
 
   it("a write that is in flight when the process exits has an unknown outcome", () => {
-    // Writes start at 14 ms and then every 12 ms. The 42nd is halfway to the member when the process exits.
+    // The second write starts at 14 ms, and later writes follow every 12 ms (a 2 ms round trip and a 10 ms
+    // pause). `startUs` is the start of the 42nd write, which is halfway to the member when the process
+    // exits.
     const startUs = 14_000 + 40 * 12_000;
     const { records } = run([[startUs + ONE_WAY_US / 2, (network) => network.exit(0)]]);
     const failed = records.filter((record) => record.error !== undefined);
@@ -118,8 +124,8 @@ describe("clients on TCP", () => {
     expect(failed.map((record) => record.error)).toEqual(failed.map(() => "timeout"));
     expect(failed.map(tookUs)).toEqual(failed.map(() => 200_000));
     expect(failed.map(outcomeClass)).toEqual(["unknown", ...failed.slice(1).map(() => "failed")]);
-    // A lost SYN is retransmitted only after a second, so the attempt that spans the end of the partition
-    // fails too.
+    // An attempt that dials during the partition fails even if the partition ends before its 200 ms timeout,
+    // because TCP retransmits a lost SYN only after a second.
     expect(failed).toHaveLength(4);
     expect(records.at(-2)?.ok).toBe(true);
   });

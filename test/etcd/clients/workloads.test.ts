@@ -119,8 +119,8 @@ describe("writers and readers", () => {
     });
     world.later(31_000, () => writers.stop());
     world.simulation.run(SECOND);
-    // The first write takes 5 ms with its handshake and the others take 3 ms, so they start at 0, 5, 8, ...,
-    // 29 ms.
+    // A writer's first write takes 5 ms, including the TCP handshake, and its later writes take 3 ms. Each of
+    // the three writers therefore starts ten writes, at 0, 5, 8, ..., 29 ms, before it is stopped at 31 ms.
     expect(history.records).toHaveLength(3 * 10);
     expect([...new Set(history.records.map((record) => record.key))]).toEqual([
       "P->m1#0",
@@ -205,7 +205,8 @@ describe("outcome classes", () => {
 
   it.each([
     ["ResourceExhausted", "etcdserver: too many requests", "failed"],
-    // The write that raises the alarm is applied even though it returns this error.
+    // The write that exceeds the quota and raises the NOSPACE alarm is applied although it returns this
+    // error. The client therefore cannot know the outcome.
     ["ResourceExhausted", "etcdserver: mvcc: database space exceeded", "unknown"],
     ["InvalidArgument", "etcdserver: request is too large", "failed"],
     ["NotFound", "etcdserver: requested lease not found", "failed"],
@@ -299,7 +300,8 @@ describe("the mixed client", () => {
     const { records } = runClient("s", "c", { answer: () => undefined });
     const afterFailure = records.filter((_, n) => records[n - 1]?.error === "timeout");
     expect(afterFailure.length).toBeGreaterThan(5);
-    // Member 0 never responds. The client then tries member 1, unless it also switches members at random.
+    // Member 0 never responds. After a timeout there, the client moves to member 1. It also switches members
+    // at random now and then, so the test requires only 80% of the next requests to go to member 1.
     const elsewhere = afterFailure.filter((record) => record.member === 1);
     expect(elsewhere.length).toBeGreaterThan(0.8 * afterFailure.length);
   });
@@ -422,8 +424,9 @@ describe("the lease holder", () => {
 
 describe("the watcher", () => {
   /**
-   * Returns a member that sends `events` events 10 ms apart, starting at the requested revision, and then
-   * closes the connection.
+   * Returns a fake member that answers a watch with `events` events, 10 ms apart, and then closes the
+   * connection. The events start at the requested revision. If that revision is below `compactRevision`, the
+   * member cancels the watch instead.
    */
   function eventSource(world: () => FakeNetwork, events: number, compactRevision = 0): Behaviour {
     return {

@@ -58,7 +58,7 @@ describe("a member that crashes and restarts", () => {
     for (let k = 0; k < 3; k++) cluster.put(leader, `k${k}`);
     const applied = cluster.group.member(other).appliedIndex;
     cluster.group.kill(other);
-    // Its disk does not record the latest commits.
+    // The killed member's disk does not yet record the latest commits, so its applied index goes back.
     expect(cluster.group.member(other).appliedIndex).toBeLessThan(applied);
     cluster.isolate(other);
     cluster.group.startMember(other);
@@ -110,8 +110,8 @@ describe("a single-member group", () => {
   it("advances its election timer by E-1 ticks at boot and elects itself", () => {
     const cluster = new TestGroup(modelOf(1));
     cluster.until("it leads", () => cluster.group.leader() === 0);
-    // The boot takes at most one tick. The timeout is E to 2E-1 ticks, of which E-1 are advanced, so at most
-    // E remain.
+    // The bound allows one 100 ms tick for the boot. The election timeout is 10 to 19 ticks, and a single
+    // member advances its timer by 9 ticks at boot, so at most 10 ticks remain.
     expect(cluster.world.now).toBeLessThanOrEqual(100 * MS + 10 * 100 * MS + 5 * MS);
   });
 

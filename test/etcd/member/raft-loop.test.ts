@@ -1,4 +1,7 @@
-/** Tests the raft loop (etcdserver/raft.go in etcd 3.5) in isolation, with a host that records its calls. */
+/**
+ * Tests the raft loop (etcdserver/raft.go in etcd 3.5) in isolation. A fake host records the calls that the
+ * loop makes to save, send and apply.
+ */
 import { describe, expect, it } from "vitest";
 import { RaftLoop, type RaftLoopHost } from "../../../src/etcd/member/raft-loop.js";
 import {
@@ -14,7 +17,7 @@ import {
 const EMPTY_IMAGE: DurableImage = { hardState: { term: 0, votedFor: NONE, commitIndex: 0 }, entries: [] };
 
 class Host implements RaftLoopHost {
-  /** The calls in order. */
+  /** The calls that the raft loop has made to this host, in order. */
   readonly calls: string[] = [];
   readonly sent: Message[] = [];
   readonly reads: number[] = [];
@@ -44,7 +47,7 @@ class Host implements RaftLoopHost {
     this.droppedData.push(data);
   }
   changed(): void {
-    // These tests do not record changes.
+    // These tests do not need this notification, so it is not recorded.
   }
 
   take(): string[] {
@@ -69,8 +72,8 @@ function loopOf(
 }
 
 /**
- * Returns the leader of a group of three in term 1, with its first entry committed and applied and no fsync
- * running.
+ * Returns the raft loop of the leader of three members in term 1. Its first entry is committed and applied,
+ * and no fsync is running.
  */
 function leading(): { loop: RaftLoop; host: Host } {
   const result = loopOf(3);
@@ -140,7 +143,8 @@ describe("the order of sending and saving", () => {
     expect(loop.node.log.lastIndex).toBe(3);
     expect(host.take()).toEqual([]);
     loop.saved();
-    // Entry 3 is sent and saved, and entry 2 is applied because it is now durable on the leader.
+    // When the save of entry 2 completes, the leader applies that entry. It also sends entry 3 and starts to
+    // save it.
     expect(host.take()).toEqual(expect.arrayContaining(["AppendEntries", "apply 2", "save"]));
     expect(loop.isSaving).toBe(true);
   });
@@ -229,7 +233,8 @@ describe("reads and dropped proposals", () => {
 describe("the disk after a crash", () => {
   it("has the whole pending batch after a kill, and a prefix of whole records and entries after a power failure", () => {
     const { loop } = loopOf(3);
-    // This writes one record for the new term and one for the entries.
+    // This append makes the follower write two WAL records: one for the new term and one for the three
+    // entries.
     loop.receive(append(1, [7, 8, 9], 0), undefined);
     const survivors = (fraction: number, entries: number): string => {
       const { hardState, entries: kept } = loop.image(false, { fraction, entries });

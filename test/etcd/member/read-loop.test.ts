@@ -1,4 +1,7 @@
-/** Tests the read loop (linearizableReadLoop in etcd 3.5). Each test decides when rounds are confirmed. */
+/**
+ * Tests the read loop (linearizableReadLoop in etcd 3.5). The loop serves waiting reads in rounds, with one
+ * ReadIndex request per round. Each test decides when Raft confirms a request.
+ */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND as MS, SECOND as S } from "../../../src/base/units/time.js";
 import { ReadLoop } from "../../../src/etcd/member/read-loop.js";

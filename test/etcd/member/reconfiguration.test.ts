@@ -19,8 +19,9 @@ describe("the strict reconfiguration check", () => {
   });
 
   it.each([
-    // Columns: voters, started, allowed. The started voters must still be a quorum with the new, unstarted
-    // member.
+    // The columns are the number of voters, how many of them have started, and whether adding a voter is
+    // allowed. The started voters must be a quorum of the enlarged cluster. A single-member cluster is
+    // exempt.
     [1, 1, true],
     [2, 2, true],
     [2, 1, false],

@@ -56,8 +56,9 @@ describe("request latency", () => {
     );
     cluster.until("all are answered", () => writes.every(({ result }) => result !== undefined));
     const ends = new Set(writes.map(({ endUs }) => endUs));
-    // The first write is saved alone. The others are sent together, and a follower saves the first of them
-    // alone.
+    // The writes complete in three batches. The leader sends the first write alone, and the other nine
+    // together after its fsync. A follower starts an fsync as soon as the first of those nine arrives, so the
+    // remaining eight need a third fsync.
     expect(ends.size).toBe(3);
   });
 });
@@ -227,7 +228,8 @@ describe("leadership transfer", () => {
     const from = cluster.world.now;
     const move = cluster.send(leader, { type: "moveLeader", target });
     cluster.until("it leads", () => cluster.group.member(target).role === "leader", S, 100);
-    // This covers the request's delay, half the handling time, TimeoutNow, and a vote with two fsyncs.
+    // The 10 ms cover the client's request to the leader, half of the request handling time, the TimeoutNow
+    // message to the target, and one round of voting with two fsyncs.
     expect(cluster.world.now - from).toBeLessThan(10 * MS);
     cluster.until("it returns", () => move.result !== undefined);
     expect(move.completed.tookUs).toBe((1 + 0.5 + 100 + 0.5 + 1) * MS);
@@ -237,7 +239,8 @@ describe("leadership transfer", () => {
     const cluster = new TestGroup(modelOf(3)).untilReady();
     const [leader, target, other] = [cluster.leader, cluster.follower(0), cluster.follower(1)];
     for (const member of [leader, other]) cluster.put(member, "k");
-    // The target receives nothing, so the transfer lasts for E ticks.
+    // The partition keeps the target from receiving anything, so the transfer stays in progress until the
+    // leader aborts it after one election timeout (10 ticks).
     cluster.partition(leader, target);
     const move = cluster.send(leader, { type: "moveLeader", target });
     cluster.run(10 * MS);
@@ -303,7 +306,8 @@ describe("leases", () => {
     cluster.until("the key is gone", () => cluster.group.member(other).store?.get("k") === undefined, 10 * S);
     const livedUs = cluster.world.now - from;
     expect(livedUs).toBeGreaterThanOrEqual(6 * S);
-    // Expiry is checked every 500 ms, and the revocation then goes through the log.
+    // The lease lasts 6 s: its TTL of 5 s plus the election timeout. The leader checks for expired leases
+    // every 500 ms, and the bound allows another 50 ms to commit the revocation.
     expect(livedUs).toBeLessThanOrEqual(6.5 * S + 50 * MS);
   });
 

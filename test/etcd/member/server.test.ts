@@ -7,7 +7,10 @@ import type { InternalEvent } from "../../../src/etcd/group-types.js";
 import type { EtcdModel } from "../../../src/etcd/model.js";
 import { constant, MS, modelOf, S, TestGroup } from "../groups.js";
 
-/** Takes a snapshot every 50 entries and retains 10 entries before it. */
+/**
+ * Model settings with which a member takes a snapshot every 50 entries and keeps the 10 log entries before
+ * it.
+ */
 const FREQUENT_SNAPSHOTS: Partial<EtcdModel> = { snapshotCount: 50, snapshotCatchUpEntries: 10 };
 
 function writes(cluster: TestGroup, count: number, from = 0): void {
@@ -19,7 +22,9 @@ function equalStores(cluster: TestGroup): boolean {
   return new Set(up.map(({ store }) => store?.digest())).size === 1;
 }
 
-/** Starts a group and records the indexes of the snapshots that it sends and its internal events. */
+/**
+ * Starts a cluster. Records the index of each snapshot that a member sends, and the members' internal events.
+ */
 function sentSnapshots(model: EtcdModel): {
   cluster: TestGroup;
   sent: number[];
@@ -62,7 +67,8 @@ describe("a starting process", () => {
     const from = cluster.world.now;
     for (let m = 0; m < 3; m++) cluster.group.startMember(m);
     cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
-    // The boot takes 50 ms and peers connect within 200 ms. Advancing 8 of E to 2E-1 ticks leaves at most 12.
+    // The boot takes 50 ms, and the peers connect within 200 ms. Each member then advances its election timer
+    // by 8 ticks, so less than 12 ticks (1.2 s) remain of a timeout of 10 to 19 ticks. The sum is 1.45 s.
     expect(cluster.world.now - from).toBeLessThanOrEqual(1.45 * S);
   });
 
@@ -135,7 +141,7 @@ describe("snapshots", () => {
     writes(cluster, 5, 130);
     cluster.run(S);
     expect(equalStores(cluster)).toBe(true);
-    // After the next crash, the follower's log starts at that snapshot.
+    // Crash the follower again, to check that it can restart from the snapshot that it installed.
     cluster.group.powerOff(follower);
     cluster.group.powerOn(follower);
     cluster.group.startMember(follower);
@@ -228,7 +234,8 @@ describe("membership", () => {
     cluster.group.startMember(3);
     cluster.until("it is ready", () => cluster.group.member(3).isReady);
     expect(equalStores(cluster)).toBe(true);
-    // A follower forwards the request to the leader, which decides.
+    // Send the promotion to a follower. It must forward the request, because only the leader knows whether
+    // the learner has caught up.
     const follower = cluster.follower();
     const promoted = cluster.request(follower, { type: "memberPromote", member: 3 }).outcome;
     expect(promoted).toMatchObject({
@@ -268,7 +275,8 @@ describe("membership", () => {
     expect(add(3)).toBe("etcdserver: unhealthy cluster");
     cluster.run(6 * S);
     expect(add(3)).toBe("members");
-    // Only three of the four voters are started and connected, but that is still a quorum of five.
+    // Only three of the four voters have started and are connected. Adding a fifth is still allowed, because
+    // three are a quorum of five.
     expect(add(4)).toBe("members");
     const { outcome } = cluster.request(leader, { type: "memberRemove", member: cluster.follower() });
     expect(outcome).toMatchObject({

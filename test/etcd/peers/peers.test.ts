@@ -79,7 +79,8 @@ describe("a member without streams", () => {
     const rig = new PeersRig(2, { oneWayMs: 10 });
     rig.kill(1);
     rig.start(1, []);
-    // Member 1 does not know member 0, so there are no streams.
+    // Member 1 was restarted without any known peers, so it opens no streams to member 0. Member 0 must send
+    // each message as a separate HTTP request.
     rig.until(1000);
     for (let n = 0; n < 70; n++) rig.send(heartbeat(0, 1, n));
     rig.until(1000);
@@ -88,7 +89,8 @@ describe("a member without streams", () => {
     rig.until(3000);
     const arrivals = rig.process(1).arrivals();
     expect(arrivals.length).toBe(68);
-    // After the handshake, four messages arrive per round trip.
+    // At most four requests are in flight, so after the TCP handshake four messages arrive per 20 ms round
+    // trip.
     expect(arrivals.slice(0, 9)).toEqual([1030, 1030, 1030, 1030, 1050, 1050, 1050, 1050, 1070]);
   });
 
@@ -125,8 +127,9 @@ describe("a member whose process exits", () => {
     rig.until(1990);
     expect(rig.process(0).unreachables[0]).toEqual({ at: 1010, member: 1 });
     expect(rig.process(0).peers.activePeers).toBe(0);
-    // Two readers each dial ten times per second. Only the first two dials of each cost events until a
-    // process listens.
+    // Member 0 has two stream readers for the dead peer, and each redials every 100 ms. Only the first two
+    // dials of each reader are simulated as events. The later dials are skipped until a process listens
+    // again.
     const { steps } = rig.simulation;
     rig.until(2990);
     expect(rig.simulation.steps - steps).toBeLessThanOrEqual(2 * 2 * 2);
@@ -146,12 +149,14 @@ describe("a member whose process exits", () => {
     rig.at(1001, () => rig.kill(1));
     rig.at(3000, () => rig.healBoth(0, 1));
     rig.at(3001, () => rig.start(1));
-    // The message at 3500 ms is the first request, so it needs a handshake.
+    // The restarted member has no stream to member 0 at 3500 ms. It sends this message as an HTTP request,
+    // which needs a TCP handshake first.
     rig.at(3500, () => rig.send(heartbeat(1, 0)));
     rig.at(9000, () => rig.send(heartbeat(1, 0)));
     rig.until(10_000);
-    // The old process's FIN arrives on its fifth retransmission, at least 31 × 220 ms into the partition. The
-    // reader then redials.
+    // The old process's FIN is lost in the partition, and TCP's backoff delays its retransmission until after
+    // 3500 ms. Member 0's stream reader then redials, so the message at 9000 ms uses a stream and takes only
+    // 10 ms.
     expect(rig.process(0).arrivals()).toEqual([3530, 9010]);
     expect(rig.process(1).peers.activePeers).toBe(1);
   });
@@ -167,24 +172,25 @@ describe("a member whose process exits", () => {
     for (let n = 0; n < 70; n++) rig.at(3500 + 500 * n, () => rig.send(heartbeat(1, 0, n)));
     rig.until(40_000);
     const arrivals = rig.process(0).arrivals();
-    // Each message is a request on a pooled connection, and only the first needs a handshake. Member 0's
-    // readers redial 30 s after the last link heartbeat of the old process, and the streams are then
-    // connected.
+    // Member 0 has not noticed the reboot, so the new process has no streams and sends each message as an
+    // HTTP request. Only the first request needs a TCP handshake. Member 0's stream readers redial when TCP
+    // keep-alive fails, 30 s after the last data from the old process.
     expect(arrivals[0]).toBe(3530);
     expect(arrivals[10]).toBe(8510);
     const { steps } = rig.simulation;
     rig.until(41_000);
     rig.send(heartbeat(1, 0));
     rig.until(41_100);
-    // A stream costs one event, whereas a request also has a response.
+    // By now the message should use a stream. That costs one simulation event, whereas an HTTP request would
+    // cost more because it has a response.
     expect(rig.simulation.steps - steps).toBeLessThan(4);
   });
 });
 
 describe("a partitioned member", () => {
   it("receives the append stream's retransmission before that of the busier message stream", () => {
-    // Link heartbeats are sent every 5/3 s from each writer's start. An idle leader's append stream carries
-    // nothing else.
+    // etcd sends a keep-alive message (a link heartbeat) on each stream every 5/3 s, counted from the start
+    // of the stream's writer. While the leader is idle, its append stream carries nothing else.
     const rig = new PeersRig(2, { oneWayMs: 15 });
     for (let n = 0; n < 120; n++) rig.at(1000 + 100 * n, () => rig.send(heartbeat(0, 1, n)));
     rig.at(2050, () => rig.partitionBoth(0, 1));
@@ -196,11 +202,13 @@ describe("a partitioned member", () => {
       .process(1)
       .arrivals()
       .filter((at) => at > 2100);
-    // Writers start at 0, so the link heartbeat at 3333.334 ms is the first to be lost. Its fourth
-    // retransmission is the first after the partition.
+    // The stream writers start at time 0, so the first message that the append stream loses is the link
+    // heartbeat at 2 × 5/3 s = 3333.334 ms. With a retransmission timeout of 232 ms, its fourth
+    // retransmission is the first one after the partition heals.
     const fourth = retransmissions(3333.334, 232, 4)[3] as number;
     expect(appended).toBe(fourth + 30 + 15);
-    // The heartbeat at 2000 ms was acknowledged at 2030 ms, so the one at 2100 ms was the first to be lost.
+    // The Raft heartbeat at 2000 ms was acknowledged at 2030 ms, before the partition. The first one lost was
+    // sent at 2100 ms, and its fifth retransmission is the first one after the partition heals.
     expect(heartbeats[0]).toBe((retransmissions(2100, 232, 5)[4] as number) + 15);
     expect(appended).toBeLessThan(heartbeats[0] as number);
   });
@@ -210,11 +218,13 @@ describe("a partitioned member", () => {
     rig.at(1000, () => rig.partitionBoth(0, 1));
     for (let n = 0; n < 100; n++) rig.at(1000 + 50 * n, () => rig.send(append(0, 1, n), 1000));
     rig.until(20_000);
-    // The kernel accepts 55,000 bytes, so the 56th message blocks, about 2.75 s into the partition.
+    // The kernel buffers 55,000 bytes. With a 1,000-byte message every 50 ms, the 56th write blocks about
+    // 2.75 s into the partition. The write times out 5 s later.
     const [first] = rig.process(0).unreachables;
     expect(first?.at).toBeGreaterThan(1000 + 2700 + 5000);
     expect(first?.at).toBeLessThan(1000 + 2900 + 5100);
-    // After the partition, the peer's old reader receives only what the kernel had accepted.
+    // After the partition heals, the peer receives only the messages that the sender's kernel had already
+    // buffered.
     rig.healBoth(0, 1);
     rig.until(120_000);
     const indexes = rig
@@ -234,8 +244,9 @@ describe("a snapshot", () => {
     rig.send(append(0, 1));
     rig.until(3000);
     const receiver = rig.process(1);
-    // 1382 packets need rounds of 10, 20, …, 640 and the rest, which is seven more round trips after the
-    // handshake.
+    // The 2 MB snapshot is 1382 packets. TCP slow start sends 10, 20, 40, ..., 640 packets in seven round
+    // trips of 20 ms, and then the rest. The sum below is the send time, the handshake, those round trips and
+    // one 10 ms delay.
     expect(receiver.arrivals("InstallSnapshot")).toEqual([1000 + 20 + 7 * 20 + 10]);
     expect(receiver.arrivals("AppendEntries")).toEqual([1010]);
     expect(rig.process(0).snapshots).toEqual([{ at: 1180, member: 1, isDelivered: true }]);

@@ -1,6 +1,6 @@
 /**
- * Randomised tests of three members' transports. After all failures end, every pair must have working
- * streams.
+ * Randomised tests of the peer transport between three etcd members. After all failures end, every pair of
+ * members must have working streams.
  */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";

@@ -1,4 +1,7 @@
-/** A test harness of peer transports on a network, which records their callbacks. */
+/**
+ * A test harness that runs etcd peer transports on a simulated network and records the callbacks that they
+ * make.
+ */
 import type { MemberNumber } from "../../../src/etcd/model.js";
 import { HttpPeers } from "../../../src/etcd/peers/peers.js";
 import type { PeerUpcalls } from "../../../src/etcd/peers/types.js";

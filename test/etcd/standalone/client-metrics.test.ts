@@ -4,7 +4,8 @@ import { AcknowledgedWrites, Outages } from "../../../src/etcd/standalone/client
 describe("Outages", () => {
   it("sums the gaps between successes that exceed the threshold", () => {
     const outages = new Outages(100, 10);
-    // Nothing counts during the warm-up. The gaps after it are 5, 30, 10 (equal to the threshold) and 11.
+    // The warm-up ends at 100, so the successes at 40 and 90 are ignored. The gaps after it are 5, 30, 10 and
+    // 11. Only 30 and 11 exceed the threshold of 10, which gives a total outage of 41.
     for (const atUs of [40, 90, 105, 135, 145, 156]) outages.success(atUs);
     expect(outages.end(160)).toBe(false);
     expect([outages.totalUs, outages.longestUs]).toEqual([41, 30]);

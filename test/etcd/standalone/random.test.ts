@@ -1,5 +1,6 @@
 /**
- * Checks that any combination of events gives a run that finishes, has finite metrics and is reproducible.
+ * Runs etcd studies with random combinations of faults and operator actions. Each run must finish, have
+ * finite metrics and be reproducible.
  */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -28,7 +29,10 @@ spec:
   events:
 `;
 
-/** Returns a study with `events` random events of all kinds. */
+/**
+ * Returns the YAML of an EtcdStudy with `events` events. The first is a periodic backup, and the others are
+ * random.
+ */
 function study(seed: number, events: number): string {
   const stream = new RandomStreams(`random-study/${seed}`).stream("events");
   const pick = <Item>(items: readonly Item[]): Item => items[stream.below(items.length)] as Item;

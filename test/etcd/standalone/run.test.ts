@@ -1,4 +1,7 @@
-/** Checks each metric on a group that is simple enough to calculate the expected value. */
+/**
+ * Checks the metrics of an etcd study on clusters that are simple enough to calculate the expected values by
+ * hand.
+ */
 import { describe, expect, it } from "vitest";
 import { CONSTANT_STUDY, isCensored, metric, runStudy } from "./support.js";
 
@@ -20,8 +23,9 @@ describe("a group without events", () => {
     const leader = run.elections[0]?.leader ?? "";
     for (const client of ["a", "b", "c"]) {
       const median = metric(run, "latencyP50", `client/w-${client}`) ?? 0;
-      // The client round trip takes 0.2 ms, handling 1 ms, and the follower round trip 20 ms plus 1 ms for
-      // its fsync. A follower's client adds 20 ms.
+      // A write on the leader takes 22.2 ms: 0.2 ms for the client's round trip, 1 ms of handling, 20 ms for
+      // the round trip to a follower and 1 ms for the follower's fsync. A write on a follower takes another
+      // 20 ms round trip to the leader.
       const expected = leader === `${client}-0` ? 22.2 : 42.2;
       expect(Math.abs(median - expected), `w-${client} ${median}`).toBeLessThan(1);
     }
@@ -55,7 +59,7 @@ describe("a leader that is killed", () => {
 
   it("had been elected by a transfer, which is recorded as such", () => {
     const transfers = run.elections.filter(({ atUs }) => atUs > 4_000_000 && atUs < 10_000_000);
-    // If a-0 was the first leader, no transfer was needed.
+    // The list is empty if a-0 won the first election, because no transfer was needed then.
     expect(transfers.every(({ cause, leader }) => cause === "transfer" && leader === "a-0")).toBe(true);
     expect(run.occurrences[0]).toMatchObject({ event: "lead", refusal: "" });
   });
@@ -67,8 +71,8 @@ describe("a leader that is killed", () => {
     expect(own).toBeLessThan(11);
     const toWrite = metric(run, "timeToWrite", "event/crash") ?? 0;
     expect(toWrite).toBeGreaterThan((crash?.leaderUs ?? 0) / 1e6);
-    // The outage runs from the last write before the crash, so it is longer by up to a 50 ms pause and one
-    // write.
+    // The write outage is measured from the last successful write before the crash, and `timeToWrite` from
+    // the crash itself. The outage can therefore be longer by the client's 50 ms pause plus one write.
     const outage = metric(run, "writeOutage", "clients") ?? 0;
     expect(outage - toWrite).toBeGreaterThan(-0.05);
     expect(outage - toWrite).toBeLessThan(0.15);
@@ -131,7 +135,8 @@ describe("reads", () => {
     expect(metric(run, "serializableReadOutage", "clients")).toBe(0);
     expect(metric(run, "answered", "client/ser")).toBe(1);
     const oldest = metric(run, "staleAgeMax", "client/ser") ?? 0;
-    // The data stays stale until the partition ends and a retransmission revives the leader's stream.
+    // The isolated member serves stale data for the 5 s of the partition, and then until the leader's next
+    // TCP retransmission reaches it.
     expect(oldest).toBeGreaterThan(4.7);
     expect(oldest).toBeLessThan(9);
     expect(metric(run, "staleReads", "client/ser")).toBeGreaterThan(0.1);
@@ -163,7 +168,8 @@ describe("a forced recovery", () => {
     const run = runStudy(`${still}${LOSS}`);
     expect(metric(run, "lostWrites", "clients")).toBeGreaterThanOrEqual(3);
     expect(metric(run, "lostWrites", "clients")).toBeLessThanOrEqual(6);
-    // No lost write is older than the link's delay.
+    // The lost writes are those that were in flight to c-0, so none is much older than the link's delay of 20
+    // ms.
     expect(metric(run, "lostAge", "clients")).toBeGreaterThan(8);
     expect(metric(run, "lostAge", "clients")).toBeLessThanOrEqual(20.5);
     expect(run.elections.at(-1)).toMatchObject({ leader: "c-0", cause: "needed" });
@@ -172,7 +178,8 @@ describe("a forced recovery", () => {
   it("from a backup loses the writes after that backup", () => {
     const text = `${still}${LOSS}`.replace("kind: forceNewCluster,", "kind: restore, from: copy,");
     const run = runStudy(text);
-    // This is two seconds at 250 writes per second, plus the writes in flight to the backed-up member.
+    // The backup is 2 s older than the failure, so about 2 × 250 = 500 writes are lost. The writes that were
+    // still in flight to c-0 when it was backed up are lost too.
     expect(metric(run, "lostWrites", "clients")).toBeGreaterThan(480);
     expect(metric(run, "lostWrites", "clients")).toBeLessThan(540);
     expect(metric(run, "lostAge", "clients")).toBeGreaterThan(1990);
@@ -209,10 +216,11 @@ describe("membership changes", () => {
       expect(one?.refusal, one?.event).toBe("");
       expect(one?.doneUs, one?.event).not.toBeNull();
     }
-    // The addition is immediate, but the operator retries the promotion every second until the learner is
-    // ready.
+    // Adding the learner succeeds at once. The promotion takes longer, because the simulated operator has to
+    // retry it every second until the learner has caught up.
     expect(promote?.doneUs).toBeGreaterThan(add?.doneUs ?? 0);
-    // The clients of the removed member have no other target.
+    // Client w-c uses only the removed member and does not fail over, so it has an outage. Client w-a has
+    // none.
     expect(metric(run, "outage", "client/w-c")).toBeGreaterThan(10);
     expect(metric(run, "outage", "client/w-a")).toBe(0);
   });
@@ -259,14 +267,16 @@ describe("events", () => {
 `);
     const baseline =
       metric(slow("{ kind: start, scope: { member: a-0 }, at: 15s }"), "latencyP50", "client/w") ?? 0;
-    // The fault lasts 8 of 30 s, so it changes the 99th percentile but not the median.
+    // The slow disks last for 8 of the 30 measured seconds, so they raise the 99th percentile latency but not
+    // the median.
     const disk = slow(
       "{ kind: slowDisk, scope: { members: [a-0, b-0, c-0] }, fsync: 60ms, at: 15s, for: 8s }",
     );
     expect(metric(disk, "latencyP50", "client/w")).toBeCloseTo(baseline, 3);
     expect(metric(disk, "latencyP99", "client/w")).toBeGreaterThan(baseline + 55);
     const slowLink = slow("{ kind: degrade, scope: { between: [a, b] }, oneWay: 100ms, at: 15s, for: 8s }");
-    // The link to the other follower is unaffected.
+    // Only the link from the leader to b-0 is slow. The leader still commits through c-0, so latency hardly
+    // changes.
     expect(metric(slowLink, "latencyP99", "client/w")).toBeLessThan(baseline + 30);
     const both = slow("{ kind: degrade, scope: { link: { from: a, to: b } }, loss: 100%, at: 15s, for: 8s }");
     expect(metric(both, "answered", "client/w")).toBe(1);

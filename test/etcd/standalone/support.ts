@@ -21,7 +21,7 @@ spec:
   costs: { request: 1ms, fsync: 1ms, apply: 0s, boot: 50ms }
 `;
 
-/** Runs the first variant of a study once. */
+/** Loads an EtcdStudy from YAML text and runs one replication of its first variant. */
 export function runStudy(text: string, replication = 0): EtcdReplication {
   const { study, problems } = loadEtcdStudy("study.yaml", memory({ "study.yaml": text }));
   if (study === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
@@ -33,7 +33,10 @@ export function metric(run: EtcdReplication, name: string, of = "group"): number
   return run.metrics.find((one) => one.metric === name && one.of === of)?.value;
 }
 
-/** Whether the metric is only a lower bound. */
+/**
+ * Returns whether the metric's value is only a lower bound, as for an outage that had not ended when the run
+ * did.
+ */
 export function isCensored(run: EtcdReplication, name: string, of: string): boolean {
   return run.metrics.find((one) => one.metric === name && one.of === of)?.censored === true;
 }

@@ -1,4 +1,7 @@
-/** Tests lease expiry, the primary lessor, and the keys attached to leases. */
+/**
+ * Tests the lessor, which manages etcd's leases: their expiry, the role of the primary lessor (the leader's),
+ * and the keys attached to leases.
+ */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HOUR, MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -7,7 +10,10 @@ import { Store } from "../../../src/etcd/store/store.js";
 
 const TIMERS = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND };
 const MODEL = { ...TIMERS, quotaBytes: 0 };
-/** The request timeout: 5 s plus two election timeouts. */
+/**
+ * The time after which an expired lease is reported again. It is etcd's request timeout of 5 s plus two
+ * election timeouts.
+ */
 const RETRY_US = 7 * SECOND;
 
 function primary(): Lessor {
@@ -18,12 +24,12 @@ function primary(): Lessor {
 
 describe("the minimum TTL", () => {
   it.each([
-    [1000, 100, 2], // 15 ticks of 100 ms: 1.5 s
-    [500, 50, 1], // 15 ticks of 50 ms: 0.75 s
-    [2500, 250, 4], // 15 ticks of 250 ms: 3.75 s
-    [1000, 150, 2], // 6 ticks make 9 of 150 ms: 1.35 s
-    [1100, 100, 2], // 11 ticks make 16, rounded down, of 100 ms: 1.6 s
-    [2000, 400, 3], // 5 ticks make 7, rounded down, of 400 ms: 2.8 s
+    [1000, 100, 2], // The minimum TTL is 1.5 election timeouts (1.5 s), rounded up to whole seconds.
+    [500, 50, 1], // 1.5 election timeouts are 0.75 s, which is rounded up to 1 s.
+    [2500, 250, 4], // 1.5 election timeouts are 3.75 s, which is rounded up to 4 s.
+    [1000, 150, 2], // The timeout counts as 6 whole ticks. 1.5 times that is 1.35 s, rounded up to 2 s.
+    [1100, 100, 2], // 1.5 election timeouts are 16.5 ticks. 16 whole ticks are 1.6 s, rounded up to 2 s.
+    [2000, 400, 3], // 1.5 election timeouts are 7.5 ticks. 7 whole ticks are 2.8 s, rounded up to 3 s.
   ])("with an election timeout of %i ms and ticks of %i ms is %i s", (electionMs, heartbeatMs, seconds) => {
     const timers = { electionUs: electionMs * MILLISECOND, heartbeatUs: heartbeatMs * MILLISECOND };
     expect(minLeaseTtl(timers)).toBe(seconds);
@@ -148,11 +154,13 @@ describe("large numbers of leases", () => {
     const count = 10 * LEASE_REVOKE_RATE;
     const lessor = promoted(count);
     const perSecond: number[] = [];
-    // Stop after seven seconds, because expired leases are returned again after that.
+    // Count only the first seven seconds. After that, `expired` would return the unrevoked leases a second
+    // time.
     for (let second = 10; second < 17; second++)
       perSecond.push(lessor.expired((second + 1) * SECOND - 1, count).length);
-    // All would expire at 10 s. From the 751st on, the nth is delayed by n / 750 s, so the 1500th expires at
-    // exactly 12 s.
+    // Without spreading, all leases would expire at 10 s. The first 750 still do, and after them the nth
+    // lease is delayed by n / 750 s. The 1500th expires at exactly 12 s, so it falls into the third second
+    // and leaves only 749 in the second.
     expect(perSecond).toEqual([750, 749, 750, 750, 750, 750, 750]);
     expect(lessor.timeToLive(count, 0)).toEqual({ ttl: 10 + Math.floor(count / 750), grantedTtl: 10 });
   });
@@ -169,9 +177,11 @@ describe("large numbers of leases", () => {
       for (const id of lessor.expired(nowUs, 1800)) if (!ends.has(id)) ends.set(id, nowUs);
     }
     const endUs = (id: number) => ends.get(id);
-    // The nth lease of a window is delayed by n / 750 s from the window's start, here 10 s and 30 s. The
-    // 761st already expires a second later, so it is delayed by 761 / 750 - 1 s. The window shrinks to that,
-    // and the 762nd starts a new one.
+    // The lessor groups expiries into windows of one second, here starting at 10 s and at 30 s. The first 750
+    // leases of a window keep their time, and each later nth lease expires n / 750 s after the window's
+    // start. Lease 761 was due at 11 s anyway, so it is delayed by only 761 / 750 - 1 s. As in etcd, the
+    // window's end then moves to 10 s plus that small delay, so lease 762 starts a new window and is not
+    // delayed.
     expect([750, 751, 760, 761, 762, 1000].map(endUs)).toEqual([
       10_000_000, 11_001_333, 11_013_333, 11_014_666, 11_000_000, 11_000_000,
     ]);

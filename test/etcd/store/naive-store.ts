@@ -262,7 +262,7 @@ export const anyTxn: fc.Arbitrary<TxnRequest> = fc
   .record({ compare: fc.array(compare, { maxLength: 2 }), success: operations, failure: operations })
   .map((fields) => ({ type: "txn" as const, ...fields }));
 
-/** Generates any logged request. */
+/** Generates a random request of any type that goes through the Raft log. */
 export const anyRequest: fc.Arbitrary<LoggedRequest> = fc.oneof(
   { arbitrary: put, weight: 12 },
   { arbitrary: deleteRange, weight: 4 },

@@ -14,7 +14,7 @@ import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE }
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };
 
 const log = fc.array(anyRequest, { minLength: 1, maxLength: 60 }).map((requests) =>
-  // Requests that fail validation never reach the log.
+  // Drop invalid requests, because etcd rejects them before they reach the Raft log.
   requests.filter((request) => request.type === "publish" || validateRequest(request) === undefined),
 );
 

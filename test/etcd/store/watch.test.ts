@@ -1,4 +1,7 @@
-/** Checks that watches receive every change in their range once, in order and in whole revisions. */
+/**
+ * Checks that a watch receives every change in its key range once and in order, and that the changes of one
+ * revision arrive together.
+ */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
@@ -10,12 +13,12 @@ import { anyRequest, NaiveStore } from "./naive-store.js";
 
 const MODEL = { electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes: 0 };
 
-/** Requests that fail validation never reach the log. */
+/** Returns whether the request is invalid. etcd rejects such a request before it reaches the Raft log. */
 function isRefused(request: LoggedRequest): boolean {
   return request.type !== "publish" && validateRequest(request) !== undefined;
 }
 
-/** A store with its watches and a record of their deliveries. */
+/** One member's store and watches, with a record of the responses that the watches received. */
 class Process {
   store = new Store(MODEL);
   readonly hub = new WatchHub(this.store);
@@ -125,7 +128,8 @@ describe("watches and the reference implementation", () => {
           } else if (step.type === "cancel") {
             expect(local.hub.cancel(step.watch)).toBe(watches.delete(step.watch));
           } else if (step.type === "snapshot") {
-            // Requests that other members applied in the meantime arrive as a snapshot.
+            // Simulate a member that fell behind. It does not apply the missed requests itself, but receives
+            // their result as a snapshot.
             for (const request of step.missed) {
               if (isRefused(request)) continue;
               log.push(request);

@@ -13,7 +13,7 @@ const HEALED_MS = 60_000;
 interface Direction {
   readonly sent: number[];
   readonly received: number[];
-  /** Whether the receiving endpoint has closed. */
+  /** Whether this direction of the connection has ended, because one of the endpoints has closed. */
   isOver: boolean;
 }
 

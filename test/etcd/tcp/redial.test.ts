@@ -1,15 +1,21 @@
-/** Checks that skipping refused dials gives the same results as simulating each of them. */
+/**
+ * While a peer's process is down, the simulator skips the repeated dials that would be refused. These tests
+ * check that this gives the same results as simulating every dial.
+ */
 import { describe, expect, it } from "vitest";
 import { type RandomStream, RandomStreams } from "../../../src/engine/random.js";
 import { PeersRig } from "../peers/rig.js";
 
 const END_MS = 6000;
 
-/** Samples every 7 ms since when two members have had their peers connected, and counts the events. */
+/**
+ * Runs three members under random faults. Every 7 ms, it logs the time since which members 0 and 1 have been
+ * connected to each peer. Returns that log and the number of simulation events.
+ */
 function randomRun(seed: number, simulatesAll: boolean) {
   const random = new RandomStreams(`redial/${seed}`).stream("plan");
   const rig = new PeersRig(3, { oneWayMs: [1, 10, 30, 49][random.below(4)] as number });
-  // If `redial` never skips, every dial is simulated.
+  // `redial` is the shortcut that skips refused dials. Disabling it makes the network simulate every dial.
   if (simulatesAll) rig.network.redial = () => undefined;
   const downs = scheduleFaults(rig, random);
   const lines: string[] = [];
@@ -22,8 +28,8 @@ function randomRun(seed: number, simulatesAll: boolean) {
 }
 
 /**
- * Kills and restarts member 2 twice, with partitions in between. The times are offset by 0.5 ms so that they
- * never coincide with a dial.
+ * Kills and restarts member 2 twice, usually with a one-way partition at about the same time. The times are
+ * offset by 0.5 ms so that they never coincide with a dial.
  */
 function scheduleFaults(rig: PeersRig, random: RandomStream): string[] {
   const lines: string[] = [];

@@ -1,4 +1,7 @@
-/** A test harness of hosts, links and processes that record what they receive. */
+/**
+ * A test harness for the TCP model. It simulates hosts and links, with processes that record what they
+ * receive.
+ */
 
 import type { Variate } from "../../../src/base/units/variate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -64,7 +67,7 @@ export class Rig {
   readonly network: TcpNetwork;
   readonly timers: PeerTimers;
   readonly hostCount: number;
-  /** The owners of the accepted sockets, in order. */
+  /** One recorder for each accepted connection, in order of acceptance. */
   readonly accepted: Recorder[] = [];
 
   constructor(options: RigOptions = {}) {
@@ -130,7 +133,10 @@ export class Rig {
     return recorder;
   }
 
-  /** Establishes a connection from host 0 to host 1 and returns the owners of both endpoints. */
+  /**
+   * Establishes a connection from host 0 to host 1. Returns the recorders of the dialling end (`a`) and the
+   * accepting end (`b`).
+   */
   pair(): { readonly a: Recorder; readonly b: Recorder } {
     this.listen(1);
     const a = this.dial(0, 1);
@@ -153,9 +159,9 @@ export class Rig {
 }
 
 /**
- * Returns the retransmission times in ms of an item sent at `sentMs`. The timeout doubles each time, and each
- * deadline is rounded up to the timer wheel's granularity: 4 ms for waits below 252 ms, 32 ms below 2.016 s,
- * and 256 ms below 16.128 s.
+ * Returns the first `count` retransmission times, in ms, of data that was sent at `sentMs`. The timeout
+ * doubles each time. Each deadline is rounded up to the granularity of Linux's timer wheel, which is 4 ms for
+ * waits below 252 ms, 32 ms below 2.016 s, 256 ms below 16.128 s, and 2.048 s for longer waits.
  */
 export function retransmissions(sentMs: number, timeoutMs: number, count: number): number[] {
   const times: number[] = [];

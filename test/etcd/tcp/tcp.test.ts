@@ -51,9 +51,11 @@ describe("a healthy connection", () => {
   });
 
   it.each([
-    // 104 packets need rounds of 10, 20, 40 and the rest, which adds three round trips of 30.7 ms.
+    // 1,000 entries are 104 packets. Slow start sends 10, 20 and 40 packets and then the rest, which adds
+    // three round trips of 30.7 ms.
     [1000, 3 * 30.7],
-    // 518 packets need rounds of 10, 20, 40, 80, 160 and the rest.
+    // 5,000 entries are 518 packets. Slow start sends 10, 20, 40, 80 and 160 packets and then the rest, which
+    // adds five round trips.
     [5000, 5 * 30.7],
   ])("delays an append of %i entries of 150 bytes by the round trips of slow start", (entries, extra) => {
     const rig = new Rig({ oneWayMs: 15.35 });
@@ -99,7 +101,8 @@ describe("a dial", () => {
     const a = rig.dial(0, 1);
     rig.at(1500, () => rig.network.heal(0, 1));
     rig.until(5000);
-    // The timer wheel rounds 1000 ms up to 1024 ms, and the next 2000 ms up to 3040 ms.
+    // Linux's timer wheel rounds each deadline up. The first retransmission is at 1024 ms instead of 1000 ms,
+    // and the second at 3040 ms instead of 3024 ms. The handshake then takes one 30 ms round trip.
     expect(a.connectedAt).toBe(3040 + 30);
   });
 
@@ -132,8 +135,10 @@ describe("a dial", () => {
 
 describe("a two-way partition", () => {
   it("loses the data in flight, and recovers at the first retransmission after it heals", () => {
-    // The round trip is 2.5 ms and the timeout is 204 ms. Timers fire at 999 + 204 → 1204, + 408 → 1632, +
-    // 816 → 2464, + 1632 → 4128 and + 3264 → 7424, which is the first after the partition.
+    // The round trip is 2.5 ms, which gives a retransmission timeout of 204 ms. The timeout doubles each
+    // time, and Linux's timer wheel rounds each deadline up. The item sent at 999 ms is therefore
+    // retransmitted at 1204, 1632, 2464, 4128 and 7424 ms. Only the last of these comes after the partition
+    // heals.
     const rig = new Rig({ oneWayMs: 1.25 });
     const { a, b } = rig.pair();
     rig.at(999, () => send(a, "lost in flight"));
@@ -143,24 +148,25 @@ describe("a two-way partition", () => {
     rig.until(20_000);
     const retransmission = 7424;
     expect(b.arrivals[0]).toEqual({ at: retransmission + 1.25, item: "lost in flight" });
-    // The rest arrives one round trip later, because forty small items fit into a few packets.
+    // The other 39 items arrive together one round trip later, because they fit into a few packets.
     expect(b.arrivals[1]).toEqual({ at: retransmission + 3.75, item: "1" });
     expect(b.arrivals[3]).toEqual({ at: retransmission + 3.75, item: "3" });
     expect(b.items).toEqual(["lost in flight", ...Array.from({ length: 39 }, (_, n) => `${n + 1}`)]);
   });
 
   it("causes a retransmission only after two round trips without new data, or when the window is full", () => {
-    // This reproduces a real kernel on an emulated link: one item every 14 ms, a timeout of 232 ms, and a
-    // window of 18 packets. The first retransmission comes two round trips and two to three jiffies after the
-    // last of them.
+    // This reproduces a measurement of a real Linux kernel on an emulated link. One item is sent every 14 ms,
+    // the retransmission timeout is 232 ms, and the congestion window is 18 packets. The first retransmission
+    // comes two round trips and two to three kernel ticks (4 ms each) after the packet that fills the window.
     const rig = new Rig({ oneWayMs: 15 });
     const { a, b } = rig.pair();
     for (let n = -20; n < 60; n++) rig.at(940 + 14 * n, () => send(a, `${n}`));
     rig.at(1000, () => rig.partitionBoth(0, 1));
     rig.at(1900, () => rig.healBoth(0, 1));
     rig.until(3000);
-    // The first unacknowledged item is sent at 982 and the 18th at 1220. Retransmissions follow at 1292, +
-    // 464 → 1760 and + 928 → 2720. The last is acknowledged at 2750, and the rest is then sent.
+    // The first unacknowledged item is sent at 982 ms, and the 18th fills the window at 1220 ms. The sender
+    // retransmits at 1292 ms, and after doubled timeouts at 1760 and 2720 ms. The last attempt is
+    // acknowledged at 2750 ms. The remaining items are then sent, and arrive 15 ms later.
     const lost = b.arrivals.find(({ item }) => item === "4");
     expect(lost?.at).toBe(2765);
     expect(b.items.length).toBe(80);
@@ -175,8 +181,9 @@ describe("a two-way partition", () => {
     rig.at(1100, () => send(a, "waits"));
     rig.at(1900, () => rig.healBoth(0, 1));
     rig.until(10_000);
-    // With a timeout of 232 ms, timers fire at 980 + 232 → 1216, + 464 → 1696 and + 928 → 2656. The waiting
-    // item arrives 1.5 round trips later.
+    // The retransmission timer starts at 980 ms with a timeout of 232 ms, which doubles each time. With
+    // Linux's rounding, it fires at 1216, 1696 and 2656 ms. The last attempt gets through, and the waiting
+    // item arrives 1.5 round trips (46.05 ms) after it.
     expect(b.arrivals).toEqual([
       { at: 995.35, item: "arrived" },
       { at: 2702.05, item: "waits" },
@@ -199,8 +206,8 @@ describe("a two-way partition", () => {
     followed.at(1010, () => followed.healBoth(0, 1));
     for (let n = 0; n < 4; n++) followed.at(1020 + n, () => send(a, `${n}`));
     followed.until(3000);
-    // The third later item is sent at 1022, its duplicate ACK takes a round trip, and the retransmission
-    // takes 15 ms.
+    // A fast retransmit needs three duplicate ACKs. The third item after the lost one is sent at 1022 ms, and
+    // its duplicate ACK returns 30 ms later. The retransmission takes another 15 ms and arrives at 1067 ms.
     expect(b.arrivals.map(({ at }) => at)).toEqual([1067, 1067, 1067, 1067, 1067]);
     expect(b.items).toEqual(["x", "0", "1", "2", "3"]);
   });
@@ -216,8 +223,9 @@ describe("a two-way partition", () => {
     rig.at(1020, () => rig.partitionBoth(0, 1));
     rig.at(1025, () => rig.healBoth(0, 1));
     rig.until(3000);
-    // The timer fires at 1001 + 232 → 1236. The buffered item is delivered with the lost one, and the other a
-    // round trip later.
+    // The retransmission timer fires at 1236 ms (1001 ms plus the 232 ms timeout, rounded up). The receiver
+    // has buffered "kept" and delivers it together with "lost". The third item is retransmitted one round
+    // trip later.
     expect(b.arrivals).toEqual([
       { at: 1251, item: "lost" },
       { at: 1251, item: "kept" },
@@ -233,7 +241,8 @@ describe("a two-way partition", () => {
       send(a, "never");
     });
     rig.until(3_000_000);
-    // There are ten waits of 0.204 × 2^k s (up to 104 s) and six of 120 s, each up to 2 s late.
+    // The timeout starts at 0.204 s and doubles, so the first ten waits add up to 0.204 × 1023 s. The other
+    // six are capped at 120 s. Linux's timer wheel can make each wait up to 2 s longer.
     const seconds = 0.204 * 1023 + 6 * 120;
     expect(a.end?.reason).toBe("timeout");
     expect(a.end?.at).toBeGreaterThan(1000 + seconds * 1000);
@@ -255,8 +264,8 @@ describe("a two-way partition", () => {
 
 describe("recovery from a partition", () => {
   /**
-   * Returns, for many phases of a 4 s partition, the time in ms from its start until an item sent during it
-   * arrives.
+   * Simulates 300 partitions of 4 s with different start times, and sends one item in the first 100 ms of
+   * each. Returns the times in ms from the start of each partition until its item arrives.
    */
   const recoveryTimes = (oneWayMs: number): number[] =>
     Array.from({ length: 300 }, (_, n) => {
@@ -282,8 +291,9 @@ describe("recovery from a partition", () => {
     const { trials } = JSON.parse(readFileSync(golden, "utf8")) as {
       trials: { winner: string; last_rejoin_after_cut_ms: number }[];
     };
-    // The old leader is m1. Its message stream sends every 100 ms, so the timer starts within 100 ms of the
-    // partition.
+    // In the recording, the isolated old leader is m1, and each row below gives a new leader and its one-way
+    // delay to m1. Heartbeats are sent every 100 ms, so the retransmission timer starts within 100 ms of the
+    // partition, as in `recoveryTimes`.
     for (const [winner, oneWayMs] of [
       ["m2", 1.25],
       ["m3", 15.35],
@@ -293,7 +303,8 @@ describe("recovery from a partition", () => {
       expect(measured.length).toBeGreaterThan(1);
       for (const { last_rejoin_after_cut_ms: ms } of measured) {
         expect(ms).toBeGreaterThan(Math.min(...simulated));
-        // If the first item does not identify the leader, the next heartbeat does.
+        // Allow one more heartbeat interval (100 ms), because the first message to arrive may not tell m1 who
+        // the new leader is.
         expect(ms).toBeLessThan(Math.max(...simulated) + 100);
       }
     }
@@ -307,7 +318,8 @@ describe("a one-way partition", () => {
     rig.at(1000, () => rig.network.partition(1, 0));
     for (let n = 0; n < 8; n++) rig.at(1000 + 50 * n, () => send(a, `${n}`));
     rig.until(1900);
-    // The first item times out at 1208 ms, and items sent after that have to wait.
+    // The ACKs are lost, so the first item's retransmission timer fires at 1208 ms. The sender then holds
+    // back new items, and only the five that were sent before that time arrive.
     expect(b.items).toEqual(["0", "1", "2", "3", "4"]);
     rig.at(2000, () => rig.network.heal(1, 0));
     rig.until(5000);
@@ -324,7 +336,8 @@ describe("a one-way partition", () => {
       send(a, "x");
     });
     rig.at(1005, () => rig.network.heal(1, 0));
-    // This is after the 232 ms timeout that would have expired without the ACK.
+    // If the ACK for "x" had been lost, its 232 ms retransmission timeout would have expired by now and "y"
+    // would be delayed.
     rig.at(1240, () => send(a, "y"));
     rig.until(3000);
     expect(b.arrivals.map(({ at }) => at)).toEqual([1015, 1255]);
@@ -388,7 +401,8 @@ describe("a process that exits", () => {
     rig.at(1000, () => rig.network.partition(1, 0));
     rig.at(1001, () => rig.network.exit(1));
     rig.until(400_000);
-    // Probing starts after 30 s of silence, and nine probes go unanswered, 15 s apart.
+    // TCP keep-alive starts after 30 s of silence. The connection times out after nine unanswered probes, 15
+    // s apart.
     expect(a.end?.reason).toBe("timeout");
     expect(a.end?.at).toBeGreaterThan(30_000 + 9 * 15_000);
     expect(a.end?.at).toBeLessThan(31_100 + 9 * 15_000 + 10 * 2048);
@@ -417,7 +431,8 @@ describe("a host without power", () => {
     rig.at(2000, () => rig.network.powerOn(1));
     rig.until(100_000);
     expect(a.end?.reason).toBe("reset");
-    // The probe is due 30 s after the handshake, and timers that long have a granularity of 2.048 s.
+    // The first keep-alive probe is due 30 s after the handshake. Linux rounds such a long timer up by as
+    // much as 2.048 s.
     expect(a.end?.at).toBeGreaterThan(30_000);
     expect(a.end?.at).toBeLessThan(30_020 + 2048);
   });
@@ -441,7 +456,7 @@ describe("pings", () => {
     const rig = new Rig();
     const { a } = rig.pair();
     a.socket?.startPings(1_666_667, rig.simulation.now, 20);
-    // The dial's own timers have expired by then.
+    // Run past the timers that the dial left behind, so that they are not counted as events below.
     rig.until(2000);
     const steps = rig.simulation.steps;
     rig.until(3_600_000);
@@ -456,7 +471,8 @@ describe("pings", () => {
     rig.at(4000, () => send(a, "x"));
     rig.at(4500, () => rig.healBoth(0, 1));
     rig.until(20_000);
-    // Pings are sent at 300 + 1666.667 n ms, so the first during the partition is at 3633.334 ms.
+    // Pings start at 300 ms and repeat every 1666.667 ms, so the first one during the partition is at
+    // 3633.334 ms. Its third retransmission is the first one after the partition heals.
     const third = retransmissions(3633.334, 204, 3)[2] as number;
     expect(b.arrivals).toEqual([{ at: third + 2.5 + 1.25, item: "x" }]);
   });
@@ -493,10 +509,12 @@ describe("a lossy link", () => {
     expect(b.items).toEqual(sent);
     const late = b.arrivals.map(({ at, item }) => at - (1000 + 10 * Number(item)) - 15);
     const lateFraction = late.filter((ms) => ms > 0.5).length / late.length;
-    // One item in twenty is lost, and about five more wait behind each.
+    // One item in twenty is lost, and each loss delays about five later items, so roughly 30% of the items
+    // are late.
     expect(lateFraction).toBeGreaterThan(0.15);
     expect(lateFraction).toBeLessThan(0.45);
-    // Most losses are repaired by a fast retransmit, after three packets 10 ms apart and a round trip.
+    // Most losses are repaired by a fast retransmit, which takes 60 ms: three more packets 10 ms apart, and
+    // one 30 ms round trip. Few items may be later than that.
     expect(late.filter((ms) => ms > 61).length / late.length).toBeLessThan(0.1);
   });
 
