@@ -95,7 +95,8 @@ describe("the cache", () => {
       const node = random.below(2) * random.below(lists.length);
       const list = lists[node] as PodInfo[];
       if (random.below(10) < (step < 2_000 ? 6 : 3)) {
-        // Pods of one template share an id here, as pods that are created for a what-if check may.
+        // All pods made from one template have the same id here. The cache must allow that, because temporary
+        // pods that are created only to check whether they would fit can share an id.
         const pod = { ...(templates[random.below(templates.length)] as PodInfo), name: `pod-${step}` };
         list.push(pod);
         cache.addPod(pod, node);
@@ -155,7 +156,7 @@ describe("the cache", () => {
   });
 });
 
-/** Returns everything that plugins can see of the nodes' pods. */
+/** Returns the per-node pod data that a plugin can read from the view, so that two views can be compared. */
 function snapshotOf(view: SchedulerView): unknown {
   const ports = [{ protocol: "TCP", ip: "0.0.0.0", port: 80 }];
   const nodes = [...view.nodeOrder].map((node) => ({

@@ -1,6 +1,6 @@
 /**
- * The contract that every built-in policy must satisfy, checked on random clusters. A new policy is covered
- * as soon as it is in the registry.
+ * Checks on random clusters the contract that every built-in scheduling plugin must satisfy. A new plugin is
+ * covered as soon as it is added to the registry.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -24,7 +24,10 @@ import { affinity, SmallCluster, type TestNode, type TestPod } from "./small-clu
 import { SmallFramework, scoresOf, verdicts } from "./small-framework.js";
 import { claim, csiNode, storageClass, tableOf, volume, within } from "./small-volumes.js";
 
-/** Pods that use every feature, most of them rarely. */
+/**
+ * Generates pods with random spread constraints, affinity terms, CPU requests, host ports, priorities and
+ * volumes.
+ */
 const pods: fc.Arbitrary<TestPod> = podsWith({
   spread: true,
   affinity: true,
@@ -42,8 +45,8 @@ const pods: fc.Arbitrary<TestPod> = podsWith({
     ),
   }),
 })
-  // Claims are used in only one namespace, because VolumeRestrictions compares claim names without
-  // namespaces, as upstream does.
+  // Only pods in the default namespace keep their volumes. Like upstream, VolumeRestrictions compares claim
+  // names without their namespace, so claims in several namespaces could be confused.
   .map((testPod) => (testPod.namespace === "default" ? testPod : { ...testPod, volumes: [] }));
 
 const VOLUMES = [
@@ -61,7 +64,7 @@ const VOLUMES = [
   csiNode("n1", 2),
 ];
 
-/** Builds a cluster with the volumes above. */
+/** Builds a cluster from the nodes, and adds the storage objects in `VOLUMES`. */
 function clusterOf(testNodes: readonly TestNode[]): SmallCluster {
   const cluster = new SmallCluster(testNodes, NAMESPACES);
   cluster.cache.setVolumes(tableOf(...VOLUMES));
@@ -77,7 +80,10 @@ function resultsOf(plugin: Plugin, view: SchedulerView, pod: PodInfo) {
   return { verdicts: verdicts(plugin, view, pod), scores: scoresOf(plugin, view, pod, feasible) };
 }
 
-/** Returns a snapshot of everything that a plugin could have changed. */
+/**
+ * Returns a snapshot of the view's nodes, pods and requests, to check that running a plugin does not modify
+ * them.
+ */
 function contents(view: SchedulerView): unknown {
   return {
     version: view.version,
@@ -90,8 +96,9 @@ function contents(view: SchedulerView): unknown {
 }
 
 /**
- * A kind of change to a node other than the observed one. For a plugin that depends on "facts", the pods on
- * the observed node may change too.
+ * A kind of cluster change that must not affect a plugin's result for the node under test. Such changes
+ * happen on other nodes. If the plugin declares `dependsOn: "facts"` (it reads only the Node object), pods
+ * may also join or leave the node under test.
  */
 type Step = (typeof STEPS)[number];
 const STEPS = ["podJoins", "podLeaves", "nodeChanges", "nodeJoins", "nodeLeaves"] as const;
@@ -107,7 +114,10 @@ const changes: fc.Arbitrary<readonly Change[]> = fc.array(
   { minLength: 1, maxLength: 8 },
 );
 
-/** Applies a change that the plugin's `dependsOn` says cannot affect the observed node. */
+/**
+ * Applies a cluster change that, according to the plugin's `dependsOn`, cannot affect its result for the node
+ * `observed`.
+ */
 function change(
   cluster: SmallCluster,
   observed: number,
@@ -132,7 +142,10 @@ function change(
     cache.removeNode(other);
 }
 
-/** Returns a node that differs from the generated ones, in a way that depends on `variant`. */
+/**
+ * Returns a node for a test to add or update. `variant` selects its labels, taints, size and whether it is
+ * cordoned.
+ */
 function outsider(cluster: SmallCluster, id: number, name: string, variant: number): CompiledNode {
   const taints: Taint[] = variant % 2 === 0 ? [] : [{ key: "gpu", value: "", effect: "NoSchedule" }];
   const labels = variant % 3 === 0 ? {} : { [LABEL_ZONE]: "a", rack: "r9", [LABEL_HOSTNAME]: name };
@@ -145,14 +158,17 @@ function outsider(cluster: SmallCluster, id: number, name: string, variant: numb
   return compileNode(facts, id, cluster.resources);
 }
 
-/** Returns one node's filter result and raw score. A Skip from PreFilter or PreScore applies to all nodes. */
+/**
+ * Returns one node's filter result and raw score. If the plugin returns Skip from PreFilter, the node passes.
+ * If it returns Skip from PreScore, the score is undefined.
+ */
 function resultOn(plugin: Plugin, view: SchedulerView, pod: PodInfo, node: number) {
   const { verdicts: rejections, scores } = resultsOf(plugin, view, pod);
   const position = view.nodeOrder.indexOf(node);
   return { refusal: rejections[position], raw: scores?.raw[position] };
 }
 
-/** Returns the pod with its affinity terms restricted to its own namespace. */
+/** Moves the pod to the default namespace and restricts its affinity terms to that namespace. */
 function withoutOtherNamespaces(testPod: TestPod): TestPod {
   const { affinity: terms, ...rest } = testPod;
   if (terms === undefined) return { ...rest, namespace: "default" };
@@ -285,7 +301,7 @@ describe.each(
       );
     });
   }
-  // A plugin that depends on the whole cluster makes no such guarantee, so there is nothing to test.
+  // There is no such test for `dependsOn: "cluster"`, because any change may affect that plugin's results.
 
   it("keeps its PreFilter state equal to a fresh one while pods are added and removed", () => {
     const plugin = new SmallFramework({ a: "1" }).plugin(factory);

@@ -61,8 +61,8 @@ class Scheduler {
   readonly cluster: SmallCluster;
   readonly framework: SchedulingFramework;
   /**
-   * If `probe` is set, each attempt also does a dry run with this limit and offset, and stores the result in
-   * `probed`.
+   * If `probe` is set, each preemption attempt also does an extra dry run and stores its result in `probed`.
+   * `limit` is the minimum number of candidate nodes, and `offset` is the index of the first node to try.
    */
   probe: { readonly limit: number; readonly offset: number } | undefined;
   probed: DryRun | undefined;
@@ -103,7 +103,10 @@ class Scheduler {
     );
   }
 
-  /** Returns the outcome in one line: the node and its victims, or the failure message. */
+  /**
+   * Tries to schedule the pod, and describes the outcome in one line. The line names the node that fits, or
+   * the nominated node and its victims, or gives the failure message.
+   */
   attempt(pod: TestPod | PodInfo): string {
     return this.outcome(this.framework.schedule("shape" in pod ? pod : this.cluster.pod(pod)));
   }
@@ -139,7 +142,8 @@ describe("DefaultPreemption selects victims on a node", () => {
   it("reprieves as many pods as possible, the most important first", () => {
     const low = [pod("one", 1, "1"), pod("three", 3, "1"), pod("two", 2, "2")];
     expect(new Scheduler([node("n1", "4", low)]).attempt(pod("x", 10, "1"))).toBe("n1: one");
-    // For 2 CPUs: "three" (1 CPU) is reprieved, "two" (2 CPUs) no longer fits, and "one" (1 CPU) does.
+    // The preemptor needs 2 of the node's 4 CPUs. Victims are reprieved in order of priority while they fit
+    // into the other 2: "three" (1 CPU) stays, "two" (2 CPUs) does not fit, and "one" (1 CPU) stays.
     expect(new Scheduler([node("n1", "4", low)]).attempt(pod("x", 10, "2"))).toBe("n1: two");
     expect(new Scheduler([node("n1", "4", low)]).attempt(pod("x", 10, "4"))).toBe("n1: three two one");
   });
@@ -175,7 +179,7 @@ describe("DefaultPreemption selects victims on a node", () => {
     const testNodes = [
       node("n1", "2", [pod("low", 1, "1"), pod("high", 9, "2")]),
       { ...node("n2", "2", [pod("low2", 1, "1")]), taints: [gpu] },
-      // The request exceeds the whole node, so removing pods cannot help.
+      // The preemptor requests 2 CPUs and n3 has only 1, so removing pods cannot help.
       node("n3", "1", [pod("low3", 1, "1")]),
       node("n4", "2", [pod("high4", 9, "2")]),
     ];
@@ -193,8 +197,8 @@ describe("DefaultPreemption selects victims on a node", () => {
         pod("x", 2, "1", port),
       ),
     ).toBe("n1: web");
-    // Zone a has two matching pods, and one must go. Zone b is filled by a pod of priority 9, which cannot be
-    // preempted.
+    // Zone a has two matching pods and zone b has one, so a third in zone a would exceed maxSkew unless one
+    // of the two is preempted. Zone b is full, and its pod has priority 9, so the preemptor cannot go there.
     const spread = { spread: [spreadOver(LABEL_ZONE, { maxSkew: 1 })] };
     const zones = [
       node("n1", "9", [pod("s1", 1, "1"), pod("s2", 1, "1")], "a"),
@@ -322,7 +326,7 @@ describe("DefaultPreemption limits its search", () => {
     [5, 2, 0, [0, 1]],
     [5, 2, 4, [4, 0]],
     [5, 100, 1, [1, 2, 3, 4, 0]],
-    // 10 % of 30 is more than 1.
+    // The search looks for 10 % of the nodes if that is more than the minimum. Here that is 3 of 30 nodes.
     [30, 1, 28, [28, 29, 0]],
   ])("with %i nodes, a minimum of %i candidates and offset %i, finds the candidates %j", (count, limit, offset, expected) => {
     const scheduler = new Scheduler(many(count));
@@ -461,7 +465,8 @@ describe("DefaultPreemption on random clusters", () => {
     startTimeUs: fc.constantFrom(0, 10, Number.POSITIVE_INFINITY),
     hostPort: fc.constantFrom(0, 0, 0, 80),
   });
-  // These pods have no required affinity, because with it the preemptor may need a victim to stay.
+  // Remove the pods' pod affinity terms (anti-affinity stays). A preemptor with required affinity could
+  // depend on one of its victims, and removing more pods would then not always help.
   const withoutOwnAffinity = pods({ spread: true, affinity: true, extra }).map((testPod) => ({
     ...testPod,
     ...(testPod.affinity && {
@@ -471,7 +476,8 @@ describe("DefaultPreemption on random clusters", () => {
   const preemptor = fc
     .tuple(withoutOwnAffinity, fc.integer({ min: 1, max: 4 }))
     .map(([testPod, priority]) => ({ ...testPod, priority, cpu: "2" }));
-  // At most one pod per node uses the port. Used ports are a set, so removing one of two pods would free it.
+  // Let only the first pod of a node use the host port. A node's used ports are a set, so if two pods used
+  // the port, removing either would wrongly free it.
   const onePort = (list: readonly TestPod[]) =>
     list.map((testPod, i) => (i === 0 ? testPod : { ...testPod, hostPort: 0 }));
   const clusters = nodes(withoutOwnAffinity, 4).map((list) =>
@@ -514,8 +520,8 @@ describe("DefaultPreemption on random clusters", () => {
 });
 
 /**
- * Returns true if the node is feasible once these pods are really removed. It uses a fresh cycle, not a dry
- * run.
+ * Returns whether `incoming` fits node `id` without the pods in `gone`. To be independent of the preemption
+ * dry run, it removes those pods from the cache, runs the filters from scratch, and then puts the pods back.
  */
 function fitsWithout(scheduler: Scheduler, incoming: PodInfo, id: number, gone: readonly PodInfo[]): boolean {
   const { cache } = scheduler.cluster;

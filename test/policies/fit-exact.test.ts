@@ -1,6 +1,7 @@
 /**
- * Scores for amounts whose products exceed 2^53 (nodes above about 90 TB). Go divides 64-bit integers
- * exactly.
+ * Tests NodeResourcesFit scores where an amount times 100 exceeds 2^53, which happens above about 90 TB.
+ * JavaScript numbers lose precision there, but the scores must match kube-scheduler's exact 64-bit integer
+ * division.
  */
 import { describe, expect, it } from "vitest";
 import { leastAllocatedScore, mostAllocatedScore } from "../../src/policies/kubernetes/fit-scorers.js";

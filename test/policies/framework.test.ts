@@ -19,7 +19,7 @@ function manyNodes(count: number): Record<string, string | NodeFixture> {
   return Object.fromEntries(Array.from({ length: count }, (_, i) => [`n${String(i).padStart(3, "0")}`, "1"]));
 }
 
-/** Returns a policy that scores nodes from a table, and other nodes 0. */
+/** Returns a policy that gives node i the score `scores[i]`, or 0 if the array has no such entry. */
 function scoring(scores: readonly number[]): PluginFactory {
   return definePolicy({ name: "Table", dependsOn: "facts", score: (_view, _pod, node) => scores[node] ?? 0 });
 }
@@ -101,7 +101,8 @@ describe("an unschedulable pod", () => {
     const term = { matchExpressions: [], matchFields: [field("a"), field("b")] };
     const pod = small.pod({ affinity: { nodeAffinity: { required: [term], preferred: [] } } });
     const decision = small.framework().schedule(pod);
-    // DynamicResources reports a missing state, because PreFilter ended before reaching it.
+    // The trailing "not found" comes from the PostFilter of DynamicResources. NodeAffinity rejected the pod
+    // before the PreFilter of DynamicResources ran, so that plugin finds no state.
     expect(messageOf(decision)).toBe("0/4 nodes are available: pod affinity terms conflict. not found");
     expect(decision).toMatchObject({ evaluated: 0, plugins: new Set(["NodeAffinity"]) });
   });
@@ -109,8 +110,9 @@ describe("an unschedulable pod", () => {
 
 describe("percentageOfNodesToScore", () => {
   it.each([
-    // All nodes if there are fewer than 100. The adaptive percentage is 50 - n/125, but at least 5 % and at
-    // least 100 nodes.
+    // The columns are the number of nodes n, percentageOfNodesToScore, and the number of feasible nodes to
+    // find. A percentage of 0 selects the adaptive default of 50 - n/125, but at least 5 %. The result is at
+    // least 100 nodes, or all nodes in a smaller cluster.
     [99, 0, 99],
     [100, 0, 100],
     [250, 0, 120],
@@ -138,9 +140,9 @@ describe("percentageOfNodesToScore", () => {
       });
       return [startIndex, seen.length];
     };
-    // Nine nodes in ten are feasible, and a scan ends before the 121st feasible one. From 0, nodes 0..133
-    // include 14 cordoned ones, and 134 is the next feasible node. From 134, nodes 134..249 include 105
-    // feasible ones, and nodes 0..16 include 15 more.
+    // Every tenth node is cordoned, and a scan stops just before the 121st feasible node. The first scan
+    // covers nodes 0 to 133, of which 14 are cordoned. The second covers nodes 134 to 249 (116 nodes, 105
+    // feasible) and wraps around to nodes 0 to 16 (17 nodes, 15 feasible).
     expect(scanOnce()).toEqual([0, 134]);
     expect(scanOnce()).toEqual([134, 116 + 17]);
     expect(scanOnce()[0]).toBe((134 + 133) % 250);
@@ -229,7 +231,8 @@ describe("node selection", () => {
     expect(choose("first")).toEqual([0]);
     expect(choose("name")).toEqual([2]);
     const randomChoices = choose("random", 3000);
-    // The expected count is 1000 for each node, with a standard deviation of 26.
+    // With 3,000 uniform choices among three nodes, each count has a mean of 1,000 and a standard deviation
+    // of 26. The test allows four standard deviations.
     for (const node of [0, 1, 2]) {
       const count = randomChoices.filter((chosen) => chosen === node).length;
       expect(Math.abs(count - 1000)).toBeLessThan(4 * 26);
@@ -268,8 +271,9 @@ describe("a diagnosis", () => {
     expect(diagnosis).toEqual(framework.diagnose(pod));
     const [a, b, c] = diagnosis.nodes;
     expect(b).toMatchObject({ kind: "rejected", node: 1, rejection: { plugin: "NodeUnschedulable" } });
-    // Node a: cpu 75, memory 90, so fit 82; balance 92 from |0.25-0.1|/2; taints 3*100. Node c: cpu 87,
-    // memory 90, so fit 88; balance 98.
+    // Both feasible nodes get 3 × 100 from TaintToleration. With the pod, node a has 75 % of its CPU and 90 %
+    // of its memory free, so NodeResourcesFit gives their mean, 82. BalancedAllocation gives 100 × (1 - |0.25
+    // - 0.1| / 2) = 92 from the used fractions. Node c has 87 % and 90 % free, which gives 88 and 98.
     expect(a).toMatchObject({ kind: "feasible", node: 0, total: 300 + 82 + 92 });
     expect(c).toMatchObject({
       kind: "feasible",

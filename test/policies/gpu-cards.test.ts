@@ -1,4 +1,7 @@
-/** Per-card GPU placement, with expected values calculated from the rules. */
+/**
+ * Tests the policies that place pods on individual GPU cards. GPU amounts are in thousandths of a card, and
+ * the expected values are calculated by hand.
+ */
 import { describe, expect, it } from "vitest";
 import { fitsCards, leastFreeCards } from "../../src/policies/research/gpu-cards/cards.js";
 import { gpuDemandOf } from "../../src/policies/research/gpu-cards/demand.js";
@@ -62,13 +65,13 @@ describe("fragmentation", () => {
       pods.map((each) => new Fragmentation(typicalPodsOf(each)).of(free(300, 1000)));
     expect(
       of(
-        [pod(1000, 500, 1)], // the 300 on the first card are unusable
-        [pod(1000, 200, 1)], // all of it is usable
-        [pod(9000, 200, 1)], // too little CPU: all 1300 are unusable
-        [pod(1000, 2000, 1)], // one card too few
-        [pod(1000, 200, 1, ["G2"])], // the GPU model is not allowed
-        [pod(1000, 0, 1)], // the pod needs no GPU
-        [pod(1000, 500, 1), pod(1000, 0, 1)], // the mean of 300 and 1300
+        [pod(1000, 500, 1)], // The pod needs 500, so the 300 free on the first card are unusable.
+        [pod(1000, 200, 1)], // The pod fits on both cards, so no GPU capacity is unusable.
+        [pod(9000, 200, 1)], // The node has too little CPU, so all 1300 free GPU units are unusable.
+        [pod(1000, 2000, 1)], // The pod needs two whole cards, but only one is entirely free.
+        [pod(1000, 200, 1, ["G2"])], // The pod requires GPU model G2, but the node has T4 cards.
+        [pod(1000, 0, 1)], // The pod needs no GPU, so all free GPU capacity counts as unusable.
+        [pod(1000, 500, 1), pod(1000, 0, 1)], // The result is the mean for the two pods: 300 and 1300.
       ),
     ).toEqual([300, 0, 1300, 1300, 1300, 1300, 800]);
   });
@@ -110,7 +113,8 @@ describe("the published policies", () => {
     const typicalPods = [{ ...gpuDemandOf(1000, 1000), models: [], share: 1 }];
     const small = new SmallFramework({ a: machine("64", 1), b: machine("64", 2), c: machine("64", 2) });
     small.on(0, requesting("1", 300));
-    // Node a has 700 left, which typical pods cannot use. On any other node, a whole card would be lost.
+    // The typical pod needs a whole card, so the 700 thousandths left on node a are already unusable for it.
+    // The first pod goes there, because on any other node it would break up a whole card.
     expect(
       place("Fgd", small, [requesting("1", 500), requesting("1", 500)], { ...ranked, typicalPods }),
     ).toEqual([0, 2]);

@@ -1,6 +1,6 @@
 /**
- * Checks the invariant that makes preemption fast: a PreFilter state that was updated as pods were added and
- * removed equals a fresh one.
+ * Preemption updates a plugin's PreFilter state with AddPod and RemovePod instead of recomputing it. This
+ * helper checks that the updated state equals a freshly computed one.
  */
 import fc from "fast-check";
 import { expect } from "vitest";
@@ -10,14 +10,15 @@ import { NAMESPACES, nodes } from "./random-clusters.js";
 import { filterAll, SmallCluster, type TestNode, type TestPod } from "./small-cluster.js";
 
 /**
- * Adds the pod `text` to a node, or removes one of the node's pods if there is no `text`. Indexes wrap
- * around.
+ * One change to a node's pods. If `text` is set, the pod that it describes is added. Otherwise the node's pod
+ * at index `leaving` is removed. Both `node` and `leaving` wrap around if they are too large.
  */
 type Change = { readonly node: number; readonly text?: TestPod | undefined; readonly leaving: number };
 
 /**
- * Checks random clusters, incoming pods and changes, and returns how many cases were compared. A case in
- * which PreFilter skips has no state to compare.
+ * Checks on random clusters that the plugin's PreFilter state stays equal to a fresh one while pods are added
+ * and removed. Returns the number of cases compared, which excludes those in which PreFilter returned no
+ * state.
  */
 export function checkIncremental(
   factory: PluginFactory,
@@ -70,8 +71,8 @@ function followChanges(
       plugin.removePod?.(state, overlay, pod, removed, node);
     }
     const again = plugin.preFilter?.(overlay, pod);
-    // Once the last relevant pod is gone, a fresh PreFilter skips. The updated state must then reject
-    // nothing.
+    // Once the last relevant pod is gone, a fresh PreFilter returns Skip and has no state to compare. The
+    // filter results must still be equal, which means that the updated state rejects no node.
     if (again?.kind === "state") expect(state).toEqual(again.state);
     expect(filterAll(plugin, overlay, pod, state)).toEqual(filterAll(plugin, overlay, pod));
     state = plugin.cloneState(state);

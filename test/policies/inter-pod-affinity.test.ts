@@ -53,7 +53,8 @@ const required = (...terms: PodAffinityTerm[]) => ({ affinity: affinity({ requir
 const requiredAnti = (...terms: PodAffinityTerm[]) => ({ affinity: affinity({ requiredAnti: terms }) });
 
 describe("InterPodAffinity filters nodes", () => {
-  // Zone a has a pod A and zone b has a pod B. The last node has no zone and has a pod A.
+  // Zone a has a pod labelled app=a, and zone b has a pod labelled app=b. Node n4 has no zone label and runs
+  // another app=a pod.
   const testNodes = [
     node("n1", "a", [A]),
     node("n2", "a", []),
@@ -193,7 +194,8 @@ describe("InterPodAffinity filters nodes", () => {
       expect(filtered([node("n1", "a", [{ ...A, namespace }])], own), `${namespace}, own term`).toEqual([
         expected ? OWN_ANTI_AFFINITY : OK,
       ]);
-      // The same term on an existing pod in "default", with an incoming pod from that namespace.
+      // Now swap the roles. An existing pod in "default" has the term, and the incoming pod is in
+      // `namespace`.
       expect(filtered([node("n1", "a", [own])], { ...A, namespace }), `${namespace}, existing term`).toEqual([
         expected ? EXISTING : OK,
       ]);
@@ -224,19 +226,22 @@ describe("InterPodAffinity scores nodes", () => {
   const weighted = (weight: number, podAffinityTerm: PodAffinityTerm) => ({ weight, podAffinityTerm });
 
   it("adds the weight of a preferred term for each matching pod in the domain", () => {
-    // Zone a: 2*7 = 14; zone b: 7; no zone: 0. 100*(7-0)/14 = 50.
+    // The raw score is the weight 7 times the number of matching pods in the node's zone: 14 in zone a, 7 in
+    // zone b, and 0 without a zone. Normalisation maps 0..14 to 0..100, so 7 becomes 50.
     const pod = { affinity: affinity({ preferred: [weighted(7, toA)] }) };
     expect(scored(testNodes, pod)).toEqual({ raw: [14, 14, 7, 0], normalised: [100, 100, 50, 0] });
   });
 
   it("subtracts the weight of preferred anti-affinity, and normalises from the lowest score", () => {
-    // Zone a: -6; zone b: -3 - 5 = -8; no zone: 0. The range is 8, which gives 100*2/8 = 25, 0 and 100.
+    // Each app=a pod in the node's zone subtracts 3, and each app=b pod subtracts 5. That gives -6 in zone a,
+    // -8 in zone b, and 0 without a zone. Normalisation maps -8..0 to 0..100, so -6 becomes 25.
     const pod = { affinity: affinity({ preferredAnti: [weighted(3, toA), weighted(5, toB)] }) };
     expect(scored(testNodes, pod)).toEqual({ raw: [-6, -6, -8, 0], normalised: [25, 25, 0, 100] });
   });
 
   it("truncates in floating point, so that 29 of 100 becomes 28", () => {
-    // 100*(29/100) = 28.999999999999996.
+    // Normalisation computes 100 * (29 / 100), which is 28.999999999999996 in floating point and is truncated
+    // to 28.
     const terms = [weighted(100, toA), weighted(29, toB)];
     const three = [node("n1", "a", [A]), node("n2", "b", [B]), node("n3", "c", [])];
     expect(scored(three, { affinity: affinity({ preferred: terms }) })?.normalised).toEqual([100, 28, 0]);
@@ -319,8 +324,8 @@ describe("InterPodAffinity on random clusters", () => {
   });
 });
 
-// ---- A slow reference implementation of the rules of kube-scheduler v1.34.1, which works on the test
-// descriptions.
+// ---- A slow reference implementation of InterPodAffinity in kube-scheduler v1.34.1. It reads the `TestNode`
+// and `TestPod` fixtures directly.
 
 type Pair = `${string}=${string}`;
 
@@ -403,8 +408,9 @@ function matchesAll(terms: readonly PodAffinityTerm[], owner: TestPod, other: Te
 }
 
 /**
- * `incoming` is true for a term of the incoming pod, whose namespace selector is also tested against empty
- * labels.
+ * Returns whether the term `t` of the pod `owner` selects the pod `other`. `incoming` is true if `owner` is
+ * the pod being scheduled. In that case, as in v1.34.1, a namespace selector that matches empty labels
+ * matches every namespace.
  */
 function selects(t: PodAffinityTerm, owner: TestPod, other: TestPod, incoming: boolean): boolean {
   const namespace = other.namespace ?? "default";

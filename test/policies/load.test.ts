@@ -6,7 +6,10 @@ import { CPU } from "../../src/policies/framework/types.js";
 import { loadPolicy } from "../../src/policies/load.js";
 import { SmallFramework } from "./small-framework.js";
 
-/** A folder without any node_modules above it. */
+/**
+ * A temporary folder for the policy files. No parent folder has a node_modules, so the loader itself must
+ * resolve the "seatrial" import.
+ */
 let folder = "";
 
 beforeAll(() => {
@@ -75,7 +78,8 @@ describe("a user's policy file", () => {
       score: (view, _pod, node) => view.allocatable(node, CPU) });`;
     expect(await scoreOf("forgot.ts", `import { definePolicy } from "seatrial"; ${rule}`)).toBe(1);
     expect(await scoreOf("forgot-all.js", rule)).toBe(1);
-    // The file's own `CPU` must shadow the one from the authoring API.
+    // A policy file's own declaration of `CPU` must shadow the `CPU` constant that the loader provides to
+    // policy files.
     const own = `import { definePolicy } from "seatrial"; const CPU = "mine";
       export default definePolicy({ name: "P", dependsOn: "facts", score: (_view, _pod, node) => CPU === "mine" && node === 2 ? 9 : 0 });`;
     expect(await scoreOf("own.ts", own)).toBe(2);

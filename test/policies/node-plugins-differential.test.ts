@@ -43,7 +43,8 @@ interface World {
   readonly pod: PodFixture;
 }
 
-// ---- Random clusters. They use few names and amounts, so that the rules often apply.
+// ---- Generators of random clusters. They choose from only a few labels, ports and amounts, so that matches
+// and conflicts are frequent.
 
 const quantities = {
   cpu: fc.constantFrom("0", "1m", "100m", "0.1005", "1500m", "3"),
@@ -95,7 +96,8 @@ const tolerations: fc.Arbitrary<Toleration> = fc
       "NoExecute" as const,
     ),
   })
-  // The API requires Exists if there is no key, and no value with Exists.
+  // Make the toleration valid. The API server requires the operator Exists if the key is empty, and an empty
+  // value if the operator is Exists.
   .map((given) => {
     const operator = given.key === "" ? ("Exists" as const) : given.operator;
     return { ...given, operator, value: operator === "Exists" ? "" : given.value };
@@ -226,8 +228,9 @@ function rounded(name: string, amount: bigint): bigint {
 const DEFAULTS: Amounts = { cpu: "100m", memory: "200Mi" };
 
 /**
- * Returns the pod's request for a resource: the highest total at any moment while it runs. `assumed` applies
- * to containers without a request. If `podLevel` is false, pod-level resources are ignored.
+ * Returns the pod's effective request for a resource, which is the highest total of its running containers at
+ * any moment, plus the overhead. Containers without a request count with the default in `assumed`. A
+ * pod-level request replaces the containers' total unless `podLevel` is false.
  */
 function request(pod: PodFixture, name: string, assumed: Amounts = {}, podLevel = true): bigint {
   const init = pod.init ?? [];
@@ -246,8 +249,9 @@ function request(pod: PodFixture, name: string, assumed: Amounts = {}, podLevel 
 }
 
 /**
- * Returns what scoring counts for a bound pod. With pod-level requests, a default applies only to a resource
- * that the pod names nowhere.
+ * Returns the request that scoring uses for a pod that is already on a node. Containers without a request
+ * count as 100m CPU or 200Mi memory. If the pod has pod-level requests, these defaults apply only to a
+ * resource that appears nowhere in the pod's spec.
  */
 function nonZeroRequest(pod: PodFixture, name: string): bigint {
   if (pod.podLevel === undefined) return request(pod, name, DEFAULTS);
@@ -341,8 +345,8 @@ const FILTERS: readonly (readonly [factory: PluginFactory, reference: ReferenceF
     nodeAffinity,
     ({ fixture }, pod, name) => {
       const required = pod.affinity?.nodeAffinity?.required;
-      // If every term names a node, PreFilter has already restricted the nodes, or rejected the pod if none
-      // is left.
+      // The real plugin also narrows the nodes in PreFilter if every term selects by node name. This
+      // reference needs no such step, because it checks the name together with the other requirements.
       const selected =
         Object.entries(pod.nodeSelector ?? {}).every(([key, value]) => fixture.labels?.[key] === value) &&
         (required === undefined || required.some((term) => termHolds(term, fixture, name)));
@@ -491,7 +495,7 @@ function referenceFitScore(type: ScoringStrategy["type"]): ReferenceScore {
         const wanted =
           own + sumOf(node.pods, (other) => (scalar ? request(other, name) : nonZeroRequest(other, name)));
         const score = resourceScore(configured, wanted, all);
-        // A resource that scores 0 is left out of the mean.
+        // RequestedToCapacityRatio leaves a resource that scores 0 out of the weighted mean.
         if (type === "RequestedToCapacityRatio" && score === 0n) continue;
         sum += score * BigInt(weight);
         weights += BigInt(weight);
@@ -539,7 +543,8 @@ describe.each(
         const expected = world.nodes.map((node, i) => reference(node, world.pod, `n${i}`));
         const answer = plugin.preFilter?.(cluster.cache, pod);
         if (answer?.kind === "reject") {
-          // The terms name different nodes at once, so no node passes the reference implementation either.
+          // PreFilter rejects a pod whose node affinity requires contradictory node names. The reference
+          // implementation must then reject every node.
           expect(new Set(expected)).toEqual(
             new Set(["UaU node(s) didn't match Pod's node affinity/selector"]),
           );

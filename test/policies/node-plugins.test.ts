@@ -135,7 +135,8 @@ describe("TaintToleration", () => {
   });
 
   it("prefers nodes with fewer untolerated PreferNoSchedule taints", () => {
-    // The nodes have 2, 1 and 0 such taints: 100 - 100*2/2, 100 - 100*1/2 and 100.
+    // The nodes have 2, 1 and 0 untolerated PreferNoSchedule taints. The normalised score is 100 - 100 ×
+    // count / highest count, which gives 0, 50 and 100.
     expect(scored(taintToleration, nodes, {})).toEqual({ raw: [2, 1, 0], normalized: [0, 50, 100] });
     // A toleration for NoSchedule does not cover PreferNoSchedule taints.
     expect(scored(taintToleration, nodes, tolerates({ effect: "NoSchedule" }))?.raw).toEqual([2, 1, 0]);
@@ -173,7 +174,8 @@ describe("NodeAffinity", () => {
       [false, false, true],
     ],
     ["Exists", required(expression("disk", "Exists")), [true, true, false]],
-    // 2^63 is not a 64-bit integer, so it is neither greater nor less.
+    // The `gen` label of n2 is 2^63, which overflows a signed 64-bit integer, so n2 matches neither Gt nor
+    // Lt.
     ["Gt reads 64-bit integers", required(expression("gen", "Gt", "6")), [true, false, false]],
     ["Lt does not match a missing label", required(expression("gen", "Lt", "8")), [true, false, false]],
     ["Gt with a bound that is not an integer", required(expression("gen", "Gt", "x")), [false, false, false]],
@@ -226,7 +228,8 @@ describe("NodeAffinity", () => {
       { weight: 50, preference: { matchExpressions: [], matchFields: [] } },
     ];
     const pod: PodFixture = { affinity: { nodeAffinity: { preferred } } };
-    // 40, 30, 0: 100, 100*30/40 = 75, 0.
+    // Node n1 matches the terms with weights 30 and 10, n2 only the one with weight 30, and n3 none.
+    // Normalisation scales the highest sum (40) to 100, so 30 becomes 75.
     expect(scored(nodeAffinity, nodes, pod)).toEqual({ raw: [40, 30, 0], normalized: [100, 75, 0] });
     const addedAffinity = { preferred: [{ weight: 5, preference: expression("disk", "DoesNotExist") }] };
     expect(scored(nodeAffinity, nodes, pod, [], { addedAffinity })?.raw).toEqual([40, 30, 5]);
@@ -353,26 +356,31 @@ describe("NodeResourcesFit scores nodes", () => {
     scored(nodeResourcesFit, nodes, fixture, running, args)?.raw[0];
 
   it("scores by free capacity with LeastAllocated, using integer division at both stages", () => {
-    // cpu (4000-2500)*100/4000 = 37, memory (1000-500)*100/1000 = 50; (37+50)/2 = 43.
+    // Each resource scores the percentage that is free once the pod is placed, rounded down. CPU has 1500m of
+    // 4000m free (37), and memory 500 of 1000 bytes (50). The score is their mean, rounded down to 43.
     expect(score(pod)).toBe(43);
-    // (3*37 + 50)/4 = 40.
+    // With weight 3 for the CPU score of 37 and weight 1 for the memory score of 50, the mean is (3 × 37 +
+    // 50) / 4 = 40.
     expect(score(pod, strategy({ type: "LeastAllocated", resources }))).toBe(40);
-    // The GPU is left out unless it is requested. If it is: (8-3-1)*100/8 = 50, and (3*37 + 50 + 4*50)/8 =
-    // 45.
+    // The GPU counts only if the pod requests one. In that case 4 of the 8 GPUs stay free, which scores 50
+    // with weight 4. Together with CPU (37, weight 3) and memory (50, weight 1), the weighted mean is 45.
     expect(score(pod, strategy({ type: "LeastAllocated", resources: withGpu }))).toBe(40);
     const asking = container({ cpu: "1500m", memory: "400", "x.io/gpu": "1" });
     expect(score(asking, strategy({ type: "LeastAllocated", resources: withGpu }))).toBe(45);
   });
 
   it("counts a container without requests as 100m and 200 MiB", () => {
-    // cpu (4000-1100)*100/4000 = 72; memory far above the 1000 bytes: 0; 72/2.
+    // With the default of 100m, 2900m of 4000m CPU stay free, which scores 72. The default of 200 MiB exceeds
+    // the node's 1000 bytes, so memory scores 0. The mean is 36.
     expect(score({})).toBe(36);
   });
 
   it("scores by used capacity with MostAllocated", () => {
-    // cpu 2500*100/4000 = 62, memory 50; (3*62 + 50)/4 = 59.
+    // Each resource scores the percentage that is used once the pod is placed. CPU uses 2500m of 4000m (62),
+    // and memory 500 of 1000 bytes (50). With weights 3 and 1, the mean is (3 × 62 + 50) / 4 = 59.
     expect(score(pod, strategy({ type: "MostAllocated", resources }))).toBe(59);
-    // cpu 1100*100/4000 = 27, memory capped at 100; (3*27 + 100)/4 = 45.25.
+    // A pod without requests counts as 100m and 200 MiB. CPU then uses 1100m of 4000m (27), and memory is
+    // capped at 100. With weights 3 and 1, the mean is 45.25, rounded down to 45.
     expect(score({}, strategy({ type: "MostAllocated", resources }))).toBe(45);
   });
 
@@ -382,9 +390,11 @@ describe("NodeResourcesFit scores nodes", () => {
       { utilization: 70, score: 10 },
       { utilization: 100, score: 5 },
     ];
-    // cpu u = 62: 100*62/70 = 88; memory u = 50: 71; (3*88 + 71)/4 = 83.75, rounded 84.
+    // The shape rises linearly to a score of 100 at 70 % utilisation. CPU at 62 % scores 88, and memory at 50
+    // % scores 71. With weights 3 and 1, the mean is 83.75, which is rounded to 84.
     expect(score(pod, strategy({ type: "RequestedToCapacityRatio", resources, shape }))).toBe(84);
-    // Scores of 0 are left out, so only the CPU score of 80 counts.
+    // With this shape, memory at 50 % utilisation scores 0 and is left out of the mean. Only CPU counts, and
+    // at 62 % it scores 80.
     const late = [
       { utilization: 50, score: 0 },
       { utilization: 62, score: 8 },
@@ -395,10 +405,12 @@ describe("NodeResourcesFit scores nodes", () => {
   it.each([
     [0, 20],
     [10, 20],
-    // 20 + (70-20)*(15-10)/(40-10) = 20 + 8.33
+    // Scores are scaled by 10 and interpolated. 15 is a sixth of the way from utilisation 10 (score 20) to 40
+    // (score 70), which gives 28.33, truncated to 28.
     [15, 28],
     [40, 70],
-    // 70 + (0-70)*(41-40)/(100-40) = 70 - 1.17, truncated toward zero: 69
+    // From utilisation 40 to 100, the score falls from 70 to 0, or by 1.17 per step. The decrease is
+    // truncated to 1, which gives 69.
     [41, 69],
     [100, 0],
     [200, 0],
@@ -412,8 +424,8 @@ describe("NodeResourcesFit scores nodes", () => {
   });
 
   it("stays exact when the bytes times 100 exceed 2^53", () => {
-    // With one byte of 2^53 - 1 in use, the score is just below 100. A product in doubles would round up to
-    // 100.
+    // With 1 of 2^53 - 1 bytes in use, the exact score is just below 100 and is truncated to 99.
+    // Floating-point arithmetic could round it up to 100.
     const allocatable = 2 ** 53 - 1;
     expect(leastAllocatedScore(1, allocatable)).toBe(99);
     expect(leastAllocatedScore(0, allocatable)).toBe(100);
@@ -427,20 +439,23 @@ describe("NodeResourcesBalancedAllocation", () => {
     scored(nodeResourcesBalancedAllocation, nodes, pod, [container({ cpu: "1" })], args)?.raw[0];
 
   it("scores 100 minus the standard deviation of the used fractions", () => {
-    // cpu 0.5, memory 0.25: |0.5-0.25|/2 = 0.125, (1-0.125)*100 = 87.5.
+    // With the pod, the node uses 0.5 of its CPU and 0.25 of its memory. The standard deviation of two
+    // fractions is half their difference, 0.125, so the score is (1 - 0.125) × 100, truncated to 87.
     expect(score(container({ cpu: "1", memory: "250" }))).toBe(87);
-    // cpu capped at 1, memory 1.
+    // The used fraction of CPU is capped at 1. Memory is also fully used, so the two are perfectly balanced.
     expect(score(container({ cpu: "9", memory: "1000" }))).toBe(100);
-    // The fractions are 0.5, 0.25 and 0.75: mean 0.5, variance (0 + 0.0625 + 0.0625)/3, deviation 0.2041.
+    // The used fractions of CPU, memory and GPU are 0.5, 0.25 and 0.75. Their standard deviation is 0.2041,
+    // so the score is (1 - 0.2041) × 100, truncated to 79.
     const args = { resources: ["cpu", "memory", "x.io/gpu"].map((name) => ({ name, weight: 1 })) };
     expect(score(container({ cpu: "1", memory: "250", "x.io/gpu": "3" }), args)).toBe(79);
-    // A GPU that is not requested does not count.
+    // The pod requests no GPU, so only CPU and memory are compared.
     expect(score(container({ cpu: "1", memory: "250" }), args)).toBe(87);
   });
 
   it("uses plain requests, and skips a pod that requests none of the resources", () => {
     expect(score({})).toBeUndefined();
-    // cpu 1.25/4 = 0.3125 and memory 0. The 200 MiB default of the fit score does not apply.
+    // The node uses 1.25 of 4 CPUs (0.3125) and no memory, because this plugin does not apply the default of
+    // 200 MiB. The score is (1 - 0.3125 / 2) × 100, truncated to 84.
     expect(score(container({ cpu: "250m" }))).toBe(84);
   });
 });
@@ -456,10 +471,14 @@ describe("ImageLocality", () => {
   };
 
   it("sums each image's size times its spread, clamped between 23 MiB and 1000 MiB per container", () => {
-    // app: 500 MiB (the first report) * 2/4 = 250; 100*(250-23)/(1000-23) = 23.2.
+    // An image counts with its size times the fraction of nodes that have it. The size of "app" is the 500
+    // MiB that n1 reported first, and 2 of 4 nodes have it, so it counts as 250 MiB. The range of 23 to 1000
+    // MiB maps to scores of 0 to 100, so 250 MiB scores 23.
     const pod = { containers: [{ image: "app" }] };
     expect(scored(imageLocality, nodes, pod)?.raw).toEqual([23, 23, 0, 0]);
-    // With db and an init container of app: 250 + 225 + 250 = 725; 100*(725-23)/(3000-23) = 23.58; n2: 500: 16.02.
+    // The pod uses "app" twice (250 MiB each) and "db" once (900 MiB on 1 of 4 nodes, so 225 MiB). With three
+    // containers, the range of 23 to 3000 MiB maps to scores of 0 to 100. Node n1 has 725 MiB and scores 23.
+    // Node n2 lacks "db", so it has 500 MiB and scores 16.
     const more = { containers: [{ image: "app" }, { image: "db:1" }], init: [{ image: "app" }] };
     expect(scored(imageLocality, nodes, more)?.raw).toEqual([23, 16, 0, 0]);
   });
@@ -467,7 +486,8 @@ describe("ImageLocality", () => {
   it("keeps an image's first reported size until its last node is removed", () => {
     const small = new SmallFramework(nodes);
     small.cache.removeNode(0);
-    // 500 MiB stays the size; 1 of 3 nodes: 166.67 MiB, 100*(166.67-23)/977 = 14.7.
+    // The size stays at the 500 MiB that the removed node reported. Now 1 of 3 nodes has the image, so it
+    // counts as 166.67 MiB. The score is 100 × (166.67 - 23) / (1000 - 23), truncated to 14.
     const pod = small.pod({ containers: [{ image: "app" }] });
     expect(small.plugin(imageLocality).score?.(small.cache, pod, 1, undefined)).toBe(14);
     small.cache.removeNode(1);

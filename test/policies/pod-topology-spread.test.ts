@@ -131,9 +131,11 @@ describe("PodTopologySpread filters nodes", () => {
     const big = { labels: { size: "big" } };
     const testNodes = [node("n1", "a", [A], big), node("n2", "b", [A, A], big), node("n3", "c", [])];
     const pod = { ...A, nodeSelector: { size: "big" } };
-    // Honor: domains a (1) and b (2), minimum 1; c is not registered and counts 0.
+    // With the default policy Honor, only zones a (1 pod) and b (2 pods) are eligible, so the minimum is 1.
+    // Zone c is left out of the minimum, and its node passes this filter with a count of 0.
     expect(filtered(testNodes, hard({}, pod))).toEqual([OK, SKEW, OK]);
-    // Ignore: c counts 0 and is the minimum.
+    // With the policy Ignore, the empty zone c is eligible too. The minimum is then 0, so zones a and b
+    // exceed maxSkew.
     expect(filtered(testNodes, hard({ nodeAffinityPolicy: "Ignore" }, pod))).toEqual([SKEW, SKEW, OK]);
   });
 
@@ -163,7 +165,8 @@ describe("PodTopologySpread filters nodes", () => {
     const zone = spreadOver(LABEL_ZONE);
     const host = spreadOver(LABEL_HOSTNAME);
     expect(filtered(testNodes, { ...A, spread: [zone, host] })).toEqual([SKEW, OK, MISSING]);
-    // The zone of n3 is not registered. With one more pod in zone b, the minimum over zones a and b is 1.
+    // Node n3 has no hostname label, so its zone c does not count as a domain. With one pod in zone b, the
+    // minimum over zones a and b is 1.
     const more = [
       node("n1", "a", [A, A]),
       node("n2", "b", [A]),
@@ -173,8 +176,8 @@ describe("PodTopologySpread filters nodes", () => {
     expect(
       filtered([node("n1", undefined, [A, A]), node("n2", "b", [])], { ...A, spread: [host, zone] }),
     ).toEqual([
-      // n1 has no zone, so its pods are not counted for the hostname either. It passes the first constraint
-      // and lacks the key of the second.
+      // Node n1 has no zone label, so its pods are not counted for the hostname constraint either. It passes
+      // that constraint, and the zone constraint then rejects it for the missing label.
       MISSING,
       OK,
     ]);
@@ -206,7 +209,8 @@ describe("PodTopologySpread scores nodes", () => {
   const three = [node("n1", "a", [A]), node("n2", "a", []), node("n3", "b", [])];
 
   it("weights the pods of a zone by ln(zones + 2)", () => {
-    // Two zones: ln 4 = 1.386. Zone a holds 1: round(1.386) = 1; b: 0. Normalised 100*(1 + 0 - raw)/1.
+    // The raw score is the zone's matching pods times ln(zones + 2), rounded. Zone a has one pod and scores
+    // round(ln 4) = 1, and zone b scores 0. Normalisation reverses the order, so zone b gets 100.
     expect(scored(three, { ...A, spread: [soft(LABEL_ZONE)] })).toEqual({
       raw: [1, 1, 0],
       normalised: [0, 0, 100],
@@ -214,20 +218,22 @@ describe("PodTopologySpread scores nodes", () => {
   });
 
   it("counts a hostname constraint on the node itself, and weights it by the number of feasible nodes", () => {
-    // ln(3 + 2) = 1.609: round = 2. Only two feasible: ln 4 = 1.386: round = 1.
+    // The matching pod on n1 has the weight ln(feasible nodes + 2). With three feasible nodes, ln 5 = 1.609
+    // rounds to 2. With two, ln 4 = 1.386 rounds to 1.
     const pod = { ...A, spread: [soft(LABEL_HOSTNAME)] };
     expect(scored(three, pod)).toEqual({ raw: [2, 0, 0], normalised: [0, 100, 100] });
     expect(scored(three, pod, [0, 1])).toEqual({ raw: [1, 0], normalised: [0, 100] });
   });
 
   it("adds maxSkew - 1 for each constraint", () => {
-    // n1: 1*1.386 + 3 = 4.386; n3: 3. Normalised: 100*(4+3-4)/4 = 75, 100*(4+3-3)/4 = 100.
+    // The raw score is the zone's matching pods × ln 4, plus maxSkew - 1 = 3. That rounds to 4 in zone a and
+    // 3 in zone b. Normalisation computes 100 × (max + min - raw) / max, which gives 75 and 100.
     const pod = { ...A, spread: [soft(LABEL_ZONE, { maxSkew: 4 })] };
     expect(scored(three, pod)).toEqual({ raw: [4, 4, 3], normalised: [75, 75, 100] });
   });
 
   it("also counts pods on infeasible nodes, in domains that contain a feasible node", () => {
-    // Feasible: n2 (zone a) and n3 (zone b). n1's pod counts for zone a.
+    // Only n2 (zone a) and n3 (zone b) are feasible, but the pod on n1 still counts for zone a.
     expect(scored(three, { ...A, spread: [soft(LABEL_ZONE)] }, [1, 2])?.raw).toEqual([1, 0]);
     // With only n3 feasible, there is one zone and it is empty. The raw score is 0, which normalises to 100.
     expect(scored(three, { ...A, spread: [soft(LABEL_ZONE)] }, [2])).toEqual({ raw: [0], normalised: [100] });
@@ -236,15 +242,18 @@ describe("PodTopologySpread scores nodes", () => {
   it("gives 0 to nodes that lack a key of the pod's own constraints, and does not count their pods", () => {
     const testNodes = [...three, node("n4", undefined, [A, A, A])];
     const pod = { ...A, spread: [soft(LABEL_ZONE), soft(LABEL_HOSTNAME)] };
-    // Three nodes remain. n1: ln4 + ln5 = 2.996; n2: ln4 = 1.386; n3: 0.
+    // Node n4 has no zone and is ignored, which leaves two zones and three hosts. A matching pod therefore
+    // adds ln 4 to its zone and ln 5 to its host. Node n1 gets both (2.996, rounded to 3), n2 only the zone's
+    // part (1.386, rounded to 1), and n3 nothing.
     expect(scored(testNodes, pod)).toEqual({ raw: [3, 1, 0, 0], normalised: [0, 66, 100, 0] });
     expect(scored(testNodes, pod, [3]), "all ignored").toEqual({ raw: [0], normalised: [0] });
   });
 
   it("spreads the pods of a Service by the system defaults, with maxSkew 3 for hostnames and 5 for zones", () => {
     const owned = { ...A, defaultSpreadSelector: compileLabelSelector(selector({ app: "a" })) };
-    // n1: 1*ln5 + 2 + 1*ln4 + 4 = 8.996 → 9; n2: 2 + 1.386 + 4 = 7.386 → 7; n3: 6.
-    // Normalised: 100*(9+6-9)/9 = 66, 100*(15-7)/9 = 88, 100*(15-6)/9 = 100.
+    // Every node starts at 6, the sum of maxSkew - 1 for hostnames (2) and zones (4). The pod on n1 adds ln 5
+    // to its host and ln 4 to its zone. After rounding, n1 scores 9, n2 scores 7 and n3 scores 6.
+    // Normalisation computes 100 × (max + min - raw) / max, which gives 66, 88 and 100.
     expect(scored(three, owned)).toEqual({ raw: [9, 7, 6], normalised: [66, 88, 100] });
     expect(scored(three, A), "no selector, no constraints").toBeUndefined();
   });
@@ -252,8 +261,10 @@ describe("PodTopologySpread scores nodes", () => {
   it("counts a missing zone as an extra domain under the system defaults, but adds no zone score for it", () => {
     const owned = { ...A, defaultSpreadSelector: compileLabelSelector(selector({ app: "a" })) };
     const testNodes = [node("n1", "a", [A, A]), node("n2", "b", []), node("n3", undefined, [A])];
-    // Zones a, b and "": ln 5 = 1.609; three hosts: ln 5. n1: 2*1.609+2 + 2*1.609+4 = 12.438 → 12; n2: 6;
-    // n3 has no zone: 1*1.609 + 2 = 3.609 → 4. Normalised with max 12, min 4: 33, 83, 100.
+    // There are three hosts and three zones (a, b and the missing one), so a matching pod adds ln 5 = 1.609
+    // per constraint. Each constraint also adds maxSkew - 1, which is 2 for hostnames and 4 for zones. Node
+    // n1 scores 4 × 1.609 + 6, rounded to 12, and n2 scores 6. Node n3 gets only the hostname part, 1.609 +
+    // 2, rounded to 4. Normalisation computes 100 × (max + min - raw) / max.
     expect(scored(testNodes, owned)).toEqual({ raw: [12, 6, 4], normalised: [33, 83, 100] });
   });
 
@@ -263,7 +274,8 @@ describe("PodTopologySpread scores nodes", () => {
     const pod = { ...A, nodeSelector: { size: "big" }, spread: [soft(LABEL_ZONE)] };
     expect(scored(testNodes, pod, [1, 2])?.raw).toEqual([0, 0]);
     const ignore = { ...pod, spread: [soft(LABEL_ZONE, { nodeAffinityPolicy: "Ignore" })] };
-    // 2*ln4 = 2.773
+    // With the policy Ignore, the two pods on n1 count for zone a. Each has the weight ln 4, and 2.773 rounds
+    // to 3.
     expect(scored(testNodes, ignore, [1, 2])?.raw).toEqual([3, 0]);
     expect(scored(testNodes, { ...pod, spread: [soft(LABEL_HOSTNAME)] })?.raw).toEqual([3, 0, 0]);
   });
@@ -344,8 +356,8 @@ describe("PodTopologySpread on random clusters", () => {
   });
 });
 
-// ---- A slow reference implementation of the rules of kube-scheduler v1.34.1, which works on the test
-// descriptions.
+// ---- A slow reference implementation of PodTopologySpread in kube-scheduler v1.34.1. It reads the
+// `TestNode` and `TestPod` fixtures directly.
 
 function referenceFilter(testNodes: readonly TestNode[], pod: TestPod): string[] {
   const hard = (pod.spread ?? []).filter((c) => c.whenUnsatisfiable === "DoNotSchedule");
@@ -427,7 +439,8 @@ function isIncluded(constraint: TopologySpreadConstraint, pod: TestPod, testNode
 }
 
 /**
- * Counts the node's pods that are in the same namespace, are not terminating and match a non-empty selector.
+ * Counts the node's pods that match the constraint's selector, are in the namespace of `pod` and are not
+ * terminating. An empty or absent selector counts no pods.
  */
 function matching(constraint: TopologySpreadConstraint, pod: TestPod, testNode: TestNode): number {
   const labelSelector = merged(constraint, pod);
@@ -440,7 +453,10 @@ function matching(constraint: TopologySpreadConstraint, pod: TestPod, testNode: 
   return sameNamespace.filter((other) => compileLabelSelector(labelSelector)(other.labels ?? {})).length;
 }
 
-/** Returns the selector with the matchLabelKeys that the pod has. */
+/**
+ * Returns the constraint's label selector, extended to require the pod's own value for each of the
+ * `matchLabelKeys` that the pod has.
+ */
 function merged(constraint: TopologySpreadConstraint, pod: TestPod): LabelSelector | undefined {
   const { labelSelector, matchLabelKeys } = constraint;
   if (labelSelector === undefined) return undefined;

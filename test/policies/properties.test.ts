@@ -1,4 +1,4 @@
-/** Properties that whole scheduling decisions must have on any random cluster. */
+/** Property tests of complete scheduling decisions with the default profile, on random clusters. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -20,7 +20,10 @@ const extra = fc.record({
 });
 const plain = podsWith({ extra });
 const spreading = podsWith({ spread: true, extra });
-/** Most pods have no inter-pod rules, because with many rules hardly any node stays feasible. */
+/**
+ * Only one pod in six may have pod affinity terms, because with many such terms hardly any node stays
+ * feasible.
+ */
 const pods = fc.oneof(
   { weight: 3, arbitrary: plain },
   { weight: 2, arbitrary: spreading },
@@ -39,8 +42,8 @@ function frameworkOf(cluster: SmallCluster): SchedulingFramework {
 
 describe("adding a node", () => {
   /**
-   * The plugins that may reject a previously feasible node: a new domain can increase the skew, and the new
-   * node's pods may have anti-affinity.
+   * The plugins that may reject a previously feasible node after another node is added. A new topology domain
+   * can increase the skew, and the new node's pods may have anti-affinity.
    */
   const ALLOWED: readonly string[] = ["PodTopologySpread", "InterPodAffinity"];
 
@@ -70,7 +73,8 @@ describe("adding a node", () => {
       { numRuns: RUNS, seed: SEED },
     );
     expect(feasibleBefore).toBeGreaterThan(100);
-    // The exceptions must occur, or the generator would be too weak to test the property.
+    // Some nodes must have become infeasible through the allowed plugins. Otherwise the random clusters would
+    // be too simple to test the property.
     expect(rejectedAfter).toBeGreaterThan(0);
   });
 });

@@ -23,7 +23,10 @@ interface EventNodeFixture {
   readonly unschedulable?: boolean;
 }
 
-/** Returns a compiled node. The API's quantities are in nano-units. */
+/**
+ * Builds the scheduler's representation of a node. The amounts are multiplied by 10^9, because quantities are
+ * stored in nano-units.
+ */
 function node(fixture: EventNodeFixture = {}): CompiledNode {
   const { cpu = 8n, pods = 110n, labels = {}, taints = [], unschedulable = false } = fixture;
   const nano = 1_000_000_000n;

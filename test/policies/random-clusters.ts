@@ -1,6 +1,6 @@
 /**
- * Generators of small random clusters and pods, in the format of small-cluster.ts. They use few names, so
- * that the rules often apply.
+ * Generators of small random clusters and pods, in the format of small-cluster.ts. They choose from only a
+ * few labels and namespaces, so that selectors often match.
  */
 import fc from "fast-check";
 import type {
@@ -75,7 +75,7 @@ const affinityTerms: fc.Arbitrary<PodAffinityTerm> = fc
 
 const weightedTerms = fc.record({ weight: fc.integer({ min: 1, max: 100 }), podAffinityTerm: affinityTerms });
 
-/** Up to two terms of each of the four kinds. */
+/** Generates up to two terms each of required and preferred pod affinity and anti-affinity. */
 export const affinities: fc.Arbitrary<Affinity> = fc
   .record({
     required: fc.array(affinityTerms, { maxLength: 2 }),
@@ -93,7 +93,10 @@ const taints: fc.Arbitrary<readonly Taint[]> = fc.constantFrom<readonly Taint[]>
   [{ key: "old", value: "yes", effect: "NoExecute" }],
 );
 
-/** Generates pods that may use the given features. */
+/**
+ * Generates random pods. They may have spread constraints if `spread` is set, and pod affinity terms if
+ * `affinity` is set. `extra` generates further fields.
+ */
 export function pods(with_: {
   readonly spread?: boolean;
   readonly affinity?: boolean;

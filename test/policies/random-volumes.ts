@@ -16,11 +16,15 @@ import { claim, csiNode, GIB, meta, storageClass, volume, within } from "./small
 const DRIVER = "csi.example.com";
 
 /**
- * Storage classes, named after the topology of their volumes. The last three provision volumes dynamically.
+ * The names of the storage classes. The first three have static volumes and are named after those volumes'
+ * node affinity. The last three provision volumes dynamically.
  */
 const CLASSES = ["local", "zonal", "mixed", "anywhere", "restricted", "measured"] as const;
 
-/** A claim's class is derived from its number, so that volumes can be pre-bound to it before it exists. */
+/**
+ * Returns a claim's storage class, which is derived from the number in its name. A matching volume can thus
+ * be pre-bound to the claim before the claim exists.
+ */
 function classOf(claimName: string): string {
   return CLASSES[Number(claimName.slice("claim-".length)) % CLASSES.length] as string;
 }
@@ -49,13 +53,16 @@ export class RandomVolumes {
       [LABEL_ZONE]: this.pick("a", "b", "c"),
       rack: this.pick("r1", "r2"),
       power: this.pick("p1", "p2"),
-      // This label is nearly as selective as the hostname, but two nodes share each value and some nodes lack
-      // it.
+      // The `chassis` label is nearly as selective as the hostname. Two nodes share each value, and one node
+      // in eight lacks the label.
       ...(this.below(8) > 0 && { chassis: `s${node >> 1}` }),
     };
   }
 
-  /** `limit` is the lowest volume limit of any node's driver. If it is undefined, there are no limits. */
+  /**
+   * Returns the initial storage objects of a cluster. Each node's CSI driver can attach `limit` or `limit +
+   * 1` volumes, or any number if `limit` is undefined.
+   */
   objects(limit: number | undefined): VolumeObject[] {
     const nodes = Array.from({ length: this.#nodes }, (_, node) => `n${node}`);
     return [
@@ -114,7 +121,10 @@ export class RandomVolumes {
     return `pv-${this.below(2 * this.#nodes)}`;
   }
 
-  /** Returns the CSIStorageCapacity that says how large a volume of the class "measured" the node can get. */
+  /**
+   * Returns a CSIStorageCapacity that limits the size of the node's volumes in the storage class "measured"
+   * to 1 or 2 GiB.
+   */
   storageCapacity(node: string): VolumeObject {
     const scope = { storageClassName: "measured", nodeTopology: selector({ [LABEL_HOSTNAME]: node }) };
     return { kind: "CSIStorageCapacity", metadata: meta(node), volumeMax: GIB * this.pick(1n, 2n), ...scope };

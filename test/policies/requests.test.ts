@@ -26,19 +26,21 @@ describe("a pod's effective request", () => {
       2000,
     ],
     ["includes sidecars with the containers", { containers: [cpu("100m")], init: [sidecar("200m")] }, 300],
-    // Steps: 500; then sidecar 200; then 200 + 900 = 1100. Containers and sidecar: 300.
+    // The last init container (900m) runs while the earlier sidecar (200m) is running, which needs 1100m.
+    // That is more than the first init container (500m) or the main container with the sidecar (300m).
     [
       "adds earlier sidecars to an init step",
       { containers: [cpu("100m")], init: [cpu("500m"), sidecar("200m"), cpu("900m")] },
       1100,
     ],
-    // The init container runs before the sidecar starts: 900 alone; sidecars and containers: 300.
+    // The init container (900m) finishes before the sidecar starts, so the two are not added. The main
+    // container and the sidecar need only 300m.
     [
       "does not add later sidecars to an init step",
       { containers: [cpu("100m")], init: [cpu("900m"), sidecar("200m")] },
       900,
     ],
-    // The second sidecar's init step needs 400 + 300 = 700, which is below the total of 700 + 100.
+    // Both sidecars (400m and 300m) keep running next to the main container (100m), so the request is 800m.
     [
       "adds up several sidecars",
       { containers: [cpu("100m")], init: [sidecar("400m"), sidecar("300m")] },
@@ -54,7 +56,8 @@ describe("a pod's effective request", () => {
       { containers: [cpu("1")], podLevel: { cpu: "2" }, overhead: { cpu: "250m" } },
       2250,
     ],
-    // 3 * 0.3 milli = 0.9 milli, rounded up once; rounding each would make 3.
+    // Three requests of 0.3 millicores add up to 0.9, which is rounded up to 1. Rounding each request would
+    // give 3.
     ["is rounded up once, at the end", { containers: [cpu("300u"), cpu("300u"), cpu("300u")] }, 1],
   ])("%s", (_, fixture, milli) => {
     expect(shapeOf(fixture).requests.cpu).toBe(milli);

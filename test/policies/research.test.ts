@@ -1,4 +1,7 @@
-/** The research policies on a few nodes, with expected values calculated from the rules. */
+/**
+ * Tests the placement policies from the research literature, such as BestFit and DotProduct, on a few nodes.
+ * The expected values are calculated by hand.
+ */
 import { describe, expect, it } from "vitest";
 import { freeFractionAfter } from "../../src/policies/view-helpers.js";
 import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
@@ -38,8 +41,8 @@ describe("the free fraction after placing a pod", () => {
     });
     small.on(0, requesting("2", "1"));
     const pod = small.pod(requesting("2", "1"));
-    // First node: cpu (8-2-2)/8 = 1/2 and gpu (4-1-1)/4 = 1/2. Second node: only cpu, 6/8. Third node: no
-    // resources.
+    // With the pod, the first node has 4 of 8 CPUs and 2 of 4 GPUs free, so the mean is 0.5. The second node
+    // has only CPUs, of which 6 of 8 are free. The third node has no resources and gets 0.
     expect([0, 1, 2].map((node) => freeFractionAfter(small.cache, pod, node))).toEqual([0.5, 0.75, 0]);
   });
 });
@@ -52,11 +55,14 @@ describe("the research policies", () => {
 
   it("BestFit takes the fullest node that fits, WorstFit the emptiest", () => {
     const nodes = { a: gpuNode("8", "4"), b: gpuNode("4", "4"), c: gpuNode("16", "4") };
-    // Free fractions after a pod with 4 CPUs and no GPU: a (1/2 + 1)/2, b (0 + 1)/2, c (3/4 + 1)/2.
+    // BestFit picks the node with the lowest mean free fraction of CPU and GPU. The pods use no GPU, so CPU
+    // decides. The first 4-CPU pod would leave 1/2 of the CPU free on a, none on b and 3/4 on c, so it goes
+    // to b. The next two fill a.
     expect(
       placed(new SmallFramework(nodes), "BestFit", [requesting("4"), requesting("4"), requesting("4")]),
     ).toEqual([1, 0, 0]);
-    // First c, with 3/4 of its CPU left. Then c and a tie at 1/2, and the first one wins. Then c again.
+    // WorstFit first picks c, which keeps 3/4 of its CPU free. For the second pod, a and c would both keep
+    // 1/2, and a wins the tie because it comes first. The third pod goes to c again.
     expect(
       placed(new SmallFramework(nodes), "WorstFit", [requesting("4"), requesting("4"), requesting("4")]),
     ).toEqual([2, 0, 2]);
@@ -82,7 +88,11 @@ describe("the research policies", () => {
   });
 
   it("DotProduct takes the node with the smallest dot product of request and free capacity", () => {
-    // 4 cpu, 1 gpu. a: 4/8*8/8 + 1/4*4/4 = 0.75; b: 4/32*1 + 1/8*1 = 0.25; c, half used: 4/8*1/2 + 1/4*1/4 = 0.3125.
+    // For CPU and for GPUs, the policy multiplies the pod's request by the node's free capacity, both as
+    // fractions of allocatable, and adds the two products. The pod requests 4 CPUs and 1 GPU.
+    // - Node a is empty: 4/8 × 1 + 1/4 × 1 = 0.75.
+    // - Node b is empty: 4/32 × 1 + 1/8 × 1 = 0.25, the smallest.
+    // - Node c has 4 of 8 CPUs and 1 of 4 GPUs free: 4/8 × 4/8 + 1/4 × 1/4 = 0.3125.
     const small = new SmallFramework({ a: gpuNode("8", "4"), b: gpuNode("32", "8"), c: gpuNode("8", "4") });
     small.on(2, requesting("4", "3"));
     expect(placed(small, "DotProduct", [requesting("4", "1")])).toEqual([1]);
@@ -91,7 +101,9 @@ describe("the research policies", () => {
   });
 
   it("TargetLoadPacking fills nodes up to 40 %, then takes the emptiest", () => {
-    // A pod is predicted to use 1.5 of 10 cores. Scores with one, two, three and four on a node: 63, 85, 37, 27.
+    // Each pod is predicted to use 1.5 times its request, or 15 % of a node. The score rises with usage up to
+    // the 40 % target and drops above it. A node's first and second pods (15 % and 30 %) score 63 and 85, and
+    // its third and fourth (45 % and 60 %) score 37 and 27.
     const small = new SmallFramework({ a: "10", b: "10", c: "10" });
     expect(placed(small, "TargetLoadPacking", times(10, { cpu: "1" }))).toEqual([
       0, 0, 1, 1, 2, 2, 0, 1, 2, 0,
@@ -109,7 +121,8 @@ describe("the research policies", () => {
     const roomy = { ...nodes, a: podsMax, b: podsMax, d: podsMax };
     const fixtures = times(3000, { cpu: "1m" });
     const first = placed(new SmallFramework(roomy), "Random", fixtures);
-    // The expected count is 1000 for each node, with a standard deviation of 26.
+    // With 3,000 uniform choices among three nodes, each count has a mean of 1,000 and a standard deviation
+    // of 26. The test allows four standard deviations.
     for (const node of [0, 1, 3]) {
       expect(Math.abs(first.filter((chosen) => chosen === node).length - 1000)).toBeLessThan(4 * 26);
     }

@@ -27,7 +27,10 @@ import type {
   SchedulerView,
 } from "../../src/policies/framework/types.js";
 
-/** A short description of a pod. All other fields get the API server's defaults. */
+/**
+ * A short description of a pod for tests. The pod spec fields that it does not cover get the API server's
+ * defaults.
+ */
 export interface TestPod {
   readonly name?: string;
   readonly namespace?: string;
@@ -57,7 +60,10 @@ export interface TestNode {
   readonly pods?: readonly TestPod[];
 }
 
-/** A scheduler cache that is filled from such descriptions. A node's id is its index in the list. */
+/**
+ * A scheduler cache that is filled from a list of `TestNode` descriptions. A node's id is its index in the
+ * list.
+ */
 export class SmallCluster {
   readonly resources = new ResourceTable();
   readonly cache = new SchedulerCache(this.resources);
@@ -102,7 +108,7 @@ export class SmallCluster {
     return this.#nodes.findIndex((node) => node.name === name);
   }
 
-  /** All node ids, in the order of the descriptions. */
+  /** All node ids, in the order in which the nodes were passed to the constructor. */
   get nodes(): Int32Array {
     return Int32Array.from(this.#nodes.keys());
   }
@@ -149,7 +155,10 @@ export function selector(matchLabels: Labels): LabelSelector {
   return { matchLabels, matchExpressions: [] };
 }
 
-/** A spread constraint with the API's defaults. */
+/**
+ * Returns a topology spread constraint that selects app=a, with maxSkew 1 and DoNotSchedule. `rest` overrides
+ * any field.
+ */
 export function spreadOver(
   topologyKey: string,
   rest: Partial<TopologySpreadConstraint> = {},

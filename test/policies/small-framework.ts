@@ -68,7 +68,7 @@ export interface PodFixture {
 }
 
 export interface FrameworkFixture {
-  /** If set, only this policy scores. */
+  /** The name of the only plugin that scores nodes. If it is not set, the default profile is used. */
   readonly only?: string;
   readonly own?: readonly PluginFactory[];
   readonly seed?: string;
@@ -189,8 +189,8 @@ function container(fixture: ContainerFixture, index: number): Container {
 }
 
 /**
- * Returns a plugin's result for each live node, in node order: "ok", or the code (U for Unschedulable, UaU
- * for UnschedulableAndUnresolvable) and the reasons.
+ * Returns a plugin's filter result for each node, in node order. A result is "ok", or a status code followed
+ * by the reasons. The code is U for Unschedulable or UaU for UnschedulableAndUnresolvable.
  */
 export function verdicts(plugin: Plugin, view: SchedulerView, pod: PodInfo): string[] {
   const before = plugin.preFilter?.(view, pod);

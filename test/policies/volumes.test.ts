@@ -31,7 +31,10 @@ interface Case {
   readonly nodes?: readonly Labels[];
   /** The pods on each node. */
   readonly existing?: readonly (readonly TestPod[])[];
-  /** PreFilter's rejection, "skip", or each node's filter result. */
+  /**
+   * The expected result. It is a string if PreFilter rejects the pod or skips the plugin ("skip"). Otherwise
+   * it is a list with each node's filter result.
+   */
   readonly expected: string | readonly string[];
 }
 
@@ -247,7 +250,8 @@ describe("NodeVolumeLimits", () => {
         claim("old", { volumeName: "pv" }),
         volume("pv", { csi: { driver: "ebs.csi.aws.com", volumeHandle: "vol-1" } }),
       ],
-      // The claim's volume is the disk that is mounted there.
+      // The claim "old" is bound to vol-1, which the existing pods already mount as an in-tree EBS disk. Only
+      // "data" needs a new attachment, which makes three per node.
       mounts: ["data", "old"],
       nodes: [{}, {}],
       existing: [

@@ -1,4 +1,4 @@
-/** Tests the checkers with states that deliberately violate each property. */
+/** Tests the Raft invariant checkers with member states that deliberately violate each safety property. */
 import { describe, expect, it } from "vitest";
 import type { RaftProperty, RaftView } from "../../src/raft/checkers.js";
 import { checkEverything, RaftInvariants, RaftViolation } from "../../src/raft/checkers.js";
@@ -42,8 +42,8 @@ function violationOf(action: () => void): RaftProperty | undefined {
 }
 
 /**
- * Observes the states in order and returns the property that the last one violates. The earlier ones must be
- * valid.
+ * Passes the member states to the invariant checker in order. Returns the property that the last state
+ * violates, or undefined if there is none. The earlier states must be valid.
  */
 function lastViolates(...spec: StateSpec[]): RaftProperty | undefined {
   const invariants = new RaftInvariants();
@@ -93,7 +93,8 @@ describe("the checkers detect a violation of", () => {
     const incomplete: StateSpec = { id: 3, term: 3, role: "leader", entries: log.slice(0, 2) };
     expect(lastViolates(...committed, incomplete)).toBe("Leader Completeness");
     expect(lastViolates(...committed, { ...incomplete, entries: log })).toBeUndefined();
-    // In the reverse order, the newer leader is elected first and the older one commits later.
+    // The violation must also be found in the other order, where the term 3 leader is elected before the term
+    // 2 leader commits the entry.
     expect(lastViolates(committed[0] as StateSpec, incomplete, committed[1] as StateSpec)).toBe(
       "Leader Completeness",
     );
@@ -118,7 +119,7 @@ describe("the checkers detect a violation of", () => {
     const compacted: StateSpec = { id: 3, term: 3, entries: log, commitIndex: 3, compactedIndex: 2 };
     expect(lastViolates(...committed, compacted)).toBeUndefined();
     expect(lastViolates(...committed, { ...compacted, entries: elsewhere })).toBe("State Machine Safety");
-    // Nothing has been committed yet.
+    // Here the snapshot covers entries that no member has committed yet.
     expect(lastViolates(committed[0] as StateSpec, { ...compacted, compactedIndex: 3 })).toBe(
       "State Machine Safety",
     );

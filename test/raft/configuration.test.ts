@@ -1,4 +1,4 @@
-/** Table tests of configuration changes (§6; dissertation §4). */
+/** Table tests of Raft configuration changes (Raft paper §6; Ongaro's dissertation §4). */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ChangeResult } from "../../src/raft/configuration.js";
@@ -24,8 +24,8 @@ function changes(text: string): MemberChange[] {
 }
 
 /**
- * Applies the steps "joint ...", "auto joint ...", "leave" and "simple ..." in order. A rejected step changes
- * nothing.
+ * Applies the steps in order, and returns the resulting configuration or the rejection of each. A step is
+ * "simple", "joint" or "auto joint" followed by member changes, or "leave". A rejected step changes nothing.
  */
 function run(start: Configuration, steps: readonly string[]): string[] {
   let current = start;
@@ -210,7 +210,8 @@ it("the majorities before and after a simple change always overlap", () => {
       if (after === undefined) return;
       const common = after.voters.filter((id) => before.includes(id)).length;
       const outside = before.length - common + (after.voters.length - common);
-      // Two disjoint majorities would need more members than both configurations have together.
+      // The old and the new majority must overlap if their sizes add up to more than the number of distinct
+      // voters in the two configurations.
       const needed = Math.floor(before.length / 2) + 1 + Math.floor(after.voters.length / 2) + 1;
       expect(needed).toBeGreaterThan(common + outside);
     }),

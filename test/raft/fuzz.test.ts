@@ -22,7 +22,8 @@ it("no random schedule violates a property, and every group makes progress after
   for (let seed = 1; seed <= RUNS; seed++) {
     for (const [kind, count] of Object.entries(seeded(seed))) total.set(kind, (total.get(kind) ?? 0) + count);
   }
-  // Every kind of event must occur often enough for the fuzzer to cover it.
+  // Each kind of event must occur often, or the fuzzer would not be testing it. The exception is `stranded`,
+  // which counts the runs that a removed member blocks forever and must be rare.
   const { stranded, ...kinds } = Object.fromEntries(total);
   for (const [kind, count] of Object.entries(kinds)) expect(count, kind).toBeGreaterThan(RUNS / 8);
   expect(stranded).toBeLessThan(RUNS / 50);
@@ -32,7 +33,10 @@ it("the same seed gives the same run", () => {
   expect(seeded(7)).toEqual(seeded(7));
 });
 
-/** Returns the distinct violations that the first `runs` seeds produce. */
+/**
+ * Runs the fuzzer with an injected bug for seeds 1 to `runs`, and returns the distinct violations that it
+ * finds.
+ */
 function violations(runs: number, bug: Omit<Parameters<typeof fuzzRaft>[0], "seed" | "steps">): string[] {
   const found = new Set<string>();
   for (let seed = 1; seed <= runs; seed++) {

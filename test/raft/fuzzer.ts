@@ -32,9 +32,9 @@ export interface FuzzCounts {
   partitions: number;
   proposals: number;
   committed: number;
-  /** Logs that were truncated to match a leader's. */
+  /** How often a member truncated its log to match a leader's. */
   conflicts: number;
-  /** Writes of which only some entries survived. */
+  /** Crashes in which only some of the entries of one disk write survived. */
   tornEntries: number;
   transfers: number;
   /** Campaigns that a leadership transfer started. */
@@ -49,31 +49,39 @@ export interface FuzzCounts {
   jointConfigurations: number;
   reads: number;
   readsAnswered: number;
-  /** Groups that a removed member blocks permanently; see {@link isBlockedByRemoved}. */
+  /**
+   * 1 if the run ended with a removed member blocking all elections (see {@link isBlockedByRemoved}), or else
+   * 0.
+   */
   stranded: number;
 }
 
 /**
- * The fault rates of one run. They are sampled once per run, so that runs differ in character and not only in
- * detail.
+ * The fault rates of one fuzz run. Each run samples its own rates, and many are zero, so different runs
+ * stress different combinations of faults.
  */
 interface FaultRates {
   readonly lossPercent: number;
   readonly repeatPercent: number;
   readonly reorderPercent: number;
-  /** Frequent ticks combined with a slow network and slow disks cause many elections. */
+  /**
+   * The percentage of steps that tick a member. A high value makes the network and the disks slow relative to
+   * the election timeout, which causes many elections.
+   */
   readonly tickPercent: number;
   readonly diskPercent: number;
   readonly crashPerMille: number;
   readonly partitionPerMille: number;
-  /** The rate of campaigns that start without a timeout. */
+  /**
+   * How often, per 1,000 steps, a member is made to campaign although its election timeout has not expired.
+   */
   readonly campaignPerMille: number;
   readonly downMax: number;
   readonly transferPerMille: number;
   readonly snapshotPerMille: number;
   readonly changePerMille: number;
   readonly readPerMille: number;
-  /** The capacity of the network. Messages beyond it are dropped at random. */
+  /** The maximum number of messages in flight. If there are more, random messages are dropped. */
   readonly backlogMax: number;
 }
 
@@ -123,10 +131,11 @@ function sampleFaultRates(random: RandomStream, size: number): FaultRates {
 }
 
 /**
- * Detects a known liveness gap. A change takes effect when a member learns that it is committed. If a leader
- * commits its own removal and loses leadership before it notifies any follower, the others still need its
- * vote. It rejects them if its log is longer, and it cannot campaign because it is no longer a voter. etcd's
- * raft library has the same gap, and an operator has to resolve it.
+ * Detects a known case in which the group cannot elect a leader. A member applies a configuration change only
+ * when it learns that the change is committed. Suppose that a leader commits its own removal and loses
+ * leadership before any follower learns of the commit. The followers still need the removed member's vote,
+ * but it refuses if its log is longer than theirs. It cannot campaign either, because it is no longer a
+ * voter. etcd's raft library has the same problem, and an operator has to resolve it.
  */
 function isBlockedByRemoved(group: Group): boolean {
   return group.nodes.some(
@@ -181,7 +190,7 @@ class RaftFuzzer {
 
   run(): FuzzCounts {
     const group = this.#group;
-    // Start two spare nodes that changes may add. They receive no messages until then.
+    // Start two spare members that configuration changes may add later. They receive no messages until then.
     if (this.#rates.changePerMille > 0) {
       for (const spare of [1, 2]) group.add(group.voters.length + spare);
     }
@@ -387,8 +396,9 @@ class RaftFuzzer {
   }
 
   /**
-   * Acts as the operator after a change. It stops removed members, which would otherwise campaign forever,
-   * and first transfers leadership away from a removed leader.
+   * Does what an operator would do to let the group make progress after membership changes. It transfers
+   * leadership away from a removed leader, and stops removed members, which would otherwise campaign forever.
+   * It also restarts the members that are needed, and periodically proposes the entry `last`.
    */
   #administer(round: number, last: number): void {
     const group = this.#group;

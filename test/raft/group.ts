@@ -1,7 +1,7 @@
 /**
- * A small Raft host for tests, with members, a network and disks that a test advances step by step or until
+ * A test harness for a Raft group, with a simple network and disks. A test advances it step by step or until
  * nothing is left to do. Messages wait in one queue until they are delivered. Fsyncs complete immediately
- * unless the member's disk is held. RaftInvariants checks every step.
+ * unless the member is in `heldDisks`. `RaftInvariants` checks every step.
  */
 import { assert } from "../../src/base/assert.js";
 import { RaftInvariants } from "../../src/raft/checkers.js";
@@ -44,7 +44,10 @@ export class Group {
   readonly #waiting = new Map<MemberId, PendingMessage[]>();
   /** The data that each member has applied since its last start, in order. */
   readonly applied = new Map<MemberId, number[]>();
-  /** The confirmed reads of each member, in order, with the index that each must wait for. */
+  /**
+   * Each member's confirmed reads, in order. `index` is the log index that the member must apply before it
+   * serves the read.
+   */
   readonly reads = new Map<MemberId, { context: number; index: number }[]>();
   /** The dropped proposals, in order. */
   readonly dropped: number[] = [];
@@ -53,13 +56,16 @@ export class Group {
   readonly heldDisks = new Set<MemberId>();
   /** The partitioned links, as "from>to". */
   readonly partitioned = new Set<string>();
-  /** Whether the transport reports the outcome of each snapshot to its sender. */
+  /** Whether the sender of a snapshot is automatically notified when the snapshot is delivered. */
   reportsSnapshots = true;
-  /** Hooks that are called when a message is delivered and after a member steps. */
+  /**
+   * Test hooks. `onDeliver` is called before a member receives a message, and `onStep` after it has handled
+   * any input.
+   */
   onDeliver: ((message: Message) => void) | undefined;
   onStep: ((node: RaftNode, effects: Effects) => void) | undefined;
   steps = 0;
-  /** Counts of rare events. */
+  /** Counts of rare events, which the fuzzer uses to check that its runs cover them. */
   readonly counts = {
     transferCampaigns: 0,
     installed: 0,
@@ -143,8 +149,8 @@ export class Group {
   }
 
   /**
-   * Requests a read. Its index is later checked to cover everything that any member had committed at this
-   * point.
+   * Requests a linearizable read. When the read is confirmed, the harness checks that its read index is at
+   * least the highest index that any member had committed at the time of the request.
    */
   readIndex(id: MemberId, context: number): void {
     this.#readFloors.set(`${id}/${context}`, this.invariants.committedIndex);
@@ -182,8 +188,8 @@ export class Group {
   }
 
   /**
-   * Delivers all messages in order, including those sent in response, until none is left. Partitioned links
-   * drop theirs.
+   * Delivers all messages in order, including those sent in response, until none is left. Messages on
+   * partitioned links are dropped.
    */
   settle(): void {
     for (let message = this.network.shift(); message !== undefined; message = this.network.shift()) {
@@ -211,14 +217,14 @@ export class Group {
     if (node.writeSequence > node.durableSequence) this.persisted(id, node.writeSequence);
   }
 
-  /** Makes the member's writes through `sequence` durable. */
+  /** Makes the member's disk writes durable, up to and including the write with the number `sequence`. */
   persisted(id: MemberId, sequence: number): void {
     this.#handleEffects(id, this.node(id).persisted(sequence));
   }
 
   /**
-   * Crashes a member. Its writes through `sequence` survive, as do the first `tornEntries` entries of the
-   * next.
+   * Crashes a member. Its disk writes up to and including number `sequence` survive. Of the following write,
+   * only the first `tornEntries` log entries survive.
    */
   crash(id: MemberId, sequence = this.node(id).durableSequence, tornEntries = 0): void {
     this.#down.set(id, this.node(id).durableImage(sequence, tornEntries));
@@ -264,7 +270,10 @@ export class Group {
     this.invariants.observe(node);
   }
 
-  /** Returns the state machine that a snapshot at `index` represents. */
+  /**
+   * Returns the data of the committed entries up to `index`. In these tests, that list is the content of a
+   * snapshot at `index`.
+   */
   #committedThrough(index: number): number[] {
     return Array.from({ length: index }, (_, i) => this.invariants.committedEntry(i + 1)?.data ?? Number.NaN);
   }

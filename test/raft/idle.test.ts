@@ -62,8 +62,8 @@ function dead(one: Case): number[] {
 }
 
 /**
- * Runs rounds in which every member ticks once. Each follower ticks randomly before or after it receives the
- * heartbeat.
+ * Simulates or skips rounds in which every member ticks once. In each round, a seeded random choice decides
+ * whether a follower ticks before or after it receives the leader's heartbeat.
  */
 class Rounds {
   readonly #stream: ReturnType<RandomStreams["counted"]>;
@@ -126,7 +126,8 @@ describe("an idle group", () => {
         slowRounds.simulate(slow, one.rounds);
         fastRounds.skip(fast, one.rounds);
         expect(describeAll(fast)).toBe(describeAll(slow));
-        // Crash half of the followers, so that the counters from the skipped ticks decide what happens next.
+        // Crash the followers with even ids and keep simulating both groups. What happens next depends on the
+        // timers and counters that the skip had to update, so an error in them would show.
         for (const id of followers(slow).filter((id) => id % 2 === 0)) {
           slow.crash(id);
           fast.crash(id);

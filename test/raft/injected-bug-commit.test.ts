@@ -19,7 +19,7 @@ it("the fuzzer detects commits without a majority", () => {
       caught += 1;
     }
   }
-  // About a sixth of the groups have one member, which is a majority by itself, and some elect no leader in
-  // so short a run.
+  // Not all 20 runs can expose the bug. About a sixth of the groups have a single member, which is a majority
+  // by itself, and some groups elect no leader within 1,000 steps.
   expect(caught).toBeGreaterThan(10);
 });

@@ -1,4 +1,4 @@
-/** Table tests of commit indexes and votes in simple and joint configurations (§6). */
+/** Table tests of commit indexes and votes in simple and joint configurations (Raft paper §6). */
 import { describe, expect, it } from "vitest";
 import { simpleConfiguration } from "../../src/raft/configuration.js";
 import { RaftCore } from "../../src/raft/core.js";
@@ -27,7 +27,8 @@ function committed(voters: MemberId[], outgoing: MemberId[], ...reached: number[
 }
 
 /**
- * Returns the result of a vote. `responses` has one character per member in order of id: y, n, or _ for none.
+ * Returns the result of an election. `responses` has one character per member, in order of id: "y" for a
+ * granted vote, "n" for a rejection, and "_" for no response.
  */
 function vote(voters: MemberId[], outgoing: MemberId[], responses: string): string {
   const core = coreWith(voters, outgoing);
@@ -75,7 +76,7 @@ describe("the commit index of a joint configuration", () => {
     [[1, 2, 3], [1, 4, 5], [9, 8, 0, 7, 0], 7],
   ])("of %j and %j with match indexes %j is %d", (voters, outgoing, reached, expected) => {
     expect(committed(voters, outgoing, ...reached)).toBe(expected);
-    // The result is symmetric in the two halves.
+    // Swapping the incoming and the outgoing voters must not change the result.
     expect(committed(outgoing, voters, ...reached)).toBe(expected);
   });
 });

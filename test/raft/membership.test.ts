@@ -1,5 +1,6 @@
 /**
- * Tests configuration changes (§6; dissertation §4) and learners (dissertation §4.2.1) in a running group.
+ * Tests configuration changes (Raft paper §6; Ongaro's dissertation §4) and learners (dissertation §4.2.1) in
+ * a running group.
  */
 import { describe, expect, it } from "vitest";
 import { describeConfiguration } from "../../src/raft/configuration.js";
@@ -121,8 +122,8 @@ describe("one voter at a time (dissertation §4.1)", () => {
     group.isolate(2);
     group.propose(2, 43);
     group.settle();
-    // That leader had already committed its empty entry. A leader that still has uncommitted entries must
-    // wait.
+    // The leader above had already committed the empty entry of its term. The second group tests a new leader
+    // that still has uncommitted entries, which must not accept a configuration change yet.
     const other = groupWithLeader();
     other.isolate(2);
     other.propose(1, 42);
@@ -186,7 +187,8 @@ describe("a leader that is removed", () => {
     group.transferLeadership(1, 2);
     group.settle();
     expect(group.leader).toBe(2);
-    // It receives no more messages and does not campaign.
+    // The removed member 1 receives no more messages, and it must not campaign when its election timeout
+    // expires.
     for (let i = 0; i < 40; i++) {
       group.tick(1);
       heartbeatRound(group);
@@ -201,7 +203,8 @@ describe("a leader that is removed", () => {
     group.proposeChange(1, change(remove(1)), 77);
     group.propose(1, 42);
     group.settle();
-    // Members 2 and 3 are a majority of 2, 3 and 4.
+    // Members 2 and 3 are a majority of the remaining voters 2, 3 and 4, so the entry is committed without
+    // the leader's own copy.
     expect(group.node(1)).toMatchObject({ commitIndex: 3, voters: [2, 3, 4] });
   });
 
@@ -244,7 +247,8 @@ describe("joint consensus (§6)", () => {
     heartbeatRound(group);
     expect(describeConfiguration(group.node(1).configuration)).toBe("1 4 5 with 1 2 3");
     const { commitIndex } = group.node(1);
-    // Only the new half has a majority.
+    // Without members 2 and 3, only the new voters (1, 4, 5) have a majority, so the entry must not be
+    // committed.
     group.isolate(2);
     group.isolate(3);
     group.propose(1, 42);
@@ -253,7 +257,8 @@ describe("joint consensus (§6)", () => {
     group.heal();
     heartbeatRound(group);
     expect(group.node(1).commitIndex).toBe(commitIndex + 1);
-    // Only the old half has a majority.
+    // Without members 4 and 5, only the old voters (1, 2, 3) have a majority, so the entry must not be
+    // committed.
     group.isolate(4);
     group.isolate(5);
     group.propose(1, 43);
@@ -276,7 +281,8 @@ describe("joint consensus (§6)", () => {
     for (const id of [2, 3, 4, 5]) group.forgetLeader(id);
     group.campaign(4);
     group.settle();
-    // Members 4 and 5 are a majority of 1, 4 and 5, but member 3 alone is not a majority of 1, 2 and 3.
+    // Members 4 and 5 are a majority of the new voters (1, 4, 5), but member 3 alone is not a majority of the
+    // old voters (1, 2, 3).
     expect(group.leader).toBeUndefined();
     group.heal();
     group.campaign(4);
@@ -454,7 +460,8 @@ describe("learners (dissertation §4.2.1)", () => {
 it("with checksConfigurationChanges off, the leader appends any change that its host proposes", () => {
   const group = groupWithLeader([1], { checksConfigurationChanges: false });
   group.heldDisks.add(1);
-  // The second change is invalid for the current configuration, but valid after the first.
+  // The second change leaves a joint configuration. It is invalid when it is proposed, because the first
+  // change, which enters the joint configuration, has not been applied yet.
   group.proposeChange(1, { transition: "explicit", changes: [addLearner(2), addLearner(3)] });
   group.proposeChange(1, LEAVE_JOINT);
   group.sync(1);
@@ -470,7 +477,8 @@ it("entries are saved with their commit index, so a restarted member does not us
   group.settle();
   group.proposeChange(1, change(add(5)));
   group.settle();
-  // Member 3 has saved both entries, and the second was saved with a commit index that covers the first.
+  // Member 3 has saved both configuration changes. It saved the second together with a commit index that
+  // covers the first, so after a restart it must know at least the first change.
   expect(group.node(3).log.lastIndex).toBe(3);
   group.crash(3);
   group.restart(3);

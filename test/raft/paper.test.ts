@@ -1,6 +1,5 @@
 /**
- * One test for each of the Raft paper's statements about elections and terms. See replication.test.ts for
- * replication.
+ * Tests the Raft paper's statements about elections and terms. See replication.test.ts for log replication.
  */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -169,7 +168,7 @@ describe("elections (§5.2)", () => {
     group.heldDisks.add(1);
     group.campaign(1);
     expect(group.node(1)).toMatchObject({ role: "candidate", term: 1 });
-    // The first write contains the term and the second contains the vote.
+    // The campaign makes two disk writes, first the new term and then the vote. Complete only the first.
     group.persisted(1, 1);
     expect(group.node(1)).toMatchObject({ role: "candidate", durableTerm: 1, durableVotedFor: 0 });
     group.sync(1);
@@ -218,8 +217,8 @@ describe("randomised timeouts (§5.2)", () => {
   });
 
   it("make two of five followers time out together in fewer than 30% of elections", () => {
-    // The minimum of 5 samples from 10 values is tied with probability 0.23 (the sum over k of P(min = k,
-    // tie)).
+    // Each of five followers picks one of ten timeouts at random. The shortest timeout is then shared by two
+    // or more followers with a probability of 0.23.
     const rounds = 1000;
     let conflicts = 0;
     for (let round = 1; round <= rounds; round++) {

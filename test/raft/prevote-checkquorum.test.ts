@@ -1,5 +1,6 @@
 /**
- * Tests PreVote (dissertation §9.6) and CheckQuorum (§6.2) with the leader lease of §4.2.3, as in etcd 3.5.
+ * Tests PreVote and CheckQuorum with the leader lease, as in etcd 3.5. See §9.6, §6.2 and §4.2.3 of Ongaro's
+ * dissertation.
  */
 import { describe, expect, it } from "vitest";
 import type { Message } from "../../src/raft/types.js";
@@ -21,7 +22,9 @@ function groupWithLeader(size = 3, options: GroupOptions = {}): Group {
   return group;
 }
 
-/** Ticks every running member and delivers all messages, `count` times. */
+/**
+ * Runs `count` rounds. In each round, every running member ticks once and then all messages are delivered.
+ */
 function tickAll(group: Group, count = 1): void {
   for (let i = 0; i < count; i++) {
     for (const id of group.voters) if (group.isUp(id)) group.tick(id);
@@ -259,7 +262,7 @@ describe("the first timeout after a leader's crash", () => {
       together.tick(3);
     }
     expect(together.nodes.map((node) => node.role)).toEqual(["pre-candidate", "pre-candidate"]);
-    // Each grants the other's pre-vote, so both become candidates and vote for themselves.
+    // Members 2 and 3 grant each other's pre-vote, so both become candidates and vote for themselves.
     for (const m of together.takeMessages("PreVote")) together.deliver(m);
     for (const m of together.takeMessages("PreVoteResponse")) together.deliver(m);
     expect(together.nodes.map((node) => node.role)).toEqual(["candidate", "candidate"]);

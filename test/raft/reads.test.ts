@@ -1,6 +1,6 @@
 /**
- * Tests linearizable reads without a log entry, confirmed by heartbeats or by a lease (§8; dissertation
- * §6.4).
+ * Tests linearizable reads that need no log entry. The leader confirms them with a round of heartbeats or
+ * with its lease (Raft paper §8; Ongaro's dissertation §6.4).
  */
 import { describe, expect, it } from "vitest";
 import { RaftNode } from "../../src/raft/node.js";
@@ -137,7 +137,7 @@ describe("a read on the leader", () => {
 describe("a read on a follower", () => {
   it("is forwarded to the leader and confirmed with the follower's own context", () => {
     const group = groupWithLeader();
-    // Both hosts use context 7, and each gets its own response.
+    // Both followers use 7 as the id (context) of their read, and each must still get its own response.
     group.readIndex(2, 7);
     group.readIndex(3, 7);
     expect(group.network.map((m) => [m.type, m.from, m.to])).toEqual([

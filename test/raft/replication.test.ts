@@ -67,8 +67,8 @@ describe("replication (§5.3)", () => {
     );
   });
 
-  // Columns: group size, followers that acknowledge, and whether the entry is committed. The leader counts
-  // too.
+  // The columns are the group size, the followers that acknowledge the entry, and whether it is committed.
+  // The leader's own copy counts towards the majority.
   it.each<[number, number[], boolean]>([
     [1, [], true],
     [3, [], false],
@@ -116,7 +116,8 @@ describe("replication (§5.3)", () => {
     expect(group.applied.get(1)).toEqual(expected);
   });
 
-  // The follower's log has the terms [1, 2].
+  // The follower's log has two entries, of terms 1 and 2. The columns are the append's prevLogIndex and
+  // prevLogTerm, and whether the follower accepts it.
   it.each<[number, number, boolean]>([
     [0, 0, true],
     [1, 1, true],
@@ -169,8 +170,8 @@ describe("replication (§5.3)", () => {
       e: [1, 1, 1, 4, 4, 4, 4],
       f: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     };
-    // As in the figure, member 1 leads and members 2 to 7 are a to f. In term 8, it needs the votes of a, b,
-    // e and f.
+    // As in figure 7 of the Raft paper, member 1 is the leader and members 2 to 7 are the followers a to f.
+    // Member 1 wins term 8 with the votes of a, b, e and f.
     const disks = Object.fromEntries(Object.values(followers).map((terms, i) => [i + 2, disk(7, terms)]));
     const group = new Group([1, 2, 3, 4, 5, 6, 7], {
       ...PLAIN,
@@ -179,13 +180,13 @@ describe("replication (§5.3)", () => {
     group.campaign(1);
     group.settle();
     for (const id of group.voters) expect(group.terms(id)).toBe([...leaderTerms, 8].join(" "));
-    expect(group.conflicts).toBe(4); // c, d, e and f
+    expect(group.conflicts).toBe(4); // Followers c, d, e and f had to truncate their logs.
     checkEverything(group.nodes, group.invariants);
   });
 
   it("a follower's hint skips a whole term at once", () => {
-    // This is follower f of figure 7. Without hints, the leader would need eight rejections to go back from
-    // index 10 to 3.
+    // Member 2 has the log of follower f in figure 7 of the Raft paper, which matches the leader's only up to
+    // index 3. Without a hint in the rejection, the leader would go back from index 10 one entry at a time.
     const disks = {
       1: disk(7, [1, 1, 1, 4, 4, 5, 5, 6, 6, 6]),
       2: disk(7, [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]),
@@ -219,7 +220,8 @@ describe("commitment (§5.4.2)", () => {
   });
 
   it("figure 8: an entry of term 2 on a majority is not committed by a leader of term 4, and may be overwritten", () => {
-    // (c): S1 leads again in term 4 and has replicated entry 2 of term 2 to S3, but nothing of term 4 yet.
+    // Step (c) of figure 8 in the Raft paper, where S1 to S5 are members 1 to 5. S1 leads again in term 4. It
+    // replicates entry 2, from term 2, to S3, but no entry of term 4 yet.
     const disks = {
       1: disk(3, [1, 2]),
       2: disk(3, [1, 2]),
@@ -239,8 +241,9 @@ describe("commitment (§5.4.2)", () => {
     for (const m of group.takeMessages("AppendEntriesResponse")) group.deliver(m);
     expect(group.terms(3)).toBe("1 2");
     expect(group.node(1).commitIndex).toBe(0);
-    // (d): S1 fails. S5's last entry, from term 3, is newer than all others, so S5 can win. It cannot win in
-    // term 4, in which S2 and S3 have already voted.
+    // Step (d) of figure 8 in the Raft paper. S1 (member 1) fails. The last entry of S5 is from term 3 and
+    // newer than those of the other running members, so S5 can win. It needs a second campaign, because S2
+    // and S3 have already voted in term 4.
     group.crash(1);
     group.network.length = 0;
     group.campaign(5);
@@ -343,7 +346,8 @@ describe("durability", () => {
     group.settle();
     group.crash(2);
     group.restart(2);
-    // Its disk has the commit index as of its last write.
+    // The restarted member knows only the commit index that was saved with its last disk write. It applies
+    // the entry with data 8 only after the next heartbeat.
     group.tick(2);
     expect(group.applied.get(2)).toEqual([0, 7]);
     group.tick(1);
@@ -403,7 +407,8 @@ describe("flow control", () => {
       [3, 1],
     ]);
     expect(group.node(1).progress(2)).toMatchObject({ isPaused: true, nextIndex: 5 });
-    // Acknowledging the second append frees two slots, and all remaining entries are sent in one message.
+    // Acknowledging the second append frees two of the three in-flight slots. The leader then sends both
+    // remaining entries in one message.
     acknowledge(group, 2, 3);
     const entries = group.takeMessages("AppendEntries").filter((m) => m.to === 2 && m.entries.length > 0);
     expect(entries.map((m) => [m.prevLogIndex, m.entries.length])).toEqual([[4, 2]]);

@@ -1,12 +1,14 @@
-/** Tests log compaction (§7): taking, sending and installing snapshots, and restarting from them. */
+/**
+ * Tests log compaction (Raft paper §7): taking, sending and installing snapshots, and restarting from them.
+ */
 import { describe, expect, it } from "vitest";
 import type { Message } from "../../src/raft/types.js";
 import type { GroupOptions } from "./group.js";
 import { Group } from "./group.js";
 
 /**
- * Returns a group led by member 1, in which every member has applied `count` entries, starting with the empty
- * one.
+ * Returns a group led by member 1, in which every member has applied `count` entries. The first of them is
+ * the empty entry that a new leader appends.
  */
 function groupWithLeader(count = 6, options: GroupOptions = {}): Group {
   const group = new Group([1, 2, 3], options);
@@ -143,7 +145,8 @@ describe("a follower behind the compacted log", () => {
     group.propose(1, 4);
     group.settle();
     group.takeSnapshot(1);
-    // A quorum check marks it inactive, and the unreachable report then restarts probing.
+    // Tick past one election timeout, so that the leader's quorum check marks member 3 as inactive. Reporting
+    // member 3 as unreachable then makes the leader probe its log again.
     for (let i = 0; i < 11; i++) {
       group.tick(1);
       group.settle();
@@ -191,7 +194,8 @@ describe("a snapshot report from the transport", () => {
     const { group, snapshot } = snapshotInFlight();
     group.propose(1, 7);
     group.settle();
-    // The leader has entries after the snapshot, and its log starts right after it.
+    // The leader's log starts right after the snapshot, so replication can continue as soon as member 3
+    // acknowledges the snapshot.
     group.deliver(snapshot);
     group.settle();
     expect(group.node(1).progress(3)).toMatchObject({ state: "replicate", matchIndex: 7 });

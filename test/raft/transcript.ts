@@ -62,7 +62,7 @@ const OPTIONS: Readonly<Record<string, (value: string) => GroupOptions>> = {
   learners: (value) => ({ learners: value.split(",").map(Number) }),
 };
 
-/** The last reported state of a member. */
+/** A member's state as of the last output. The transcript prints only what has changed since then. */
 interface ReportedState {
   readonly role: RaftNode["role"];
   readonly term: number;
@@ -288,8 +288,8 @@ function effectTexts(effects: Effects): string[] {
 }
 
 /**
- * Formats a log, for example "(8) 9:1 10:2". The compacted index is in parentheses, each entry is index:term,
- * and a run of one term is written as "4-9:1".
+ * Formats a log, for example as "(8) 9:1 10:2". The last compacted index is in parentheses, and each entry is
+ * written as index:term. Consecutive entries of one term are shortened to a range, such as "4-9:1".
  */
 function logOf({ log }: RaftNode): string {
   const parts: string[] = [];

@@ -1,5 +1,6 @@
 /**
- * Checks that the transcripts still produce their recorded output. `npm run transcripts` regenerates them.
+ * Replays the Raft command scripts in the transcripts folder and checks that they still produce their
+ * recorded output. `npm run transcripts` regenerates that output.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

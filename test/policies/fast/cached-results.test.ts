@@ -1,4 +1,7 @@
-/** The fast scan may reuse a result from one pod for another only if it also holds for that pod. */
+/**
+ * The scheduler's optimised node scan caches plugin results between pods. These tests check that a result is
+ * not reused for a pod to which it does not apply.
+ */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { Taint } from "../../../src/kube/api/objects.js";
@@ -13,7 +16,10 @@ import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small
 const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
 const node = (name: string) => ({ name, labels: { [LABEL_HOSTNAME]: name, [LABEL_ZONE]: name } });
 
-/** Returns a copy of a built-in plugin that accepts all pods of kube-system. */
+/**
+ * Returns a copy of a built-in plugin, modified so that its filter accepts every pod in the kube-system
+ * namespace.
+ */
 function lenient(name: string): PluginFactory {
   const base = registryWith().get(name) as PluginFactory;
   return {

@@ -1,7 +1,8 @@
 /**
- * A differential test on hundreds of nodes, which a few Deployments fill until pods no longer fit, and then
- * empty again. The state that the search keeps between pods (capacity counts, shortage counts, blocked nodes
- * and usage trees) is reused thousands of times, and every decision must equal that of the reference scan.
+ * A differential test of the scheduler's optimised node scan on hundreds of nodes. A few Deployments fill the
+ * cluster until pods no longer fit, and then their pods are removed. The scan's counts and search trees are
+ * thus updated and reused thousands of times. Every decision must equal that of the reference scan, which
+ * runs the plugins on one node after another.
  */
 import { describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
@@ -27,7 +28,7 @@ import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small
 
 const NODES = 240;
 const STEPS = 2_000;
-/** `npm run nightly` does more runs. */
+/** The number of random runs per test case. `npm run nightly` raises it. */
 const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 1);
 const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
 
@@ -66,7 +67,8 @@ const DEPLOYMENTS: readonly (readonly [string, TestPod])[] = [
   ["zones", { cpu: "3", memory: "5Gi", spread: evenly(LABEL_ZONE, "zones") }],
   ["hosts", { cpu: "2", spread: evenly(LABEL_HOSTNAME, "hosts") }],
   ["urgent", { cpu: "6", priority: 5, affinity: { podAffinity: preferredTerm(LABEL_ZONE, "web") } }],
-  // This Deployment starts late, and its label makes all nodes regroup.
+  // This Deployment starts only in the second half of a run. It is the first to select on the `disk` label,
+  // which forces the optimised scan to rebuild its groups of equivalent nodes.
   ["fast", { cpu: "1", memory: "6Gi", nodeSelector: { disk: "ssd" } }],
 ];
 
@@ -77,9 +79,7 @@ const avoiding = (app: string, ...keys: string[]) => ({
   podAntiAffinity: { required: [], preferred: keys.flatMap((key) => preferredTerm(key, app).preferred) },
 });
 
-/**
- * There are enough Deployments that each runs on few of the nodes, and several differ only in their labels.
- */
+/** 36 Deployments with various placement rules. With so many, each one runs on only a few of the nodes. */
 const MANY_DEPLOYMENTS = Array.from({ length: 36 }, (_, nth): (typeof DEPLOYMENTS)[number] => {
   const app = `app-${nth}`;
   const rules: readonly TestPod[] = [
@@ -151,8 +151,8 @@ class DifferentialRun {
   }
 
   /**
-   * Grows the cluster to `nodes` nodes, and puts two pods of random Deployments on each without scheduling
-   * them.
+   * Grows the cluster to `nodes` nodes. Then places two pods of random Deployments directly on each node,
+   * without running the scheduler.
    */
   scatter(nodes: number): void {
     const { cache } = this.cluster;
@@ -165,7 +165,10 @@ class DifferentialRun {
     }
   }
 
-  /** Schedules the pod with both scans, which must agree. */
+  /**
+   * Schedules the pod with both the optimised scan and the reference scan, checks that they agree, and places
+   * it.
+   */
   place(pod: PodInfo): void {
     const [fast, reference] = this.schedulers;
     const decision = fast.schedule(pod);
@@ -210,7 +213,10 @@ const PACKING = {
 };
 const isFit = ({ name }: { readonly name: string }) => +(name === "NodeResourcesFit");
 
-/** The code paths that a run must have used. Otherwise it would prove nothing about them. */
+/**
+ * Spies on the optimisations that a test case is meant to exercise. The test checks that they were called,
+ * because otherwise it would prove nothing about them.
+ */
 const PATHS = {
   rejectionTally: () => vi.spyOn(FeasibleNodeFinder.prototype, "tallyRejections"),
   blocked: () => vi.spyOn(BlockedNodes.prototype, "of"),
@@ -268,7 +274,8 @@ for (const [title, profile, paths, deployments] of PROFILES)
       try {
         const run = new DifferentialRun(`${title}/${nth}`, profile, true, deployments);
         for (let id = 0; id < STEPS; id++) run.step(id);
-        // Few decisions depend on the exact highest raw score.
+        // The "approximate" spy needs fewer calls. It counts the decisions that need the exact highest
+        // PodTopologySpread score instead of an estimate, and those are rare.
         for (const [i, spy] of spies.entries())
           expect(spy.mock.calls.length).toBeGreaterThan(paths[i] === "approximate" ? 10 : 50);
       } finally {
@@ -294,7 +301,8 @@ it.each([
   const rebuilds = vi.spyOn(NodeBloomFilter.prototype, "clear");
   try {
     for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) run.step(id);
-    // The filters are built both before and after the last Deployment makes the nodes regroup.
+    // Each Deployment's Bloom filter should be built twice. The second time is when the last Deployment
+    // starts, because its node selector forces the scan to rebuild its groups of equivalent nodes.
     expect(rebuilds.mock.calls.length).toBeGreaterThan(1.5 * deployments.length);
   } finally {
     vi.restoreAllMocks();

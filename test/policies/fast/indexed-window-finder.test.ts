@@ -1,6 +1,7 @@
 /**
- * Scan windows in a cluster where most nodes are full or nearly full. The indexed window finder must end them
- * where the reference scan does.
+ * With percentageOfNodesToScore, the scheduler stops once it has found enough feasible nodes.
+ * `IndexedWindowFinder` computes that stopping point without visiting the nodes. This test checks that it
+ * agrees with the node-by-node reference scan in a cluster where many nodes are full.
  */
 import { afterEach, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
@@ -18,7 +19,8 @@ import { SmallCluster, selector, type TestPod, term } from "../small-cluster.js"
 const NODES = 1_500;
 const LONELY = { app: "lonely" };
 const PODS: readonly TestPod[] = [
-  // This pod is so small that its nodes stay among the tied ones.
+  // This pod is too small to change its node's score. The node therefore stays tied for the best score,
+  // although anti-affinity now rules it out for the next such pod.
   {
     labels: LONELY,
     cpu: "1m",

@@ -1,4 +1,7 @@
-/** Compares the counts of a pod class with a plain map. */
+/**
+ * Tests `PodClass`, which counts the pods with the same namespace and labels on each node. Its counts are
+ * compared with a plain Map.
+ */
 import { expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { NodeBloomFilter } from "../../../src/policies/fast/node-bloom-filter.js";

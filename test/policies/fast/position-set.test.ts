@@ -34,7 +34,8 @@ it.each([
     positionSet.chooseNone();
     for (const pool of chosen) positionSet.choose(pool);
     const isMember = (position: number) => plain.has(position) && chosen.includes(poolOf[position] as number);
-    // This often yields the start of a word, a block or a span.
+    // Returns a random position with up to 12 low bits cleared. It then often falls on one of the set's
+    // internal boundaries, which are at multiples of 32, 256 and 4,096.
     const anywhere = () => random.below(total) & (-1 << random.below(13));
     const start = anywhere();
     const scanOrder = order.map((i) => (start + i) % total);

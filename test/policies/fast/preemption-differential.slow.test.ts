@@ -1,6 +1,7 @@
 /**
  * A differential test on a full cluster whose pods preempt each other, with victims that take time to
- * terminate. The best-node search must make the same decisions as the reference scan.
+ * terminate. The scheduler's optimised search for the best node must make the same decisions as the reference
+ * scan, which runs the plugins on one node after another.
  */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
@@ -23,7 +24,7 @@ import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
 import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
 
 const STEPS = 400;
-/** `npm run nightly` does more runs. */
+/** The number of random runs per test case. `npm run nightly` raises it. */
 const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 1);
 
 const on = (key: string, app: string) => term(key, selector({ app }));
@@ -67,8 +68,9 @@ const BUDGETS = ["batch", "web"].map((app, disruptionsAllowed) => ({
 
 class DifferentialRun {
   /**
-   * Counts of the attempts that ran while pods were nominated, by outcome, and of the nominated pods that
-   * went to another node.
+   * Shows which cases the run covered. `scheduled` and `unschedulable` count the attempts made while some pod
+   * was nominated. `elsewhere` counts the nominated pods that were scheduled on a node other than their
+   * nominated one.
    */
   readonly seen = { scheduled: 0, unschedulable: 0, elsewhere: 0 };
   readonly #cluster = new SmallCluster([]);
@@ -108,7 +110,10 @@ class DifferentialRun {
     this.#schedulers = [scheduler(false), scheduler(true)];
   }
 
-  /** If `isFull` is set, removed pods are replaced by low-priority ones, so that there are always victims. */
+  /**
+   * Makes a few scheduling attempts and a random change to the cluster. If `isFull` is set, nodes are often
+   * refilled with low-priority pods, so that preemption keeps finding victims.
+   */
   step(isFull: boolean): void {
     const { cache } = this.#cluster;
     const random = this.#random;
@@ -116,7 +121,8 @@ class DifferentialRun {
     const again = random.below(2) === 0 ? anyOf(this.#nominated) : undefined;
     if (again !== undefined) this.#attempt({ ...again, id: this.#pods++, nominatedNode: -1 });
     this.#attempt(again ?? this.#next());
-    // Pods of one shape often come in a row, sometimes with only a cleared nomination between them.
+    // Often schedule two identical pods in a row, so that the second can reuse cached results. Sometimes
+    // clear another pod's nomination between the two, which must invalidate those results.
     if (random.below(4) === 0) {
       const pod = this.#next();
       this.#attempt(pod);
@@ -136,7 +142,10 @@ class DifferentialRun {
     }
   }
 
-  /** Empties the nodes without nominations, so that there are enough feasible nodes for a scan window. */
+  /**
+   * Removes the pods from every node that has no nominated pod. The scheduler then finds enough feasible
+   * nodes to stop its scan early (percentageOfNodesToScore).
+   */
   vacateAll(): void {
     for (const node of this.#cluster.cache.nodeOrder)
       if (this.#nominator.podsOn(node) === undefined) this.#vacate(node);
@@ -212,7 +221,10 @@ class DifferentialRun {
   }
 }
 
-/** Returns a decision with only one node's rejection, because listing all of them would trigger a scan. */
+/**
+ * Returns the decision in a comparable form. It keeps the rejection of only one node, because reading all
+ * rejections would make the optimised scheduler scan every node.
+ */
 function plain(decision: Decision, node: number): unknown {
   if (decision.kind === "scheduled") return decision;
   const { preemption, rejections } = decision;

@@ -1,6 +1,6 @@
 /**
- * PreFilter states that are built from the pod class counts must equal those built by iterating over all
- * pods.
+ * The optimised scheduler builds PreFilter states from counts of pods with the same namespace and labels.
+ * These states must equal those that the plugins build by iterating over all pods.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

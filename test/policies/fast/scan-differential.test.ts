@@ -1,6 +1,6 @@
 /**
- * A differential test: the fast scan must make the same decisions as the reference scan, after any history of
- * changes to the cluster.
+ * A differential test of the scheduler's optimised (fast) node scan. After random changes to the cluster, it
+ * must make the same decisions as the reference scan, which runs the plugins on one node after another.
  */
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
@@ -57,7 +57,10 @@ const extra: fc.Arbitrary<Partial<TestPod>> = fc.record({
   ),
 });
 
-/** A realistic mix of pods: most are plain and belong to a Service, and some have placement rules. */
+/**
+ * A mix of random pods. Half may have topology spread constraints, and a sixth may also have pod affinity
+ * terms. Two thirds get a selector for default spreading, as if they belonged to a Service.
+ */
 const PODS = fc
   .sample(
     fc.oneof(
@@ -82,8 +85,8 @@ const userPolicy: PluginFactory = definePolicy({
 });
 
 /**
- * A cluster with two schedulers on the same cache, one with the fast scan and one with the reference scan.
- * Each decision is compared and then applied.
+ * A cluster with two schedulers that share one cache. One uses the optimised node scan and the other the
+ * node-by-node reference scan. Their decisions for each pod are compared and then applied to the cache.
  */
 class DifferentialRun {
   readonly #cluster = new SmallCluster([], NAMESPACES);
@@ -217,7 +220,10 @@ function plain(decision: Decision): unknown {
   };
 }
 
-/** Returns the research policies, with weights that let each of them affect the result. */
+/**
+ * Returns the plugins of a profile in which six research policies, such as BestFit and RoundRobin, score
+ * together. Their weights are similar, so that each can affect the result.
+ */
 function withResearch(): ProfileSpec["plugins"] {
   const names = ["BestFit", "WorstFit", "DotProduct", "FirstFit", "RoundRobin", "Random"];
   const scoring = names.map((name, i) => ({ name, scoreWeight: 3 + i, filter: true, postFilter: true }));
@@ -279,7 +285,8 @@ describe.each(PROFILES)("with %s", (_, profile) => {
     if (nodes < 50) expect(run.counts.unschedulable).toBeGreaterThan(0);
     const found = search.mock.results.filter(({ value }) => value !== undefined).length;
     search.mockRestore();
-    // Only these profiles score all nodes with rules that the best-node search supports.
+    // Check that the optimised search for the best node really decided some attempts. This is required only
+    // in the largest cluster, and only for profiles that score all nodes with the default plugins.
     if (
       profile.percentageOfNodesToScore === 100 &&
       profile.plugins.length === defaultProfile().plugins.length &&

@@ -1,6 +1,7 @@
 /**
- * A cluster of many identical nodes that fills and empties. The tie cache must be used, and must choose the
- * same nodes as the reference scan.
+ * Tests `TieCache`, which remembers the nodes that tie for the best score from one pod to the next. In a
+ * cluster of many identical nodes, the cache must be used and must lead to the same nodes as the node-by-node
+ * reference scan.
  */
 import { describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
@@ -17,7 +18,10 @@ import { SmallCluster, selector } from "../small-cluster.js";
 
 const NODES = 400;
 
-/** Four Deployments in two sizes. The last one never puts two pods on one node. */
+/**
+ * The pods of four Deployments, which request 1 or 2 CPUs. Deployment "d" has anti-affinity that allows only
+ * one of its pods per node.
+ */
 const PODS = ["a", "b", "c", "d"].map((app, i) => ({
   labels: { app },
   cpu: ["1", "1", "2", "1"][i] as string,
@@ -46,8 +50,8 @@ describe.each([
   [70, "random", "spread", 100],
   [30, "random", "spread", 100],
   [0, "name", "spread", 100],
-  // Without spreading, all zones have the same base score, so the listed nodes of one pool can tie with the
-  // tied set of another.
+  // Without topology spreading, no zone scores higher than another. Nodes whose scores come from the cache
+  // can then tie with nodes that a search has just found in another zone.
   [100, "random", "not spread", 200],
   [30, "random", "not spread", 100],
   [70, "name", "not spread", 100],
@@ -81,8 +85,9 @@ describe.each([
     const findSpy = vi.spyOn(TieCache.prototype, "find");
     const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
     for (let step = 0; step < 900; step++) {
-      // The last Deployment also comes first, so that its nodes are among the tied ones once the others have
-      // caught up.
+      // The Deployments take turns of 64 pods until step 700, and are then chosen at random. Deployment "d"
+      // goes first. Once the other nodes are equally full, the nodes that its anti-affinity rules out are
+      // among those tied for the best score.
       const testPod = PODS[step < 700 ? (3 + (step >> 6)) % 4 : random.below(4)];
       const pod = cluster.pod({
         ...testPod,

@@ -1,4 +1,7 @@
-/** Compares the search structures with a brute-force scan of all nodes. */
+/**
+ * Tests the usage tree, a k-d tree over the nodes' CPU and memory requests that finds the best-scoring nodes.
+ * Its results are compared with a brute-force scan of all nodes.
+ */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { createScorer } from "../../../src/policies/fast/default-weights-scorer.js";
@@ -19,10 +22,16 @@ const NODES = 700;
 
 const USUAL: Capacity = { cpuMax: CPU_MAX, memoryMax: MEMORY_MAX };
 
-/** The requested CPU and memory, followed by the non-zero amounts that the fit score uses. */
+/**
+ * A node's requested CPU and memory, followed by the CPU and memory that the NodeResourcesFit score uses. The
+ * latter two (upstream's NonZeroRequested) include defaults for containers without requests.
+ */
 type Used = readonly [number, number, number, number];
 
-/** Distributes nodes alternately over two trees. The second tree has a base score of 7. */
+/**
+ * Puts even-numbered nodes into one usage tree and odd-numbered nodes into another. Nodes in the second tree
+ * get 7 extra points, which stand for the scores of other plugins.
+ */
 class TwoTrees {
   readonly trees: readonly UsageTree[];
   readonly #capacity: Capacity;
@@ -43,7 +52,10 @@ class TwoTrees {
     tree.add(node, 3 * node);
   }
 
-  /** Checks the counts, the bounds, and the best nodes with their positions against a scan of all nodes. */
+  /**
+   * Searches both trees and compares the results with a scan of all nodes. It checks the number of nodes that
+   * fit, the upper bound on the score, and the best nodes with their positions in the node order.
+   */
   check(query: ResourceQuery): void {
     const scorer = createScorer(query, this.#rows);
     const totals = this.#used.map((used, node) => 7 * (node % 2) + plainScore(query, this.#capacity, used));
@@ -63,7 +75,10 @@ class TwoTrees {
   }
 }
 
-/** Computes the score as the two plugins do. Returns -Infinity if the pod does not fit. */
+/**
+ * Computes the weighted sum of the NodeResourcesFit and NodeResourcesBalancedAllocation scores directly.
+ * Returns -Infinity if the pod does not fit.
+ */
 function plainScore(
   query: ResourceQuery,
   { cpuMax, memoryMax }: Capacity,
@@ -118,7 +133,8 @@ describe.each([true, false])("usage trees (LeastAllocated: %s)", (prefersFree) =
     const sometimes = (limit: number) => (random.below(5) === 0 ? amounts(limit) : ([0, 0] as const));
     const trees = new TwoTrees(capacity);
     const put = (node: number): void => {
-      // A node that has shrunk may have more requested than is allocatable.
+      // Sometimes overcommit the node, as happens when its allocatable resources shrink below its pods'
+      // requests.
       const [cpu, memory] = amounts(random.below(5) === 0 ? 1.5 : 1);
       const more = sometimes(0.3);
       trees.put(node, [cpu, memory, cpu + more[0], memory + more[1]]);
@@ -129,7 +145,8 @@ describe.each([true, false])("usage trees (LeastAllocated: %s)", (prefersFree) =
       const [cpuMilli = 0, memoryBytes = 0] = amounts(round % 10 === 0 ? 1.3 : 0.5).map((some) =>
         random.below(4) === 0 ? 0 : some,
       );
-      // With pod-level requests, the fit score uses other amounts than the filter.
+      // In every fourth round, the NodeResourcesFit score uses different requests from its filter. That
+      // happens for pods with pod-level resources.
       const counted = round % 4 === 0 ? amounts(0.5) : ([cpuMilli, memoryBytes] as const);
       const weight = () => 1 + random.below([1, 5, 100][round % 3] as number);
       const fit = {
@@ -168,7 +185,8 @@ it("does not split the parts of a tree that no search visits", () => {
     trees.put(node, [...used, ...used]);
   }
   trees.check(queryOf(0, 0, true));
-  // Splitting everything into leaves of 32 nodes would need more than 1,200 branches of 64 bytes per tree.
+  // Each tree has 20,000 nodes. Splitting it fully into leaves of 32 nodes would need more than 1,200
+  // branches of 64 bytes, and the test allows a tenth of that.
   for (const { branches } of trees.trees) expect(branches.byteLength).toBeLessThan(120 * 64);
 });
 

@@ -1,6 +1,6 @@
 /**
- * Differential tests of the volume indexes and the grouped volume rules against scans of all volumes and
- * nodes.
+ * Differential tests of the optimised volume plugins, which use indexes and evaluate groups of similar nodes
+ * at once. Their results must equal those of plain scans over all volumes and nodes.
  */
 import { describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
@@ -77,7 +77,8 @@ class VolumeRun {
   }
 
   #node(id: number) {
-    // A few large nodes stay the best for a long time, and so reach their volume limits.
+    // Make every 16th node much larger. These nodes keep the best score for a long time, so they collect
+    // enough pods to reach their volume attachment limits.
     const cpu = fromWhole(id % 16 === 0 ? 256 : 4);
     const allocatable = { cpu, memory: fromWhole(2 ** 36), pods: fromWhole(30) };
     const facts = { name: `n${id}`, labels: this.random.labels(id), taints: [], unschedulable: false };
@@ -89,7 +90,10 @@ function plain(decision: Decision): unknown {
   return decision.kind === "scheduled" ? decision : { ...decision, rejections: [...decision.rejections] };
 }
 
-/** Returns the volume that a delayed claim gets on the node, found by scanning all volumes of its class. */
+/**
+ * Returns the name of the volume that a WaitForFirstConsumer claim would bind to on the node. It scans all
+ * volumes of the claim's storage class instead of using an index.
+ */
 function matchByScan(table: VolumeTable, claimName: string, node: NodeInfo): string | undefined {
   const claim = table.claim("default", claimName);
   if (claim === undefined || SELECTED_NODE in claim.metadata.annotations) return undefined;
