@@ -26,8 +26,8 @@ const TABLE: readonly (readonly [Variate, number, number])[] = [
   [{ kind: "uniform", min: 2, max: 8 }, 5, 3], // The variance is (max − min)² / 12.
   [{ kind: "exponential", mean: 4 }, 4, 16],
   [{ kind: "weibull", shape: 1, scale: 4 }, 4, 16], // With shape 1, this is the exponential distribution.
-  [{ kind: "weibull", shape: 2, scale: 2 }, Math.sqrt(Math.PI), 4 - Math.PI], // The mean is scale × Γ(1 + 1/shape).
-  [{ kind: "weibull", shape: 0.5, scale: 1 }, 2, 20], // The mean is Γ(3) = 2, and the variance is Γ(5) − 2² = 20.
+  [{ kind: "weibull", shape: 2, scale: 2 }, Math.sqrt(Math.PI), 4 - Math.PI],
+  [{ kind: "weibull", shape: 0.5, scale: 1 }, 2, 20], // A Weibull mean is scale × Γ(1 + 1/shape).
   [{ kind: "logNormal", mu: 1, sigma: 0.5 }, Math.exp(1.125), (Math.exp(0.25) - 1) * Math.exp(2.25)],
   [{ kind: "logNormal", mu: 0, sigma: 0 }, 1, 0],
   // A bounded Pareto distribution with shape 1 on [1, e] has the density c/x², with c = e/(e − 1).

@@ -359,8 +359,8 @@ describe("NodeResourcesFit scores nodes", () => {
     // Each resource scores the percentage that is free once the pod is placed, rounded down. CPU has 1500m of
     // 4000m free (37), and memory 500 of 1000 bytes (50). The score is their mean, rounded down to 43.
     expect(score(pod)).toBe(43);
-    // With weight 3 for the CPU score of 37 and weight 1 for the memory score of 50, the mean is (3 × 37 +
-    // 50) / 4 = 40.
+    // CPU scores 37 with weight 3, and memory scores 50 with weight 1. The weighted mean is 40.25, rounded
+    // down to 40.
     expect(score(pod, strategy({ type: "LeastAllocated", resources }))).toBe(40);
     // The GPU counts only if the pod requests one. In that case 4 of the 8 GPUs stay free, which scores 50
     // with weight 4. Together with CPU (37, weight 3) and memory (50, weight 1), the weighted mean is 45.
