@@ -22,22 +22,22 @@ const ranges = z
 export const addresses = z.strictObject({
   pods: optional(
     ranges,
-    "The range from which each node gets its pod CIDR (kube-controller-manager --cluster-cidr). For dual stack, give one IPv4 and one IPv6 range.",
+    "The range from which each node gets its pod CIDR (kube-controller-manager `--cluster-cidr`). For dual stack, give one IPv4 and one IPv6 range.",
   ),
   services: optional(
     ranges,
-    "The range of the Services' cluster IPs (kube-apiserver --service-cluster-ip-range). For dual stack, give two ranges, with the IP families in the same order as in `pods`.",
+    "The range of the Services' cluster IPs (kube-apiserver `--service-cluster-ip-range`). For dual stack, give two ranges, with the IP families in the same order as in `pods`.",
   ),
   nodes: optional(ranges, "The ranges of the nodes' own addresses."),
   virtual: optional(ranges, "The pools of virtual IP addresses for load balancers and other entry points."),
   nodeMask: optional(
     wholeNumber(1),
-    "The prefix length of each node's IPv4 pod CIDR (kube-controller-manager --node-cidr-mask-size).",
+    "The prefix length of each node's IPv4 pod CIDR (kube-controller-manager `--node-cidr-mask-size`).",
     NODE_MASK_DEFAULT.IPv4,
   ),
   nodeMaskIPv6: optional(
     wholeNumber(1),
-    "The prefix length of each node's IPv6 pod CIDR (kube-controller-manager --node-cidr-mask-size-ipv6).",
+    "The prefix length of each node's IPv6 pod CIDR (kube-controller-manager `--node-cidr-mask-size-ipv6`).",
     NODE_MASK_DEFAULT.IPv6,
   ),
   peers: optional(

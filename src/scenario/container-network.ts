@@ -39,11 +39,11 @@ export const container = withExactlyOneOf(
     ),
     file: optional(
       path,
-      "A YAML file that describes a custom container network (see docs/concepts/network.md).",
+      "A YAML file that describes a custom container network (see `docs/concepts/network.md`).",
     ),
     mode: optional(
       z.string().min(1),
-      "How the plugin carries packets between nodes, such as vxlan. Default: the plugin's default mode.",
+      "How the plugin carries packets between nodes, such as `vxlan`. Default: the plugin's default mode.",
     ),
     mtu: optional(wholeNumber(576, 65_535), "The MTU of the underlying network, in bytes.", ETHERNET_MTU),
     podMtu: optional(

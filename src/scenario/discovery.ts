@@ -22,12 +22,12 @@ export const call = z.strictObject({
   from: z
     .string()
     .min(1)
-    .describe("The workload whose pods make the call, such as deployment/shop/frontend."),
-  to: namespacedName.describe("The Service that they call, as namespace/name."),
+    .describe("The workload whose pods make the call, such as `deployment/shop/frontend`."),
+  to: namespacedName.describe("The Service that they call, as `namespace/name`."),
   share: optional(fraction, "The fraction of the caller's requests that need this call.", 1),
   by: optional(
     oneOf(["dns", "environment", "address"]),
-    "How the caller finds the Service. dns: by a DNS lookup. environment: by the environment variables that the kubelet sets when it creates the container, which are never updated. address: by a fixed cluster IP.",
+    "How the caller finds the Service. `dns`: by a DNS lookup. `environment`: by the environment variables that the kubelet sets when it creates the container, which are never updated. `address`: by a fixed cluster IP.",
     "dns",
   ),
   retries: optional(wholeNumber(0, 10), "The number of times that a failed call is retried.", 0),

@@ -50,17 +50,17 @@ const check = z.strictObject({
 const ejection = z.strictObject({
   failures: optional(
     wholeNumber(1, 1000),
-    "The number of failed requests after which a backend is ejected (nginx max_fails).",
+    "The number of failed requests after which a backend is ejected (nginx `max_fails`).",
     ENTRY_POINT_DEFAULTS.failures,
   ),
   for: optional(
     positiveDuration,
-    "How long a backend stays ejected before a request tries it again (nginx fail_timeout).",
+    "How long a backend stays ejected before a request tries it again (nginx `fail_timeout`).",
     ENTRY_POINT_DEFAULTS.failTimeout,
   ),
   most: optional(
     fraction,
-    "The largest fraction of the backends that may be ejected at once (Envoy max_ejection_percent, which defaults to 10%). If it is below 1 and no backend is left, requests go to all of them.",
+    "The largest fraction of the backends that may be ejected at once (Envoy `max_ejection_percent`, which defaults to 10%). With a value below 1, requests go to all backends when no healthy backend is left.",
     1,
   ),
 });
@@ -68,38 +68,38 @@ const ejection = z.strictObject({
 export const entryPoint = z.strictObject({
   name: name.describe("A unique name, used in results and in failure scopes."),
   kind: oneOf(["dns", "vrrp", "bgp", "balancer", "nginx", "nodePort", "ingress"]).describe(
-    "The kind of entry point. dns: a DNS name that resolves to the nearest healthy centre. vrrp: a virtual IP that one host holds at a time (keepalived). bgp: an anycast address that all hosts announce (BIRD). loadBalancer: distributes connections among the nodes that pass its health checks (HAProxy or a cloud load balancer). nginx: a load balancer without active health checks, like open-source nginx. nodePort: clients connect to node addresses, without health checks. ingress: proxies that run as pods.",
+    "The kind of entry point. `dns`: a DNS name that resolves to the nearest healthy centre. `vrrp`: a virtual IP that one host holds at a time (keepalived). `bgp`: an anycast address that all hosts announce (BIRD). `loadBalancer`: distributes connections among the nodes that pass its health checks (HAProxy or a cloud load balancer). `nginx`: a load balancer without active health checks, like open-source nginx. `nodePort`: clients connect to node addresses, without health checks. `ingress`: proxies that run as pods.",
   ),
   in: optional(
     z.array(name).min(1),
-    "A list of centres. For vrrp, bgp, loadBalancer and nginx, there is one host per entry, so a centre may be listed twice; with vrrp, the first host starts with the address. For dns, the name can resolve to these centres. For nodePort, clients connect to the nodes in these centres. Default: all centres.",
+    "A list of centres. For `vrrp`, `bgp`, `loadBalancer` and `nginx`, each item creates one host, so a centre may be listed twice. For `vrrp`, the first host initially holds the address. For `dns`, the name can resolve to these centres. For `nodePort`, clients connect to the nodes in these centres. Default: all centres.",
   ),
   nodes: optional(
     z.array(name).min(1),
-    "For vrrp, bgp, loadBalancer and nginx: the cluster nodes that the entry point runs on. Use it instead of `in`, which creates dedicated hosts.",
+    "For `vrrp`, `bgp`, `loadBalancer` and `nginx`: the cluster nodes that the entry point runs on. Use it instead of `in`, which creates dedicated hosts.",
   ),
   check: optional(
     check,
-    "The health check. For dns and loadBalancer, it detects failed backends. For vrrp and bgp, it models a script that makes a host give up the address when none of its backends responds; by default, they have no such check.",
+    "The health check. For `dns` and `loadBalancer`, it detects failed backends. For `vrrp` and `bgp`, it models a script that makes a host give up the address when none of its backends responds. By default, those two kinds have no health check.",
   ),
   ttl: optional(
     duration,
-    "For dns: the TTL of the record, for which the clients' resolvers cache an answer.",
+    "For `dns`: the TTL of the record, for which the clients' resolvers cache an answer.",
     ENTRY_POINT_DEFAULTS.ttl,
   ),
   advert: optional(
     positiveDuration,
-    "For vrrp: the interval between advertisements (keepalived advert_int).",
+    "For `vrrp`: the interval between advertisements (keepalived `advert_int`).",
     ENTRY_POINT_DEFAULTS.advert,
   ),
   preempt: optional(
     flag,
-    "For vrrp: whether a host with a higher priority takes the address back. false is keepalived's nopreempt.",
+    "For `vrrp`: whether a host with a higher priority takes the address back. `false` corresponds to keepalived's `nopreempt`.",
     true,
   ),
   hold: optional(
     positiveDuration,
-    "For bgp: the hold time, after which a silent peer's routes are withdrawn.",
+    "For `bgp`: the hold time, after which a silent peer's routes are withdrawn.",
     ENTRY_POINT_DEFAULTS.hold,
   ),
   bfd: optional(
@@ -115,43 +115,43 @@ export const entryPoint = z.strictObject({
         ENTRY_POINT_DEFAULTS.bfdMultiplier,
       ),
     }),
-    "For bgp: detects failures with BFD. By default, only the hold timer detects them.",
+    "For `bgp`: detects failures with BFD. By default, only the hold timer detects them.",
   ),
   paths: optional(
     oneOf(["equal", "nearest"]),
-    "For bgp: whether connections are spread equally over all hosts (ECMP) or go to the nearest host.",
+    "For `bgp`: whether connections are spread equally over all hosts (ECMP) or go to the nearest host.",
     "equal",
   ),
   hostCapacity: optional(
     positiveRate,
-    "For vrrp, bgp, loadBalancer and nginx: the highest request rate that one host can handle. Requests above it fail. Default: no limit.",
+    "For `vrrp`, `bgp`, `loadBalancer` and `nginx`: the highest request rate that one host can handle. Requests above it fail. Default: no limit.",
   ),
   to: optional(
     z.array(name).min(1),
-    "For loadBalancer and nginx: the centres whose nodes are the backends. Default: the centre of each host.",
+    "For `loadBalancer` and `nginx`: the centres whose nodes are the backends. Default: the centre of each host.",
   ),
   redispatch: optional(
     flag,
-    "For loadBalancer: whether a connection that fails on one node is retried on another (HAProxy `option redispatch`).",
+    "For `loadBalancer`: whether a connection that fails on one node is retried on another (HAProxy `option redispatch`).",
     false,
   ),
   workload: optional(
     z.string().min(1),
-    "For ingress: the workload that runs the proxies, such as deployment/ingress/nginx. A Service must select its pods.",
+    "For `ingress`: the workload that runs the proxies, such as `deployment/ingress/nginx`. A Service must select its pods.",
   ),
   connectTimeout: optional(
     positiveDuration,
-    "For ingress and nginx: how long the proxy waits for an unresponsive backend before it tries the next one (proxy_connect_timeout). Clients give up after 5 s.",
+    "For `ingress` and `nginx`: how long the proxy waits for an unresponsive backend before it tries the next one (`proxy_connect_timeout`). Clients give up after 5 s.",
     `${ENTRY_POINT_DEFAULTS.connectTimeout} for ingress, ${ENTRY_POINT_DEFAULTS.nginxConnectTimeout} for nginx`,
   ),
   tries: optional(
     wholeNumber(1, 100),
-    "For ingress: the largest number of pods that one request is tried on (ingress-nginx proxy-next-upstream-tries).",
+    "For `ingress`: the largest number of pods that one request is tried on (ingress-nginx proxy-next-upstream-tries).",
     ENTRY_POINT_DEFAULTS.tries,
   ),
   ejection: optional(
     ejection,
-    "For ingress and nginx: passive health checking, which ejects backends after failed requests. By default, nginx uses max_fails 1 and fail_timeout 10s, and ingress ejects nothing.",
+    "For `ingress` and `nginx`: passive health checking, which ejects backends after failed requests. By default, nginx uses `max_fails` 1 and `fail_timeout` 10s, and ingress ejects nothing.",
   ),
 });
 

@@ -180,14 +180,14 @@ const gamma = z
   });
 
 const distributionObject = exactlyOne({
-  uniform: uniform.describe("A uniform distribution between min and max.").optional(),
+  uniform: uniform.describe("A uniform distribution between `min` and `max`.").optional(),
   exponential: z
     .strictObject({ mean: positiveDuration })
     .describe("An exponential distribution with the given mean.")
     .optional(),
   logNormal: logNormal
     .describe(
-      "A log-normal distribution. Give the median with p90, p99 or sigma (the standard deviation of the logarithm), or the mean with sd (the standard deviation).",
+      "A log-normal distribution. Give `median` with one of `p90`, `p99` and `sigma` (the standard deviation of the logarithm). Alternatively, give `mean` with `sd` (the standard deviation).",
     )
     .optional(),
   weibull: z
@@ -196,10 +196,10 @@ const distributionObject = exactlyOne({
       "A Weibull distribution. A shape below 1 models early failures, and a shape above 1 models wear.",
     )
     .optional(),
-  pareto: pareto.describe("A bounded Pareto distribution, whose heavy tail ends at max.").optional(),
+  pareto: pareto.describe("A bounded Pareto distribution, whose heavy tail ends at `max`.").optional(),
   gamma: gamma
     .describe(
-      "A gamma distribution. Give the shape with either scale or mean. A whole-number shape gives an Erlang distribution.",
+      "A gamma distribution. Give `shape` with either `scale` or `mean`. A whole-number shape gives an Erlang distribution.",
     )
     .optional(),
   empirical: z

@@ -40,7 +40,7 @@ const KINDS = {
     label: "isolated",
     summary: (subject) => `${was(subject)} isolated from the network`,
     description:
-      "A network partition separates a node, rack, centre or site from the rest. It keeps running.",
+      "A network partition separates a node, rack, centre or site from the rest of the cluster. The isolated machines keep running.",
     button: "Isolate it",
   },
   crash: {
@@ -51,7 +51,7 @@ const KINDS = {
     label: "crashed",
     summary: (subject) => `${was(subject)} killed`,
     description:
-      "A process is killed, and restarts after the repair. On machines, this is the same as `power`. Kubelets restart containers and sandboxes without a repair.",
+      "A process is killed, and restarts after the repair. For a node, rack, centre or site, the effect is the same as `power`. Crashed containers and sandboxes need no repair, because the kubelet restarts them.",
   },
   terminate: {
     scopes: PROCESSES,
@@ -61,7 +61,7 @@ const KINDS = {
     label: "terminated",
     summary: (subject) => `${was(subject)} terminated`,
     description:
-      "A process receives SIGTERM and exits, and restarts after the repair. A scheduler releases its lease, so another one leads after 1 to 4 s.",
+      "A process receives SIGTERM and exits, and restarts after the repair. A scheduler releases its lease, so another scheduler becomes the leader after 1 to 4 s.",
   },
   pause: {
     scopes: CONTROL_PLANE,
@@ -71,7 +71,7 @@ const KINDS = {
     label: "paused",
     summary: (subject) => `${was(subject)} paused`,
     description:
-      "A process is suspended (SIGSTOP, a frozen virtual machine), and resumes after the repair. A controller manager that has lost its lease meanwhile works for another 10 s beside its successor.",
+      "A process is suspended (SIGSTOP, a frozen virtual machine), and resumes after the repair. If a controller manager lost its lease while it was suspended, it keeps working for 10 s alongside the new leader.",
   },
   cut: {
     scopes: LINKS,
@@ -95,7 +95,7 @@ const KINDS = {
         ? `the ${subject.isPlural ? "disks" : "disk"} of ${was(subject)} slow`
         : `${was(subject)} slow or lost packets`,
     description:
-      "A link takes `latency` times as long and loses an additional fraction `loss` of its packets, or each sync of an etcd member's disk takes `latency` times as long. An etcd leader sends no heartbeats while it waits for its disk, so it loses leadership if a sync outlasts the election timeout.",
+      "For a link, the delay is multiplied by `latency`, and `loss` is added to the fraction of lost packets. For an etcd member, the duration of each disk sync is multiplied by `latency`. An etcd leader sends no heartbeats while it waits for its disk, so it loses leadership if a sync outlasts the election timeout.",
   },
   loseApi: {
     scopes: MACHINES,
@@ -105,7 +105,7 @@ const KINDS = {
     label: "API unreachable",
     summary: ({ text }) => `the kubelets of ${text} could not reach any API server`,
     description:
-      "Kubelets cannot reach any API server. Other clients can, and the pods keep running. The nodes become Unknown, and their pods are removed from the endpoints.",
+      "Kubelets cannot reach any API server. Other clients can, and the pods keep running. The nodes' Ready condition becomes `Unknown`, and their pods are removed from the endpoints.",
   },
   notReady: {
     scopes: MACHINES,
@@ -147,7 +147,7 @@ const KINDS = {
     label: "clock skewed",
     summary: ({ text }) => `the clocks of ${text} were skewed`,
     description:
-      "The clocks of nodes are set `back` or run at another `rate`, until the repair corrects them. A node whose clock was set back becomes Unknown for some seconds about once a minute, until the clock has caught up. A fast clock does harm only when it is corrected, because that sets it back. A slow clock does harm if the node renews its lease too rarely (a rate below 0.2 with default timers).",
+      "The nodes' clocks are set back by the duration `back`, or run at `rate` times the correct speed, until the repair. While a clock that was set back catches up, the node's Ready condition becomes `Unknown` for some seconds about once a minute. A fast clock has no effect until the repair sets it back. A slow clock matters only if it makes the node renew its lease too rarely, which with default timers means a `rate` below 0.2.",
   },
   certificate: {
     scopes: [...MACHINES, ...CONTROL_PLANE],
@@ -159,7 +159,7 @@ const KINDS = {
     label: "certificate expired",
     summary: (subject) => `${certificatesOf(subject)} expired`,
     description:
-      "A certificate expires, and is renewed at the repair: the client certificate of a kubelet, controller manager or scheduler, the serving certificate of an API server, or the peer certificate of an etcd member. For kubelets, the effect is that of `apiUnreachable`. All requests of a controller manager or scheduler are refused, so another instance takes its lease, if there is one. An API server keeps its connected clients but accepts no new ones (kubectl, a restarted kubelet or controller manager), so it has no clients once it restarts. An etcd member is unaffected until a connection breaks; after a restart or a partition it cannot rejoin.",
+      "A certificate expires, and is renewed at the repair. It is the client certificate of a kubelet, controller manager or scheduler, the serving certificate of an API server, or the peer certificate of an etcd member. For kubelets, the effect is that of `apiUnreachable`. All requests of a controller manager or scheduler are refused, so another instance takes its lease, if there is one. An API server keeps its connected clients but accepts no new ones (kubectl, a restarted kubelet or controller manager), so it has no clients once it restarts. An etcd member is unaffected until a connection breaks; after a restart or a partition it cannot rejoin.",
   },
 } satisfies Record<string, FailureKind>;
 

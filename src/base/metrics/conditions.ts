@@ -8,8 +8,9 @@ import type { Micros } from "../units/time.js";
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
   noLeader:
-    "always 1, for a period in which a component has no leader and so does no work; periods in close succession share one row, which counts them with the unit `times`",
-  notRecovered: "1 for an etcd recovery (forceNewCluster or restore) that was refused (detail: the reason)",
+    "1 for a period in which a component has no leader and so does no work. Periods in close succession share one row, and `amount` is then their number, with the unit `times`",
+  notRecovered:
+    "1 for an etcd recovery (`forceNewCluster` or `restore`) that was refused (detail: the reason)",
   notReady: "healthy nodes that were marked NotReady",
   unscheduled: "pods that were Pending at the end of the run",
   notReplaced: "pods on failed nodes that were not replaced until they terminated or the run ended",
@@ -21,7 +22,7 @@ export const CONDITIONS = {
   rollOut:
     "Ready pods of the new revision; the row covers a rollout from its start until all pods are updated",
   rollOutFailed:
-    "pods of the new revision in a rollout that exceeded progressDeadlineSeconds (detail: the deadline); Kubernetes reports this but does not roll back",
+    "pods of the new revision in a rollout that exceeded `progressDeadlineSeconds` (detail: the deadline); Kubernetes reports this but does not roll back",
   unprobed: "new pods that got requests before they could serve them, because they have no readiness probe",
   stoppedEarly:
     "requests sent to terminating pods that had exited before the proxies removed them (detail: the number of pods)",
@@ -39,7 +40,7 @@ export const CONDITIONS = {
   ranTwice:
     "StatefulSet pods that ran twice at once, with the old pod on an unreachable node (detail: the pod's name)",
   upgrade:
-    "upgraded nodes; the row covers a rolling upgrade from its start until all nodes are done (detail: the total)",
+    "upgraded nodes; the row covers a rolling upgrade from its start until all nodes are done (detail: the number of nodes to upgrade)",
   preempted: "pods that were preempted by pods of higher priority (detail: the preemptors' workloads)",
   missedRuns: "CronJob runs that were due but never started (detail: the number that were due)",
   shutOut:
@@ -58,26 +59,28 @@ export const CAUSES = {
   processesLost: "every instance of the component is down",
   expired:
     "certificates have expired, so the component's instances are rejected or etcd members cannot reconnect",
-  stillRunning: "the previous run had not finished, and concurrencyPolicy is Forbid",
+  stillRunning: "the CronJob's previous Job had not finished, and `concurrencyPolicy` is `Forbid`",
   noApi: "no API server responded to the component or accepted its connections",
-  unheard: "the control plane received no heartbeats from their kubelets for the grace period",
+  unheard:
+    "the control plane received no heartbeats from the nodes' kubelets for the node monitor grace period",
   allUnheard:
-    "their heartbeats were missing for the grace period and no other node was Ready, so all endpoints are removed and nothing is evicted",
-  clock: "their clocks were set back, so their lease renewals looked older than the previous ones",
-  shortGrace: "the grace period is shorter than two heartbeat intervals, so one late heartbeat exceeds it",
-  message: "see the scheduler's message in the detail",
+    "the nodes' heartbeats were missing for the node monitor grace period and no other node was Ready, so all endpoints are removed and nothing is evicted",
+  clock: "the nodes' clocks were set back, so their lease renewals looked older than the previous ones",
+  shortGrace:
+    "the node monitor grace period is shorter than two heartbeat intervals, so one late heartbeat exceeds it",
+  message: "the scheduler's message in the `detail` column gives the cause",
   waitsForNode: "no replacement is created until the old pod's node returns or its Node object is deleted",
   evictionsHeldBack: "Kubernetes has stopped evictions because too many nodes of the zone are not Ready",
   allZonesLost: "Kubernetes evicts nothing because no node in the cluster is Ready",
   noControllers: "no controller manager is leading",
   tolerated: "the pods still tolerate the taint of their failed node",
   noOwner: "a bare pod has no controller to replace it",
-  lostPods: "pods on failed nodes use up the rollout's maxUnavailable",
+  lostPods: "pods on failed nodes use up the rollout's `maxUnavailable`",
   paused: "the Deployment is paused",
   undone: "the rollout was rolled back",
-  budget: "their PodDisruptionBudget allowed no disruption",
+  budget: "the pods' PodDisruptionBudget allowed no disruption",
   silentNode:
-    "an unreachable node keeps its volumes until 6 minutes after their pods were deleted, or until it is marked out of service",
+    "an unreachable node keeps its volumes until 6 minutes after the pods that use them were deleted, or until the node is marked out of service",
   noCopy: "no replica of the data survived",
   restored:
     "etcd was restored from a backup or from one member's data (detail: the seconds of writes that were lost)",

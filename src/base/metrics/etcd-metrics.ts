@@ -39,7 +39,7 @@ export const ETCD_METRICS = {
     unit: "terms",
     subjects: ["group"],
     label: "Terms",
-    description: "The increase of the highest Raft term.",
+    description: "The amount by which the highest Raft term increased during the run.",
     better: "lower",
   },
   leaderless: {
@@ -64,7 +64,7 @@ export const ETCD_METRICS = {
     subjects: ["clients"],
     label: "Longest write outage",
     description:
-      "The longest period during which no client completed a write. It is censored if an outage lasts until the end of the run.",
+      "The longest period during which no client completed a write. If an outage lasts until the end of the run, the value is only a lower bound (censored).",
     better: "lower",
   },
   linearizableReadOutage: {
@@ -80,7 +80,7 @@ export const ETCD_METRICS = {
     subjects: ["clients"],
     label: "Longest linearizable read outage",
     description:
-      "The longest period during which no client completed a linearizable read. It is censored if an outage lasts until the end of the run.",
+      "The longest period during which no client completed a linearizable read. If an outage lasts until the end of the run, the value is only a lower bound (censored).",
     better: "lower",
   },
   serializableReadOutage: {
@@ -96,7 +96,7 @@ export const ETCD_METRICS = {
     subjects: ["clients"],
     label: "Longest serializable read outage",
     description:
-      "The longest period during which no client completed a serializable read. It is censored if an outage lasts until the end of the run.",
+      "The longest period during which no client completed a serializable read. If an outage lasts until the end of the run, the value is only a lower bound (censored).",
     better: "lower",
   },
   lostWrites: {
@@ -130,7 +130,7 @@ export const ETCD_METRICS = {
     subjects: ["client"],
     label: "Longest outage",
     description:
-      "The longest period during which the client completed no operation. It is censored if an outage lasts until the end of the run.",
+      "The longest period during which the client completed no operation. If an outage lasts until the end of the run, the value is only a lower bound (censored).",
     better: "lower",
   },
   operations: {

@@ -9,7 +9,7 @@ export interface EventKindDefinition {
   readonly detail?: string;
 }
 
-const POD = { subject: "The pod's `NAMESPACE/NAME`", detail: "Its node, if it has one" };
+const POD = { subject: "The pod's `NAMESPACE/NAME`", detail: "The pod's node, if it is bound to one" };
 const NODE = { subject: "The node's name" };
 const SERVICE = { subject: "The Service's `NAMESPACE/NAME`" };
 const FAILURE = { subject: "The failure's name", detail: "`occurrence N`, counted from 1" };

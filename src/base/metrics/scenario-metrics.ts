@@ -120,7 +120,7 @@ export const SCENARIO_METRICS = {
     subjects: ["data", "etcdObjects"],
     label: "Data loss (RPO)",
     description:
-      "How far the most up-to-date surviving copy was behind the acknowledged writes when the primary was lost. With several losses, the longest counts; it is censored if no copy survived. It is reported for each item of `spec.data`, and for `etcd/objects` after etcd was restored from a backup or from one member.",
+      "How far the most up-to-date surviving copy was behind the acknowledged writes when the primary was lost. With several losses, the longest counts. If no copy survived, the value is only a lower bound. It is reported for each item of `spec.data`, and for `etcd/objects` after etcd was restored from a backup or from one member.",
     better: "lower",
     onlyAfterFailure: true,
   },
@@ -237,7 +237,7 @@ export const SCENARIO_METRICS = {
     subjects: ["job"],
     label: "Job completion time",
     description:
-      "The time from the start of the run until the Job's last pod succeeded. It is censored if the Job did not complete.",
+      "The time from the start of the run until the Job's last pod succeeded. If the Job did not complete, the value is only a lower bound (censored).",
     better: "lower",
   },
 
@@ -469,7 +469,7 @@ export const SCENARIO_METRICS = {
     subjects: ["isolation"],
     label: "Pods in violation (peak)",
     description:
-      "The highest number of a workload's pods that violated a required rule of `spec.isolation` at one time: misplaced pods, or the pods by which one failure domain exceeded the number that the rule allows it to hold.",
+      "The highest number of a workload's pods that violated a required rule of `spec.isolation` at one time. It counts misplaced pods, or the excess pods in a failure domain that holds more than the rule allows.",
     better: "lower",
     needs: "isolationAudit",
   },
@@ -506,7 +506,7 @@ function recoveryStage(label: string, event: string): MetricDefinition {
     unit: "s",
     subjects: ["workload"],
     label: `Time until ${label}`,
-    description: `The time from the failure with the workload's longest RTO until ${event}. It is absent if the recovery did not include that stage.`,
+    description: `The time from a failure until ${event}. With several failures, the one with the workload's longest recovery time counts. The metric is absent if the recovery did not include this stage.`,
     better: "lower",
     onlyAfterFailure: true,
   };

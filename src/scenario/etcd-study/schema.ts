@@ -88,7 +88,7 @@ const member = z.strictObject({
   ),
   joinsLater: optional(
     flag,
-    "If true, the member is not part of the initial cluster. It stays down and empty until an addMember event adds it.",
+    "If `true`, the member is not part of the initial cluster. It stays down and empty until an `addMember` event adds it.",
     false,
   ),
 });
@@ -100,17 +100,17 @@ const members = z.union([z.record(name, wholeNumber(0, 100)), z.array(member).mi
 const etcd = z.strictObject({
   heartbeatInterval: optional(
     positiveDuration,
-    "The interval between the leader's heartbeats, which is one Raft tick (etcd --heartbeat-interval).",
+    "The interval between the leader's heartbeats, which is one Raft tick (etcd `--heartbeat-interval`).",
     FLAG.heartbeatInterval,
   ),
   electionTimeout: optional(
     positiveDuration,
-    "How long a follower waits for a heartbeat before it starts an election (etcd --election-timeout). It must be at least 5 heartbeat intervals and at most 50s.",
+    "How long a follower waits for a heartbeat before it starts an election (etcd `--election-timeout`). It must be at least 5 heartbeat intervals and at most 50s.",
     FLAG.electionTimeout,
   ),
   preVote: optional(
     flag,
-    "Whether a member checks that it could win before it starts an election (etcd --pre-vote).",
+    "Whether a member checks that it could win before it starts an election (etcd `--pre-vote`).",
     FLAG.preVote,
   ),
   checkQuorum: optional(
@@ -120,12 +120,12 @@ const etcd = z.strictObject({
   ),
   tickPhase: optional(
     oneOf(["together", "drawn"]),
-    "Whether the members' Raft ticks are synchronized, as if all had started at the same time, or each have a random phase.",
+    "The timing of the members' Raft ticks. `synchronized`: all members tick together, as if they had started at the same time. `random`: each member ticks at a random offset.",
     FLAG.tickPhase,
   ),
   snapshotCount: optional(
     wholeNumber(1),
-    "The number of applied log entries between snapshots (etcd --snapshot-count).",
+    "The number of applied log entries between snapshots (etcd `--snapshot-count`).",
     FLAG.snapshotCount,
   ),
   snapshotCatchUpEntries: optional(
@@ -133,15 +133,15 @@ const etcd = z.strictObject({
     "The number of log entries that are kept after a snapshot, so that slow followers can catch up.",
     FLAG.snapshotCatchUpEntries,
   ),
-  quota: optional(quantity, "The size limit of the database (etcd --quota-backend-bytes).", FLAG.quota),
+  quota: optional(quantity, "The size limit of the database (etcd `--quota-backend-bytes`).", FLAG.quota),
   strictReconfigCheck: optional(
     flag,
-    "Whether membership changes that would lose quorum are rejected (etcd --strict-reconfig-check).",
+    "Whether membership changes that would lose quorum are rejected (etcd `--strict-reconfig-check`).",
     FLAG.strictReconfigCheck,
   ),
   maxLearners: optional(
     wholeNumber(0),
-    "The largest number of learners (etcd --experimental-max-learners).",
+    "The largest number of learners (etcd `--experimental-max-learners`).",
     FLAG.maxLearners,
   ),
 });
@@ -163,10 +163,12 @@ const costs = z.strictObject({
 
 const client = z
   .strictObject({
-    name: name.describe("A unique name, used in results. A writer also uses it as its key."),
+    name: name.describe(
+      "A unique name, used in results. A client that writes also uses its name as the etcd key.",
+    ),
     centre: optional(
       name,
-      "The centre of the client. By default, there is one such client in each centre, named <name>-<centre>.",
+      "The centre of the client. By default, there is one such client in each centre, named `<name>-<centre>`.",
     ),
     op: optional(
       oneOf(["put", "linearizableRead", "serializableRead"]),
@@ -202,8 +204,11 @@ const client = z
       "The time after which the client gives up on an operation.",
       CLIENT.timeout,
     ),
-    reads: optional(name, "For a reader: the writer whose key it reads. Default: the first writer."),
-    valueSize: optional(quantity, "For a writer: the size of each value. Default: a few bytes."),
+    reads: optional(
+      name,
+      "For a client that reads: the name of the writing client whose key it reads. Default: the first client that writes.",
+    ),
+    valueSize: optional(quantity, "For a client that writes: the size of each value. Default: a few bytes."),
   })
   .refine((value) => value.pause === undefined || value.every === undefined, {
     error: "expected at most one of pause and every",
@@ -249,19 +254,19 @@ export const EVENT_KINDS = [
 
 const event = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "A unique name, used in results. Default: <kind>-<target>."),
+    name: optional(name, "A unique name, used in results. Default: `<kind>-<target>`."),
     kind: oneOf(EVENT_KINDS).describe(
-      "What happens. Failures: crash (kill -9), power (power loss), isolate (partitions a member from the other members, or a centre from the rest), linkDown (takes a link down), slow (a link, or the disks of members). Operations: start (a stopped process), moveLeader (to the member), addMember, promote, removeMember, forceNewCluster (from the member's data), backup (of its database), restore (into a new cluster of the members).",
+      "What happens. `crash` kills a process. `power` cuts a host's power. `isolate` partitions a member from the other members, or a centre from the rest. `linkDown` takes a link down. `slow` slows a link or the members' disks. `start` starts a stopped process. `moveLeader` makes the member the leader. `addMember`, `promote` and `removeMember` change the membership. `forceNewCluster` forms a new cluster from the member's data. `backup` copies the member's database. `restore` forms a new cluster of the members from a backup.",
     ),
     scope: scope.describe("The target of the event."),
     at: optional(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
       "The time or times at which the event occurs, from the start of the run.",
     ),
-    every: optional(positiveDuration, "The interval at which the event repeats until the horizon."),
+    every: optional(positiveDuration, "The interval at which the event repeats until the end of the run."),
     timeToFailure: optional(
       distribution,
-      "The distribution of the time until the event occurs, measured from `start` and then from the end of each occurrence.",
+      "The distribution of the time until the event occurs. The first occurrence is timed from `start`, and each later one from the end of the previous occurrence.",
     ),
     after: optional(
       z.strictObject({
@@ -272,7 +277,7 @@ const event = withExactlyOneOf(
     ),
     start: optional(
       duration,
-      "With `every`: the time of the first occurrence, by default one interval after the warm-up. With `timeToFailure`: the time from which it is measured, by default the end of the warm-up.",
+      "With `every`, this is the time of the first occurrence (default: one interval after the warm-up). With `timeToFailure`, the first random delay begins at this time (default: the end of the warm-up).",
     ),
     count: optional(wholeNumber(1), "With `every`: the largest number of occurrences."),
     spread: optional(
@@ -283,26 +288,26 @@ const event = withExactlyOneOf(
     for: optional(distribution, "How long the failure lasts. By default, it is permanent."),
     direction: optional(
       oneOf(["both", "in", "out"]),
-      "For the kind isolate: which traffic is blocked, as seen from the isolated side.",
+      "For the kind `isolate`: which traffic is blocked, as seen from the isolated side.",
       "both",
     ),
     latency: optional(
       positiveNumber(),
-      "For the kind slow: the factor by which the link's delay or the fsync time is multiplied.",
+      "For the kind `slow`: the factor by which the link's delay or the fsync time is multiplied.",
     ),
     oneWay: optional(
       distribution,
-      "For the kind slow on a link: the one-way delay. Use it instead of `latency`.",
+      "For the kind `slow` on a link: the one-way delay. Use it instead of `latency`.",
     ),
     loss: optional(
       fraction,
-      "For the kind slow on a link: the fraction of packets that are lost. It replaces the link's own loss.",
+      "For the kind `slow` on a link: the fraction of packets that are lost. It replaces the link's own loss.",
     ),
     fsync: optional(
       distribution,
-      "For the kind slow on members: the duration of an fsync. Use it instead of `latency`.",
+      "For the kind `slow` on members: the duration of an fsync. Use it instead of `latency`.",
     ),
-    from: optional(name, "For the kind restore: the name of the event that took the backup."),
+    from: optional(name, "For the kind `restore`: the name of the event that took the backup."),
   }),
   ["at", "every", "timeToFailure", "after"],
 );
@@ -350,13 +355,15 @@ const objective = withExactlyOneOf(
     metric: z
       .string()
       .min(1)
-      .describe("The name of a metric in summary.csv, such as writeOutage, lostWrites or timeToWrite."),
+      .describe(
+        "The name of a metric in `summary.csv`, such as `writeOutage`, `lostWrites` or `timeToWrite`.",
+      ),
     of: optional(
       z.string().min(1),
-      "The subject: group, clients, client/<name> or event/<name>, where * matches any characters. By default, it is group (the etcd cluster) or clients (all clients together) if the metric is measured for one of those, and otherwise every client or event.",
+      "What the metric is measured for: `group` (the etcd cluster), `clients` (all clients together), `client/<name>` (one client) or `event/<name>` (one event). `*` matches any characters. The default is the one that the metric is measured for: `group`, `clients`, `client/*` or `event/*`.",
     ),
-    atLeast: optional(bound, "The objective is missed if the mean is below this."),
-    atMost: optional(bound, "The objective is missed if the mean is above this."),
+    atLeast: optional(bound, "The objective is missed if the mean is below this value."),
+    atMost: optional(bound, "The objective is missed if the mean is above this value."),
   }),
   ["atLeast", "atMost"],
 );
@@ -378,13 +385,13 @@ const specFields = {
   ),
   warmUp: optional(
     duration,
-    "The time at the start of each run, in which the cluster starts up, that is excluded from the results.",
+    "The time at the start of each run that is excluded from the results. The etcd cluster starts up during this time.",
     STUDY.warmUp,
   ),
   horizon: positiveDuration.describe("The simulated duration of each run, including the warm-up."),
   network: network.describe("The centres and the network links between them."),
   members: members.describe(
-    "The etcd members, as a list or as the number of members in each centre. In the second form, they are named <centre>-<ordinal from 0>.",
+    "The etcd members, as a list or as a map from each centre to its number of members. Members from a map are named `<centre>-<ordinal from 0>`.",
   ),
   etcd: optional(etcd, "The flags of all etcd members."),
   costs: optional(costs, "The processing times of a member."),
@@ -392,7 +399,7 @@ const specFields = {
   events: optional(z.array(event), "The failures to inject and the operations to perform.", []),
   objectives: optional(
     z.array(objective),
-    "Objectives that every variant must meet; the exit code is 1 otherwise.",
+    "Bounds on metrics that every variant must meet. If one is missed, the exit code is 1.",
     [],
   ),
   metrics: optional(

@@ -19,7 +19,7 @@ const nodeTarget = z.union(
       centre: name.describe("All nodes in a centre.").optional(),
       site: name.describe("All nodes in a site.").optional(),
       nodeOf: workloadReference
-        .describe("The node that runs this workload or pod when the step starts, as kind/namespace/name.")
+        .describe("The node that runs this workload or pod when the step starts, as `kind/namespace/name`.")
         .optional(),
     }),
   ],
@@ -36,21 +36,21 @@ const step = exactlyOne({
   cordon: nodes.describe("Marks nodes as unschedulable (kubectl cordon)."),
   uncordon: nodes.describe("Marks nodes as schedulable again (kubectl uncordon)."),
   drain: nodes.describe(
-    "Drains nodes (kubectl drain --ignore-daemonsets --force). The step cordons them, evicts their pods through the Eviction API, and waits until the pods are gone. An eviction that a PodDisruptionBudget blocks is retried every 5 s.",
+    "Drains nodes (kubectl drain `--ignore-daemonsets --force`). The step cordons them, evicts their pods through the Eviction API, and waits until the pods are gone. An eviction that a PodDisruptionBudget blocks is retried every 5 s.",
   ),
   outOfService: nodes.describe(
-    "Adds the taint node.kubernetes.io/out-of-service to nodes that are down, so that their pods are deleted and their volumes are detached.",
+    "Adds the taint `node.kubernetes.io/out-of-service` to nodes that are down, so that their pods are deleted and their volumes are detached.",
   ),
-  inService: nodes.describe("Removes the taint node.kubernetes.io/out-of-service from nodes."),
+  inService: nodes.describe("Removes the taint `node.kubernetes.io/out-of-service` from nodes."),
   deletePods: z
     .strictObject({
       of: optional(
         workload,
-        "The workload whose pods are deleted, as kind/namespace/name, or one pod, as pod/namespace/name. Default: the pods that triggered `when`.",
+        "The workload whose pods are deleted, as `kind/namespace/name`, or one pod, as `pod/namespace/name`. Default: the pods that triggered `when`.",
       ),
       force: optional(
         flag,
-        "Whether to remove the Pod objects immediately (kubectl delete --force --grace-period=0).",
+        "Whether to remove the Pod objects immediately (kubectl delete `--force --grace-period=0`).",
         false,
       ),
     })
@@ -59,7 +59,7 @@ const step = exactlyOne({
   scale: z
     .strictObject({
       of: workload.describe(
-        "The workload to scale, as deployment/namespace/name or another kind that has replicas.",
+        "The workload to scale, as `deployment/namespace/name` or another kind that has replicas.",
       ),
       replicas: wholeNumber(0).describe("The new number of replicas."),
     })
@@ -67,7 +67,7 @@ const step = exactlyOne({
     .optional(),
   rolloutUndo: workload
     .describe(
-      "Rolls a Deployment back to its previous revision (kubectl rollout undo). Give it as deployment/namespace/name.",
+      "Rolls a Deployment back to its previous revision (kubectl rollout undo). Give it as `deployment/namespace/name`.",
     )
     .optional(),
   promote: name
@@ -77,7 +77,7 @@ const step = exactlyOne({
     .optional(),
   removeMember: z
     .union([z.literal("seen"), name], { error: 'expected the name of an etcd member, or "observed"' })
-    .describe('Removes an etcd member (etcdctl member remove). "observed" removes the members that are down.')
+    .describe("Removes an etcd member (etcdctl member remove). `observed` removes the members that are down.")
     .optional(),
   addMember: name
     .describe(
@@ -86,7 +86,7 @@ const step = exactlyOne({
     .optional(),
   forceNewCluster: name
     .describe(
-      "After quorum is lost, restarts this etcd member as a single-member cluster (etcd --force-new-cluster). The other members are stopped until `addMember` adds them again. Writes that this member had not recorded as committed are lost.",
+      "After quorum is lost, restarts this etcd member as a single-member cluster (etcd `--force-new-cluster`). The other members are stopped until `addMember` adds them again. Writes that this member had not recorded as committed are lost.",
     )
     .optional(),
   backup: name.describe("Takes a snapshot of this etcd member (etcdctl snapshot save).").optional(),
@@ -109,7 +109,7 @@ const step = exactlyOne({
     .optional(),
   reconfigure: exactlyOne({
     nodeMonitorGracePeriod: positiveDuration
-      .describe("A new value for kube-controller-manager --node-monitor-grace-period.")
+      .describe("A new value for kube-controller-manager `--node-monitor-grace-period`.")
       .optional(),
     policy: z
       .string()
@@ -138,7 +138,7 @@ const condition = exactlyOne({
     .optional(),
   rolloutFailed: workload
     .describe(
-      "Triggers when a rollout of this Deployment has made no progress for its progressDeadlineSeconds, which defaults to 600. Give it as deployment/namespace/name.",
+      "Triggers when a rollout of this Deployment has made no progress for its `progressDeadlineSeconds`, which defaults to 600. Give it as `deployment/namespace/name`.",
     )
     .optional(),
   noEtcdLeaderFor: positiveDuration

@@ -41,56 +41,56 @@ const EXPANDER_NAMES = ["least-waste", "most-pods", "least-nodes", "priority", "
 const horizontal = z.strictObject({
   enabled: optional(
     flag,
-    "Whether the controller runs. If false, the HorizontalPodAutoscalers in the manifests have no effect.",
+    "Whether the controller runs. If `false`, the HorizontalPodAutoscalers in the manifests have no effect.",
     true,
   ),
   syncPeriod: optional(
     positiveDuration,
-    "How often each HorizontalPodAutoscaler is evaluated (kube-controller-manager --horizontal-pod-autoscaler-sync-period).",
+    "How often each HorizontalPodAutoscaler is evaluated (kube-controller-manager `--horizontal-pod-autoscaler-sync-period`).",
     AUTOSCALING_DEFAULTS.syncPeriod,
   ),
   downscaleStabilization: optional(
     duration,
-    "The controller does not scale down below its highest recommendation in this window (--horizontal-pod-autoscaler-downscale-stabilization).",
+    "The controller does not scale down below its highest recommendation in this window (`--horizontal-pod-autoscaler-downscale-stabilization`).",
     AUTOSCALING_DEFAULTS.downscaleStabilization,
   ),
   tolerance: optional(
     fraction,
-    "How far the ratio of a metric to its target may differ from 1 before the controller scales (--horizontal-pod-autoscaler-tolerance).",
+    "How far the ratio of a metric to its target may differ from 1 before the controller scales (`--horizontal-pod-autoscaler-tolerance`).",
     AUTOSCALING_DEFAULTS.tolerance,
   ),
   cpuInitializationPeriod: optional(
     duration,
-    "The period after a pod starts during which its CPU samples may be ignored (--horizontal-pod-autoscaler-cpu-initialization-period).",
+    "The period after a pod starts during which its CPU samples may be ignored (`--horizontal-pod-autoscaler-cpu-initialization-period`).",
     AUTOSCALING_DEFAULTS.cpuInitializationPeriod,
   ),
   initialReadinessDelay: optional(
     duration,
-    "The period after a pod starts during which readiness changes count as its initial readiness (--horizontal-pod-autoscaler-initial-readiness-delay).",
+    "The period after a pod starts during which readiness changes count as its initial readiness (`--horizontal-pod-autoscaler-initial-readiness-delay`).",
     AUTOSCALING_DEFAULTS.initialReadinessDelay,
   ),
 });
 
 const scaleDown = z.strictObject({
-  enabled: optional(flag, "Whether the Cluster Autoscaler removes nodes (--scale-down-enabled).", true),
+  enabled: optional(flag, "Whether the Cluster Autoscaler removes nodes (`--scale-down-enabled`).", true),
   utilizationThreshold: optional(
     fraction,
-    "A node is considered for removal only if its pods request less than this fraction of its resources (--scale-down-utilization-threshold).",
+    "A node is considered for removal only if its pods request less than this fraction of its resources (`--scale-down-utilization-threshold`).",
     NODE_DEFAULTS.utilizationThreshold,
   ),
   unneededTime: optional(
     duration,
-    "How long a node must be unneeded before it is removed (--scale-down-unneeded-time).",
+    "How long a node must be unneeded before it is removed (`--scale-down-unneeded-time`).",
     NODE_DEFAULTS.unneededTime,
   ),
   unreadyTime: optional(
     duration,
-    "How long a NotReady node must be unneeded before it is removed (--scale-down-unready-time).",
+    "How long a NotReady node must be unneeded before it is removed (`--scale-down-unready-time`).",
     NODE_DEFAULTS.unreadyTime,
   ),
   delayAfterAdd: optional(
     duration,
-    "How long scale-down is suspended after a scale-up (--scale-down-delay-after-add).",
+    "How long scale-down is suspended after a scale-up (`--scale-down-delay-after-add`).",
     NODE_DEFAULTS.delayAfterAdd,
   ),
 });
@@ -98,17 +98,17 @@ const scaleDown = z.strictObject({
 const disruption = z.strictObject({
   consolidationPolicy: optional(
     oneOf(["WhenEmptyOrUnderutilized", "WhenEmpty"]),
-    "Which nodes Karpenter may consolidate (NodePool spec.disruption.consolidationPolicy). With WhenEmpty, nodes that run workload pods are kept.",
+    "Which nodes Karpenter may consolidate (NodePool `spec.disruption.consolidationPolicy`). With `WhenEmpty`, nodes that run workload pods are kept.",
     "WhenEmptyOrUnderutilized",
   ),
   consolidateAfter: optional(
     duration,
-    "How long Karpenter waits after the last pod arrived on a node before it consolidates that node (NodePool spec.disruption.consolidateAfter).",
+    "How long Karpenter waits after the last pod arrived on a node before it consolidates that node (NodePool `spec.disruption.consolidateAfter`).",
     NODE_DEFAULTS.consolidateAfter,
   ),
   budget: optional(
     fraction,
-    "The fraction of the nodes that may be disrupted at the same time, rounded up (NodePool spec.disruption.budgets).",
+    "The fraction of the nodes that may be disrupted at the same time, rounded up (NodePool `spec.disruption.budgets`).",
     NODE_DEFAULTS.budget,
   ),
 });
@@ -139,27 +139,27 @@ const nodes = z.strictObject({
   ),
   expander: optional(
     z.array(oneOf(EXPANDER_NAMES)).min(1),
-    "The strategies that choose a pool when several could be scaled up (Cluster Autoscaler --expander). Each one breaks the ties of the previous one.",
+    "The strategies that choose a pool when several could be scaled up (Cluster Autoscaler `--expander`). Each one breaks the ties of the previous one.",
     NODE_DEFAULTS.expander,
   ),
   priorities: optional(
     z.record(z.string().regex(/^[0-9]+$/, { error: "expected a whole number" }), z.array(z.string().min(1))),
-    "The configuration of the `priority` expander. It maps each priority to regular expressions that match pool names of the form <centre>/<pool>. The highest priority wins.",
+    "The configuration of the `priority` expander. It maps each priority to regular expressions that match pool names of the form `<centre>/<pool>`. The highest priority wins.",
     {},
   ),
   balanceSimilar: optional(
     flag,
-    "Whether a scale-up is balanced among similar pools (Cluster Autoscaler --balance-similar-node-groups).",
+    "Whether a scale-up is balanced among similar pools (Cluster Autoscaler `--balance-similar-node-groups`).",
     false,
   ),
   scanInterval: optional(
     positiveDuration,
-    "How often the cluster is evaluated for scaling (Cluster Autoscaler --scan-interval).",
+    "How often the cluster is evaluated for scaling (Cluster Autoscaler `--scan-interval`).",
     NODE_DEFAULTS.scanInterval,
   ),
   maxNodesTotal: optional(
     wholeNumber(1),
-    "The cluster is not scaled up beyond this number of nodes (Cluster Autoscaler --max-nodes-total). Default: no limit.",
+    "The cluster is not scaled up beyond this number of nodes (Cluster Autoscaler `--max-nodes-total`). Default: no limit.",
   ),
   scaleDown: optional(scaleDown, "The Cluster Autoscaler's settings for removing nodes."),
   disruption: optional(
@@ -171,7 +171,7 @@ const nodes = z.strictObject({
 const metric = z.strictObject({
   name: z.string().min(1).describe("The name of the metric in the HorizontalPodAutoscaler."),
   is: oneOf(["requests", "waiting"]).describe(
-    "What the metric measures. requests: the requests served per second. waiting: the unfinished requests, both queued and in progress.",
+    "What the metric measures. `requests`: the requests served per second. `waiting`: the unfinished requests, both queued and in progress.",
   ),
   service: optional(namespacedName, "For an External metric: the Service whose requests it measures."),
 });
@@ -186,7 +186,7 @@ export const autoscaling = z.strictObject({
   nodes: optional(nodes, "Enables a node autoscaler. Its node groups are the pools that set `min` or `max`."),
   metricsResolution: optional(
     positiveDuration,
-    "How often CPU and memory usage are sampled (metrics-server --metric-resolution).",
+    "How often CPU and memory usage are sampled (metrics-server `--metric-resolution`).",
     AUTOSCALING_DEFAULTS.resolution,
   ),
   metrics: optional(

@@ -37,27 +37,27 @@ const etcd = z.strictObject({
   ),
   learners: optional(
     countByCentre,
-    "The number of learners (non-voting members) in each centre. They are numbered after the voting members. API servers do not use a learner until an actor promotes it.",
+    "The number of learners (non-voting members) in each centre. They are numbered after the voting members. API servers do not use a learner until a `promote` step in `spec.actors` promotes it.",
   ),
   heartbeatInterval: optional(
     positiveDuration,
-    "The interval between the leader's heartbeats, which is one Raft tick (etcd --heartbeat-interval).",
+    "The interval between the leader's heartbeats, which is one Raft tick (etcd `--heartbeat-interval`).",
     ETCD_DEFAULTS.heartbeatInterval,
   ),
   electionTimeout: optional(
     positiveDuration,
-    "How long a follower waits for a heartbeat before it starts an election (etcd --election-timeout). It must be at least 5 heartbeat intervals and at most 50s.",
+    "How long a follower waits for a heartbeat before it starts an election (etcd `--election-timeout`). It must be at least 5 heartbeat intervals and at most 50s.",
     ETCD_DEFAULTS.electionTimeout,
   ),
   preVote: optional(
     flag,
-    "Whether a member checks that it could win before it starts an election (etcd --pre-vote).",
+    "Whether a member checks that it could win before it starts an election (etcd `--pre-vote`).",
     ETCD_DEFAULTS.preVote,
   ),
   fsync: optional(distribution, "The duration of one fsync of the write-ahead log.", ETCD_DEFAULTS.fsync),
   tickPhase: optional(
     oneOf(["together", "drawn"]),
-    "Whether the members' Raft ticks are synchronized, as if all had started at the same time, or each have a random phase.",
+    "The timing of the members' Raft ticks. `synchronized`: all members tick together, as if they had started at the same time. `random`: each member ticks at a random offset.",
     ETCD_DEFAULTS.tickPhase,
   ),
   start: optional(
@@ -89,27 +89,27 @@ const apiServer = z.strictObject({
   ),
   maxRequestsInflight: optional(
     wholeNumber(1),
-    "The largest number of concurrent read requests (kube-apiserver --max-requests-inflight). Further requests are rejected with status 429 and retried after a second.",
+    "The largest number of concurrent read requests (kube-apiserver `--max-requests-inflight`). Further requests are rejected with status 429 and retried after a second.",
     API_SERVER_DEFAULTS.maxRequestsInflight,
   ),
   maxMutatingRequestsInflight: optional(
     wholeNumber(1),
-    "The largest number of concurrent write requests (kube-apiserver --max-mutating-requests-inflight). Further requests are rejected with status 429 and retried.",
+    "The largest number of concurrent write requests (kube-apiserver `--max-mutating-requests-inflight`). Further requests are rejected with status 429 and retried.",
     API_SERVER_DEFAULTS.maxMutatingRequestsInflight,
   ),
   defaultNotReadyTolerationSeconds: optional(
     wholeNumber(0),
-    "How long a pod without its own toleration stays on a node with the not-ready taint (kube-apiserver --default-not-ready-toleration-seconds).",
+    "How long a pod without its own toleration stays on a node with the not-ready taint (kube-apiserver `--default-not-ready-toleration-seconds`).",
     API_SERVER_DEFAULTS.defaultNotReadyTolerationSeconds,
   ),
   defaultUnreachableTolerationSeconds: optional(
     wholeNumber(0),
-    "How long a pod without its own toleration stays on a node with the unreachable taint (kube-apiserver --default-unreachable-toleration-seconds).",
+    "How long a pod without its own toleration stays on a node with the unreachable taint (kube-apiserver `--default-unreachable-toleration-seconds`).",
     API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds,
   ),
   enableAdmissionPlugins: optional(
     z.array(oneOf(ADMISSION_PLUGINS)),
-    "The admission plugins to enable in addition to the default ones (kube-apiserver --enable-admission-plugins). PodTolerationRestriction lets all pods except BestEffort pods tolerate the memory-pressure taint.",
+    "The admission plugins to enable in addition to the default ones (kube-apiserver `--enable-admission-plugins`). PodTolerationRestriction lets all pods except BestEffort pods tolerate the memory-pressure taint.",
   ),
   start: optional(
     distribution,
@@ -118,12 +118,12 @@ const apiServer = z.strictObject({
   ),
   etcdMembers: optional(
     oneOf(["all", "ownCentre"]),
-    "The etcd members that each API server uses (kube-apiserver --etcd-servers): all of them, or only those in its own centre, as with stacked etcd. Clients stop using an API server that has lost its members.",
+    "The etcd members that each API server uses (kube-apiserver `--etcd-servers`). `all`: every member. `ownCentre`: only the members in the API server's centre, as with stacked etcd. Clients stop using an API server that has lost its etcd members.",
     API_SERVER_DEFAULTS.etcdMembers,
   ),
   clients: optional(
     oneOf(["all", "ownCentre"]),
-    "The API servers that the kubelets, controllers, schedulers and actors in a centre use: all of them, starting with those in their own centre, or only those in their own centre.",
+    "The API servers that the kubelets, controllers, schedulers and human operators use. `all`: every API server, starting with those in the client's centre. `ownCentre`: only the API servers in the client's centre.",
     API_SERVER_DEFAULTS.clients,
   ),
   failover: optional(
@@ -136,17 +136,17 @@ const apiServer = z.strictObject({
 const leaderElectionFields = {
   leaseDuration: optional(
     positiveDuration,
-    "How long the other instances wait after the last observed renewal before they try to acquire the lease (--leader-elect-lease-duration).",
+    "How long the other instances wait after the last observed renewal before they try to acquire the lease (`--leader-elect-lease-duration`).",
     LEADER_ELECTION_DEFAULTS.leaseDuration,
   ),
   renewDeadline: optional(
     positiveDuration,
-    "How long the leader tries to renew its lease before it stops leading (--leader-elect-renew-deadline).",
+    "How long the leader tries to renew its lease before it stops leading (`--leader-elect-renew-deadline`).",
     LEADER_ELECTION_DEFAULTS.renewDeadline,
   ),
   retryPeriod: optional(
     positiveDuration,
-    "The interval between attempts to acquire or renew the lease (--leader-elect-retry-period).",
+    "The interval between attempts to acquire or renew the lease (`--leader-elect-retry-period`).",
     LEADER_ELECTION_DEFAULTS.retryPeriod,
   ),
 };
@@ -165,42 +165,42 @@ const controllerManager = z.strictObject({
   restart: optional(distribution, RESTART, LEADER_ELECTION_DEFAULTS.restart),
   nodeMonitorPeriod: optional(
     positiveDuration,
-    "How often the node lifecycle controller checks the health of the nodes (--node-monitor-period).",
+    "How often the node lifecycle controller checks the health of the nodes (`--node-monitor-period`).",
     CONTROLLER_MANAGER_DEFAULTS.nodeMonitorPeriod,
   ),
   nodeMonitorGracePeriod: optional(
     positiveDuration,
-    "How long a node may send no heartbeat before its Ready condition is set to Unknown (--node-monitor-grace-period).",
+    "How long a node may send no heartbeat before its Ready condition is set to Unknown (`--node-monitor-grace-period`).",
     CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod,
   ),
   nodeEvictionRate: optional(
     z.number().min(0),
-    "The number of failed nodes per second, in each zone, that are tainted for eviction (--node-eviction-rate).",
+    "The number of failed nodes per second, in each zone, that are tainted for eviction (`--node-eviction-rate`).",
     CONTROLLER_MANAGER_DEFAULTS.nodeEvictionRate,
   ),
   secondaryNodeEvictionRate: optional(
     z.number().min(0),
-    "The eviction rate, in nodes per second, in a zone that is unhealthy (--secondary-node-eviction-rate).",
+    "The eviction rate, in nodes per second, in a zone that is unhealthy (`--secondary-node-eviction-rate`).",
     CONTROLLER_MANAGER_DEFAULTS.secondaryNodeEvictionRate,
   ),
   unhealthyZoneThreshold: optional(
     fraction,
-    "The fraction of a zone's nodes that must be NotReady for the zone to count as unhealthy (--unhealthy-zone-threshold).",
+    "The fraction of a zone's nodes that must be NotReady for the zone to count as unhealthy (`--unhealthy-zone-threshold`).",
     CONTROLLER_MANAGER_DEFAULTS.unhealthyZoneThreshold,
   ),
   largeClusterSizeThreshold: optional(
     wholeNumber(0),
-    "Evictions stop in an unhealthy zone that has at most this many nodes (--large-cluster-size-threshold).",
+    "Evictions stop in an unhealthy zone that has at most this many nodes (`--large-cluster-size-threshold`).",
     CONTROLLER_MANAGER_DEFAULTS.largeClusterSizeThreshold,
   ),
   kubeAPIQPS: optional(
     positiveNumber(),
-    "The sustained number of API requests per second for each controller (--kube-api-qps).",
+    "The sustained number of API requests per second for each controller (`--kube-api-qps`).",
     CONTROLLER_MANAGER_DEFAULTS.kubeAPIQPS,
   ),
   kubeAPIBurst: optional(
     wholeNumber(1),
-    "The largest burst of API requests for each controller (--kube-api-burst).",
+    "The largest burst of API requests for each controller (`--kube-api-burst`).",
     CONTROLLER_MANAGER_DEFAULTS.kubeAPIBurst,
   ),
   monitorPassPerNode: optional(
@@ -240,7 +240,7 @@ const controllerManager = z.strictObject({
   ),
   disableForceDetachOnTimeout: optional(
     flag,
-    "If true, a volume is not detached by force from an unresponsive node after 6 minutes, but only once the node is tainted as out of service (--disable-force-detach-on-timeout).",
+    "If `true`, a volume is not detached by force from an unresponsive node after 6 minutes, but only once the node is tainted as out of service (`--disable-force-detach-on-timeout`).",
     CONTROLLER_MANAGER_DEFAULTS.disableForceDetachOnTimeout,
   ),
   jobSyncDelay: optional(
@@ -258,7 +258,7 @@ export const configuration = z.union([path, inlineConfiguration], {
 const scheduler = z.strictObject({
   configuration: optional(
     configuration,
-    "A KubeSchedulerConfiguration, as a file path or inline. Its profiles, leaderElection, clientConnection and backoff settings are used. Default: kube-scheduler's defaults.",
+    "A KubeSchedulerConfiguration, as a file path or inline. Its profiles, `leaderElection`, `clientConnection` and backoff settings are used. Default: kube-scheduler's defaults.",
   ),
   instances: optional(instances, INSTANCES),
   restart: optional(distribution, RESTART, LEADER_ELECTION_DEFAULTS.restart),
@@ -274,12 +274,12 @@ const scheduler = z.strictObject({
   ),
   podMaxInUnschedulablePodsDuration: optional(
     positiveDuration,
-    "The longest time that a pod stays in the unschedulable queue before it is retried (--pod-max-in-unschedulable-pods-duration).",
+    "The longest time that a pod stays in the unschedulable queue before it is retried (`--pod-max-in-unschedulable-pods-duration`).",
     SCHEDULER_DEFAULTS.podMaxInUnschedulablePodsDuration,
   ),
   unschedulableFlush: optional(
     positiveDuration,
-    "How often the scheduler checks for pods that have exceeded podMaxInUnschedulablePodsDuration.",
+    "How often the scheduler checks for pods that have exceeded `podMaxInUnschedulablePodsDuration`.",
     SCHEDULER_DEFAULTS.unschedulableFlush,
   ),
   popFromBackoff: optional(
@@ -292,12 +292,12 @@ const scheduler = z.strictObject({
 const featureGates = z.strictObject({
   HPAScaleToZero: optional(
     flag,
-    "Allows a HorizontalPodAutoscaler to have minReplicas 0. This gate is disabled by default in Kubernetes 1.36.",
+    "Allows a HorizontalPodAutoscaler to have `minReplicas` 0. This gate is disabled by default in Kubernetes 1.36.",
     CONTROLLER_MANAGER_DEFAULTS.scaleToZero,
   ),
   MaxUnavailableStatefulSet: optional(
     flag,
-    "Lets a StatefulSet's rolling update replace up to maxUnavailable pods at a time instead of one. This gate is disabled by default in Kubernetes 1.36.",
+    "Lets a StatefulSet's rolling update replace up to `maxUnavailable` pods at a time instead of one. This gate is disabled by default in Kubernetes 1.36.",
     CONTROLLER_MANAGER_DEFAULTS.maxUnavailableStatefulSet,
   ),
 });
@@ -305,27 +305,27 @@ const featureGates = z.strictObject({
 export const controlPlane = z.strictObject({
   mode: optional(
     oneOf(["full", "ideal"]),
-    "How the control plane is simulated. full: etcd, API servers, controllers and kubelets have latencies and can fail. ideal: every write takes effect immediately and nothing fails, which suits studies of pod placement alone.",
+    "How the control plane is simulated. `full`: etcd, API servers, controllers and kubelets have latencies and can fail. `ideal`: every write takes effect immediately and nothing fails, which suits studies of pod placement alone.",
     "full",
   ),
   etcd: optional(etcd, "The cluster's etcd members and their settings."),
   apiServers: optional(
     countByCentre,
-    "The number of API servers in each centre. They are named kube-apiserver-<centre>-<ordinal from 0>. Default: one in each centre that has an etcd member.",
+    "The number of API servers in each centre. They are named `kube-apiserver-<centre>-<ordinal from 0>`. Default: one in each centre that has an etcd member.",
   ),
   apiServer: optional(apiServer, "The settings of all kube-apiserver instances."),
   controllerManager: optional(controllerManager, "The settings of kube-controller-manager."),
   scheduler: optional(scheduler, "The settings of kube-scheduler."),
   featureGates: optional(
     featureGates,
-    "The feature gates of kube-apiserver and kube-controller-manager (--feature-gates).",
+    "The feature gates of kube-apiserver and kube-controller-manager (`--feature-gates`).",
   ),
 });
 
 export const kubelet = z.strictObject({
   nodeLeaseDurationSeconds: optional(
     wholeNumber(1),
-    "The duration of the node's Lease (KubeletConfiguration nodeLeaseDurationSeconds). The kubelet renews the Lease after a quarter of this time.",
+    "The duration of the node's Lease (KubeletConfiguration `nodeLeaseDurationSeconds`). The kubelet renews the Lease after a quarter of this time.",
     KUBELET_DEFAULTS.nodeLeaseDurationSeconds,
   ),
   leaseJitter: optional(
@@ -335,17 +335,17 @@ export const kubelet = z.strictObject({
   ),
   nodeStatusUpdateFrequency: optional(
     positiveDuration,
-    "How often the kubelet computes the node's status (KubeletConfiguration nodeStatusUpdateFrequency).",
+    "How often the kubelet computes the node's status (KubeletConfiguration `nodeStatusUpdateFrequency`).",
     KUBELET_DEFAULTS.nodeStatusUpdateFrequency,
   ),
   kubeAPIQPS: optional(
     positiveNumber(),
-    "The sustained number of API requests per second for each kubelet (KubeletConfiguration kubeAPIQPS).",
+    "The sustained number of API requests per second for each kubelet (KubeletConfiguration `kubeAPIQPS`).",
     KUBELET_DEFAULTS.kubeAPIQPS,
   ),
   kubeAPIBurst: optional(
     wholeNumber(1),
-    "The largest burst of API requests for each kubelet (KubeletConfiguration kubeAPIBurst).",
+    "The largest burst of API requests for each kubelet (KubeletConfiguration `kubeAPIBurst`).",
     KUBELET_DEFAULTS.kubeAPIBurst,
   ),
   sandbox: optional(
@@ -380,17 +380,17 @@ export const kubelet = z.strictObject({
   ),
   termination: optional(
     distribution,
-    "The time from SIGTERM until a pod's last container exits. It is limited by the pod's terminationGracePeriodSeconds.",
+    "The time from SIGTERM until a pod's last container exits. It is limited by the pod's `terminationGracePeriodSeconds`.",
     KUBELET_DEFAULTS.termination,
   ),
   shutdownGracePeriod: optional(
     duration,
-    "The total time that pods get to terminate during a graceful node shutdown (KubeletConfiguration shutdownGracePeriod). It applies to failures of kind shutdown.",
+    "The total time that pods get to terminate during a graceful node shutdown (KubeletConfiguration `shutdownGracePeriod`). It applies to failures of kind `shutdown`.",
     KUBELET_DEFAULTS.shutdownGracePeriod,
   ),
   shutdownGracePeriodCriticalPods: optional(
     duration,
-    "The part of shutdownGracePeriod that is reserved for pods with a system priority class (KubeletConfiguration shutdownGracePeriodCriticalPods).",
+    "The part of `shutdownGracePeriod` that is reserved for pods with a system priority class (KubeletConfiguration `shutdownGracePeriodCriticalPods`).",
     KUBELET_DEFAULTS.shutdownGracePeriodCriticalPods,
   ),
   boot: optional(
@@ -400,12 +400,12 @@ export const kubelet = z.strictObject({
   ),
   cpuManagerPolicy: optional(
     oneOf(["none", "static"]),
-    "The CPU manager policy (KubeletConfiguration cpuManagerPolicy). With static, containers of Guaranteed pods that request whole cores get exclusive cores.",
+    "The CPU manager policy (KubeletConfiguration `cpuManagerPolicy`). With `static`, containers of Guaranteed pods that request whole cores get exclusive cores.",
     "none",
   ),
   topologyManagerPolicy: optional(
     oneOf(["none", "best-effort", "restricted", "single-numa-node"]),
-    "Whether a container's exclusive cores must be aligned with the pool's `numaNodes` (KubeletConfiguration topologyManagerPolicy, with the container scope).",
+    "Whether a container's exclusive cores must be aligned with the pool's `numaNodes` (KubeletConfiguration `topologyManagerPolicy`, with the container scope).",
     "none",
   ),
 });
@@ -418,14 +418,14 @@ export const network = z.strictObject({
   ),
   proxyMinSyncPeriod: optional(
     duration,
-    "The shortest interval between kube-proxy syncs, during which changes are batched (KubeProxyConfiguration minSyncPeriod). In ipvs mode, the default is 0s.",
+    "The shortest interval between kube-proxy syncs, during which changes are batched (KubeProxyConfiguration `minSyncPeriod`). In `ipvs` mode, the default is `0s`.",
     NETWORK_DEFAULTS.proxyMinSyncPeriod,
   ),
   proxy: optional(
     z.strictObject({
       mode: optional(
         oneOf(["iptables", "ipvs", "nftables"]),
-        "The proxy mode (KubeProxyConfiguration mode). By default, ipvs applies each change immediately, and the other modes wait for `proxyMinSyncPeriod` after a sync.",
+        "The proxy mode (KubeProxyConfiguration mode). By default, `ipvs` applies each change immediately, and the other modes wait for `proxyMinSyncPeriod` after a sync.",
         "iptables",
       ),
     }),
@@ -438,7 +438,7 @@ export const network = z.strictObject({
   ),
   healRetransmission: optional(
     flag,
-    "If true, traffic over a repaired link resumes only at the next TCP retransmission, whose interval doubles during the outage. If false, it resumes immediately.",
+    "If `true`, traffic over a repaired link resumes only at the next TCP retransmission, whose interval doubles during the outage. If `false`, it resumes immediately.",
     NETWORK_DEFAULTS.healRetransmission,
   ),
   doors: optional(

@@ -7,19 +7,19 @@ const copies = z.strictObject({
   from: name.describe("The centre of the primary, which accepts the writes."),
   to: name.describe("The centre of the replica."),
   mode: oneOf(["sync", "semiSync", "async"]).describe(
-    "The replication mode. sync: a write is acknowledged once the replica has it, so writes block while the replica is unreachable. semiSync: writes block for at most `timeout`, and then the primary continues alone. async: writes are acknowledged immediately.",
+    "The replication mode. `sync`: a write is acknowledged once the replica has it, so writes block while the replica is unreachable. `semiSync`: writes block for at most `timeout`, and then the primary continues alone. `async`: writes are acknowledged immediately.",
   ),
-  lag: optional(duration, "For async: the replication lag.", "1s"),
+  lag: optional(duration, "For `async`: the replication lag.", "1s"),
   timeout: optional(
     positiveDuration,
-    "For semiSync: how long the primary waits for the replica (MySQL rpl_semi_sync_source_timeout).",
+    "For `semiSync`: how long the primary waits for the replica (MySQL `rpl_semi_sync_source_timeout`).",
     "10s",
   ),
 });
 
 export const dataItem = z
   .strictObject({
-    of: z.string().min(1).describe("The owner of the data: `etcd`, or a workload as kind/namespace/name."),
+    of: z.string().min(1).describe("The owner of the data: `etcd`, or a workload as `kind/namespace/name`."),
     copies: optional(
       z.union([copies, z.array(copies).min(1)], { error: "expected {from, to, mode}, or a list of them" }),
       "One or more replicas, all with the same primary. Omit this field for etcd, whose members are its replicas.",

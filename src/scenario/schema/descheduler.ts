@@ -14,7 +14,7 @@ const DEFAULT_INTERVAL = "5m";
 export const descheduler = z.strictObject({
   every: optional(
     positiveDuration,
-    "How often the descheduler runs (--descheduling-interval).",
+    "How often the descheduler runs (`--descheduling-interval`).",
     DEFAULT_INTERVAL,
   ),
   plugins: optional(

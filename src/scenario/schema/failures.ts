@@ -18,12 +18,12 @@ import { linkEnds } from "./topology.js";
 /** The scopes that select a single target. */
 const singleScopes = {
   node: name.describe("A node, by name.").optional(),
-  rack: name.describe("A rack, named <centre>-r<ordinal from 1>.").optional(),
+  rack: name.describe("A rack, named `<centre>-r<ordinal from 1>`.").optional(),
   centre: name.describe("A centre, by name.").optional(),
   site: name.describe("A site, by name.").optional(),
   nodeOf: workloadReference
     .describe(
-      "The node that runs a workload (kind/namespace/name) or a pod (pod/namespace/name) when the failure occurs. If the workload has several pods, the oldest one is used.",
+      "The node that runs a workload (`kind/namespace/name`) or a pod (`pod/namespace/name`) when the failure occurs. If the workload has several pods, the oldest one is used.",
     )
     .optional(),
   link: z
@@ -31,23 +31,23 @@ const singleScopes = {
     .describe("One direction of the link between two centres.")
     .optional(),
   between: linkEnds.between.optional(),
-  etcdMember: name.describe("An etcd member, named etcd-<centre>-<ordinal from 0>.").optional(),
-  apiServer: name.describe("An API server, named kube-apiserver-<centre>-<ordinal from 0>.").optional(),
+  etcdMember: name.describe("An etcd member, named `etcd-<centre>-<ordinal from 0>`.").optional(),
+  apiServer: name.describe("An API server, named `kube-apiserver-<centre>-<ordinal from 0>`.").optional(),
   controllerManager: name.describe("The kube-controller-manager instance in this centre.").optional(),
   scheduler: name.describe("The kube-scheduler instance in this centre.").optional(),
   containersOf: workloadReference
     .describe(
-      "The containers in all pods of a workload (kind/namespace/name), or in one pod (pod/namespace/name). The kubelets restart them.",
+      "The containers in all pods of a workload (`kind/namespace/name`), or in one pod (`pod/namespace/name`). The kubelets restart them.",
     )
     .optional(),
   sandboxesOf: workloadReference
     .describe(
-      "The sandboxes of all pods of a workload (kind/namespace/name), or of one pod (pod/namespace/name). Each pod restarts with a new IP address.",
+      "The sandboxes of all pods of a workload (`kind/namespace/name`), or of one pod (`pod/namespace/name`). Each pod restarts with a new IP address.",
     )
     .optional(),
   door: name
     .describe(
-      "A host of an entry point, named <entry point>-<centre>-<ordinal from 0> or <entry point>-<node>. For the kind dns, give the name of the entry point.",
+      "A host of an entry point, named `<entry point>-<centre>-<ordinal from 0>` or `<entry point>-<node>`. For the kind `dns`, give the name of the entry point.",
     )
     .optional(),
 };
@@ -71,9 +71,9 @@ const scope = exactlyOne({
 
 export const failure = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "A unique name, used in results. Default: <kind>-<target>."),
+    name: optional(name, "A unique name, used in results. Default: `<kind>-<target>`."),
     kind: oneOf(FAILURE_KIND_NAMES).describe(
-      "What happens to the target. docs/reference/failure-kinds.md describes each kind and its scopes.",
+      "What happens to the target. `docs/reference/failure-kinds.md` describes each kind and its scopes.",
     ),
     scope: scope.describe("The target of the failure."),
     at: optional(
@@ -85,21 +85,25 @@ export const failure = withExactlyOneOf(
     start: optional(duration, "With `every`: the time of the first occurrence. Default: after one interval."),
     latency: optional(
       positiveNumber(),
-      "For the kind slow: the factor by which the link's latency or the disk's sync time is multiplied.",
+      "For the kind `slow`: the factor by which the link's latency or the disk's sync time is multiplied.",
       1,
     ),
-    loss: optional(fraction, "For the kind slow: the additional fraction of packets that the link loses.", 0),
-    back: optional(positiveDuration, "For the kind clock: how far the clocks are set back."),
+    loss: optional(
+      fraction,
+      "For the kind `slow`: the additional fraction of packets that the link loses.",
+      0,
+    ),
+    back: optional(positiveDuration, "For the kind `clock`: how far the clocks are set back."),
     rate: optional(
       positiveNumber(),
-      "For the kind clock: the speed of the clocks, as a multiple of the correct speed.",
+      "For the kind `clock`: the speed of the clocks, as a multiple of the correct speed.",
       1,
     ),
     timeToFailure: optional(
       z.union([distribution, z.literal("published")], {
         error: 'expected a distribution of durations, or "published"',
       }),
-      "The distribution of the time until the failure occurs, measured from `notBefore` and then from each repair. `published` uses published failure rates and repair times for nodes, racks, centres and links.",
+      "The distribution of the time until the failure occurs. The first occurrence is timed from `notBefore`, and each later one from the previous repair. `published` uses published failure rates and repair times for nodes, racks, centres and links.",
     ),
     notBefore: optional(
       duration,

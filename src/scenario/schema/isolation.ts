@@ -71,15 +71,15 @@ export const isolationRule = withExactlyOneOf(
   z.strictObject({
     name: name.describe("A unique name, used in results."),
     of: subjects.describe(
-      "The workloads that the rule applies to. `exclusive` and `atMost` apply to them as a group, and other rules to each separately. Give kind/namespace/name, where * matches any characters, or namespace/NAME for all workloads in a namespace, or a list of these, or {labels: ...}.",
+      "The workloads that the rule applies to. Give `kind/namespace/name`, `namespace/NAME` (all workloads in a namespace) or a list of these. `*` matches any characters. To select by label, give `{labels: ...}`. `exclusive` and `atMost` apply to the workloads as a group. Other rules apply to each workload separately.",
     ),
     over: optional(
       domain,
-      "Spreads the workload's pods evenly over failure domains of this kind (topologySpreadConstraints).",
+      "Spreads the workload's pods evenly over failure domains of this kind (`topologySpreadConstraints`).",
     ),
     skew: optional(
       wholeNumber(1, 1000),
-      "With `over`: the largest allowed difference in the number of pods between two domains (maxSkew).",
+      "With `over`: the largest allowed difference in the number of pods between two domains (`maxSkew`).",
       "1",
     ),
     survivors: optional(
@@ -92,7 +92,7 @@ export const isolationRule = withExactlyOneOf(
     ),
     apartFrom: optional(
       subjects,
-      "Keeps the workload's pods away from the pods of these workloads. `in` says what they must not share.",
+      "Keeps the workload's pods away from the pods of these workloads. The field `in` names what the two sets of pods must not share, such as a node.",
     ),
     in: optional(
       oneOf(["site", "centre", "rack", "node", "runtime"]),
@@ -110,11 +110,11 @@ export const isolationRule = withExactlyOneOf(
     ),
     preempts: optional(
       z.literal("nobody", { error: "expected never" }),
-      "Prevents the workload's pods from preempting other pods (preemptionPolicy: Never).",
+      "Prevents the workload's pods from preempting other pods (`preemptionPolicy: Never`).",
     ),
     compute: optional(
       oneOf(COMPUTE_GUARANTEES),
-      "The CPU isolation of the pods. guaranteed: they have the QoS class Guaranteed. cores: they also have exclusive cores. aligned: those cores are also on as few NUMA nodes as possible.",
+      "The CPU isolation of the pods. `guaranteed`: they have the QoS class Guaranteed. `cores`: they also have exclusive cores. `aligned`: those cores are also on as few NUMA nodes as possible.",
     ),
     writers: optional(
       z.literal(1, { error: "expected 1" }),
@@ -130,7 +130,7 @@ export const isolationRule = withExactlyOneOf(
     ),
     level: optional(
       oneOf(["required", "preferred"]),
-      "How strict the rule is. required: a pod stays Pending rather than break the rule. preferred: the scheduler follows the rule if capacity allows, and a deviation is not a violation.",
+      "How strict the rule is. `required`: a pod stays Pending rather than break the rule. `preferred`: the scheduler follows the rule if capacity allows, and a deviation is not a violation.",
       "required",
     ),
     weight: optional(wholeNumber(1, 100), "For a preferred rule: its weight in the scheduler's scoring."),

@@ -75,7 +75,9 @@ export const clientBehaviour = {
 const workloadPattern = z
   .string()
   .regex(/^[^/]+\/[^/]+\/[^/]+$/, { error: 'expected "kind/namespace/name", such as deployment/shop/web' })
-  .describe("The workload, as kind/namespace/name, such as deployment/shop/web. * matches any characters.");
+  .describe(
+    "The workload, as `kind/namespace/name`, such as `deployment/shop/web`. `*` matches any characters.",
+  );
 
 /** The run time of an init container. The scenario must provide it, because manifests do not contain it. */
 export const initContainer = z.strictObject({

@@ -40,7 +40,7 @@ const policy = z.union(
       ),
       file: optional(
         path,
-        "A .ts or .js file that exports a custom plugin. The plugin's name must be the value of `plugin`, or of `name` if `plugin` is not set.",
+        "A `.ts` or `.js` file that exports a custom plugin. The exported plugin's name must equal `plugin`. If `plugin` is not set, it must equal `name`.",
       ),
       weights: optional(
         z.record(z.string(), wholeNumber(0, 100)),
@@ -48,16 +48,16 @@ const policy = z.union(
       ),
       tieBreak: optional(
         oneOf(["random", "first", "name"]),
-        "How the scheduler chooses among nodes with the same score: at random, the first in node order, or the first by name.",
+        "How the scheduler chooses among nodes with the same score. `random`: at random. `first`: the first in the scheduler's node order. `name`: the first by name.",
         "random",
       ),
       percentageOfNodesToScore: optional(
         wholeNumber(0, 100),
-        "Overrides the profile's percentageOfNodesToScore. 0 selects kube-scheduler's adaptive percentage.",
+        "Overrides the profile's `percentageOfNodesToScore`. 0 selects kube-scheduler's adaptive percentage.",
       ),
       without: optional(
         z.array(z.string().min(1)),
-        "What to remove from the scenario under this policy: `horizontal` (the HorizontalPodAutoscalers), `descheduler`, a workload such as deployment/spare/placeholder, `isolation` (all isolation rules) or isolation/NAME (one rule). A removed rule is not enforced, but is still audited.",
+        "What to remove from the scenario under this policy: `horizontal` (the HorizontalPodAutoscalers), `descheduler`, a workload such as `deployment/spare/placeholder`, `isolation` (all isolation rules) or `isolation/NAME` (one rule). A removed rule is not enforced, but its violations are still reported.",
         [],
       ),
     }),
@@ -74,10 +74,12 @@ export const objective = withExactlyOneOf(
     metric: z
       .string()
       .min(1)
-      .describe("The name of a metric in summary.csv, such as availability, rto or podsPendingAtEnd."),
+      .describe(
+        "The name of a metric in `summary.csv`, such as `availability`, `rto` or `podsPendingAtEnd`.",
+      ),
     of: optional(
       z.string().min(1),
-      "The subject of the metric, such as cluster, service/<namespace>/<name>, deployment/<namespace>/<name> (or another workload kind) or resource/<name>. * matches any characters.",
+      "What the metric is measured for, such as `cluster`, `service/<namespace>/<name>`, `deployment/<namespace>/<name>` (or another workload kind) or `resource/<name>`. `*` matches any characters.",
       "cluster",
     ),
     atLeast: optional(bound, "The objective is missed if the metric's mean is below this value."),
@@ -89,12 +91,12 @@ export const objective = withExactlyOneOf(
 const metrics = z.strictObject({
   seriesInterval: optional(
     positiveDuration,
-    "The interval between the rows of timeseries.csv.",
+    "The interval between the rows of `timeseries.csv`.",
     METRICS_DEFAULTS.seriesInterval,
   ),
   recoveryShare: optional(
     fraction,
-    "The success rate that counts as recovered, as a fraction of the success rate before the failure. It must be held for `recoveryHold`.",
+    "The request success rate at which a workload counts as recovered, as a fraction of the rate before the failure. The rate must stay this high for `recoveryHold`.",
     METRICS_DEFAULTS.recoveryShare,
   ),
   recoveryHold: optional(
@@ -135,13 +137,13 @@ const plan = z
   .strictObject({
     pool: optional(
       poolName,
-      "The pool whose node count is searched, as centre/pool. Requires `min` and `max`.",
+      "The pool whose node count is searched, as `centre/pool`. Requires `min` and `max`.",
     ),
     min: optional(wholeNumber(0), "With `pool`: the smallest number of nodes to try."),
     max: optional(wholeNumber(1), "With `pool`: the largest number of nodes to try."),
     pools: optional(
       z.record(poolName, planPool),
-      "The pools whose node counts are searched together, keyed by centre/pool. Default: all pools in the topology.",
+      "The pools whose node counts are searched together, keyed by `centre/pool`. Default: all pools in the topology.",
     ),
     machines: optional(
       z.record(name, machine),
@@ -160,7 +162,7 @@ const plan = z
     ),
     mayWait: optional(
       z.array(z.string().min(1)),
-      "The pods that may stay Pending, as namespace/name, where * matches any characters. Pods of Jobs that have a duration may always wait.",
+      "The pods that may stay Pending, as `namespace/name`, where `*` matches any characters. Pods of Jobs that have a duration may always stay Pending.",
       [],
     ),
   })
@@ -216,7 +218,7 @@ const spec = z.strictObject({
   autoscaling: optional(autoscaling, "The settings of pod and node autoscaling."),
   isolation: optional(
     z.array(isolationRule),
-    "Rules that spread, separate or restrict workloads. They are translated into Kubernetes fields and audited during the run.",
+    "Rules that spread, separate or restrict workloads. They are translated into Kubernetes fields, and violations during the run are reported.",
   ),
   descheduler: optional(
     descheduler,
@@ -234,7 +236,7 @@ const spec = z.strictObject({
   failures: optional(z.array(failure), "The failures to inject.", []),
   actors: optional(
     z.array(actor),
-    "Operators and runbooks that act on the cluster, at fixed times or when they observe a condition.",
+    "Human operators and runbooks that act on the cluster, at fixed times or when they observe a condition.",
     [],
   ),
   objectives: optional(

@@ -22,10 +22,10 @@ const metric = z.strictObject({
   metric: z
     .string()
     .min(1)
-    .describe("The name of a metric in summary.csv, such as rto, availability or podsPending."),
+    .describe("The name of a metric in `summary.csv`, such as `rto`, `availability` or `podsPending`."),
   of: optional(
     z.string().min(1),
-    "The subject of the metric, such as cluster, service/<namespace>/<name> or deployment/<namespace>/<name>.",
+    "What the metric is measured for, such as `cluster`, `service/<namespace>/<name>` or `deployment/<namespace>/<name>`.",
     "cluster",
   ),
 });
@@ -51,7 +51,12 @@ const warmUp = z.union(
   [
     duration,
     z.strictObject({
-      mser5: z.string().min(1).describe("The column of timeseries.csv to which the MSER-5 rule is applied."),
+      mser5: z
+        .string()
+        .min(1)
+        .describe(
+          "The column of `timeseries.csv` from which the end of the warm-up is detected. The MSER-5 rule finds the time at which the column's values have settled.",
+        ),
     }),
   ],
   { error: "expected a duration, or { mser5: a column of timeseries.csv }" },
@@ -63,15 +68,19 @@ const spec = z
     ...varyFields,
     policies: optional(
       z.array(z.string().min(1)).min(1),
-      "The policies to compare: policies of the scenario, built-in policies, or .ts, .js and .yaml files. Default: the scenario's policies.",
+      "The policies to compare: policies of the scenario, built-in policies, or `.ts`, `.js` and `.yaml` files. Default: the scenario's policies.",
     ),
     primary: metric.describe(
-      "The metric by which the variants are compared. Choose it before the first run.",
+      "The metric by which the variants (the combinations of values in `vary`) are compared. Choose it before the first run.",
     ),
-    also: optional(z.array(metric), "Further metrics to show, such as the cost of an improvement.", []),
+    also: optional(
+      z.array(metric),
+      "Metrics to show in addition to `primary`. Use them to see side effects, such as more evictions when recovery gets faster.",
+      [],
+    ),
     objectives: optional(
       z.array(objective),
-      "Objectives that every variant must meet under every policy; the exit code is 1 otherwise. The objectives of the base scenario are not evaluated.",
+      "Bounds on metrics that every variant must meet under every policy. If one is missed, the exit code is 1. The objectives of the base scenario are not evaluated.",
       [],
     ),
     seed: optional(
@@ -89,7 +98,7 @@ const spec = z
     ),
     warmUp: optional(
       warmUp,
-      "Replaces the scenario's warm-up. `mser5` determines it for each variant from five runs of each policy.",
+      "Replaces the scenario's warm-up. Give a duration, or set `mser5` to detect the end of the warm-up automatically. Detection uses five runs of each policy for each variant.",
     ),
   })
   .refine(({ replications, until }) => replications === undefined || until === undefined, {

@@ -14,7 +14,7 @@ const taint = z.strictObject({
 
 const nodePool = z.strictObject({
   name: name.describe(
-    "The name of the pool, which must be unique in its centre. Its nodes are named <centre>-<pool>-<ordinal from 0>.",
+    "The name of the pool, which must be unique in its centre. Its nodes are named `<centre>-<pool>-<ordinal from 0>`.",
   ),
   count: wholeNumber(0, 200_000).describe("The number of nodes at the start of the run."),
   allocatable: z
@@ -49,7 +49,7 @@ const nodePool = z.strictObject({
 });
 
 const centre = z.strictObject({
-  name: name.describe("A unique name, which becomes the nodes' topology.kubernetes.io/zone label."),
+  name: name.describe("A unique name, which becomes the nodes' `topology.kubernetes.io/zone` label."),
   racks: optional(
     wholeNumber(0, 100_000),
     "The number of racks. The nodes of all pools are assigned to them round-robin.",
@@ -59,7 +59,7 @@ const centre = z.strictObject({
 });
 
 const site = z.strictObject({
-  name: name.describe("A unique name, which becomes the nodes' topology.kubernetes.io/region label."),
+  name: name.describe("A unique name, which becomes the nodes' `topology.kubernetes.io/region` label."),
   centres: z.array(centre).min(1).describe("The data centres (zones) of this site."),
 });
 
@@ -91,7 +91,7 @@ function hasEnds(value: { between?: unknown; from?: unknown; to?: unknown }): bo
 }
 
 const joining = z.strictObject({
-  name: name.describe("A unique name for the group. Its nodes are named <centre>-<name>-<ordinal from 0>."),
+  name: name.describe("A unique name for the group. Its nodes are named `<centre>-<name>-<ordinal from 0>`."),
   at: positiveDuration.describe("The time at which the nodes register with the cluster."),
   count: optional(wholeNumber(1, 200_000), "The number of nodes that join.", 1),
   like: name.describe("An existing node, whose resources, labels and taints the new nodes copy."),

@@ -22,7 +22,7 @@ export const varyFields = {
   ),
   design: optional(
     oneOf(["factorial", "oneAtATime"]),
-    "factorial runs every combination of values. oneAtATime runs the baseline, and then changes one axis at a time.",
+    "Which combinations of the values in `vary` are run. `factorial` runs every combination. `oneAtATime` runs the first value of every setting, and then changes one setting at a time.",
     "factorial",
   ),
 };

@@ -48,7 +48,7 @@ const arrivalClass = withExactlyOneOf(
 
 const arrival = withExactlyOneOf(
   z.strictObject({
-    name: optional(name, "A unique name for the arrival stream. Default: arrivals-<ordinal from 0>."),
+    name: optional(name, "A unique name for the arrival stream. Default: `arrivals-<ordinal from 0>`."),
     ...arrivalSource,
     classes: optional(
       z.array(arrivalClass).min(1),
@@ -60,7 +60,7 @@ const arrival = withExactlyOneOf(
       "How long each pod runs. By default, it runs until the end of the simulation.",
     ),
     start: optional(duration, "The time at which arrivals begin.", "0s"),
-    end: optional(positiveDuration, "The time at which arrivals end. Default: the horizon."),
+    end: optional(positiveDuration, "The time at which arrivals end. Default: the end of the run."),
     count: optional(wholeNumber(1), "The largest number of arrivals. Default: no limit."),
   }),
   ["job", "pods", "classes"],
@@ -68,19 +68,21 @@ const arrival = withExactlyOneOf(
 
 const openb = z
   .strictObject({
-    nodes: path.describe("The CSV file of nodes, with the columns sn, cpu_milli, memory_mib, gpu and model."),
+    nodes: path.describe(
+      "The CSV file of nodes, with the columns `sn`, `cpu_milli`, `memory_mib`, `gpu` and `model`.",
+    ),
     pods: path.describe(
-      "The CSV file of pods, with the columns name, cpu_milli, memory_mib, num_gpu, gpu_milli, gpu_spec and others.",
+      "The CSV file of pods, with the columns `name`, `cpu_milli`, `memory_mib`, `num_gpu`, `gpu_milli`, `gpu_spec` and others.",
     ),
     spacing: optional(
       positiveDuration,
       "Pods arrive in file order, one after each interval of this length, and never finish.",
     ),
-    lifetimes: optional(flag, "If true, pods arrive and finish at the times in the trace.", false),
+    lifetimes: optional(flag, "If `true`, pods arrive and finish at the times in the trace.", false),
     limit: optional(wholeNumber(1), "Uses only this many pods from the start of the file."),
     shuffled: optional(
       flag,
-      "If true, the pods arrive in a different random order in each replication. With `lifetimes`, they swap their arrival times.",
+      "If `true`, the pods arrive in a different random order in each replication. With `lifetimes`, they swap their arrival times.",
       false,
     ),
     load: optional(
@@ -99,7 +101,7 @@ const tasks = z.strictObject({
   file: path.describe("A table of tasks that `seatrial import` has created from a published trace."),
   order: optional(
     oneOf(["recorded", "shuffled", "resampled"]),
-    "Which task arrives at each recorded time. recorded: the original task. shuffled: every task once, in a different order in each replication. resampled: tasks are sampled with replacement, so that confidence intervals also cover similar traces.",
+    "Which task arrives at each recorded time. `recorded`: the original task. `shuffled`: every task once, in a different order in each replication. `resampled`: tasks are sampled with replacement, so that confidence intervals also cover similar traces.",
     "recorded",
   ),
   limit: optional(wholeNumber(1), "Uses only this many tasks from the start of the file."),
@@ -108,18 +110,18 @@ const tasks = z.strictObject({
 const rollout = withExactlyOneOf(
   z.strictObject({
     at: duration.describe("The time at which the change is applied."),
-    deployment: namespacedName.describe("The Deployment to change, as namespace/name.").optional(),
-    statefulSet: namespacedName.describe("The StatefulSet to change, as namespace/name.").optional(),
-    daemonSet: namespacedName.describe("The DaemonSet to change, as namespace/name.").optional(),
-    replicaSet: namespacedName.describe("The ReplicaSet to change, as namespace/name.").optional(),
+    deployment: namespacedName.describe("The Deployment to change, as `namespace/name`.").optional(),
+    statefulSet: namespacedName.describe("The StatefulSet to change, as `namespace/name`.").optional(),
+    daemonSet: namespacedName.describe("The DaemonSet to change, as `namespace/name`.").optional(),
+    replicaSet: namespacedName.describe("The ReplicaSet to change, as `namespace/name`.").optional(),
     service: namespacedName
       .describe(
-        "With `change: create`: a Service in the manifests that does not exist until this time, as namespace/name.",
+        "With `change: create`: a Service in the manifests that does not exist until this time, as `namespace/name`.",
       )
       .optional(),
     networkPolicy: namespacedName
       .describe(
-        "With `change: create`: a NetworkPolicy in the manifests that does not exist until this time, as namespace/name.",
+        "With `change: create`: a NetworkPolicy in the manifests that does not exist until this time, as `namespace/name`.",
       )
       .optional(),
     change: z
@@ -133,14 +135,14 @@ const rollout = withExactlyOneOf(
         },
       )
       .describe(
-        "The change to apply. template: rolls out a new revision of the pod template, as a new image would. {replicas: N}: scales the workload. create: creates the Service or NetworkPolicy.",
+        "The change to apply. `template`: rolls out a new revision of the pod template, as a new image would. `{replicas: N}`: scales the workload. `create`: creates the Service or NetworkPolicy.",
       ),
   }),
   ["deployment", "statefulSet", "daemonSet", "replicaSet", "service", "networkPolicy"],
 );
 
 const trafficFields = z.strictObject({
-  service: namespacedName.describe("The Service that receives the requests, as namespace/name.").optional(),
+  service: namespacedName.describe("The Service that receives the requests, as `namespace/name`.").optional(),
   host: name
     .describe(
       "The host name of the requests, as an alternative to `service`. The Ingress and HTTPRoute objects in the manifests route them to Services.",
