@@ -6,21 +6,22 @@ import type { Slabs } from "./slabs.js";
 
 const enum BloomLimits {
   /**
-   * A pod class that runs on fewer nodes than this gets no Bloom filter, because its hash table is just as
-   * quick to read.
+   * If the pods with a given namespace and labels run on fewer nodes than this, no Bloom filter is built for
+   * those nodes. The hash table of pod counts is then just as quick to read.
    */
   MinNodes = 128,
   /**
-   * A pod class that runs on more than one in this many nodes gets no Bloom filter, because the filter would
-   * save few lookups.
+   * If the pods with a given namespace and labels run on more than one in this many nodes, no Bloom filter is
+   * built for those nodes, because it would save few lookups.
    */
   MaxOneIn = 8,
 }
 
 /**
- * The node groups and the memory allocators (slabs) that all pod classes of a cluster share. Every scheduling
- * decision reads the pod counts per group, so those have their own allocator and lie close together in
- * memory.
+ * What all {@link PodClass} instances of a cluster share: the groups of equivalent nodes, and three memory
+ * allocators. Every scheduling decision reads the pod counts per group (`forGroups`), so those have their own
+ * allocator and lie close together in memory. `forNodes` allocates the pod counts per node, and `forSieves`
+ * the Bloom filters.
  */
 export interface ClassContext {
   readonly groups: NodeGroups;
@@ -30,29 +31,35 @@ export interface ClassContext {
 }
 
 /**
- * A pod class is a set of pods that no selector can distinguish: they have the same namespace and labels, and
- * either all or none are terminating. The class counts its pods on live nodes, per node (`on`) and per node
- * group.
+ * A set of pods that no selector can distinguish: they have the same namespace and labels, and either all or
+ * none are terminating. It counts these pods per node (`on`) and per group of equivalent nodes. Pods on a
+ * node that is not in the scheduler cache are not counted.
  */
 export class PodClass {
   readonly on: NodeCounts;
-  /** Node groups with this id or a higher one have no pods of the class. Callers must not change it. */
+  /**
+   * None of these pods runs in a group of equivalent nodes with this id or a higher one. Callers must not
+   * change it.
+   */
   groupsEnd = 0;
-  /** The lowest priority of any pod that is or was in the class. `PodClasses` maintains it. */
+  /** The lowest priority of any pod that is or was in this set. `PodClasses` maintains it. */
   lowestPriority = Number.POSITIVE_INFINITY;
-  /** Holds the pod count of each node group, starting at offset `#start`. */
+  /** Holds the pod count of each group of equivalent nodes, starting at offset `#start`. */
   #words: Int32Array;
   #start = 0;
   /**
-   * While `#changesLeft` is above 0, this filter contains every node that has pods of the class. Each added
-   * or removed pod decrements `#changesLeft`. Once it reaches 0, the filter is rebuilt when it is next
+   * While `#changesLeft` is above 0, this Bloom filter contains every node that runs one of these pods. Each
+   * added or removed pod decrements `#changesLeft`. Once it reaches 0, the filter is rebuilt when it is next
    * needed.
    */
   readonly #bloomFilter: NodeBloomFilter;
   #changesLeft = 0;
   #capacity = 0;
   readonly #context: ClassContext;
-  /** The shape of the class's first pod. Only the fields that define the class hold for its other pods. */
+  /**
+   * The spec of the first pod in this set. The other pods have the same namespace and labels, and in
+   * `PodClasses.withTerms` also the same affinity terms. Their other fields may differ.
+   */
   readonly shape: PodShape;
   readonly terminating: boolean;
 
@@ -70,8 +77,8 @@ export class PodClass {
   }
 
   /**
-   * Returns the number of the class's pods on the node. The result equals `on.of(node)`, but this method is
-   * faster when most of the queried nodes have no such pods.
+   * Returns how many pods of this set run on the node. The result equals `on.of(node)`, but this method is
+   * faster when most of the nodes passed to it have no such pods.
    */
   onNode(node: number, group: number): number {
     if (this.#changesLeft === 0) {
@@ -83,7 +90,9 @@ export class PodClass {
     return this.#bloomFilter.mayContain(node, group) ? this.on.of(node) : 0;
   }
 
-  /** Records that a pod was added to or removed from a node of the group. */
+  /**
+   * Records that a pod was added to or removed from a node. `group` is the node's group of equivalent nodes.
+   */
   count(node: number, group: number, delta: 1 | -1): void {
     this.#addTo(group, delta);
     this.on.add(node, delta);
@@ -92,7 +101,7 @@ export class PodClass {
     if (delta > 0) this.#bloomFilter.add(node, group);
   }
 
-  /** Recomputes the counts by group after the nodes were regrouped. */
+  /** Recomputes the pod count of each group of equivalent nodes after those groups were rebuilt. */
   regroup(): void {
     this.#words.fill(0, this.#start, this.#start + this.groupsEnd);
     this.groupsEnd = 0;

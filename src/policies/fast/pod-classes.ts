@@ -11,14 +11,14 @@ import { Slabs } from "./slabs.js";
 const ANY = "";
 
 /**
- * Assigns pods to classes (see {@link PodClass}) and indexes the classes by label, so that a selector is
- * tested only against classes that may match. Classes are never removed.
+ * Sorts pods into sets with the same namespace and labels ({@link PodClass}). It indexes the sets by label,
+ * so that a selector is tested only against the sets that may match. Sets are never removed.
  */
 export class PodClasses {
   readonly all: PodClass[] = [];
   /**
-   * A second set of pod classes, only for pods that have pod affinity or anti-affinity terms. The pods in one
-   * of these classes also have the same terms.
+   * A second, finer division that covers only the pods with pod affinity or anti-affinity terms. The pods in
+   * each entry have the same namespace, labels and terms.
    */
   readonly withTerms: PodClass[] = [];
   readonly #byLabel = new LabelIndex();
@@ -38,13 +38,19 @@ export class PodClasses {
     this.#context = { groups, forNodes: new Slabs(), forGroups: new Slabs(), forSieves: new Slabs() };
   }
 
-  /** Returns the class of a pod with this shape and termination state, and creates the class if it is new. */
+  /**
+   * Returns the set of pods with the same namespace, labels and termination state as this pod. Creates the
+   * set if it is new.
+   */
   of(shape: PodShape, terminating: boolean): PodClass {
     const byShape = this.#byShape[terminating ? 1 : 0];
     return byShape.get(shape) ?? this.#register(byShape, this.all, shape, terminating);
   }
 
-  /** Returns the pod's class in {@link withTerms}, or undefined if it has no affinity terms. */
+  /**
+   * Returns the set of pods with the same namespace, labels, termination state and affinity terms as this
+   * pod, or undefined if the pod has no affinity terms.
+   */
   withTermsOf(shape: PodShape, terminating: boolean): PodClass | undefined {
     if (shape.affinityKey === "") return undefined;
     const byShape = this.#withTermsByShape[terminating ? 1 : 0];
@@ -55,8 +61,8 @@ export class PodClasses {
   }
 
   /**
-   * Wraps a pod class in a shared one-element list, which is valid until the next call. A separate list per
-   * class would cost two more CPU cache misses.
+   * Wraps its argument in a shared one-element list, which is valid until the next call. A separate list for
+   * each `PodClass` would cost two more CPU cache misses.
    */
   asList(only: PodClass): readonly PodClass[] {
     this.#singleton[0] = only;
@@ -64,8 +70,8 @@ export class PodClasses {
   }
 
   /**
-   * Returns the pod classes that may have all of these labels, considering only those from index `from` of
-   * {@link all} on. The result can include classes that do not have them.
+   * Returns the sets of pods that may have all of these labels, considering only the entries of {@link all}
+   * from index `from` on. The result can include sets that lack the labels.
    */
   having(labels: readonly string[], from: number): readonly PodClass[] {
     const rarest = this.#byLabel.rarest(labels);
@@ -74,8 +80,9 @@ export class PodClasses {
   }
 
   /**
-   * Returns the pod classes that may have an affinity term which selects a pod with these labels, considering
-   * only those from index `from` of {@link withTerms} on. The result can include classes without such a term.
+   * Returns the sets of pods that may have an affinity term which selects a pod with these labels,
+   * considering only the entries of {@link withTerms} from index `from` on. The result can include sets
+   * without such a term.
    */
   withTermsAbout(labels: Labels, from: number): readonly PodClass[] {
     if (from === this.withTerms.length) return [];
@@ -115,8 +122,8 @@ export class PodClasses {
 }
 
 /**
- * The pod classes that satisfy a predicate, such as a label selector. The list is extended as new classes
- * appear, and no class is tested twice.
+ * The pods that satisfy a predicate, such as a label selector, as a list of sets with the same namespace and
+ * labels. The list is extended as new sets appear, and no set is tested twice.
  */
 export class ClassSelection {
   readonly classes: PodClass[] = [];
@@ -125,8 +132,8 @@ export class ClassSelection {
   #seen = 0;
 
   /**
-   * `needed` are labels that a pod class must have in order to pass `test` (see {@link neededLabels}). They
-   * narrow down the classes to test.
+   * `needed` are labels that pods must have in order to pass `test` (see {@link neededLabels}). They narrow
+   * down the candidates to test.
    */
   constructor(needed: readonly string[], test: (candidate: PodClass) => boolean) {
     this.#needed = needed;

@@ -2,17 +2,23 @@ import { countBits, setBit } from "../../base/units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { ResourcePools } from "./resource-pools.js";
 
-/** Records the positions of each pool's nodes in the node order, as one bitmap per pool. */
+/**
+ * Keeps one bitmap for each set of equivalent nodes with the same capacity (`Pool`). The bitmap says where
+ * the set's nodes are in the scheduler's node order.
+ */
 export class PoolPositions {
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
   #order: Int32Array = new Int32Array(0);
   #membership = -1;
-  /** The bitmaps by pool, built on first use. */
+  /** One bitmap of node positions per set of equivalent nodes with the same capacity, built on first use. */
   #members: Int32Array[] = [];
-  /** `#before[pool][word]` is the number of set bits in the pool's bitmap before that 32-bit word. */
+  /** `#before[i][word]` is the number of set bits in the bitmap `#members[i]` before that 32-bit word. */
   #before: Int32Array[] = [];
-  /** Incremented when nodes were added, removed or moved to other pools. */
+  /**
+   * Incremented when nodes were added or removed, or moved to another set of equivalent nodes with the same
+   * capacity.
+   */
   version = 0;
 
   constructor(cache: SchedulerCache, pools: ResourcePools) {
@@ -54,8 +60,8 @@ export class PoolPositions {
   }
 
   /**
-   * Returns the number of the pool's nodes before this position. `~(-1 << n)` masks the lowest n bits of the
-   * last word.
+   * Returns how many nodes of this set of equivalent nodes with the same capacity come before `position` in
+   * the node order. `~(-1 << n)` masks the lowest n bits of the last word.
    */
   countBefore(pool: number, position: number): number {
     const members = this.of(pool);

@@ -1,12 +1,12 @@
 /**
- * A bitmap over the positions of the node order that can quickly count the members in a range and find the
- * k-th member. Tie-breaking needs the k-th tied node from the start index, and a scan window needs the number
- * of feasible nodes in a range. Counting bits one word at a time would take time proportional to the cluster
- * size.
+ * A bitmap with one bit per node, in the scheduler's node order. It can quickly count its members in a range
+ * and find its k-th member. Tie-breaking needs the k-th tied node from the start index, and
+ * `percentageOfNodesToScore` needs the number of feasible nodes in a range. Counting bits one word at a time
+ * would take time proportional to the cluster size.
  *
- * So the set also keeps, for each pool, the number of set bits in every block (256 positions) and every span
- * (4,096 positions). A query skips whole spans and blocks by their counts and reads single words only at the
- * ends.
+ * So the bitmap also stores the number of set bits in every block (256 nodes) and every span (4,096 nodes),
+ * separately for each set of equivalent nodes with the same capacity. A lookup skips whole spans and blocks
+ * by their counts and reads single words only at the ends.
  */
 import { clearBit, countBits, hasBit, kthBit, rangeMask, setBit } from "../../base/units/bits.js";
 import type { PoolPositions } from "./pool-positions.js";
@@ -28,29 +28,34 @@ type Positions = Pick<PoolPositions, "order" | "words" | "of">;
 const UNLIMITED = 2 ** 29;
 
 /**
- * A set of positions in the scheduler's node order. `poolAt`, `countIn` and `nth` see only the pools that
- * were selected with {@link choose}. The set is valid as long as all nodes stay in their pools.
+ * A set of nodes, identified by their positions in the scheduler's node order. Each node belongs to a `Pool`
+ * (equivalent nodes with the same capacity). `poolAt`, `countIn` and `nth` see only the nodes whose `Pool`
+ * was selected with {@link choose}. The set is valid as long as no node changes its `Pool` or position.
  */
 export class PositionSet {
-  /** For each pool, the number of its positions that are in the set. */
+  /** For each set of equivalent nodes with the same capacity, how many of its nodes are in this bitmap. */
   readonly counts: Int32Array;
   readonly #positions: Positions;
   readonly #bits: Int32Array;
   /**
-   * One row per pool. A row holds the pool's member count for each block of 256 positions. From index {@link
-   * #firstSpan} on, it holds the count for each span of 4,096 positions.
+   * One row per set of equivalent nodes with the same capacity. A row says how many of those nodes are in the
+   * bitmap, for each block of 256 positions. From index {@link #firstSpan} on, it holds the same counts for
+   * each span of 4,096 positions.
    */
   readonly #sums: Uint16Array;
   readonly #firstSpan: number;
   readonly #row: number;
   /**
-   * The pools that were selected with {@link choose}, and the position bitmap of each. Only the first {@link
-   * #chosenCount} entries are valid.
+   * The sets of equivalent nodes with the same capacity that were selected with {@link choose}, and a bitmap
+   * of the node positions of each. Only the first {@link #chosenCount} entries are valid.
    */
   readonly #chosen: number[] = [];
   readonly #members: Int32Array[] = [];
   #chosenCount = 0;
-  /** The temporarily removed positions, as pairs of position and pool. */
+  /**
+   * The nodes that {@link exclude} has temporarily removed. Each takes two entries, which are the arguments
+   * of that call.
+   */
   readonly #excluded: number[] = [];
   #excludedEnd = 0;
 
@@ -71,13 +76,19 @@ export class PositionSet {
     return hasBit(this.#bits, position);
   }
 
-  /** The position must belong to this pool and must not be in the set. */
+  /**
+   * Adds the node at this position, which must not be a member yet. `pool` must be the index of the node's
+   * set of equivalent nodes with the same capacity.
+   */
   add(position: number, pool: number): void {
     setBit(this.#bits, position);
     this.#count(position >> 5, pool, 1);
   }
 
-  /** The position must belong to this pool and must be in the set. */
+  /**
+   * Removes the node at this position, which must be a member. `pool` must be the index of the node's set of
+   * equivalent nodes with the same capacity.
+   */
   delete(position: number, pool: number): void {
     clearBit(this.#bits, position);
     this.#count(position >> 5, pool, -1);
@@ -110,15 +121,18 @@ export class PositionSet {
     this.#chosenCount = 0;
   }
 
-  /** Adds a pool to the selection. `poolAt`, `countIn` and `nth` see only the positions of selected pools. */
+  /**
+   * Selects one more set of equivalent nodes with the same capacity. `poolAt`, `countIn` and `nth` see only
+   * the selected nodes.
+   */
   choose(pool: number): void {
     this.#members[this.#chosenCount] = this.#positions.of(pool);
     this.#chosen[this.#chosenCount++] = pool;
   }
 
   /**
-   * Returns the pool that the position belongs to. Returns -1 if the position is not in the set, or if its
-   * pool was not selected with {@link choose}.
+   * Returns the index of the set of equivalent nodes with the same capacity that contains the node at this
+   * position. Returns -1 if the node is not in the bitmap, or was not selected with {@link choose}.
    */
   poolAt(position: number): number {
     if (!this.has(position)) return -1;

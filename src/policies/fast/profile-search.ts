@@ -19,17 +19,17 @@ import type { StaticPluginCache } from "./static-plugin-cache.js";
 import type { Penalty } from "./winners.js";
 
 /**
- * Connects the plugins of one profile to the best-node search. The plugins that depend on CPU and memory
- * usage are turned into a resource query, which is evaluated on the usage trees. The other plugins run on one
- * representative node per node group.
+ * Connects the plugins of one profile to the search for the best nodes. The plugins that depend on CPU and
+ * memory usage only supply their parameters, which the search evaluates on k-d trees of node usage. The other
+ * plugins run on one node of each group of equivalent nodes.
  */
 export class ProfileSearch implements SearchPlugins {
   readonly #cache: SchedulerCache;
   readonly #staticResults: StaticPluginCache;
   readonly #nominated: NominatedNodes;
   /**
-   * The filter and score rules that implement `weighResources`, such as NodeResourcesFit. They are not run
-   * per node group, but contribute to the pod's resource query.
+   * The filter and score plugins that implement `weighResources`, such as NodeResourcesFit. The search does
+   * not run them on nodes. They only supply the parameters of the CPU and memory scores.
    */
   readonly #resourceRules: readonly { readonly rule: GroupedRule; readonly weight: number }[];
   readonly #filterRules: readonly GroupedRule[];
@@ -39,17 +39,18 @@ export class ProfileSearch implements SearchPlugins {
   /** True if the profile filters nodes by free capacity (NodeResourcesFit). */
   readonly #hasResourceFilter: boolean;
   /**
-   * NodeResourcesFit's rule, if it is the first filter rule after the static filters. Only then can
-   * rejections be counted without filtering each node.
+   * The optimised NodeResourcesFit, if the only filters before it are those that read nothing but the pod's
+   * spec and the Node object. Only then can rejections be counted without filtering each node.
    */
   readonly #leadingResourceFilter: GroupedRule | undefined;
   readonly #canSearch: boolean;
   /**
-   * The resource query of each pod shape, or false if the search cannot handle the shape, for example because
-   * it requests a GPU. Shapes with equal requests share a query.
+   * The CPU and memory requests and the scoring parameters for each distinct pod spec. The value is false if
+   * the search cannot handle the pod, for example because it requests a GPU. Specs with equal requests share
+   * one object.
    */
   #queries = new ShapeMap<ResourceQuery | false>();
-  /** The cache's `imagesVersion` when the queries were built. */
+  /** The scheduler cache's `imagesVersion` when `#queries` was last emptied. */
   #imagesVersion = 0;
   readonly #queriesByKey = new Map<string, ResourceQuery>();
   #search: BestNodeSearch | undefined;
@@ -96,7 +97,7 @@ export class ProfileSearch implements SearchPlugins {
   /**
    * Finds the best nodes for the pod, with the same results as {@link BestNodeSearch.find}. It also returns
    * undefined if a plugin has to visit every node. `GroupedRule.begin` must have been called for this pod on
-   * all rules.
+   * every plugin that has that method.
    */
   best(pod: PodInfo, windowRequest: WindowRequest | undefined): SearchResult | "none" | undefined {
     const query = this.#canSearch ? this.#queryFor(pod.shape) : undefined;
@@ -118,8 +119,8 @@ export class ProfileSearch implements SearchPlugins {
 
   /**
    * Returns the nodes among the feasible `nodes` that have the best total score, in their original order. The
-   * result is valid until the next call. Returns undefined if a resource query cannot express the pod's
-   * resource scores.
+   * result is valid until the next call. Returns undefined if the optimised CPU and memory scoring does not
+   * support the pod or the nodes, for example because the pod requests a GPU.
    */
   bestAmong(pod: PodInfo, nodes: Int32Array, sorter: FeasibleSorter): Int32Array | undefined {
     const query = this.#hasResourceFilter ? this.#queryFor(pod.shape) : undefined;
@@ -171,8 +172,9 @@ export class ProfileSearch implements SearchPlugins {
   }
 
   /**
-   * Returns the cached resource query for a pod shape. Returns undefined if the search cannot handle the
-   * shape, for example because it requests resources other than CPU and memory.
+   * Returns the cached CPU and memory requests and scoring parameters for pods with this spec. Returns
+   * undefined if the search cannot handle such pods, for example because they request resources other than
+   * CPU and memory.
    */
   #queryFor(shape: PodShape): ResourceQuery | undefined {
     if (this.#imagesVersion !== this.#cache.imagesVersion) {

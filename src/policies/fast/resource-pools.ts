@@ -1,10 +1,11 @@
 /**
- * Sorts the live nodes into pools (see pool.ts) and keeps each pool's usage tree and capacity counts in step
- * with the scheduler cache.
+ * Sorts the nodes into sets of equivalent nodes with the same capacity (see pool.ts). Each set has a k-d tree
+ * of node usage and counts of the nodes that fit a request. This module keeps both in step with the scheduler
+ * cache.
  *
  * Cache events only mark a node as changed. The changes are applied in one batch by `refresh` when the next
- * search starts. Each applied change is also appended to a change log, a ring buffer from which the tie cache
- * and the window finders update themselves.
+ * search starts. Each applied change is also appended to a ring buffer, from which other indexes, such as
+ * `TieCache`, update themselves.
  */
 import { assert } from "../../base/assert.js";
 import type { CacheColumns, CacheObserver, SchedulerCache } from "../framework/cache.js";
@@ -37,7 +38,7 @@ const CHANGES_KEPT = 2 ** 14;
  */
 export const enum Change {
   Node = 4,
-  /** The index of the node's pool. */
+  /** The index of the set of equivalent nodes with the same capacity that the node belongs to. */
   Pool,
   /** The node's position in the node order. */
   Position,
@@ -56,7 +57,10 @@ export class ResourcePools implements CacheObserver {
   /** Equal capacities share one object, so that a scorer can compare them by identity. */
   readonly #capacities = new Map<string, Capacity>();
   readonly #scorers = new WeakMap<ResourceQuery, FixedPointScorer>();
-  /** The node order at the last refresh. The node positions stored in the usage trees refer to it. */
+  /**
+   * The node order at the last refresh. The k-d trees of node usage store each cluster node's position in
+   * this order.
+   */
   #order: Int32Array | undefined;
   #pools: Pool[] = [];
   #byGroup: (Pool[] | undefined)[] = [];
@@ -91,7 +95,10 @@ export class ResourcePools implements CacheObserver {
     this.#groups = nodes;
   }
 
-  /** All pools. Like the accessors below, this is up to date only after {@link refresh}. */
+  /**
+   * All sets of equivalent nodes with the same capacity. Like the accessors below, this is up to date only
+   * after {@link refresh}.
+   */
   get all(): readonly Pool[] {
     return this.#pools;
   }
@@ -105,7 +112,10 @@ export class ResourcePools implements CacheObserver {
     return this.#hasUnsearchableNode;
   }
 
-  /** A version that is incremented when a node changes its pool. */
+  /**
+   * A version that is incremented when a node joins or leaves a set of equivalent nodes with the same
+   * capacity.
+   */
   get membership(): number {
     return this.#membership;
   }
@@ -121,26 +131,33 @@ export class ResourcePools implements CacheObserver {
 
   /**
    * Returns the offset in {@link changed} of change number `nth` (from 0), which must be one of the last
-   * {@link changesKept}. Its pool and position are valid until {@link membership} or the node order changes.
+   * {@link changesKept}. The entry's `Change.Pool` and `Change.Position` fields are valid until {@link
+   * membership} or the node order changes.
    */
   changedAt(nth: number): number {
     return (nth % CHANGES_KEPT) * Change.Size;
   }
 
-  /** Returns the node's pool, or undefined if the node is not in the scheduler cache. */
+  /**
+   * Returns the set of equivalent nodes with the same capacity that the node belongs to, or undefined if the
+   * node is not in the scheduler cache.
+   */
   poolOf(node: number): Pool | undefined {
     const index = this.rows.poolOf(node);
     return index < 0 ? undefined : this.#pools[index];
   }
 
-  /** Returns the resource score of a node that has enough free capacity for the pod. */
+  /** Returns the CPU and memory score of a node that has enough free capacity for the pod. */
   scoreOf(query: ResourceQuery, node: number): number {
     const pool = this.poolOf(node);
     assert(pool !== undefined, "a live node is in a pool");
     return this.rows.score(query, pool.tree.capacity, node);
   }
 
-  /** Returns the cached scorer that evaluates this query on the usage trees. */
+  /**
+   * Returns the cached object that computes CPU and memory scores in the k-d trees for pods with these
+   * requests.
+   */
   scorerFor(query: ResourceQuery): FixedPointScorer {
     let scorer = this.#scorers.get(query);
     if (scorer === undefined) {
@@ -150,7 +167,7 @@ export class ResourcePools implements CacheObserver {
     return scorer;
   }
 
-  /** Returns any node of the pool, which must not be empty. */
+  /** Returns any node from a set of equivalent nodes with the same capacity. The set must not be empty. */
   anyNodeOf(pool: Pool): number {
     if (this.representativeOf(pool, undefined) < 0)
       pool.representative = this.#cache.nodeOrder.find((node) => this.poolOf(node) === pool) ?? -1;
@@ -158,8 +175,8 @@ export class ResourcePools implements CacheObserver {
   }
 
   /**
-   * Returns a node of the pool that is not in `excluded`. It may return -1 if all such nodes have reached
-   * their pod limit, and always does if there are none.
+   * Returns a node from this set of equivalent nodes with the same capacity that is not in `excluded`. It may
+   * return -1 if all such nodes have reached their pod limit, and always does if there are none.
    */
   representativeOf(pool: Pool, excluded: NodeSet | undefined): number {
     if (pool.representative >= 0 && excluded?.has(pool.representative) !== true) return pool.representative;
@@ -182,7 +199,7 @@ export class ResourcePools implements CacheObserver {
       let pool = this.poolOf(node);
       if (this.rows.acceptsPods(node)) pool?.tree.remove(node);
       if (this.rows.takePendingChange(node) === NODE_CHANGED) pool = this.#changePool(node, columns);
-      // The node has no pool if its Node object is not in the scheduler cache. Pods can still be added to and
+      // `pool` is undefined if the Node object is not in the scheduler cache. Pods can still be added to and
       // removed from such a node.
       if (pool !== undefined) this.#updateUsage(pool, node, columns);
     }
@@ -206,7 +223,7 @@ export class ResourcePools implements CacheObserver {
   }
 
   namespacesChanged(): void {
-    // Pools do not depend on namespaces.
+    // Node capacity and usage do not depend on namespaces.
   }
 
   #touch(node: number, kind: number): void {
@@ -225,8 +242,9 @@ export class ResourcePools implements CacheObserver {
   }
 
   /**
-   * Removes the node from its old pool and returns the pool that it belongs to now, or undefined if the node
-   * was deleted.
+   * Moves an added or updated node to the set of equivalent nodes with the same capacity that it now belongs
+   * to, and returns that set. If the node was deleted, it only removes the node from its old set and returns
+   * undefined.
    */
   #changePool(node: number, columns: CacheColumns): Pool | undefined {
     const before = this.poolOf(node);

@@ -1,8 +1,8 @@
 /**
- * A resource query is everything about a pod and a profile that decides how a node's CPU and memory affect
- * the result: the pod's requests, and the parameters of the NodeResourcesFit and
- * NodeResourcesBalancedAllocation scores. Pods with equal queries get the same resource score on every node,
- * so the search caches its results per query.
+ * A `ResourceQuery` holds everything about a pod and a profile that decides how a node's CPU and memory
+ * affect the result. That is the pod's requests, and the parameters of the NodeResourcesFit and
+ * NodeResourcesBalancedAllocation scores. Pods that agree on all of these get the same CPU and memory score
+ * on every node, so they share cached search results.
  */
 import { CPU, MEMORY, type PodShape } from "../framework/types.js";
 import { Axis, Score } from "./layout.js";
@@ -47,7 +47,7 @@ const MAX_WEIGHT = 2 ** 20;
  * Decides whether a pod fits on a node, and computes the weighted scores that depend only on CPU and memory.
  */
 export class ResourceQuery {
-  /** Within one profile, queries with the same key give every node the same score. */
+  /** Within one profile, two instances with the same key give every node the same score. */
   readonly key: string;
   /**
    * The pod's requests. A request of 0 is stored as -Infinity, so that it fits even on an overcommitted node.
@@ -72,8 +72,8 @@ export class ResourceQuery {
   }
 
   /**
-   * True if the plugin weights are small enough for the integer arithmetic of the best-node search. Otherwise
-   * the plugins score each node.
+   * True if the plugin weights are small enough for the integer arithmetic that the search of the k-d trees
+   * uses. Otherwise the plugins score each node.
    */
   get isSearchable(): boolean {
     return this.fitWeight + this.balanceWeight <= MAX_WEIGHT;

@@ -1,10 +1,11 @@
 /**
  * With `percentageOfNodesToScore` below 100, kube-scheduler filters nodes from a rotating start index until
- * it has found enough feasible ones. The range of positions that it visits is the scan window.
+ * it has found enough feasible ones. A `ScanWindow` is the range of nodes that it visits.
  *
- * This module finds the end of the window, and each node group's number of feasible nodes in it, without
- * calling a plugin per node. If in every group either all nodes or none are feasible, the pools' position
- * bitmaps give the answer. Otherwise it uses `IndexedWindowFinder` or `LinearWindowFinder`.
+ * This module finds the end of that range without calling a plugin per node. It also counts the feasible
+ * nodes in the range for each group of equivalent nodes. If in every group either all nodes or none are
+ * feasible, bitmaps of the node positions give the answer. Otherwise it uses `IndexedWindowFinder` or
+ * `LinearWindowFinder`.
  */
 import { kthBit } from "../../base/units/bits.js";
 import type { SchedulerCache } from "../framework/cache.js";
@@ -15,23 +16,30 @@ import type { PoolPositions } from "./pool-positions.js";
 import type { ResourcePools } from "./resource-pools.js";
 import type { ResourceQuery } from "./resource-query.js";
 
-/** Requests a scan window: the start position and the number of feasible nodes to find. */
+/**
+ * Limits an attempt as `percentageOfNodesToScore` does. Filtering begins at position `start` of the node
+ * order and stops after `wanted` feasible nodes.
+ */
 export interface WindowRequest {
   readonly start: number;
   readonly wanted: number;
 }
 
-/** With more pools than this, a linear pass finds the end of a window faster than the position bitmaps do. */
+/**
+ * Each set of equivalent nodes with the same capacity has a bitmap of its node positions. With more sets than
+ * this, a linear pass over the nodes is faster than these bitmaps at finding where kube-scheduler would stop
+ * filtering.
+ */
 const MAX_POOLS = 32;
 
 export class ScanWindow {
-  /** The number of positions in the current window, including those of infeasible nodes. */
+  /** The number of nodes that kube-scheduler would visit in this attempt, including the infeasible ones. */
   length = 0;
-  /** The first position of the window. */
+  /** The position in the node order at which kube-scheduler would start filtering. */
   start = 0;
   /**
-   * True if the window was found by {@link locateByGroups}, which means that in each node group either all
-   * nodes or none are feasible.
+   * True if the range of evaluated nodes was found by {@link locateByGroups}. In each group of equivalent
+   * nodes, either all nodes or none are then feasible.
    */
   isOfWholeGroups = false;
   readonly #linearFinder: LinearWindowFinder;
@@ -39,13 +47,17 @@ export class ScanWindow {
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
   readonly #positions: PoolPositions;
-  /** The first {@link #feasiblePoolCount} entries are the indexes of the feasible pools. */
+  /**
+   * The indexes of the sets of equivalent nodes with the same capacity whose nodes are feasible. Only the
+   * first {@link #feasiblePoolCount} entries are valid.
+   */
   readonly #feasiblePools = new Int32Array(MAX_POOLS);
   #feasiblePoolCount = 0;
   /** The length of the node order. */
   #total = 0;
   /**
-   * How many positions of the window {@link some} has visited. `#byGroup` holds the nodes at those positions.
+   * How many nodes from the start of the range {@link some} has visited. `#byGroup` holds those nodes, by
+   * group of equivalent nodes.
    */
   #visited = 0;
   readonly #byGroup = new Map<number, number[]>();
@@ -59,9 +71,11 @@ export class ScanWindow {
   }
 
   /**
-   * Computes the window. On entry, `counts` holds each group's number of feasible nodes, without exception
-   * nodes. On return, it holds how many of them are in the window. There must be more feasible nodes than
-   * `wanted`.
+   * Computes the range of nodes that kube-scheduler would visit to find `wanted` feasible nodes. The cluster
+   * must have more feasible nodes than that.
+   *
+   * On entry, `counts` holds the number of feasible nodes in each group of equivalent nodes, not counting the
+   * individually filtered ones. On return, it holds how many of them are in the range.
    */
   locate(
     query: ResourceQuery,
@@ -76,9 +90,9 @@ export class ScanWindow {
   }
 
   /**
-   * A faster {@link locate} that does not visit the nodes. It requires that in each node group either all
-   * nodes or none are feasible. Returns false, without computing the window, if there are more than MAX_POOLS
-   * pools.
+   * A faster {@link locate} that does not visit the nodes. It requires that in each group of equivalent nodes
+   * either all nodes or none are feasible. Returns false, without computing the range, if there are more than
+   * MAX_POOLS sets of equivalent nodes with the same capacity.
    */
   locateByGroups({ start, wanted }: WindowRequest, counts: Int32Array): boolean {
     const pools = this.#pools.all;
@@ -91,7 +105,8 @@ export class ScanWindow {
     positions.refresh();
     const total = positions.order.length;
     const all = this.#countBefore(total);
-    // The window ends at the first feasible node beyond the wanted number, possibly after wrapping.
+    // kube-scheduler stops at the first feasible node beyond the wanted number, possibly after wrapping
+    // around the end of the node order.
     const nth = (this.#countBefore(start) + wanted) % all;
     const last = all === total ? nth : this.#positionOf(nth);
     for (let i = 0; i < this.#feasiblePoolCount; i++)
@@ -141,8 +156,8 @@ export class ScanWindow {
   }
 
   /**
-   * Visits the group's nodes in the window until `visit` returns true. Across the calls for all groups, each
-   * position is read only once.
+   * Calls `visit` for the nodes of one group of equivalent nodes that are in the evaluated range, until it
+   * returns true. Across the calls for all groups, each position of the node order is read only once.
    */
   some(groupOf: Int32Array, group: number, visit: (node: number) => boolean): void {
     if (this.#visited === 0) this.#byGroup.clear();
@@ -158,14 +173,17 @@ export class ScanWindow {
     }
   }
 
-  /** Returns true if this live node is in the window. */
+  /**
+   * Returns true if the node is in the range of nodes evaluated under `percentageOfNodesToScore`. The node
+   * must be in the scheduler cache.
+   */
   includes(node: number): boolean {
     return this.hasPosition(this.#cache.nodePosition(node));
   }
 
   /**
-   * Returns true if the position is in the window. `total & (distance >> 31)` adds the length of the order to
-   * a negative distance, without a branch.
+   * Returns true if this position of the node order is in the evaluated range. `total & (distance >> 31)`
+   * adds the length of the order to a negative distance, without a branch.
    */
   hasPosition(position: number): boolean {
     const distance = position - this.start;

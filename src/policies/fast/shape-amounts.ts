@@ -4,15 +4,15 @@ import { CPU, MEMORY, type PodShape } from "../framework/types.js";
 import { ShapeMap } from "./shape-map.js";
 
 /**
- * The number of values per pod shape: the CPU and memory requests, and the same two with defaults for missing
- * requests.
+ * The number of values per distinct pod spec: the CPU and memory requests, and the same two with defaults for
+ * missing requests.
  */
 const ROW = 4;
 
 /**
- * Stores the CPU and memory requests of each pod shape in one row of a typed array. Reading them from the
- * shape itself means following pointers to separate heap objects, which causes CPU cache misses when there
- * are thousands of shapes.
+ * Stores the CPU and memory requests of each distinct pod spec (`PodShape`) in one row of a typed array.
+ * Reading them from the `PodShape` itself means following pointers to separate heap objects, which causes CPU
+ * cache misses when there are thousands of specs.
  */
 export class ShapeAmounts {
   #rows = new Float64Array(0);
@@ -20,7 +20,7 @@ export class ShapeAmounts {
   readonly #others = new ShapeMap<PodShape["requests"]>();
 
   /**
-   * Selects the shape that the getters refer to. Returns its requests for resources other than CPU and
+   * Selects the pod spec that the getters refer to. Returns its requests for resources other than CPU and
    * memory.
    */
   select(shape: PodShape): PodShape["requests"] {

@@ -1,9 +1,9 @@
 import type { PodShape } from "../framework/types.js";
 
 /**
- * A map keyed by pod shape. Shape ids are small consecutive integers, and with a thousand shapes an array
- * lookup is much faster than a WeakMap. Different shapes may have the same id, so each value is stored next
- * to its shape, and `get` compares the shape.
+ * A map keyed by `PodShape`, the scheduling-relevant part of a pod's spec. Shape ids are small consecutive
+ * integers, and with a thousand shapes an array lookup is much faster than a WeakMap. Different shapes may
+ * have the same id, so each value is stored next to its shape, and `get` compares the shape.
  */
 export class ShapeMap<T extends NonNullable<unknown>> {
   /** Two entries per shape id: the shape and its value. */

@@ -7,22 +7,23 @@ import { SortedAmounts } from "./sorted-amounts.js";
 const MAX_AMOUNTS = 2048;
 
 /**
- * Counts, for each pool, the nodes that have less of one resource free than a requested amount. The
- * FailedScheduling message needs these numbers ("120 Insufficient cpu"). The nodes are first counted when a
- * pod that requests the amount is unschedulable. The count is then updated as nodes change.
+ * Counts the nodes that have less of one resource free than a requested amount, per set of equivalent nodes
+ * with the same capacity. The FailedScheduling message needs these numbers ("120 Insufficient cpu"). The
+ * nodes are first counted when a pod that requests the amount is unschedulable. The count is then updated as
+ * nodes change.
  */
 export class ShortageCounts {
   readonly #amounts = new SortedAmounts();
   /**
-   * The number of nodes that are short of each requested amount, indexed by pool and then by amount in
-   * ascending order.
+   * The number of nodes that are short of each requested amount. The first index is the set of equivalent
+   * nodes with the same capacity, and the second is the amount's rank in ascending order.
    */
   #counts: number[][] = [];
 
   /**
    * Returns the index under which {@link of} finds the counts for this requested amount, valid until the next
-   * call. For a new amount it calls `count`, which must return the number of nodes in each pool that are
-   * short of the amount.
+   * call. For a new amount it calls `count`, which must return how many nodes are short of the amount in each
+   * set of equivalent nodes with the same capacity.
    */
   indexOf(amount: number, count: () => Int32Array): number {
     const amounts = this.#amounts;
@@ -39,7 +40,9 @@ export class ShortageCounts {
   }
 
   /**
-   * Updates the counts after a node's free amount changed. Infinity means that the node is not in the pool.
+   * Updates the counts after a node's free amount changed. `pool` identifies the node's set of equivalent
+   * nodes with the same capacity. An amount of Infinity means that the node has just joined (`before`) or
+   * left (`now`) that set.
    */
   changed(pool: number, before: number, now: number): void {
     if (this.#amounts.count === 0) return;

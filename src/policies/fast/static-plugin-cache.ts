@@ -1,8 +1,8 @@
 /**
- * Caches the results of static plugins per node group. A static plugin (one with `nodeLabelsAsked`) depends
- * only on the pod's spec and on the node's taints, `unschedulable` flag and certain labels, so it gives the
- * same result for all nodes of a group. Pods for which `podFactsAsked` is equal in all static plugins share
- * one set of results.
+ * Caches the results of static plugins, such as TaintToleration and NodeAffinity. A static plugin (one with
+ * `nodeLabelsAsked`) depends only on the pod's spec and on the node's taints, `unschedulable` flag and
+ * certain labels. It therefore gives one result for a whole group of equivalent nodes. Pods share the cached
+ * results if they agree on everything that these plugins read from a pod (`podFactsAsked`).
  */
 import type { BaseView } from "../framework/cache.js";
 import type { Plugin, PodInfo, PodShape, Rejection } from "../framework/types.js";
@@ -11,29 +11,33 @@ import type { NodeGroups } from "./node-groups.js";
 import { ShapeMap } from "./shape-map.js";
 
 /**
- * The static filters' result for each node group: a rejection, null if the group passes, or undefined if it
- * has not been evaluated yet.
+ * The cached filter result for each group of equivalent nodes: a rejection, null if the group passes, or
+ * undefined if it has not been evaluated yet.
  */
 type Verdicts = (Rejection | null | undefined)[];
 
-/** The cached filter results and scores for a set of pods that all static plugins treat alike. */
+/**
+ * The cached filter results and scores for pods that agree on everything that the cached plugins read, such
+ * as tolerations and node affinity.
+ */
 class CachedResults {
   /**
-   * True once the node groups have been split by all node labels that the static plugins read for these pods.
-   * It never becomes false again.
+   * True once the groups of equivalent nodes have been split by all node labels that the cached plugins read
+   * for these pods. It never becomes false again.
    */
   areGroupsSplit = false;
   generation = -1;
   verdicts: Verdicts = [];
-  /** All groups with an id below this number pass the filters. */
+  /** All groups of equivalent nodes with an id below this number pass the filters. */
   passingEnd = 0;
-  /** Raw scores by plugin, then by group. */
+  /** Raw scores by plugin, then by group of equivalent nodes. */
   readonly scores = new Map<Plugin, (number | undefined)[]>();
 }
 
 /**
- * Runs static plugins on one node per group and caches the results. Call {@link splitGroupsFor} for a pod
- * shape first, so that the nodes of a group agree on all labels that the plugins read.
+ * Runs the plugins that read only the pod's spec and the Node object. It calls them on one node per group of
+ * equivalent nodes and caches the results. Call {@link splitGroupsFor} for a pod first, so that the nodes of
+ * a group agree on all labels that the plugins read.
  */
 export class StaticPluginCache {
   readonly #filters: readonly Plugin[];
@@ -42,8 +46,8 @@ export class StaticPluginCache {
   readonly #plugins: readonly Plugin[];
 
   /**
-   * `plugins` are all static plugins. `filters` are the static filters that run before any other filter, in
-   * order.
+   * `plugins` are all plugins that read only the pod's spec and the Node object. `filters` are those among
+   * them that run before any other filter, in order.
    */
   constructor(plugins: readonly Plugin[], filters: readonly Plugin[]) {
     this.#plugins = plugins;
@@ -51,8 +55,8 @@ export class StaticPluginCache {
   }
 
   /**
-   * Splits the node groups by the node labels that the static plugins read for this pod shape. Returns false
-   * if that is not possible, in which case each node must be evaluated.
+   * Splits the groups of equivalent nodes by the node labels that the plugins read for pods with this spec.
+   * Returns false if that is not possible, in which case each node must be evaluated.
    */
   splitGroupsFor(groups: ClusterGroups, shape: PodShape): boolean {
     if (this.#byShape.get(shape)?.areGroupsSplit === true) return true;
@@ -65,7 +69,7 @@ export class StaticPluginCache {
     return true;
   }
 
-  /** Returns true if the group is already known to reject pods of this shape. */
+  /** Returns true if this group of equivalent nodes is already known to reject pods with this spec. */
   isRejected(groups: NodeGroups, shape: PodShape, group: number): boolean {
     return Boolean(this.#resultsOf(shape, groups).verdicts[group]);
   }
@@ -122,7 +126,8 @@ export class StaticPluginCache {
   }
 
   /**
-   * Returns the plugin's cached raw scores for this shape, by group. The caller fills in the missing entries.
+   * Returns the plugin's cached raw scores for pods with this spec, with one entry per group of equivalent
+   * nodes. The caller fills in the missing entries.
    */
   scoresOf(plugin: Plugin, shape: PodShape, groups: NodeGroups): (number | undefined)[] {
     const { scores } = this.#resultsOf(shape, groups);

@@ -1,12 +1,13 @@
 /**
- * Caches the nodes that tie for the best score, per resource query. While a cluster fills up, thousands of
- * nodes can share the best score, and a tree search would list them all again for each pod.
+ * Caches the nodes that tie for the best score, for pods with the same CPU and memory requests. While a
+ * cluster fills up, thousands of nodes can share the best score, and a search would list them all again for
+ * each pod.
  *
- * So when pods with the same query arrive often, the best nodes of each pool are kept (see cached-ties.ts).
- * The next such pod rescores only the nodes that have changed since, which it reads from the change log of
- * the pools. Nodes that differ from their group for this pod (exception nodes and nodes with a score penalty)
- * are excluded for one attempt. The constants below are a cost model that decides when the cache is cheaper
- * than a search.
+ * So when pods with the same requests arrive often, the best nodes are kept (see cached-ties.ts). The next
+ * such pod rescores only the nodes that have changed since, which it reads from the change log of
+ * `ResourcePools`. Some nodes get a different result for this particular pod because of the pods or volumes
+ * on them, and those are excluded for one attempt. The constants below are a cost model that decides when the
+ * cache is cheaper than a search.
  */
 import type { SchedulerCache } from "../framework/cache.js";
 import { CachedTies } from "./cached-ties.js";
@@ -35,37 +36,38 @@ const BASE_CHANGE_BUDGET = 64;
  */
 const BUILD_COST_FACTOR = 16;
 /**
- * A cache entry is built once this many pods with the same resource query have arrived with few node changes
- * between them, which is unlikely to be a coincidence.
+ * A cache entry is built once this many pods with the same CPU and memory requests have arrived with few node
+ * changes between them, which is unlikely to be a coincidence.
  */
 const MIN_STREAK = 3;
 /**
- * For each pod in a query's previous streak (see `QueryState`), its cache entry may fall this many more node
- * changes behind before it is dropped. Applying them costs less than one search.
+ * If pods with the same requests last arrived in a long run, their cache entry is kept longer. For each pod
+ * in that run, the entry may fall this many more node changes behind before it is dropped. Applying them
+ * costs less than one search.
  */
 const CHANGES_PER_POD = 64;
 /**
- * Tied nodes are cached per pool. If the average pool has fewer nodes than this, new pods use up its tied
- * nodes before the cache pays off. The cache is then turned off, unless there are at most
- * ALWAYS_ALLOWED_POOLS pools.
+ * The best-scoring nodes are cached per set of equivalent nodes with the same capacity. If the average set
+ * has fewer nodes than this, new pods use up its cached nodes before the cache pays off. The cache is then
+ * turned off, unless there are at most ALWAYS_ALLOWED_POOLS sets.
  */
 const MIN_NODES_PER_POOL = 128;
 const ALWAYS_ALLOWED_POOLS = 8;
-/** The memory limit for all entries of the tie cache together. */
+/** The memory limit for all cached sets of best-scoring nodes together. */
 const MAX_BYTES = 64 * 2 ** 20;
 
-/** The state for one resource query. */
+/** The state that is kept for pods with the same CPU and memory requests. */
 interface QueryState {
   /**
-   * The number of node changes that `ResourcePools` had logged when the last pod with this query was
-   * scheduled.
+   * The number of node changes that `ResourcePools` had logged when the last pod with these CPU and memory
+   * requests was scheduled.
    */
   changesSeen: number;
-  /** The number of nodes that tied for the best score for the last pod with this query. */
+  /** The number of nodes that tied for the best score for the last pod with these CPU and memory requests. */
   tieCount: number;
   /**
-   * `streak` counts the consecutive pods with this query that arrived with few node changes between them.
-   * `previousStreak` is its value when it was last reset.
+   * `streak` counts the consecutive pods with these CPU and memory requests that arrived with few node
+   * changes between them. `previousStreak` is its value when it was last reset.
    */
   streak: number;
   previousStreak: number;
@@ -73,8 +75,9 @@ interface QueryState {
 }
 
 /**
- * The restrictions of one scheduling attempt that the cached nodes do not reflect: individually scored nodes,
- * score penalties and the scan window.
+ * The parts of one scheduling attempt that the cached best nodes do not reflect. Some nodes are scored
+ * individually, some lose points because of the pods on them, and `percentageOfNodesToScore` may limit the
+ * attempt to a range of nodes.
  */
 export interface Exceptions {
   /**
@@ -97,7 +100,9 @@ export class TieCache implements TiedNodes {
   readonly #cache: SchedulerCache;
   readonly #pools: ResourcePools;
   readonly #states = new Map<ResourceQuery, QueryState>();
-  /** The number of resource queries that have a cache entry. */
+  /**
+   * The number of cache entries. Each entry serves the pods with one combination of CPU and memory requests.
+   */
   #cachedCount = 0;
   readonly #positions: PoolPositions;
   /** The `PoolPositions.version` for which the cache entries were built. */
@@ -109,8 +114,8 @@ export class TieCache implements TiedNodes {
   /** How many of the tied nodes are in {@link #winners} instead of in {@link #tied}. */
   #listedTieCount = 0;
   /**
-   * The position in the node order from which {@link all} lists the tied nodes. It is the start of the scan
-   * window, or 0.
+   * The position in the node order from which {@link all} lists the tied nodes. It is the start of the range
+   * of nodes evaluated under `percentageOfNodesToScore`, or 0 if all nodes are evaluated.
    */
   #first = 0;
 
@@ -123,8 +128,8 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Records that up to `tieCount` nodes tied for the best score for this query. If that is a large number, a
-   * later {@link find} may cache the tied nodes.
+   * Records that up to `tieCount` nodes tied for the best score for a pod with these CPU and memory requests.
+   * If that is a large number, a later {@link find} may cache the tied nodes.
    */
   recordTies(query: ResourceQuery, tieCount: number): void {
     const changesSeen = this.#pools.changes;
@@ -137,15 +142,16 @@ export class TieCache implements TiedNodes {
     if (state.cached === undefined) state.changesSeen = changesSeen;
   }
 
-  /** Returns true if this query has a cache entry. */
+  /** Returns true if the best nodes for pods with these CPU and memory requests are cached. */
   isCached(query: ResourceQuery): boolean {
     return this.#cachedCount > 0 && this.#states.get(query)?.cached !== undefined;
   }
 
   /**
-   * Returns the best nodes for a pod, valid until the next call. `baseScores` holds each node group's score
-   * without the CPU and memory scores, or -Infinity for an infeasible group. Returns undefined if the caller
-   * must search instead, for example because caching does not pay for this query.
+   * Returns the best nodes for a pod, valid until the next call. `baseScores` holds the score of each group
+   * of equivalent nodes without the CPU and memory scores, or -Infinity for an infeasible group. Returns
+   * undefined if the caller must search instead, for example because pods with these requests are too rare
+   * for caching to pay.
    */
   find(query: ResourceQuery, baseScores: Float64Array, exceptions: Exceptions): TiedNodes | undefined {
     this.#tied.restore();
@@ -157,8 +163,8 @@ export class TieCache implements TiedNodes {
     this.#invalidateIfStale();
     const state = this.#states.get(query);
     if (state === undefined) return undefined;
-    // Using the cache means visiting every node that may have a score penalty. Give up if that would cost
-    // more than a search.
+    // Using the cache means visiting every node that may lose points because of the pods on it. Give up if
+    // that would cost more than a search.
     const searchCost = Math.max(
       state.tieCount,
       exceptions.scanWindow?.isOfWholeGroups === true ? exceptions.scanWindow.length : 0,
@@ -181,8 +187,9 @@ export class TieCache implements TiedNodes {
       this.count += this.#listedTieCount;
       if (this.count > 0) return this;
       this.#tied.restore();
-      // All cached tied nodes were excluded or lie outside the scan window. If their pools had only a few
-      // left, drop those pools and retry once. The new search also caches the nodes with the next best score.
+      // All cached best nodes were excluded or lie outside the range of nodes that this attempt evaluates. If
+      // only a few of them were left, drop them from the cache and retry once. The new search also caches the
+      // nodes with the next best score.
       if (isRetry || !cached.dropNearlyEmpty(baseScores, best)) return undefined;
     }
   }
@@ -213,7 +220,10 @@ export class TieCache implements TiedNodes {
     return all;
   }
 
-  /** Drops all entries if nodes were added, removed or moved to other pools. */
+  /**
+   * Drops all cache entries if nodes were added or removed, or moved to another set of equivalent nodes with
+   * the same capacity.
+   */
   #invalidateIfStale(): void {
     this.#positions.refresh();
     if (this.#version === this.#positions.version) return;
@@ -223,8 +233,8 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Returns the query's cache entry, brought up to date, or undefined if caching does not pay. `searchCost`
-   * is the number of nodes that would be visited without the cache.
+   * Returns the cached best nodes for these CPU and memory requests, brought up to date, or undefined if
+   * caching does not pay. `searchCost` is the number of nodes that would be visited without the cache.
    */
   #refresh(state: QueryState, query: ResourceQuery, searchCost: number): CachedTies | undefined {
     const pools = this.#pools;
@@ -235,8 +245,8 @@ export class TieCache implements TiedNodes {
       state.previousStreak = state.streak;
       state.streak = 0;
     }
-    // Drop the entry if there are few tied nodes or too many node changes to apply. A query whose pods came
-    // in a long run before is likely to do so again, so it is allowed more changes.
+    // Drop the entry if there are few tied nodes or too many node changes to apply. If pods with these
+    // requests came in a long run before, they are likely to do so again, so more changes are allowed.
     if (
       searchCost < MIN_TIES ||
       changes > Math.min(pools.changesKept, changeBudget + CHANGES_PER_POD * state.previousStreak)
@@ -266,9 +276,9 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Returns the best total score among the pools' tied sets (`cached.tied`). It also stores the best of the
-   * individually cached nodes (`cached.listed`) in `#winners`. A pool that is not cached yet is searched if
-   * it may contain a best node.
+   * Returns the best total score among the nodes in `cached.tied`. It also stores the best of the
+   * individually cached nodes (`cached.listed`) in `#winners`. If nothing is cached yet for a set of
+   * equivalent nodes with the same capacity, that set is searched if it may contain a best node.
    */
   #bestTiedTotal(
     cached: CachedTies,
@@ -309,7 +319,10 @@ export class TieCache implements TiedNodes {
     });
   }
 
-  /** Selects the pools whose cached tied nodes have the total score `best`, and counts those nodes. */
+  /**
+   * Selects the cached tied nodes whose total score is `best`, and counts them. Nodes are selected one set of
+   * equivalent nodes with the same capacity at a time.
+   */
   #choosePools(cached: CachedTies, baseScores: Float64Array, best: number): void {
     const { tied } = cached;
     this.#tied = tied;
@@ -329,8 +342,8 @@ export class TieCache implements TiedNodes {
   }
 
   /**
-   * Removes the nodes from the set of tied nodes for this attempt. If `penalty` is given, only the nodes that
-   * have a score penalty are removed.
+   * Removes the nodes from the set of tied nodes for this attempt. If `penalty` is given, it removes only the
+   * nodes that lose points because of the pods on them.
    */
   #excludeNodes(
     nodes: readonly number[],
@@ -342,8 +355,8 @@ export class TieCache implements TiedNodes {
     for (let i = 0; i < nodes.length; i++) {
       const node = nodes[i] as number;
       const position = cache.nodePosition(node);
-      // The list may be long and mostly outside the scan window, so check the window before the more
-      // expensive lookups.
+      // The list may be long and mostly outside the range of nodes that this attempt evaluates, so check the
+      // range before the more expensive lookups.
       if (position < 0 || scanWindow?.hasPosition(position) === false) continue;
       const pool = tied.poolAt(position);
       if (pool < 0 || penalty?.of(node) === 0) continue;

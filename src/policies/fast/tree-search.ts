@@ -1,7 +1,7 @@
 /**
- * Queries on a {@link UsageTree}. Each one tests the bounding boxes from the root down and skips the branches
- * that cannot matter, so it visits a few leaves instead of all nodes. The search for the best score is a
- * depth-first branch-and-bound search.
+ * Searches of the k-d tree of node usage ({@link UsageTree}). Each search tests the bounding boxes from the
+ * root down and skips the boxes that cannot matter, so it visits a few leaves instead of all cluster nodes.
+ * The search for the best score is a depth-first branch-and-bound search.
  */
 import { withLength } from "../../base/units/columns.js";
 import type { FixedPointScorer } from "./fixed-point-scorer.js";
@@ -9,15 +9,21 @@ import { Branch, BranchId, Entry, Leaf, Score } from "./layout.js";
 import type { UsageTree } from "./usage-tree.js";
 import type { NodeSet, Winners } from "./winners.js";
 
-/** A reused buffer for the entry offsets and scores of the current leaf. */
+/**
+ * A reused buffer for the cluster nodes in the current leaf of the k-d tree. It holds each node's entry
+ * offset and score.
+ */
 const SCORED = new Int32Array(2 * Leaf.Nodes);
 /**
- * A reused stack of the tree branches that are still to be visited, each with the upper bound on its scores.
- * It holds at most one branch per level of the tree.
+ * A reused stack of the k-d tree's boxes that are still to be visited, each with the upper bound on its
+ * scores. It holds at most one box per level of the tree.
  */
 const PENDING = new Int32Array(128);
 
-/** Returns an upper bound on the resource scores in the tree, or -Infinity if the pod fits on no node. */
+/**
+ * Returns an upper bound on the CPU and memory scores of the cluster nodes in the k-d tree, or -Infinity if
+ * the pod fits on none of them.
+ */
 export function upperBoundOf(tree: UsageTree, scorer: FixedPointScorer): number {
   scorer.useCapacity(tree.capacity);
   const bound = scorer.upperBound(tree.branches, BranchId.Root);
@@ -25,9 +31,9 @@ export function upperBoundOf(tree: UsageTree, scorer: FixedPointScorer): number 
 }
 
 /**
- * Searches the tree for the nodes that have enough free capacity and may have the best total score, and
- * passes them to `winners`. `baseScore` is an integer: the score that all these nodes get from the plugins
- * that ignore resources.
+ * Searches the k-d tree for the cluster nodes that have enough free capacity and may have the best total
+ * score, and passes them to `winners`. `baseScore` is an integer: the score that all these nodes get from the
+ * plugins that ignore resources.
  */
 export function searchTree(
   tree: UsageTree,
@@ -71,9 +77,9 @@ export function searchTree(
 }
 
 /**
- * Searches one leaf of the usage tree, whose scores are at most `bound`. If the leaf is large and its nodes
- * may differ in score, this splits the leaf and returns its first child. Otherwise it passes the leaf's best
- * nodes to `winners` and returns `BranchId.None`.
+ * Searches one leaf of the k-d tree of node usage. `bound` is an upper bound on the scores in the leaf. If
+ * the leaf is large and its cluster nodes may differ in score, this splits the leaf and returns its first
+ * child. Otherwise it passes the leaf's best cluster nodes to `winners` and returns `BranchId.None`.
  */
 function searchLeaf(
   tree: UsageTree,
@@ -92,8 +98,8 @@ function searchLeaf(
   }
   const child = tree.expand(leaf, Leaf.Nodes);
   if (child !== BranchId.None) return child;
-  // The loop repeats only for a large leaf whose nodes all have the same usage, because such a leaf cannot be
-  // split.
+  // The loop repeats only for a large leaf whose cluster nodes all have the same usage, because such a leaf
+  // cannot be split.
   for (; left > 0; left -= Leaf.Nodes, from += Leaf.Nodes * Entry.Size) {
     const count = left < Leaf.Nodes ? left : Leaf.Nodes;
     const needed = winners.minScoreFor(baseScore);
@@ -109,8 +115,9 @@ function searchLeaf(
 }
 
 /**
- * Counts the nodes in a branch of the usage tree that have enough free capacity for the pod. A leaf with more
- * than `maxLeafNodes` nodes is split if its bounding box does not settle the count.
+ * Counts the cluster nodes in one box of the k-d tree that have enough free capacity for the pod. A leaf with
+ * more than `maxLeafNodes` cluster nodes is split, unless its bounding box shows that all or none of them
+ * fit.
  */
 export function countFitting(
   tree: UsageTree,
@@ -138,8 +145,8 @@ export function countFitting(
 }
 
 /**
- * Calls `visit` for the nodes in a branch of the usage tree that have enough free capacity, until `visit`
- * returns true. Returns true if any call did.
+ * Calls `visit` for the cluster nodes in one box of the k-d tree that have enough free capacity, until
+ * `visit` returns true. Returns true if any call did.
  */
 export function someFitting(
   tree: UsageTree,
@@ -162,7 +169,7 @@ export function someFitting(
   return false;
 }
 
-/** Returns a node of the branch that is not in `excluded`, or -1. */
+/** Returns a cluster node from this box of the k-d tree that is not in `excluded`, or -1 if there is none. */
 export function anyNode(tree: UsageTree, excluded: NodeSet | undefined, at: number = BranchId.Root): number {
   const count = tree.count(at);
   const child = tree.firstChild(at);

@@ -1,7 +1,8 @@
 /**
- * A k-d tree over the resource usage of the cluster nodes in one pool. Here "node" always means a cluster
- * node, and the tree's own vertices are called branches and leaves. Each branch has a bounding box, from
- * which a search derives score bounds for all nodes in the branch. layout.ts describes the memory layout.
+ * A k-d tree over the CPU and memory usage of equivalent cluster nodes with the same capacity. Here "node"
+ * always means a cluster node. The tree's own vertices are boxes (`Branch` in the code), and a box without
+ * children is a leaf. Each box bounds the usage of its nodes, from which a search derives bounds on their
+ * scores. layout.ts describes the memory layout.
  *
  * Every scheduled pod changes a node's usage and so moves it in the tree, which means that updates must be as
  * cheap as searches. A leaf is therefore split when a search looks into it, not when it grows. The tree is
@@ -15,22 +16,26 @@ import { Axis, Branch, BranchId, Entry, Leaf } from "./layout.js";
 import type { NodeRows } from "./node-rows.js";
 import type { Capacity } from "./resource-query.js";
 
-/** When a leaf's storage is allocated, it gets space for 1.5 times its nodes plus this many entries. */
+/**
+ * When a leaf of the k-d tree is allocated, it gets space for 1.5 times its number of cluster nodes, plus
+ * this many entries.
+ */
 const SPARE = 8;
 /**
- * Over time the best nodes move to other parts of the tree, which leaves deep branches that no search needs.
- * The tree is therefore collapsed into one leaf after BASE_STEP_BUDGET descent steps plus STEPS_PER_NODE for
- * each node. Splitting it again costs only a small fraction of those steps.
+ * Over time the best-scoring cluster nodes are found in other parts of the k-d tree, which leaves deep
+ * subtrees that no search needs. The tree is therefore collapsed into one leaf after BASE_STEP_BUDGET descent
+ * steps plus STEPS_PER_NODE for each cluster node. Splitting it again costs only a small fraction of those
+ * steps.
  */
 const STEPS_PER_NODE = 64;
 const BASE_STEP_BUDGET = 8192;
 
-/** A reused buffer for the entry of the node that is being added. */
+/** A reused buffer for the entry of the cluster node that is being added to the tree. */
 const ADDED = new Int32Array(Entry.Size);
 
 export class UsageTree {
   /**
-   * The tree's branches, in the layout of {@link Branch}. Callers must not change this array or {@link
+   * The boxes of the k-d tree, in the layout of {@link Branch}. Callers must not change this array or {@link
    * entries}, and must read them again after {@link add} or {@link expand}, which may replace them.
    */
   branches = new Int32Array(Branch.Size);
@@ -40,8 +45,8 @@ export class UsageTree {
   #branchesEnd: number = Branch.Size;
   #entriesEnd = 0;
   /**
-   * The number of steps from a branch to a child since the tree was last collapsed into one leaf. Searches
-   * add their own steps.
+   * The number of descents from a box to one of its children since the k-d tree was last collapsed into one
+   * leaf. Searches add their own steps.
    */
   steps = 0;
 
@@ -51,24 +56,24 @@ export class UsageTree {
     this.#makeLeaf(BranchId.Root, BranchId.None, 0, 0, 0);
   }
 
-  /** Returns the number of nodes in the branch. */
+  /** Returns the number of cluster nodes in the box at offset `at`. */
   count(at: number): number {
     return this.branches[at + Branch.Count] as number;
   }
 
-  /** Returns the branch's first child, or {@link BranchId.None} for a leaf. */
+  /** Returns the first child of the box at offset `at`, or {@link BranchId.None} for a leaf. */
   firstChild(at: number): number {
     return this.branches[at + Branch.FirstChild] as number;
   }
 
-  /** Returns the offset in {@link entries} at which the leaf's nodes start. */
+  /** Returns the offset in {@link entries} at which the leaf's cluster nodes start. */
   block(leaf: number): number {
     return this.branches[leaf + Branch.Block] as number;
   }
 
   /**
-   * Adds a cluster node that is not in any usage tree. `NodeRows` must already hold its current usage.
-   * `position` is its index in the scheduler's node order.
+   * Adds a cluster node, which must not be in this or any other k-d tree. `NodeRows` must already hold its
+   * current usage. `position` is its index in the scheduler's node order.
    */
   add(node: number, position: number): void {
     const { cpuMax, memoryMax } = this.capacity;
@@ -122,8 +127,8 @@ export class UsageTree {
   }
 
   /**
-   * Merges a branch into one leaf if `entries` has space for it. As nodes receive pods they move to other
-   * leaves, and the nearly empty leaves that remain cost more to search than one merged leaf.
+   * Merges a subtree into one leaf if `entries` has space for it. As cluster nodes receive pods they move to
+   * other leaves, and the nearly empty leaves that remain cost more to search than one merged leaf.
    */
   #merge(at: number): void {
     const block = this.#entriesEnd;
@@ -135,8 +140,8 @@ export class UsageTree {
   }
 
   /**
-   * Moves the node entries of a branch to offset `to`, and returns the offset after the last one. The
-   * branch's old leaves stay in the array, with a count of 0.
+   * Moves the entries of all cluster nodes in a subtree to offset `to`, and returns the offset after the last
+   * one. The subtree's old leaves stay in the array, with a count of 0.
    */
   #moveOut(at: number, to: number): number {
     const firstChild = this.firstChild(at);
@@ -149,8 +154,8 @@ export class UsageTree {
   }
 
   /**
-   * Like {@link firstChild}, but first splits a leaf with more than `maxLeafNodes` nodes, unless all of them
-   * have the same usage.
+   * Like {@link firstChild}, but first splits a leaf with more than `maxLeafNodes` cluster nodes, unless all
+   * of them have the same usage.
    */
   expand(at: number, maxLeafNodes: number): number {
     if (this.firstChild(at) === BranchId.None) {
@@ -160,7 +165,10 @@ export class UsageTree {
     return this.firstChild(at);
   }
 
-  /** Updates the stored positions after the node order changed. */
+  /**
+   * Each entry stores its cluster node's position in the scheduler's node order. This updates those positions
+   * after the order changed.
+   */
   reorder(order: { nodePosition(node: number): number }): void {
     const { entries } = this;
     for (const leaf of this.#leaves())
@@ -199,8 +207,8 @@ export class UsageTree {
   }
 
   /**
-   * Splits a leaf at the middle of the longest side of its bounding box. The box must be minimal and the
-   * nodes must not all have the same usage, so that both halves get nodes.
+   * Splits a leaf at the middle of the longest side of its bounding box. The box must be minimal and its
+   * cluster nodes must not all have the same usage, so that neither half is empty.
    */
   #split(leaf: number): void {
     const firstChild = this.#branchesEnd;
@@ -253,7 +261,8 @@ export class UsageTree {
 
   /**
    * Moves a full leaf's entries to a larger block at the end of `entries`. If there is no space, or the leaf
-   * is the root, it rebuilds the tree as one leaf instead. Returns the leaf that holds the nodes afterwards.
+   * is the root, it rebuilds the tree as one leaf instead. Returns the leaf that holds those entries
+   * afterwards.
    */
   #growLeaf(leaf: number): number {
     const count = this.count(leaf);

@@ -1,7 +1,7 @@
 /**
- * Collects the result of a best-node search: the nodes with the highest total so far. It also defines the
- * interfaces through which the search learns about scan windows and penalties, and through which tie-breaking
- * reads the result.
+ * Collects the nodes with the highest total score so far during a search. This file also defines the
+ * interfaces that tell the search which range of nodes to consider and which nodes lose points because of
+ * their pods, and the interface through which tie-breaking reads the result.
  */
 import { withLength } from "../../base/units/columns.js";
 import type { SchedulerCache } from "../framework/cache.js";
@@ -16,12 +16,15 @@ export interface NodeSet {
 export interface PositionRange {
   readonly start: number;
   readonly length: number;
-  /** Returns true if this live node is in the range. */
+  /** Returns true if the node is in the range. The node must be in the scheduler cache. */
   includes(node: number): boolean;
   hasPosition(position: number): boolean;
 }
 
-/** Nodes with their groups. Only the first `count` entries of the arrays are valid. */
+/**
+ * A list of nodes, with the group of equivalent nodes that each belongs to. Only the first `count` entries of
+ * the arrays are valid.
+ */
 export interface Candidates {
   readonly count: number;
   readonly nodes: Int32Array;
@@ -29,24 +32,29 @@ export interface Candidates {
 }
 
 /**
- * The score penalties of one scheduling attempt. A node's penalty is the number of points that it loses
- * against its group's representative because of the pods on it, for example through spreading over hostnames.
+ * The points that individual nodes lose in one scheduling attempt. Plugins compute one score for a whole
+ * group of equivalent nodes. A node may score lower than that because of the pods on it, for example through
+ * spreading over hostnames.
  */
 export interface Penalty {
-  /** Lists of the nodes that may have a penalty. The penalty of all other nodes is 0. */
+  /** Lists of the nodes that may lose points because of the pods on them. No other node loses any. */
   readonly lists: readonly (readonly number[])[];
   /** The total length of the lists. */
   readonly listed: number;
-  /** Returns the node's penalty, which is never negative. */
+  /**
+   * Returns how many points the node loses against the score of its group of equivalent nodes. The result is
+   * never negative.
+   */
   of(node: number): number;
   /**
-   * Sets `marks[i]` to 1 if the i-th candidate has a score penalty. The candidates must be feasible. It must
-   * not be called while a usage tree is being searched.
+   * Sets `marks[i]` to 1 if the i-th candidate node scores lower than its group of equivalent nodes. The
+   * candidates must be feasible. This method must not be called while a k-d tree of node usage is being
+   * searched.
    */
   mark(candidates: Candidates, marks: Uint8Array): void;
   /**
-   * True if the scores of the groups' representative nodes may be too high. Any node may then score lower
-   * than its representative, and only {@link mark} can tell which ones do.
+   * True if the score computed for a group of equivalent nodes may be too high. Any node may then score lower
+   * than its group, and only {@link mark} can tell which ones do.
    */
   readonly isRough: boolean;
 }
@@ -64,18 +72,21 @@ export interface TiedNodes {
 }
 
 const UNKNOWN = -1;
-/** A value above every possible resource score. */
+/** A value above every possible CPU and memory score. */
 const UNREACHABLE_SCORE = 2 ** 29;
 
 /** The nodes with the best total score so far in one search. */
 export class Winners {
   best = Number.NEGATIVE_INFINITY;
   count = 0;
-  /** The first `count` entries are the winners, in any order. */
+  /** The first `count` entries are the nodes with the best score so far, in any order. */
   nodes = new Int32Array(64);
-  /** Each winner's position in the node order, or {@link UNKNOWN}. */
+  /** For each entry of `nodes`, its position in the scheduler's node order, or {@link UNKNOWN}. */
   positions = new Int32Array(64);
-  /** Each winner's node group. An entry is valid only after {@link setGroup} has recorded it. */
+  /**
+   * For each entry of `nodes`, its group of equivalent nodes. An entry is valid only after {@link setGroup}
+   * has recorded it.
+   */
   groups = new Int32Array(64);
   /** A reused buffer that is all 0 between calls. */
   #marks = new Uint8Array(0);
@@ -83,7 +94,8 @@ export class Winners {
   #excluded: NodeSet | undefined;
   #penalty: Penalty | undefined;
   /**
-   * If set, the nodes from a usage tree are ignored unless their position is in this range (the scan window).
+   * The range of nodes evaluated under `percentageOfNodesToScore`, if the attempt has one. Cluster nodes that
+   * a k-d tree search finds outside this range are ignored.
    */
   #within: PositionRange | undefined;
   /**
@@ -100,14 +112,14 @@ export class Winners {
     this.#isUnrestricted = (excluded ?? penalty ?? within) === undefined;
   }
 
-  /** Returns the winners, valid until the next search. */
+  /** Returns the nodes with the best score, valid until the next search. */
   all(): Int32Array {
     return this.nodes.subarray(0, this.count);
   }
 
   /**
-   * Adds the node to the winners if it is not excluded and its score is at least the best so far. `total` is
-   * the node's score before its penalty is subtracted.
+   * Adds the node to the best nodes if it is not excluded and its score is at least the best so far. `total`
+   * is the node's score before the points that it loses because of its pods (`#penalty`) are subtracted.
    */
   offer(node: number, total: number, position = UNKNOWN): void {
     if (total < this.best || this.#excluded?.has(node) === true) return;
@@ -154,8 +166,8 @@ export class Winners {
   }
 
   /**
-   * Like {@link offer}, for `count` consecutive nodes of a usage tree leaf that all have the score `total`.
-   * That score must not be below the best one so far.
+   * Like {@link offer}, for `count` consecutive cluster nodes in a leaf of the k-d tree that all have the
+   * score `total`. That score must not be below the best one so far.
    */
   offerAll(entries: Int32Array, from: number, count: number, total: number): void {
     const end = from + count * Entry.Size;
@@ -174,14 +186,14 @@ export class Winners {
     this.best = total;
   }
 
-  /** Records the group of the winners from index `from` on. */
+  /** Records that the entries of `nodes` from index `from` on belong to this group of equivalent nodes. */
   setGroup(group: number, from: number): void {
     for (let i = from; i < this.count; i++) this.groups[i] = group;
   }
 
   /**
-   * Removes the winners that `marker.mark` flags, such as nodes with a score penalty. Returns false if no
-   * winner is left.
+   * Removes those of the best nodes that `marker.mark` flags, such as nodes that lose points because of the
+   * pods on them. Returns false if no node is left.
    */
   drop(marker: Pick<Penalty, "mark">): boolean {
     const { nodes, positions } = this;

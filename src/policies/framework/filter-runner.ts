@@ -43,8 +43,8 @@ export class FilterRunner {
   readonly #indexedCache: SchedulerCache | undefined;
 
   /**
-   * If `indexedCache` is given, PreFilter on that cache uses the pod counts that the fast scan maintains. For
-   * any other view, or without this argument, the plugins iterate over the pods.
+   * If `indexedCache` is given, PreFilter on that cache uses the pod counts that the optimised scheduler
+   * maintains. For any other view, or without this argument, the plugins iterate over the pods.
    */
   constructor(plugins: readonly Plugin[], nominator: Nominator, indexedCache?: SchedulerCache) {
     this.#indexedCache = indexedCache;

@@ -5,8 +5,9 @@
  * nominates them and evicts victims.
  *
  * There are three implementations of Filter and Score, which make the same decision (see
- * ../fast/fast-scan.ts). An attempt tries the best-node search first, then the fast linear scan, and falls
- * back to the reference scan, which calls every plugin for every node.
+ * ../fast/fast-scan.ts). An attempt first tries a search that finds the best nodes without visiting each one.
+ * Next it tries an optimised scan that visits the nodes in batches. The fallback is the reference
+ * implementation, which calls every plugin for every node.
  */
 import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
@@ -48,8 +49,8 @@ export interface FrameworkContext {
   /** Returns a pod's measured CPU usage in millicores. See {@link PluginContext}. */
   readonly cpuMilliOf?: (podId: number) => number | undefined;
   /**
-   * Call every plugin for every node in each attempt, instead of using the fast scan. This is slower and
-   * makes the same decisions.
+   * Call every plugin for every node in each attempt, instead of using the optimised scheduler. This is
+   * slower and makes the same decisions.
    */
   readonly referenceScan?: boolean;
   /** @deprecated Use `referenceScan`. */
@@ -60,8 +61,8 @@ export interface FrameworkContext {
    */
   readonly rejectionsOnDemand?: boolean;
   /**
-   * An attempt that evaluates at least this many nodes uses the best-node search instead of visiting each
-   * node. The default is MIN_NODES_FOR_SEARCH.
+   * An attempt that evaluates at least this many nodes searches indexes for the best nodes instead of
+   * visiting each node. The default is MIN_NODES_FOR_SEARCH.
    */
   readonly searchFromNodes?: number;
   /** Returns the current PodDisruptionBudgets. It is called when preemption selects victims. */
@@ -281,8 +282,8 @@ export class SchedulingFramework {
   }
 
   /**
-   * Tries the fast linear scan without recording rejections. Returns undefined if no node is feasible or if
-   * any pod is nominated.
+   * Tries to schedule the pod by filtering the nodes in batches, without recording why nodes are rejected.
+   * Returns undefined if no node is feasible or if any pod is nominated.
    */
   #tryFastScan(pod: PodInfo, fastScan: FastScan): Decision | undefined {
     const { cache, nominator } = this.#context;
@@ -304,7 +305,7 @@ export class SchedulingFramework {
   }
 
   /**
-   * Builds the decision for a pod for which the best-node search found no feasible node. kube-scheduler would
+   * Builds the decision for a pod when the indexed search has found no feasible node. kube-scheduler would
    * have visited all nodes and ended where it started, so the start index does not advance.
    */
   #unschedulable(pod: PodInfo): Decision {
@@ -336,8 +337,8 @@ export class SchedulingFramework {
   }
 
   /**
-   * Runs the fast linear scan and records why each node was rejected, with the same result as the reference
-   * scan. PreFilter must neither reject the pod nor restrict it to named nodes.
+   * Filters the nodes in batches and records why each node was rejected. The result is the same as if every
+   * plugin were called for every node. PreFilter must neither reject the pod nor restrict it to named nodes.
    */
   #fastScanWithRejections(pod: PodInfo, fastScan: FastScan, startIndex = this.#nextStartIndex): ScanResult {
     const { cache } = this.#context;

@@ -1,6 +1,6 @@
 /**
  * Finds the feasible nodes as kube-scheduler does (findNodesThatFitPod), by running each filter on each node.
- * The differential tests compare the fast scan with this implementation.
+ * The differential tests compare the optimised scheduler with this implementation.
  */
 import type { SchedulerCache } from "./cache.js";
 import type { FilterRunner, ScanResult } from "./filter-runner.js";

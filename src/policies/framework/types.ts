@@ -351,15 +351,16 @@ export interface QueuedPod {
 }
 
 /**
- * A plugin's implementation for many nodes at once, which the fast scan calls instead of the plugin. It
- * typically works from pod counts per node group that are updated as pods come and go. For each node it must
- * give the same result as the plugin's own `filter`, `score` and normalisation, which differential tests
- * check. ../fast/fast-scan.ts defines the terms used here.
+ * A plugin's implementation for many nodes at once, which the optimised scheduler calls instead of the
+ * plugin. It typically computes one result per group of equivalent nodes (same taints and relevant labels),
+ * from pod counts that are updated as pods come and go. For each node it must give the same result as the
+ * plugin's own `filter`, `score` and normalisation, which differential tests check. ../fast/fast-scan.ts
+ * gives an overview.
  */
 export interface GroupedRule {
   /**
-   * Starts a scheduling attempt for the pod, which invalidates the rule's earlier results. Returns false if
-   * the rule cannot handle the pod, so that every plugin must be called for every node (the reference scan).
+   * Starts a scheduling attempt for the pod, which invalidates this object's earlier results. Returns false
+   * if this implementation cannot handle the pod, so that every plugin must be called for every node.
    */
   begin(groups: ClusterGroups, pod: PodInfo): boolean;
   /**
@@ -368,15 +369,15 @@ export interface GroupedRule {
    */
   preFilter?(groups: ClusterGroups, pod: PodInfo): PreFilterResult<unknown>;
   /**
-   * Implemented by filters that count pods per topology domain. Returns the pod classes (sets of pods with
-   * the same namespace and labels) that the filter counts for this pod. Removing other pods never changes its
-   * result. It may be called for any pod, without `begin`.
+   * Implemented by filters that count pods per topology domain. Returns the existing pods that the filter
+   * counts for this pod, as sets with the same namespace and labels. Removing other pods never changes the
+   * filter's result. It may be called for any pod, without `begin`.
    */
   counts?(groups: ClusterGroups, pod: PodInfo): readonly PodClass[];
   /**
    * Filters the first `count` nodes. It writes the result for `nodes[i]` to `verdicts[i]`, unless that
-   * already holds a rejection. `areOrdinary` is true if none of the nodes was reported by {@link apart}, so
-   * that their groups' results apply.
+   * already holds a rejection. `areOrdinary` is true if none of the nodes must be filtered individually (see
+   * {@link apart}), so that each gets the result of its group of equivalent nodes.
    */
   filter?(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary?: boolean): void;
   /**
@@ -387,28 +388,29 @@ export interface GroupedRule {
   /** Adds `weight` times each feasible node's normalised score to its total. */
   score?(feasible: FeasibleNodes, totals: Float64Array, weight: number): void;
   /**
-   * Calls `visit` with lists of exception nodes. These are the nodes that the rule may filter differently
-   * from the rest of their group, or may score higher, because of the pods or volumes on them. If this method
-   * is absent, there are none.
+   * Reports the nodes that must be evaluated individually, by calling `visit` with lists of them. Because of
+   * the pods or volumes on such a node, the plugin may filter it differently from the rest of its group of
+   * equivalent nodes, or may score it higher. If this method is absent, there are no such nodes.
    *
-   * `areRejected` is true if the rule rejects every node in the list. Nodes in groups that a static filter
-   * rejects anyway (`isGroupRejected`) do not matter for this.
+   * `areRejected` is true if the plugin rejects every node in the list. For this purpose the plugin may
+   * ignore the groups that a filter such as TaintToleration rejects anyway (`isGroupRejected`).
    */
   apart?(
     visit: (nodes: NodeCounts, areRejected: boolean) => void,
     isGroupRejected: (group: number) => boolean,
   ): void;
   /**
-   * Returns the score penalties, which say how many weighted points individual nodes lose against their
-   * group's representative. Call it after `score`. If it is absent or returns undefined, the nodes that a
-   * representative stands for all get its score.
+   * Returns how many weighted points individual nodes lose because of the pods on them, compared with the
+   * score that `score` gave to their group of equivalent nodes. Call it after `score`. If this method is
+   * absent or returns undefined, no node scores less than its group.
    */
   less?(): Penalty | undefined;
   /**
-   * Implemented by rules whose result depends on a node's resources. It writes the rule's scoring parameters
-   * to `terms` and returns true. The best-node search then evaluates those instead of calling `filter` and
-   * `score`. Returns false if the pod's result depends on more than CPU and memory, so that each node must be
-   * visited. It is called once per pod shape, and again when the set of known images changes.
+   * Implemented by plugins whose result depends on a node's resources. It writes the plugin's scoring
+   * parameters to `terms` and returns true. The scheduler then evaluates those on its k-d trees of node usage
+   * instead of calling `filter` and `score`. Returns false if the pod's result depends on more than CPU and
+   * memory, so that each node must be visited. It is called once per distinct pod spec, and again when the
+   * set of known images changes.
    */
   weighResources?(terms: ResourceTerms, weight: number): boolean;
   /**
@@ -488,9 +490,9 @@ export interface Plugin<S = unknown, T = unknown> {
    */
   nodeLabelsAsked?(shape: PodShape): readonly string[] | undefined;
   /**
-   * Implemented by static plugins (see {@link nodeLabelsAsked}). Returns everything that the plugin reads
-   * from a pod, as a string. Pods with the same string share cached results. If absent, results are cached
-   * per pod shape.
+   * Implemented by plugins that depend only on the pod's spec and the Node object (see {@link
+   * nodeLabelsAsked}). Returns everything that the plugin reads from a pod, as a string. Pods with the same
+   * string share cached results. If absent, results are cached per distinct pod spec.
    */
   podFactsAsked?(shape: PodShape): string;
   /** The plugin's implementation for many nodes at once, if it has one. */

@@ -1,8 +1,8 @@
 /**
  * Handles preferred anti-affinity over hostnames in one scheduling attempt. The pods that the incoming pod
- * prefers to avoid can only lower a node's raw score. So their nodes are not scored individually, but get a
- * penalty that is subtracted from their group's score. The lowest and highest raw scores, which normalisation
- * needs, are found by visiting only a few of these nodes.
+ * prefers to avoid can only lower a node's raw score. So their nodes are not scored individually. Each gets
+ * the score of its group of equivalent nodes, minus a deduction for those pods. The lowest and highest raw
+ * scores, which normalisation needs, are found by visiting only a few of these nodes.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { ClusterGroups } from "../cluster-groups.js";
@@ -11,16 +11,17 @@ import type { PodClass } from "../pod-class.js";
 import type { TermMatch } from "./affinity-plan.js";
 
 /**
- * This fast path is used only if the incoming pod avoids at most MAX_CLASSES pod classes, and each of them
- * runs on at most a quarter of the nodes. Each class costs one lookup per node, and with a more widespread
- * class it takes long to find a node without its pods.
+ * Pods are counted in sets that have the same namespace and labels (`PodClass`). This optimisation is used
+ * only if the incoming pod avoids at most MAX_CLASSES such sets, and each set runs on at most a quarter of
+ * the nodes. Each set costs one lookup per node. If a set runs on more nodes, it takes long to find a node
+ * without its pods.
  */
 const MAX_CLASSES = 8;
 const MIN_NODES_PER_AVOIDED_HOST = 4;
 
 interface AvoidedClass {
   readonly pods: PodClass;
-  /** What each pod of the class adds to its node's raw score. It is negative. */
+  /** What each of these pods adds to its node's raw score. It is negative. */
   readonly weight: number;
 }
 
@@ -29,9 +30,9 @@ export class AvoidedHosts {
   readonly #avoided: readonly AvoidedClass[];
 
   /**
-   * Collects the pod classes that the hostname terms among `matches` tell the incoming pod to avoid. Returns
-   * undefined if no hostname term matches any pod, or if this fast path does not apply and the affected nodes
-   * must be scored individually.
+   * Collects the existing pods that the incoming pod prefers not to share a node with, according to the
+   * hostname terms among `matches`. Returns undefined if no hostname term matches any pod, or if this
+   * optimisation does not apply and the affected nodes must be scored individually.
    */
   static of(groups: ClusterGroups, matches: readonly TermMatch[]): AvoidedHosts | undefined {
     const avoided: AvoidedClass[] = [];
@@ -54,14 +55,16 @@ export class AvoidedHosts {
   }
 
   /**
-   * The nodes that run pods which the incoming pod prefers to avoid, one list per pod class. A node may be in
-   * several lists.
+   * The nodes that run pods which the incoming pod prefers to avoid. There is one list per set of pods with
+   * the same namespace and labels, so a node may be in several lists.
    */
   get lists(): (readonly number[])[] {
     return this.#avoided.map(({ pods }) => pods.on.nodes);
   }
 
-  /** Returns what the pods on the node add to its raw score (0 or less). */
+  /**
+   * Returns what the pods that the incoming pod prefers to avoid add to this node's raw score (0 or less).
+   */
   on(node: number, group: number): number {
     let sum = 0;
     for (const { pods, weight } of this.#avoided) sum += weight * pods.onNode(node, group);
@@ -69,8 +72,8 @@ export class AvoidedHosts {
   }
 
   /**
-   * Returns the highest value of {@link on} among the feasible nodes that the group's representative stands
-   * for. There must be at least one such node.
+   * Returns the highest value of {@link on} among the feasible nodes in a group of equivalent nodes, ignoring
+   * the nodes that are scored individually. At least one node must remain.
    */
   highestIn(group: number, represented: RepresentedNodes): number {
     const count = represented.counts[group] as number;
@@ -84,12 +87,13 @@ export class AvoidedHosts {
   }
 
   /**
-   * Returns the lowest raw score among the represented nodes (see feasible-nodes.ts) that run avoided pods,
-   * or `lowestSoFar` if that is lower. `groupScores` are the groups' raw scores without these pods, and
-   * `floor` is their minimum.
+   * Returns the lowest raw score among the feasible nodes that run pods which the incoming pod prefers to
+   * avoid, or `lowestSoFar` if that is lower. Nodes that are scored individually are ignored. `groupScores`
+   * holds the raw score of each group of equivalent nodes without those pods, and `floor` is the minimum of
+   * these scores.
    *
-   * The nodes of each pod class are sorted by descending pod count, so the loop stops as soon as no remaining
-   * node can score lower (Fagin's threshold algorithm).
+   * Each list of nodes is sorted by descending pod count, so the loop stops as soon as no remaining node can
+   * score lower (Fagin's threshold algorithm).
    */
   lowest(
     lowestSoFar: number,

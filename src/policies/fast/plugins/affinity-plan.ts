@@ -1,7 +1,8 @@
 /**
- * Works out which pod classes (sets of pods with the same namespace and labels) matter to InterPodAffinity
- * for an incoming pod. These are the classes that the pod's own terms select, and the classes whose terms
- * select the pod. The result is called a plan. It is cached per class and extended as new classes appear.
+ * Works out which existing pods matter to InterPodAffinity for an incoming pod. These are the pods that the
+ * incoming pod's terms select, and the pods whose terms select the incoming pod. Pods with the same namespace
+ * and labels are tested together, as one `PodClass`. The result is an `AffinityPlan`, which is cached and
+ * extended as pods with new labels or terms appear.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
@@ -13,8 +14,9 @@ import { ClassSelection } from "../pod-classes.js";
 import { ShapeMap } from "../shape-map.js";
 
 /**
- * A pod affinity or anti-affinity term together with the pod classes that trigger it. The term applies in the
- * domains of `topologyKey` that contain pods of these classes.
+ * A pod affinity or anti-affinity term together with the existing pods that trigger it. `classes` returns
+ * those pods as sets with the same namespace and labels. The term applies in the domains of `topologyKey`
+ * that contain such a pod.
  */
 export interface TermMatch {
   readonly topologyKey: string;
@@ -23,18 +25,18 @@ export interface TermMatch {
 }
 
 /**
- * The pod affinity and anti-affinity terms that apply to incoming pods of one shape, both their own and those
- * of existing pods.
+ * The pod affinity and anti-affinity terms that apply to incoming pods with the same spec. It includes their
+ * own terms and the terms of existing pods.
  */
 export interface AffinityPlan {
   /**
-   * The `ClusterGroups.namespacesVersion` at which the plan was built. The plan is rebuilt when a namespace's
-   * labels change.
+   * The `ClusterGroups.namespacesVersion` at which this object was built. The object is rebuilt when a
+   * namespace's labels change.
    */
   readonly namespacesVersion: number;
   readonly matchesOwnAffinity: boolean;
   /**
-   * One entry per topology key of the pod's required affinity terms. Each entry lists the pod classes that
+   * One entry per topology key of the pod's required affinity terms. Each entry lists the existing pods that
    * match all of the required affinity terms.
    */
   readonly affinity: readonly TermMatch[];
@@ -51,8 +53,8 @@ export interface AffinityPlan {
 }
 
 /**
- * The affinity terms of existing pods that select the incoming pods of one pod class. The lists grow when
- * pods with new terms appear.
+ * The affinity terms of existing pods that select incoming pods with a given namespace and labels. The lists
+ * grow when pods with new terms appear.
  */
 interface ExistingTerms {
   readonly namespacesVersion: number;
@@ -64,12 +66,15 @@ interface ExistingTerms {
 
 export class AffinityPlans {
   readonly #args: InterPodAffinityArgs;
-  /** Plans by pod class, so that each is built once for all pods of the class. */
+  /**
+   * Caches the applicable terms, so that they are computed once for all pods with the same namespace, labels
+   * and affinity terms.
+   */
   readonly #plans = new WeakMap<PodClass, AffinityPlan>();
   readonly #existingTerms = new WeakMap<PodClass, ExistingTerms>();
   /**
-   * For each pod shape that no affinity term applies to, the version (computed in {@link of}) at which this
-   * was last checked.
+   * Remembers the pod specs to which no affinity term applies. The value is the version (computed in {@link
+   * of}) at which this was last checked.
    */
   readonly #unaffectedAt = new ShapeMap<number>();
 
@@ -77,7 +82,7 @@ export class AffinityPlans {
     this.#args = args;
   }
 
-  /** Returns the affinity terms that apply to pods of this shape, or undefined if there are none. */
+  /** Returns the affinity terms that apply to pods with this spec, or undefined if there are none. */
   of(groups: ClusterGroups, shape: PodShape): AffinityPlan | undefined {
     // Both numbers only increase, so their sum works as a version.
     const version = groups.namespacesVersion + groups.pods.withTerms.length;
@@ -116,8 +121,8 @@ export class AffinityPlans {
   }
 
   /**
-   * Checks the pod classes that have appeared since the last call, and adds their terms to `existing` if they
-   * select the incoming pod.
+   * Checks the pods with new labels or affinity terms that have appeared since the last call. Each of their
+   * terms that selects the incoming pod is added to `existing`.
    */
   #collectNewTerms(groups: ClusterGroups, incoming: PodShape, existing: ExistingTerms): void {
     const { pods: classes } = groups;
@@ -149,7 +154,10 @@ export class AffinityPlans {
   }
 }
 
-/** Returns true if the plan has a required term, so that it can reject nodes. */
+/**
+ * Returns true if a required affinity or anti-affinity term applies to the pod, so that the plugin may reject
+ * nodes.
+ */
 export function hasRequiredTerms({ affinity, antiAffinity, existingAntiAffinity }: AffinityPlan): boolean {
   return affinity.length + antiAffinity.length + existingAntiAffinity.length > 0;
 }

@@ -1,6 +1,6 @@
 /**
- * Builds InterPodAffinity's PreFilter state from the pod counts of the matching pod classes (sets of pods
- * with the same namespace and labels), instead of iterating over all pods in the cluster.
+ * Builds InterPodAffinity's PreFilter state without iterating over all pods in the cluster. It reads the
+ * per-node pod counts that the scheduler keeps for each set of pods with the same namespace and labels.
  */
 import { present } from "../../../base/assert.js";
 import type { NodeInfo, PodShape, SchedulerView } from "../../framework/types.js";
@@ -14,8 +14,8 @@ import type { TopologyDomains } from "../../kubernetes/topology-domains.js";
 import type { AffinityPlan, TermMatch } from "./affinity-plan.js";
 
 /**
- * Returns the same PreFilter state as the plugin's own `countAffinity`. `plan` must have been built for this
- * pod shape and for the cluster that `view` shows.
+ * Returns the same PreFilter state as the plugin's own `countAffinity`. `plan` holds the terms that apply to
+ * the pod. It must have been built for `shape` and for the cluster that `view` shows.
  */
 export function affinityByClasses(
   view: SchedulerView,
@@ -31,8 +31,8 @@ export function affinityByClasses(
     );
     forEachNode(view, match, (node, pods) => counts.add(node, pods));
   };
-  // The plugin counts a matching pod once per term, but the plan has only one entry per topology key. So each
-  // entry is added once for each term with its key.
+  // The plugin counts a matching pod once per term, but `plan.affinity` has only one entry per topology key.
+  // So each entry is added once for each term with its key.
   for (const { topologyKey } of shape.requiredAffinity)
     for (const match of plan.affinity)
       if (match.topologyKey === topologyKey) addMatches(state.affinity, match);

@@ -1,8 +1,12 @@
 /**
- * The fast scan's implementation of InterPodAffinity. The plugin itself iterates over the existing pods in
- * every attempt. This class instead uses the pod counts per pod class and node group to find the topology
- * domains that contain matching pods, and computes one filter result per group. A term over hostnames can
- * give different results within a group, so the nodes that it affects are flagged and handled individually.
+ * An optimised implementation of InterPodAffinity. The plugin itself iterates over the existing pods in every
+ * scheduling attempt. This implementation instead reads pod counts that are updated as pods come and go, and
+ * so finds the topology domains that contain matching pods.
+ *
+ * Nodes with the same taints and relevant labels are in the same zone, region and so on. So the filter result
+ * is computed once for each such group of equivalent nodes. Only a term whose topology key is the hostname
+ * can give two equivalent nodes different results. The nodes that such a term affects are filtered
+ * individually.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
@@ -44,11 +48,11 @@ export class GroupedAffinityRule implements GroupedRule {
   #plan: AffinityPlan | undefined;
   /**
    * Which nodes `#prepare` has computed filter results for in this attempt. "Ordinary nodes" are the nodes
-   * that no required term over hostnames affects.
+   * that no required term with the hostname as its topology key affects.
    */
   #preparedFor: "nothing" | "ordinary nodes" | "all nodes" = "nothing";
   #hasRequiredTerms = false;
-  /** For each node group, the filter result of a node that no term over hostnames affects. */
+  /** For each group of equivalent nodes, the filter result of a node that no term over hostnames affects. */
   readonly #groupVerdicts: (Rejection | undefined)[] = [];
   #verdictOf: ((group: number, marks: number) => Rejection | undefined) | undefined;
   readonly #marks = new NodeMarks();
@@ -58,7 +62,10 @@ export class GroupedAffinityRule implements GroupedRule {
   readonly #scoring = new AffinityScoring();
   #penalty: Penalty | undefined;
 
-  /** `columns` are the topology domains that the plugin's own states use. */
+  /**
+   * `columns` maps nodes to topology domains. It is shared with the plugin, so that both build the same
+   * PreFilter state.
+   */
   constructor(args: InterPodAffinityArgs, columns: TopologyDomains) {
     this.#columns = columns;
     this.#args = args;
@@ -115,6 +122,10 @@ export class GroupedAffinityRule implements GroupedRule {
     return this.#hasRequiredTerms ? keepPassing(this, nodes, from, end) : end;
   }
 
+  /**
+   * Reports the nodes that run a pod matched by a term over hostnames. They must be evaluated individually,
+   * not with the result shared by their group of equivalent nodes.
+   */
   apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
     const groups = this.#groups;
     if (this.#plan === undefined || groups === undefined) return;
@@ -138,13 +149,14 @@ export class GroupedAffinityRule implements GroupedRule {
     );
   }
 
+  /** Returns the points that nodes lose because they run pods which the incoming pod prefers to avoid. */
   less(): Penalty | undefined {
     return this.#penalty;
   }
 
   /**
-   * Computes each node group's filter result for this attempt. Unless `areOrdinary` is true, it also flags
-   * the nodes that terms over hostnames affect.
+   * Computes the filter result of each group of equivalent nodes for this attempt. It also flags the nodes
+   * that terms over hostnames affect, unless `areOrdinary` says that the caller will filter no such node.
    */
   #prepare(
     groups: ClusterGroups,
@@ -194,8 +206,8 @@ interface MatchedDomains {
   readonly isEmpty: boolean;
   hasKey(group: number): boolean;
   /**
-   * Returns true if a node of this group is in a matched domain. `mark` holds the node's flags for terms over
-   * hostnames.
+   * Returns true if a node in this group of equivalent nodes is in a topology domain that contains a matching
+   * pod. `mark` holds the node's flags for terms over hostnames.
    */
   isIn(group: number, mark: number): boolean;
 }
@@ -247,9 +259,9 @@ function findMatchedDomains(
 }
 
 /**
- * Calls `visit` with a group and a pod count, so that the calls cover all pods of the pod class. If the class
- * runs on fewer nodes than there are groups, it makes one call per node and may pass the same group several
- * times.
+ * Reports how many of these pods run in each group of equivalent nodes, by calling `visit` with a group and a
+ * pod count. If the pods run on fewer nodes than there are groups, it makes one call per node and may pass
+ * the same group several times.
  */
 function forEachGroup(
   { nodes }: ClusterGroups,

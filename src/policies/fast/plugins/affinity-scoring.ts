@@ -1,6 +1,7 @@
 /**
- * Computes InterPodAffinity's score for many nodes at once. A node's raw score is the raw score of its group
- * plus the weights of hostname terms that match pods on the node itself.
+ * Computes InterPodAffinity's score for many nodes at once. Terms over zones and similar domains give the
+ * same raw score to a whole group of equivalent nodes. Terms over hostnames then add their weights for the
+ * matching pods on the node itself.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import { normalizedAffinity } from "../../kubernetes/affinity-score.js";
@@ -17,8 +18,9 @@ export class AffinityScoring {
   #raw = new Float64Array(0);
 
   /**
-   * Adds `weight` times each node's normalised score to `totals`. Returns the penalty, which says how much
-   * lower the nodes with avoided pods score than their group's representative. If `avoided` is undefined,
+   * Adds `weight` times each node's normalised score to `totals`. `avoided` describes the pods that the
+   * incoming pod prefers not to share a node with. The return value says how many points the nodes with such
+   * pods lose, compared with the score of their group of equivalent nodes. If `avoided` is undefined,
    * `feasible.nodes` must include every feasible node that a term over hostnames affects.
    */
   score(
@@ -93,8 +95,8 @@ function createPenalty(
 }
 
 /**
- * Returns the raw scores of the node groups in `present`, leaving out the terms over hostnames. If `marks` is
- * given, the weights of those terms are added to it per node.
+ * Returns the raw score of each group of equivalent nodes in `present`, leaving out the terms over hostnames.
+ * If `marks` is given, the weights of those terms are added to it per node.
  */
 function rawScoresByGroup(
   groups: ClusterGroups,
@@ -144,8 +146,8 @@ function addWeights(
       weights = new Array<number>(domains.count).fill(0);
       byKey.set(topologyKey, weights);
     }
-    // There can be many pod classes that each run on one or two nodes. For those, visiting the nodes is
-    // cheaper than visiting all node groups.
+    // Pods with a given namespace and labels often run on only one or two nodes. Visiting those nodes is then
+    // cheaper than visiting all groups of equivalent nodes.
     if (on.size < podClass.groupsEnd) {
       for (let i = 0; i < on.size; i++) {
         const domain = domains.of[nodes.of[on.nodes[i] as number] as number] as number;

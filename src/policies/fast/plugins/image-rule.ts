@@ -3,8 +3,8 @@ import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 
 /**
- * The fast scan's implementation of ImageLocality. If no node has any of the pod's images, all nodes score 0,
- * so it does not call the plugin.
+ * An optimised implementation of ImageLocality. If no node has any of the pod's images, all nodes score 0, so
+ * it does not call the plugin.
  */
 export class GroupedImageRule implements GroupedRule {
   readonly #plugin: Plugin;
@@ -22,8 +22,8 @@ export class GroupedImageRule implements GroupedRule {
   }
 
   /**
-   * Returns false, which turns off the best-node search, if some node has one of the pod's images. The nodes
-   * of a group can then have different scores.
+   * Returns false if some node has one of the pod's images, which makes the scheduler score the nodes one by
+   * one. Nodes that are otherwise equivalent can then have different scores.
    */
   weighResources(): boolean {
     return !this.#isAnyImagePresent();

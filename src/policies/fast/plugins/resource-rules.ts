@@ -1,7 +1,8 @@
 /**
- * The fast scan's implementations of NodeResourcesFit and NodeResourcesBalancedAllocation. For a linear scan
- * they filter and score in plain loops over the scheduler cache's typed arrays. For the best-node search they
- * only supply their scoring parameters (see resource-query.ts).
+ * Optimised implementations of NodeResourcesFit and NodeResourcesBalancedAllocation. When the scheduler
+ * visits the nodes one by one, these classes filter and score in plain loops over the scheduler cache's typed
+ * arrays. When it searches the k-d trees of node usage instead, they only supply their scoring parameters
+ * (see resource-query.ts).
  */
 import { assert } from "../../../base/assert.js";
 import type { ScoringStrategy } from "../../args.js";
@@ -27,8 +28,8 @@ import { ShapeMap } from "../shape-map.js";
 const NO_NODES = new Int32Array(0);
 
 /**
- * The base class of the two resource rules. It stores the current pod, and can fall back to the plugin's own
- * `score` for configurations without a specialised loop.
+ * The base class of the optimised NodeResourcesFit and NodeResourcesBalancedAllocation. It stores the current
+ * pod, and can fall back to the plugin's own `score` for configurations without a specialised loop.
  */
 class ResourceRule {
   protected readonly plugin: Plugin;
@@ -57,7 +58,7 @@ class ResourceRule {
 
 export class GroupedFitRule extends ResourceRule implements GroupedRule {
   readonly #strategy: ScoringStrategy;
-  /** The plugin's PreFilter states. They depend only on the pod's shape. */
+  /** The plugin's cached PreFilter states. They depend only on the pod's spec. */
   readonly #states = new ShapeMap<FitState>();
   readonly #requests = new ShapeMap<FitRequest>();
   /** Reused buffers. */

@@ -3,9 +3,10 @@
  * needs, while visiting only a few nodes. A "matching pod" is one that the ScheduleAnyway constraint over
  * hostnames selects.
  *
- * Within a node group, the raw score rises with the number of matching pods on the node. So the minimum is
- * usually that of a node without matching pods, and counting shows that such a node exists. A group has to be
- * searched only if all of its feasible nodes may have matching pods. Such a group is called crowded.
+ * Within a group of equivalent nodes (same taints and relevant labels), the raw score rises with the number
+ * of matching pods on the node. So the minimum is usually that of a node without matching pods, and counting
+ * shows that such a node exists. A group has to be searched only if all of its feasible nodes may have
+ * matching pods. The code calls such a group crowded.
  *
  * The maximum comes from visiting the nodes with matching pods, in descending order of count where possible,
  * until no remaining node can exceed it.
@@ -19,7 +20,10 @@ import type { RawSpreadScores } from "./spread-raw-scores.js";
  * nodes that have matching pods, so that a failed probe costs little compared with visiting those nodes.
  */
 const MATCHED_NODES_PER_PROBE = 8;
-/** Visiting this many nodes of a list costs about as much as descending a usage tree. */
+/**
+ * Visiting this many cluster nodes in a list costs about as much as one descent from the root to a leaf of a
+ * k-d tree of node usage.
+ */
 const BASE_VISIT_BUDGET = 16;
 
 export class SpreadExtremes {
@@ -32,24 +36,25 @@ export class SpreadExtremes {
   maxAtMost = 0;
   readonly #raw: RawSpreadScores;
   /**
-   * For each node group, the smallest number of matching pods on any feasible node that the group's
-   * representative stands for.
+   * For each group of equivalent nodes, the smallest number of pods matching the hostname constraint on any
+   * of its feasible nodes. Nodes that are scored individually do not count.
    */
   #fewest = new Int32Array(0);
   /**
-   * Two buffers for `#findFewest`, indexed by node group. `#matched` is the number of feasible nodes that
-   * have matching pods, and `#minCounts` is the smallest pod count among them.
+   * Two buffers for `#findFewest`, with one entry per group of equivalent nodes. `#matched` is the number of
+   * feasible nodes that run pods matching the hostname constraint, and `#minCounts` is the smallest pod count
+   * among them.
    */
   #matched = new Int32Array(0);
   #minCounts = new Float64Array(0);
   /**
-   * For each node group, the raw score of a node with the pod count that was last passed to `#scoreGroupsAt`.
-   * It is -Infinity if the group has no nodes to score.
+   * For each group of equivalent nodes, the raw score of a node with the pod count that was last passed to
+   * `#scoreGroupsAt`. It is -Infinity if the group has no nodes to score.
    */
   #groupScores = new Float64Array(0);
   /**
-   * For each node group, 1 if all of its feasible nodes may have pods that match the hostname constraint, so
-   * that its smallest pod count still has to be searched for.
+   * For each group of equivalent nodes, 1 if all of its feasible nodes may have pods that match the hostname
+   * constraint, so that its smallest pod count still has to be searched for.
    */
   #isCrowded = new Uint8Array(0);
 
@@ -70,11 +75,12 @@ export class SpreadExtremes {
   }
 
   /**
-   * Updates `min` and `max` with the raw scores of the represented nodes, which are the feasible nodes that
-   * are only counted per group. Returns each group's smallest number of matching pods on such a node.
+   * Updates `min` and `max` with the raw scores of the feasible nodes that are not scored individually. For
+   * each group of equivalent nodes, it returns the smallest number of pods matching the hostname constraint
+   * on such a node.
    *
-   * If `isApproximate` is set, the returned numbers are only lower bounds. That requires sorted pod counts
-   * and no scan window.
+   * If `isApproximate` is set, the returned numbers are only lower bounds. That option requires sorted pod
+   * counts, and an attempt that `percentageOfNodesToScore` does not limit.
    */
   includeRepresented(
     groups: ClusterGroups,
@@ -88,8 +94,8 @@ export class SpreadExtremes {
     for (const group of feasible.groups) {
       const count = represented.counts[group] as number;
       if (count === 0 || isIgnored[group] === true) continue;
-      // If the group has more feasible nodes than nodes with matching pods, at least one of them has no
-      // matching pods.
+      // If these equivalent nodes include more feasible nodes than nodes with matching pods, at least one
+      // feasible node has no matching pods.
       if (count > pods.maxNodesIn(group)) this.include(this.#raw.of(group, 0));
       else {
         this.#isCrowded[group] = 1;
@@ -113,9 +119,9 @@ export class SpreadExtremes {
   }
 
   /**
-   * Finds the lowest raw score among the crowded groups, in which every feasible node may have matching pods.
-   * It searches the group with the lowest possible score first, and stops when no remaining group can lower
-   * `min`.
+   * Finds the lowest raw score in the groups of equivalent nodes whose feasible nodes may all run pods that
+   * match the hostname constraint. It searches the group with the lowest possible score first, and stops when
+   * no remaining group can lower `min`.
    */
   #findLowest({ groups }: FeasibleNodes, represented: RepresentedNodes): void {
     const isCrowded = this.#isCrowded;
@@ -192,8 +198,8 @@ export class SpreadExtremes {
    * feasible nodes. The limit is where both approaches cost about the same.
    */
   #visitBudget({ groups }: FeasibleNodes, { counts, start }: RepresentedNodes): number {
-    // If the attempt has a scan window, return no limit, so that `#findMax` never switches to visiting the
-    // feasible nodes.
+    // If `percentageOfNodesToScore` restricts the attempt to a range of nodes, return no limit, so that
+    // `#findMax` never switches to visiting the feasible nodes.
     if (start !== undefined) return Number.POSITIVE_INFINITY;
     let nodes = 0;
     for (const group of groups)
@@ -212,7 +218,10 @@ export class SpreadExtremes {
     });
   }
 
-  /** Fills `#groupScores` for nodes with `onHost` matching pods, and returns the highest of these scores. */
+  /**
+   * Computes, for each group of equivalent nodes, the raw score of a node with `onHost` matching pods. Stores
+   * these scores in `#groupScores` and returns the highest.
+   */
   #scoreGroupsAt(onHost: number, { groups }: FeasibleNodes, { counts }: RepresentedNodes): number {
     let upperLimit = Number.NEGATIVE_INFINITY;
     for (let i = 0; i < groups.length; i++) {
@@ -226,8 +235,8 @@ export class SpreadExtremes {
   }
 
   /**
-   * Finds the smallest number of matching pods per node in each crowded group, which is a group whose
-   * feasible nodes may all have matching pods.
+   * Finds the smallest number of matching pods on a feasible node, for each group of equivalent nodes that is
+   * flagged in `#isCrowded`. A group is flagged if all of its feasible nodes may have matching pods.
    */
   #findFewest(
     groups: ClusterGroups,
@@ -276,8 +285,8 @@ export class SpreadExtremes {
 
   /**
    * Implements `#findFewest` for the case that every node has matching pods and the nodes are sorted by
-   * descending pod count. It reads the list backwards, so the first feasible node that it meets in a group
-   * has the fewest.
+   * descending pod count. It reads the list backwards, so the first feasible node that it meets in each group
+   * of equivalent nodes has the fewest.
    */
   #findFewestFromEnd({ nodes: { of } }: ClusterGroups, represented: RepresentedNodes, crowded: number): void {
     const { pods } = this.#raw;
@@ -293,9 +302,9 @@ export class SpreadExtremes {
   }
 
   /**
-   * Looks among the first nodes of the scan window for a feasible node without matching pods in each group
-   * flagged in `#isCrowded`. It clears the flag of each group in which it finds one. Returns true if it
-   * cleared all flags, which is the usual case.
+   * Tries to find a feasible node without matching pods in each group of equivalent nodes that is flagged in
+   * `#isCrowded`. It checks only the first few nodes that the attempt evaluates, and clears the flag of each
+   * group in which it finds such a node. Returns true if it cleared all flags, which is the usual case.
    */
   #probeForEmptyNodes(
     { cache, nodes: { of } }: ClusterGroups,

@@ -11,15 +11,15 @@ import type { GroupedConstraint } from "./spread-plan.js";
 export class CrowdedHosts {
   #classes: readonly PodClass[] = [];
   /**
-   * For each node group, whether its nodes are eligible for the constraint. Pods on other nodes are not
-   * counted.
+   * For each group of equivalent nodes, whether its nodes are eligible for the constraint. Pods on other
+   * nodes are not counted.
    */
   #isEligible: readonly boolean[] = [];
   /** A node with more matching pods than this would violate `maxSkew`. */
   #maxCount = 0;
   /**
-   * The number of matching pods per node. It is computed on first use, because summing over several pod
-   * classes is expensive.
+   * The number of matching pods per node. It is computed on first use, because it is expensive if the
+   * selector matches pods with several different label sets.
    */
   readonly #pods = new HostPods();
   #isSummed = false;
@@ -48,8 +48,8 @@ export class CrowdedHosts {
   }
 
   /**
-   * Reports the nodes that may have too many matching pods, so that the fast scan does not apply their
-   * group's result to them. See `GroupedRule.apart`.
+   * Reports the nodes that may violate `maxSkew`. They must be filtered individually, not with the result
+   * shared by their group of equivalent nodes.
    */
   reportExceptions(
     visit: (nodes: NodeCounts, areRejected: boolean) => void,
@@ -61,8 +61,8 @@ export class CrowdedHosts {
   }
 
   /**
-   * Returns true if all matching pods are on eligible nodes, ignoring the groups for which `isIgnored` is
-   * true.
+   * Returns true if all pods that match the constraint are on nodes that are eligible for it. It skips the
+   * groups of equivalent nodes for which `isIgnored` is true.
    */
   #areAllCounted(isIgnored: (group: number) => boolean): boolean {
     for (const pods of this.#classes)

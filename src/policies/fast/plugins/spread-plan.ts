@@ -1,7 +1,7 @@
 /**
- * Translates the topology spread constraints of a pod shape for the fast scan. For each constraint it
- * determines which node groups are eligible and which pod classes (sets of pods with the same namespace and
- * labels) are counted. The result is called a plan and is cached per shape.
+ * Prepares a pod's topology spread constraints for the optimised scheduler. For each constraint it determines
+ * which groups of equivalent nodes are eligible and which existing pods are counted. The result is a
+ * `SpreadPlan`, which is cached for all pods with the same spec.
  */
 
 import { orEmpty } from "../../../base/units/lists.js";
@@ -21,16 +21,22 @@ import { ShapeMap } from "../shape-map.js";
 /** A topology spread constraint without its label selector. */
 export type SpreadRule = Omit<CountedConstraint, "matches" | "countsNothing" | "domains">;
 
-/** A topology spread constraint together with the node groups that are eligible for it. */
+/** A topology spread constraint together with the groups of equivalent nodes that are eligible for it. */
 export interface GroupedConstraint {
   readonly rule: SpreadRule;
   /** Its index among the pod's constraints, with the DoNotSchedule constraints first. */
   readonly index: number;
-  /** Whether a group's nodes are eligible, which means that their pods are counted. */
+  /**
+   * For each group of equivalent nodes, whether its nodes are eligible, which means that their pods are
+   * counted.
+   */
   readonly isEligible: GroupPredicate;
 }
 
-/** A predicate over node groups. It is evaluated once per group, on a representative. */
+/**
+ * A predicate on nodes that is evaluated on only one node of each group of equivalent nodes. The result is
+ * cached for the whole group.
+ */
 export class GroupPredicate {
   readonly #test: (node: NodeInfo, group: number) => boolean;
   #generation = -1;
@@ -40,7 +46,7 @@ export class GroupPredicate {
     this.#test = test;
   }
 
-  /** Returns the predicate's result for each node group. */
+  /** Returns the predicate's result for each group of equivalent nodes. */
   byGroup({ nodes }: ClusterGroups): readonly boolean[] {
     if (this.#generation !== nodes.generation) {
       this.#generation = nodes.generation;
@@ -54,34 +60,38 @@ export class GroupPredicate {
 }
 
 /**
- * The part of a pod's topology spread constraints that does not depend on label selectors. Most pod shapes
- * differ only in their selectors, so they share this object and its cached results.
+ * The part of a pod's topology spread constraints that does not depend on label selectors. The constraints of
+ * most workloads differ only in their selectors, so they share this object and its cached results.
  */
 export interface SpreadRules {
   readonly hard: readonly GroupedConstraint[];
   readonly soft: readonly GroupedConstraint[];
-  /** Whether a group's nodes lack a topology key that scoring requires. */
+  /** For each group of equivalent nodes, whether its nodes lack a topology key that scoring requires. */
   readonly isIgnored: GroupPredicate;
   /** The node label keys that the constraints read, without the hostname. */
   readonly labels: readonly string[];
   /**
-   * True if the fast scan cannot handle these constraints, so that the plugin must run on each node. This is
-   * the case with several DoNotSchedule or several ScheduleAnyway constraints over hostnames, or if a
-   * constraint honours a node affinity that matches on node names.
+   * True if the optimised scheduler cannot handle these constraints, so that the plugin must run on each
+   * node. This is the case with several DoNotSchedule or several ScheduleAnyway constraints over hostnames,
+   * or if a constraint honours a node affinity that matches on node names.
    */
   readonly needsReferenceScan: boolean;
 }
 
-/** The topology spread constraints of one pod shape, with the pod classes that each of them counts. */
+/**
+ * The topology spread constraints of pods with the same spec, and the existing pods that each constraint
+ * counts.
+ */
 export class SpreadPlan {
   readonly rules: SpreadRules;
   /**
-   * Set if all constraints count the same single pod class, as is usual for the pods of a Service. It is
-   * valid while the total number of pod classes equals `#onlyClassVersion`.
+   * Set if all constraints count the same single set of pods with the same namespace and labels, as is usual
+   * for the pods of a Service. It is valid while the cluster's total number of such sets equals
+   * `#onlyClassVersion`.
    */
   #onlyClass: PodClass | undefined;
   #onlyClassVersion = 0;
-  /** For each constraint, the pod classes that its selector matches. */
+  /** For each constraint, the sets of pods with the same namespace and labels that its selector matches. */
   readonly #selections: readonly ClassSelection[];
   readonly #isOneSelection: boolean;
 
@@ -92,8 +102,8 @@ export class SpreadPlan {
   }
 
   /**
-   * Returns the pod classes that the constraint counts. The list is valid until the next call on any
-   * `SpreadPlan`.
+   * Returns the pods that the constraint counts, as sets with the same namespace and labels. The list is
+   * valid until the next call on any `SpreadPlan`.
    */
   countedBy({ index }: GroupedConstraint, pods: PodClasses): readonly PodClass[] {
     if (this.#onlyClass !== undefined && this.#onlyClassVersion === pods.all.length)
@@ -105,7 +115,7 @@ export class SpreadPlan {
   }
 }
 
-/** Caches the {@link SpreadPlan} of each pod shape. */
+/** Caches one {@link SpreadPlan} for each distinct pod spec. */
 export class SpreadPlans {
   readonly #tasks: ConstraintCache;
   readonly #byShape = new ShapeMap<SpreadPlan>();
@@ -136,8 +146,8 @@ function ruleOf({ matches, countsNothing, domains, ...rule }: CountedConstraint)
 }
 
 /**
- * Returns, for each constraint, the selection of pod classes that it counts. Constraints with the same label
- * selector share a selection.
+ * Returns, for each constraint, an object that tracks which existing pods the constraint counts. Constraints
+ * with the same label selector share one object.
  */
 function selectionsFor({ namespace }: PodShape, { hard, soft }: ShapeConstraints): ClassSelection[] {
   const bySelector = new Map<CountedConstraint["matches"], ClassSelection>();

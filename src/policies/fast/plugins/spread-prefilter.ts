@@ -1,6 +1,6 @@
 /**
- * Builds PodTopologySpread's PreFilter state from the pod classes that its constraints select, instead of
- * from all pods in the cluster.
+ * Builds PodTopologySpread's PreFilter state without iterating over all pods in the cluster. It reads the
+ * per-node pod counts that the scheduler keeps for each set of pods with the same namespace and labels.
  */
 import type { NodeInfo, PodShape } from "../../framework/types.js";
 import { type CountedConstraint, hasAllKeys, includesNode } from "../../kubernetes/spread-constraints.js";

@@ -5,13 +5,14 @@ import type { PodClass } from "../pod-class.js";
 import type { SpreadPlan } from "./spread-plan.js";
 
 /**
- * Computes PodTopologySpread's raw scores in one attempt, as a function of a node's group and the number of
- * matching pods on the node. The constraints before and after the hostname constraint are stored separately,
- * so that the floating-point additions happen in the same order as in the plugin.
+ * Computes PodTopologySpread's raw scores in one attempt. A node's score depends only on its group of
+ * equivalent nodes and on the number of matching pods on the node. The constraints before and after the
+ * hostname constraint are stored separately, so that the floating-point additions happen in the same order as
+ * in the plugin.
  */
 export class RawSpreadScores {
   readonly pods = new HostPods();
-  /** For each node group, whether its nodes lack a topology key that scoring requires. */
+  /** For each group of equivalent nodes, whether its nodes lack a topology key that scoring requires. */
   isIgnored: readonly boolean[] = [];
   /**
    * The constraint over hostnames adds `#hostPodWeight` to a node's raw score for each matching pod on the
@@ -21,16 +22,18 @@ export class RawSpreadScores {
   #hostPodWeight = 0;
   #hostOffset = 0;
   /**
-   * For each node group, 1 if the pod has a constraint over hostnames and the group's nodes have that label.
+   * For each group of equivalent nodes, 1 if the pod has a constraint over hostnames and the group's nodes
+   * have a hostname label.
    */
   #hasHost = new Uint8Array(0);
   /**
-   * For each node group, the summed scores of the constraints that come before the hostname constraint in the
-   * pod's spec.
+   * For each group of equivalent nodes, the summed scores of the constraints that come before the hostname
+   * constraint in the pod's spec.
    */
   #before = new Float64Array(0);
   /**
-   * The scores of the constraints that come after the hostname constraint, by constraint and then by group.
+   * The scores of the constraints that come after the hostname constraint, indexed by constraint and then by
+   * group of equivalent nodes.
    */
   readonly #after: Float64Array[] = [];
   #afterCount = 0;
@@ -40,7 +43,7 @@ export class RawSpreadScores {
 
   /**
    * Starts an attempt. It counts the matching pods per topology domain, like `countSoft` in spread-score.ts,
-   * and stores what each constraint adds to each group's raw score.
+   * and stores what each constraint adds to the raw score of each group of equivalent nodes.
    */
   begin(groups: ClusterGroups, plan: SpreadPlan, feasible: FeasibleNodes): void {
     const { soft, isIgnored } = plan.rules;
@@ -113,8 +116,8 @@ export class RawSpreadScores {
   }
 
   /**
-   * Returns the raw score of a node in the group that has `onHost` matching pods. The order of operations is
-   * that of `scoreSoft`.
+   * Returns the raw score of a node that belongs to this group of equivalent nodes and runs `onHost` pods
+   * matching the hostname constraint. The order of operations is that of `scoreSoft`.
    */
   of(group: number, onHost: number): number {
     let score = this.#before[group] as number;
@@ -136,8 +139,9 @@ export class RawSpreadScores {
 }
 
 /**
- * Drops the pod classes that run only on nodes known to reject the incoming pod, because their pods affect
- * the score of no feasible node.
+ * `classes` are the sets of pods with the same namespace and labels that the hostname constraint counts. This
+ * function drops each set that runs only on nodes known to reject the incoming pod, because its pods cannot
+ * affect the score of a feasible node.
  */
 function withoutRejectedClasses(
   classes: readonly PodClass[],

@@ -1,8 +1,10 @@
 /**
- * The fast scan's implementation of PodTopologySpread. Every topology domain other than a hostname is a union
- * of node groups, so the number of matching pods in a domain is a sum of the counts per pod class and group.
- * That gives one filter result per group. A constraint over hostnames is handled by {@link CrowdedHosts}, and
- * scoring by {@link SpreadScoring}.
+ * An optimised implementation of PodTopologySpread. It works on groups of equivalent nodes, which have the
+ * same taints and relevant labels. Every topology domain other than a hostname is a union of such groups. The
+ * scheduler keeps pod counts per group, so the number of matching pods in a domain is a short sum, and each
+ * group gets one filter result.
+ *
+ * A constraint over hostnames is handled by {@link CrowdedHosts}, and scoring by {@link SpreadScoring}.
  */
 import { SKIP } from "../../framework/skip.js";
 import type { GroupedRule, PodInfo, PreFilterResult, Rejection } from "../../framework/types.js";
@@ -34,9 +36,9 @@ export class GroupedSpreadRule implements GroupedRule {
   /** True once the DoNotSchedule constraints have been counted for the current pod. */
   #isCounted = false;
   /**
-   * Each node group's first rejection. `#before` covers the constraints that come before the hostname
-   * constraint in the pod's spec, and `#after` covers the rest. They are separate so that a node gets the
-   * same rejection reason as in the plugin.
+   * The first rejection for each group of equivalent nodes. `#before` covers the constraints that come before
+   * the hostname constraint in the pod's spec, and `#after` covers the rest. They are separate so that a node
+   * gets the same rejection reason as in the plugin.
    */
   #before: (Rejection | undefined)[] = [];
   #after: (Rejection | undefined)[] = [];
@@ -90,6 +92,10 @@ export class GroupedSpreadRule implements GroupedRule {
     return this.#plan?.rules.hard.length === 0 ? end : keepPassing(this, nodes, from, end);
   }
 
+  /**
+   * Reports the nodes that may violate `maxSkew` of a constraint over hostnames. They must be filtered
+   * individually, not with the result shared by their group of equivalent nodes.
+   */
   apart(
     visit: (nodes: NodeCounts, areRejected: boolean) => void,
     isGroupRejected: (group: number) => boolean,
@@ -104,11 +110,18 @@ export class GroupedSpreadRule implements GroupedRule {
     this.#scoring.score(this.#groups, this.#plan, feasible, totals, weight);
   }
 
+  /**
+   * Returns the points that nodes lose because they run pods which match a ScheduleAnyway constraint over
+   * hostnames.
+   */
   less(): Penalty | undefined {
     return this.#scoring.penalty;
   }
 
-  /** Counts the matching pods by domain and derives each group's filter result. */
+  /**
+   * Counts the matching pods by topology domain and derives the filter result for each group of equivalent
+   * nodes.
+   */
   #count(groups: ClusterGroups, plan: SpreadPlan): void {
     this.#isCounted = true;
     const { nodes } = groups;
@@ -141,8 +154,8 @@ export class GroupedSpreadRule implements GroupedRule {
 }
 
 /**
- * Returns the number of matching pods by domain, or {@link UNREGISTERED} for a domain without an eligible
- * live node.
+ * Returns the number of matching pods by topology domain, or {@link UNREGISTERED} for a domain without an
+ * eligible node.
  */
 function countDomains(
   { nodes }: ClusterGroups,

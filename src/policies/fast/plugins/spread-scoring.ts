@@ -1,8 +1,8 @@
 /**
  * Scores PodTopologySpread's ScheduleAnyway constraints for many nodes at once. A raw score depends only on
- * the node's group and on the number of matching pods on the node itself. The node that represents a group
- * gets the score of the group's node with the fewest matching pods. For nodes with more matching pods, the
- * difference is reported as a penalty.
+ * the node's group of equivalent nodes and on the number of matching pods on the node itself. Each group gets
+ * the score of its node with the fewest matching pods. For a node with more matching pods, the points that it
+ * loses are reported separately, through the `Penalty` interface.
  */
 import { present } from "../../../base/assert.js";
 import { MAX_NODE_SCORE } from "../../framework/types.js";
@@ -30,18 +30,18 @@ interface Scored {
 
 export class SpreadScoring implements Penalty {
   /**
-   * How much lower the nodes with matching pods score than their group's representative. Set by {@link
-   * score}.
+   * The points that nodes with matching pods lose, compared with the score given to their group of equivalent
+   * nodes. Set by {@link score}.
    */
   penalty: Penalty | undefined;
   isRough = false;
   /** The inputs of the {@link score} call that set {@link penalty}. */
   #scored: Scored | undefined;
-  /** For each node group, the weighted score of a node without matching pods. */
+  /** For each group of equivalent nodes, the weighted score of a node without matching pods. */
   #emptyNodeScores = new Float64Array(0);
-  /** For each node group, the unweighted score that its representative node received. */
+  /** The unweighted score that {@link score} gave to each group of equivalent nodes. */
   #representativeScores = new Int32Array(0);
-  /** For each node group, the number of feasible nodes with matching pods. */
+  /** For each group of equivalent nodes, the number of feasible nodes with matching pods. */
   #matched = new Int32Array(0);
   readonly #raw = new RawSpreadScores();
   readonly #extremes = new SpreadExtremes(this.#raw);
@@ -123,10 +123,10 @@ export class SpreadScoring implements Penalty {
   }
 
   /**
-   * Sets `marks[i]` to 1 if the i-th candidate scores lower than its group's representative. The highest raw
-   * score, which normalisation needs, may be known only as a lower and an upper bound. A normalised score
-   * never falls when that maximum rises, so it is enough to test both bounds. Returns false if they disagree
-   * about a node, so that the exact maximum is needed.
+   * Sets `marks[i]` to 1 if the i-th candidate node scores lower than the score given to its group of
+   * equivalent nodes. The highest raw score, which normalisation needs, may be known only as a lower and an
+   * upper bound. A normalised score never falls when that maximum rises, so it is enough to test both bounds.
+   * Returns false if the two tests disagree about a node, so that the exact maximum is needed.
    */
   #mark({ nodes, groups: groupOf, count }: Candidates, marks: Uint8Array): boolean {
     const { pods } = this.#raw;
@@ -149,7 +149,7 @@ export class SpreadScoring implements Penalty {
     return true;
   }
 
-  /** Implements {@link score} for a linear scan, in which `nodes` contains every feasible node. */
+  /** Implements {@link score} for the case that `nodes` lists every feasible node. */
   #scoreListed(
     { cache, nodes: { count } }: ClusterGroups,
     { nodes, groupOf, groups, counts }: FeasibleNodes,
@@ -180,8 +180,8 @@ export class SpreadScoring implements Penalty {
   }
 
   /**
-   * Returns the normalised score of a node in the group that has `onHost` matching pods. It equals the result
-   * of `normalizeSoft` in spread-score.ts.
+   * Returns the normalised score of a node that belongs to this group of equivalent nodes and runs `onHost`
+   * pods matching the hostname constraint. It equals the result of `normalizeSoft` in spread-score.ts.
    */
   #normalized(group: number, onHost: number, max = this.#extremes.maxAtMost): number {
     if (this.#raw.isIgnored[group] === true) return 0;

@@ -1,7 +1,8 @@
 /**
  * Works out which nodes VolumeBinding must filter individually for a pod's claims. If the claims depend only
- * on labels that many nodes share, the node groups are split by those labels, and one node can stand for each
- * group. Otherwise the affected nodes are reported as exception nodes, which are filtered one by one.
+ * on labels that many nodes share, such as the zone, the groups of equivalent nodes are split by those
+ * labels. Filtering one node per group is then enough. Otherwise the affected nodes are reported, and the
+ * scheduler filters them one by one.
  */
 import type { PersistentVolumeClaim } from "../../../kube/api/objects.js";
 import type { VolumeInfo, VolumesView } from "../../framework/volumes.js";
@@ -12,7 +13,10 @@ import { VolumeNodes } from "./volume-nodes.js";
 import type { VolumeExceptions } from "./volume-rule.js";
 import type { VolumeVerdictCache } from "./volume-verdict-cache.js";
 
-/** Returns the nodes whose result may differ from the rest of their group, or undefined if there are none. */
+/**
+ * Returns the nodes that VolumeBinding must filter individually, because their result may differ from the
+ * rest of their group of equivalent nodes. Returns undefined if there are none.
+ */
 export function exceptionsForClaims(
   groups: ClusterGroups,
   volumes: VolumesView,
@@ -32,8 +36,8 @@ export function exceptionsForClaims(
   const pins: Pin[] = [];
   for (const volume of assigned) {
     if (areGrouped(volume.labelsAsked)) continue;
-    // A volume's pins are node labels, one of which a node needs in order to access it. All nodes without
-    // such a label get the same result. If the volume has no pins, every node must be filtered individually.
+    // `volume.pins` lists node labels, and a node needs one of them to access the volume. So only the nodes
+    // with such a label must be filtered individually. If there is no such list, every node must be.
     if (volume.pins === undefined) return { nodes: nodes.all };
     pins.push(...volume.pins);
   }

@@ -1,6 +1,6 @@
 /**
- * Indexes the nodes by volume count and by label, so that the volume plugins can tell the fast scan which
- * nodes to filter individually. The index is created when the first pod with volumes needs it.
+ * Indexes the nodes by volume count and by label, so that the volume plugins can tell the optimised scheduler
+ * which nodes to filter individually. The index is created when the first pod with volumes needs it.
  */
 import { labelOf } from "../../../kube/api/selectors.js";
 import type { CacheObserver, SchedulerCache } from "../../framework/cache.js";
@@ -9,12 +9,15 @@ import { NodeCounts } from "../node-counts.js";
 import { Slabs } from "../slabs.js";
 import type { Pin } from "../volume-pins.js";
 
-/** If a node label has fewer nodes per value than this on average, the node groups are not split by it. */
+/**
+ * If a node label has fewer nodes per value than this on average, it counts as nearly unique, like the
+ * hostname. Such a label is not used to split the groups of equivalent nodes.
+ */
 const MIN_NODES_PER_VALUE = 4;
 
 export class VolumeNodes implements CacheObserver {
   readonly #slabs = new Slabs();
-  /** All live nodes, each with a count of 1. */
+  /** All nodes in the scheduler cache, each with a count of 1. */
   readonly all = new NodeCounts(this.#slabs);
   /** For each node, the total number of volumes that its pods name. A shared volume counts once per pod. */
   readonly byVolumes = new NodeCounts(this.#slabs);

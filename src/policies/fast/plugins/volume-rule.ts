@@ -1,7 +1,7 @@
 /**
- * Adapts the volume plugins to the fast scan. The adapter has no volume logic of its own, and calls the
- * plugin's filter for the nodes that it is given. In the best-node search these are one representative per
- * node group and the nodes that may differ from their group (exception nodes).
+ * Adapts the volume plugins to the optimised scheduler. The adapter has no volume logic of its own, and calls
+ * the plugin's filter for the nodes that it is given. When the scheduler can avoid visiting every node, these
+ * are one node per group of equivalent nodes, plus the nodes that may differ from their group.
  */
 import type { GroupedRule, Plugin, PodInfo, Rejection } from "../../framework/types.js";
 import type { VolumesView } from "../../framework/volumes.js";
@@ -10,15 +10,16 @@ import type { NodeCounts } from "../node-counts.js";
 
 /** The nodes that a volume plugin must filter individually for one pod. */
 export interface VolumeExceptions {
-  /** The nodes whose filter result may differ from the rest of their group. */
+  /** The nodes whose filter result may differ from the rest of their group of equivalent nodes. */
   readonly nodes: NodeCounts;
   /** Present if the plugin caches filter results across similar pods. */
   readonly memoize?: MemoizeFilter | undefined;
 }
 
 /**
- * A function that splits the node groups by the labels that a volume plugin's filter reads for this PreFilter
- * state. It returns the nodes that must still be filtered individually, or undefined if there are none.
+ * A function that splits the groups of equivalent nodes by the labels that a volume plugin's filter reads for
+ * this PreFilter state. It returns the nodes that must still be filtered individually, or undefined if there
+ * are none.
  */
 export type FindExceptions<S> = (
   groups: ClusterGroups,
@@ -33,8 +34,8 @@ export type NodeFilter = (node: number) => Rejection | undefined;
 export type MemoizeFilter = (runFilter: NodeFilter) => NodeFilter;
 
 /**
- * Returns a copy of the plugin that supports the fast scan. The plugin's PreFilter must not restrict a pod to
- * named nodes.
+ * Returns a copy of the plugin that the optimised scheduler can run without filtering every node. The
+ * plugin's PreFilter must not restrict a pod to named nodes.
  */
 export function withVolumeRule<S>(plugin: Plugin<S>, findExceptions: FindExceptions<S>): Plugin<S> {
   return { ...plugin, grouped: new GroupedVolumeRule(plugin, findExceptions) };
@@ -92,6 +93,10 @@ class GroupedVolumeRule<S> implements GroupedRule {
     return kept;
   }
 
+  /**
+   * Reports the nodes that must be filtered individually, not with the result shared by their group of
+   * equivalent nodes.
+   */
   apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
     if (this.#exceptionNodes !== undefined) visit(this.#exceptionNodes, false);
   }

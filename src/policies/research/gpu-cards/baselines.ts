@@ -14,7 +14,10 @@ import { defineGpuPolicy } from "./gpu-policy.js";
 const CPU_MILLI_MAX = 128_000;
 const GPU_MILLI_MAX = 8_000;
 
-/** Prefers the node with the least CPU and GPU left, each as a fraction of the largest node. */
+/**
+ * Prefers the node with the least CPU and GPU left after placing the pod. Both amounts are measured as
+ * fractions of the largest node in the paper's trace.
+ */
 export const fgdBestFit = defineGpuPolicy({
   name: "FgdBestFit",
   description:
@@ -31,7 +34,8 @@ export const fgdBestFit = defineGpuPolicy({
 });
 
 /**
- * Prefers the smallest dot product of the free and the requested amounts, as fractions of the largest node.
+ * Prefers the node with the smallest dot product of its free CPU and GPU and the pod's requests. All amounts
+ * are measured as fractions of the largest node in the paper's trace.
  */
 export const fgdDotProd = defineGpuPolicy({
   name: "FgdDotProd",

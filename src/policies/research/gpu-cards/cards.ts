@@ -1,7 +1,7 @@
 /**
  * Tracks which GPU card of a node holds which pod. Kubernetes counts a node's GPUs as one amount, but a
- * fractional GPU request must fit on a single card. Pods that were placed by another scheduler are assigned
- * cards by the same rule when they are first seen.
+ * fractional GPU request must fit on a single card. If another scheduler placed a pod, this policy assigns
+ * its cards when it first sees the pod, as it does for its own pods.
  */
 import { GPU_MILLI, GPU_MILLI_PER_GPU, GPU_MODEL_LABEL } from "../../../kube/api/well-known.js";
 import type { NodeInfo, PodInfo, SchedulerView } from "../../framework/types.js";
@@ -40,7 +40,10 @@ interface Entry extends GpuNode {
   hosted: Map<number, number>;
   version: number;
   podCount: number;
-  /** The id of the newest pod. It reveals that a pod was replaced even if the pod count is unchanged. */
+  /**
+   * The id of the node's newest pod. Comparing it detects that a pod was replaced even if the pod count is
+   * unchanged.
+   */
   lastPod: number;
   pods: Map<number, readonly number[]>;
 }
@@ -84,7 +87,9 @@ export function leastFreeCards({ free }: GpuNode, { gpus, gpuMilli }: GpuDemand)
     .sort((a, b) => a - b);
 }
 
-/** The cards of all nodes, kept in step with the scheduler's view. */
+/**
+ * Tracks the free capacity of the GPU cards on all nodes, in step with the scheduler's view of the cluster.
+ */
 export class GpuCards {
   readonly #demands: GpuDemands;
   readonly #choose: ChooseCards;
@@ -98,8 +103,8 @@ export class GpuCards {
   }
 
   /**
-   * Sets the view that represents the real cluster. Any other view is an overlay on it, for preemption or
-   * nominated pods.
+   * Sets the view that represents the real cluster. Any other view is treated as a hypothetical variant of
+   * it, such as a preemption dry run or a node with its nominated pods added.
    */
   setClusterView(view: SchedulerView): void {
     this.#cluster = view;
@@ -107,7 +112,7 @@ export class GpuCards {
 
   /**
    * Returns the state of the node's GPU cards in this view. The result is cached only for the real cluster,
-   * not for an overlay (a dry run).
+   * not for a hypothetical view such as a preemption dry run.
    */
   node(view: SchedulerView, node: number): GpuNode {
     if (view !== this.#cluster) return this.#buildEntry(view, node, this.#entries[node]);
@@ -123,12 +128,18 @@ export class GpuCards {
     return built;
   }
 
-  /** Returns the cards of a pod on its node, or [] if it holds none or is unknown. */
+  /**
+   * Returns the indexes of the GPU cards that a pod holds on this node, or [] if it holds none or is not on
+   * the node.
+   */
   cardsOf(view: SchedulerView, pod: PodInfo, node: number): readonly number[] {
     return (this.node(view, node) as Entry).pods.get(pod.id) ?? [];
   }
 
-  /** Rebuilds a node's entry. Remaining pods keep their cards, and new pods are assigned theirs. */
+  /**
+   * Recomputes the state of a node's GPU cards. Pods that were already on the node keep their cards, and new
+   * pods are assigned cards.
+   */
   #buildEntry(view: SchedulerView, node: number, before: Entry | undefined): Entry {
     const gpu = view.resources.idOf(GPU_MILLI);
     const cards = gpu < 0 ? 0 : Math.floor(view.allocatable(node, gpu) / GPU_MILLI_PER_GPU);

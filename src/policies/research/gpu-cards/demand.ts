@@ -15,7 +15,8 @@ export interface GpuDemand {
 }
 
 /**
- * A request of up to 1000 thousandths is a fraction of one card. A larger one is rounded up to whole cards.
+ * Converts a pod's requests to a number of GPU cards and an amount per card. A request of up to one GPU (1000
+ * thousandths) goes on a single card. A larger request is rounded up to whole cards.
  */
 export function gpuDemandOf(cpuMilli: number, gpuMilliTotal: number): GpuDemand {
   if (gpuMilliTotal <= GPU_MILLI_PER_GPU) {
@@ -29,7 +30,7 @@ export interface InternedDemand extends GpuDemand {
   readonly id: number;
 }
 
-/** Caches the GPU demand of each pod shape. */
+/** Caches the GPU demand of each distinct pod spec. */
 export class GpuDemands {
   readonly #resources: ResourceIds;
   readonly #byShape: (InternedDemand | undefined)[] = [];

@@ -27,7 +27,10 @@ interface Placement {
   readonly cards: readonly number[];
 }
 
-/** Returns the node's best cards and their score. Ties go to the first card. */
+/**
+ * Returns the GPU cards on this node that the pod should use, and the score of that placement. Ties go to the
+ * card with the lowest index.
+ */
 function bestPlacement(node: GpuNode, demand: GpuDemand, fragmentation: Fragmentation): Placement {
   const before = fragmentation.of(node);
   const free = [...node.free];
@@ -66,7 +69,10 @@ function afterPlacing(
   };
 }
 
-/** Returns 50 if fragmentation does not change, and more if it falls. */
+/**
+ * Converts the change in a node's GPU fragmentation to a score. The score is 50 if fragmentation does not
+ * change, higher if it falls and lower if it rises.
+ */
 function scoreOf(before: number, after: number): number {
   return Math.trunc(100 / (1 + Math.exp((after - before) / GPU_MILLI_PER_GPU)));
 }

@@ -1,15 +1,22 @@
 /**
- * GPU fragmentation as FGD measures it (Weng et al., USENIX ATC'23): the part of a node's free GPU capacity
- * that the typical pods could not use, with each kind of pod weighted by its frequency.
+ * GPU fragmentation as the fragmentation gradient descent (FGD) policy measures it (Weng et al., USENIX
+ * ATC'23). It is the part of a node's free GPU capacity that the workload's common kinds of pod ("typical
+ * pods") could not use, with each kind weighted by its frequency.
  */
 import type { GpuNode } from "./cards.js";
 import type { GpuDemand } from "./demand.js";
 
-/** A kind of pod that is common in the workload. */
+/**
+ * A kind of pod that is common in the workload, defined by its CPU request, GPU request and allowed GPU
+ * models.
+ */
 export interface TypicalPod extends GpuDemand {
   /** The allowed GPU models. An empty list allows any model. */
   readonly models: readonly string[];
-  /** The fraction of all typical pods that are of this kind, from 0 to 1. */
+  /**
+   * How common this kind of pod is: its fraction of all pods whose kind is common in the workload, from 0 to
+   * 1.
+   */
   readonly share: number;
 }
 
@@ -77,21 +84,34 @@ const CAUSES = 6;
 /** The fields of a node that {@link Fragmentation.of} reads. */
 export type GpuFree = Pick<GpuNode, "cpuFreeMilli" | "free" | "freeMilli" | "model">;
 
-/** Measures the fragmentation of nodes with respect to the typical pods. */
+/**
+ * Measures how much of a node's free GPU capacity is unusable for the kinds of pod that are common in the
+ * workload.
+ */
 export class Fragmentation {
   readonly #cpuMilli: Float64Array;
   readonly #gpus: Int32Array;
   readonly #weights: Float64Array;
-  /** For each typical pod, the index in `#cardAmounts` of the amount that it needs on each GPU card. */
+  /**
+   * For each kind of pod in `#typical`, the index in `#cardAmounts` of the amount that it needs on each GPU
+   * card.
+   */
   readonly #cardAmountIndex: Int32Array;
-  /** The distinct per-card amounts that are requested, in thousandths of a GPU. */
+  /**
+   * The distinct amounts that the kinds of pod in `#typical` request on one GPU card, in thousandths of a
+   * GPU.
+   */
   readonly #cardAmounts: Int32Array;
   readonly #typical: readonly TypicalPod[];
-  /** For each GPU model, an array with 1 for each typical pod that may use the model. */
+  /**
+   * Maps a GPU model to an array with one entry for each kind of pod in `#typical`. The entry is 1 if such
+   * pods may run on that model, and 0 otherwise.
+   */
   readonly #allowed = new Map<string, Uint8Array>();
   /**
-   * Two reused buffers, parallel to `#cardAmounts`. `#fitting` counts the node's cards that have that amount
-   * free. `#tooFull` is the total free capacity of the other cards.
+   * Two reused buffers that describe the node being measured, with one entry per requested amount in
+   * `#cardAmounts`. `#fitting[i]` is the number of GPU cards that have at least `#cardAmounts[i]` free.
+   * `#tooFull[i]` is the total free capacity of the remaining cards.
    */
   readonly #fitting: Int32Array;
   readonly #tooFull: Int32Array;
@@ -110,9 +130,9 @@ export class Fragmentation {
   }
 
   /**
-   * Returns the node's fragmentation: the free GPU capacity, in thousandths, that the typical pods cannot
-   * use, weighted by their frequencies. For a GPU pod that fits on the node, only the cards that are too full
-   * for it count as unusable.
+   * Returns the node's fragmentation: the free GPU capacity, in thousandths of a GPU, that the workload's
+   * common kinds of pod cannot use, weighted by their frequencies. For a GPU pod that fits on the node, only
+   * the cards that are too full for it count as unusable. For any other pod, all free GPU capacity does.
    *
    * The values are summed by cause first, as in the published implementation. Scores are truncated to
    * integers, so a different floating-point rounding could change the result.

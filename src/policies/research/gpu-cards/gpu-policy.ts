@@ -33,7 +33,7 @@ export interface GpuRule {
   readonly choose?: ChooseCards;
 }
 
-/** The inputs from which a rule is created. */
+/** The inputs from which a GPU policy creates its scoring and card selection functions. */
 export interface GpuRuleContext {
   readonly typicalPods: readonly TypicalPod[];
   /** Returns a uniform random number in [0, 1) that is determined by the pod and `index`. */
@@ -105,7 +105,10 @@ export function defineGpuPolicy({
   };
 }
 
-/** Caches scores by demand and node. A score is recomputed when its node has changed. */
+/**
+ * Caches each node's score for each distinct CPU and GPU request. A score is recomputed when its node has
+ * changed.
+ */
 class ScoreCache {
   readonly #score: GpuRule["score"];
   readonly #byDemand: { readonly versions: number[]; readonly scores: number[] }[] = [];
@@ -140,7 +143,10 @@ function ranks(given: GpuPolicyArgs["nodeRanks"], random: CounterBasedStream): R
   };
 }
 
-/** Of several best nodes, keeps only the one with the lowest rank. Among equal ranks it keeps the first. */
+/**
+ * Breaks a tie between the best nodes. The node with the lowest tie-break rank keeps its score, and the other
+ * scores are set to 0. Among equal ranks, the first node wins.
+ */
 function keepLowestRank(view: SchedulerView, nodes: Int32Array, scores: Float64Array, rankOf: RankOf): void {
   let best = -1;
   let lowest = Number.POSITIVE_INFINITY;
