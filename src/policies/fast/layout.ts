@@ -42,7 +42,7 @@ export const enum Fraction {
  */
 export const enum Entry {
   Node = 4,
-  /** The node's position in the node order. */
+  /** The cluster node's position in the scheduler's node order. */
   Position,
   Size,
 }
@@ -67,8 +67,9 @@ export const enum Branch {
   Axis,
   SplitValue,
   /**
-   * These three fields apply to leaves. `Block` is the offset of the leaf's entries, and `Capacity` is how
-   * many entries fit there. `IsLoose` is 1 if the bounding box may be larger than necessary.
+   * These three fields apply only to leaves of the k-d tree. `Block` is the offset at which the entries for
+   * the leaf's cluster nodes start, and `Capacity` is how many entries fit there. `IsLoose` is 1 if the
+   * bounding box may be larger than necessary.
    */
   Block,
   Capacity,

@@ -10,8 +10,8 @@ const SHORTCUTS = ["grouped", "nodeLabelsAsked", "podFactsAsked"] as const;
 const owners = new WeakMap<object, PluginFactory>();
 
 /**
- * Wraps the factory of a built-in plugin. The wrapper records that the fast-path members (`SHORTCUTS`) and
- * the PostFilter of each plugin it creates belong to this factory.
+ * Wraps the factory of a built-in plugin. For each plugin that it creates, the wrapper records that this
+ * factory owns the PostFilter and the members that let the scheduler skip per-node calls (`SHORTCUTS`).
  */
 export function markBuiltIn(factory: PluginFactory): PluginFactory {
   const owner: PluginFactory = {
@@ -27,8 +27,8 @@ export function markBuiltIn(factory: PluginFactory): PluginFactory {
 }
 
 /**
- * Returns the plugin without the fast-path members (`SHORTCUTS`) that it copied from a built-in plugin of
- * another factory.
+ * Returns the plugin without any optimisations that it copied from a built-in plugin of another factory.
+ * These are the members in `SHORTCUTS`, which let the scheduler skip per-node calls.
  */
 export function withOwnShortcuts(plugin: Plugin, factory: PluginFactory): Plugin {
   const inherited = SHORTCUTS.filter(

@@ -245,7 +245,10 @@ export class UsageTree {
     return found;
   }
 
-  /** Creates a leaf over entries that are already in place. */
+  /**
+   * Creates a leaf of the k-d tree for `count` cluster nodes whose entries are already stored at offset
+   * `block`.
+   */
   #makeLeaf(at: number, parent: number, block: number, count: number, space: number): void {
     const { branches, entries } = this;
     branches[at + Branch.Parent] = parent;
@@ -280,8 +283,8 @@ export class UsageTree {
   }
 
   /**
-   * Collapses the tree into one leaf. This also reclaims the space in `entries` that leaves left behind when
-   * they moved.
+   * Collapses the k-d tree into one leaf. This also reclaims the unused space in `entries`, which builds up
+   * as leaves grow or merge.
    */
   #collapse(): void {
     let count = 0;

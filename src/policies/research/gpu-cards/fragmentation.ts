@@ -93,19 +93,19 @@ export class Fragmentation {
   readonly #gpus: Int32Array;
   readonly #weights: Float64Array;
   /**
-   * For each kind of pod in `#typical`, the index in `#cardAmounts` of the amount that it needs on each GPU
-   * card.
+   * For each of the workload's common kinds of pod, the index in `#cardAmounts` of the amount that it needs
+   * on each GPU card.
    */
   readonly #cardAmountIndex: Int32Array;
   /**
-   * The distinct amounts that the kinds of pod in `#typical` request on one GPU card, in thousandths of a
+   * The distinct amounts that the workload's common kinds of pod request on one GPU card, in thousandths of a
    * GPU.
    */
   readonly #cardAmounts: Int32Array;
   readonly #typical: readonly TypicalPod[];
   /**
-   * Maps a GPU model to an array with one entry for each kind of pod in `#typical`. The entry is 1 if such
-   * pods may run on that model, and 0 otherwise.
+   * Caches which of the workload's common kinds of pod may run on each GPU model. The key is the model. In
+   * the value, entry i is 1 if pods of the kind `#typical[i]` accept that model, and 0 otherwise.
    */
   readonly #allowed = new Map<string, Uint8Array>();
   /**
