@@ -59,8 +59,8 @@ export function conditionSentences(result: Pick<ReportInput, "runs">, policy: st
     .map((one) => ({ one, rank: rankOf(one.row) }))
     .sort((a, b) => a.rank - b.rank)
     .flatMap(({ one }) => {
-      // If etcd lost its leader for the rest of the run, the sentence about that already says that no
-      // controller could act. Skip the conditions that only follow from it.
+      // If etcd never regained a leader, the summary already says that no controller could act. Omit the
+      // conditions whose cause is `noControllers`.
       if (hasNoLeader && one.row.cause === "noControllers") return [];
       // If one drain never finished, the drains that had nothing to evict add no information.
       if (isDrainStuck && wasEmptyDrain(one)) return [];

@@ -58,7 +58,7 @@ export interface FitResult {
    * fit, or if pods are Pending even with all nodes up.
    */
   readonly lost: string | undefined;
-  /** The Pending pods, except those that are allowed to wait. */
+  /** The Pending pods that make the check fail. Batch jobs and pods that match `plan.allowPending` are excluded. */
   readonly left: readonly PendingPod[];
 }
 
@@ -317,8 +317,8 @@ function refusalOf(cluster: PlacementCluster, key: string, object: Pod): Refusal
       : { message: "" };
   };
   const refusal = attempt(cluster.pod(key));
-  // Skip the second attempt for a pod with volumes, because a copy of the pod would need its own volume
-  // claims.
+  // The code below retries with a copy of the pod that has no resource requests. Skip that for a pod with
+  // volumes, because the copy might need its own claims.
   if (object.spec.volumes.length > 0) return refusal;
   const { resources, ...spec } = object.spec;
   const nothing = { requests: {}, limits: {} };

@@ -236,8 +236,8 @@ class SnapshotEditor implements ChangedSnapshot {
   }
 
   /**
-   * Cordons the node and evicts the pods that `kubectl drain --ignore-daemonsets --force` would, as far as
-   * budgets currently allow.
+   * Cordons the node and evicts the pods that `kubectl drain --ignore-daemonsets --delete-emptydir-data --force`
+   * would, as far as budgets currently allow.
    */
   drain(name: string): void {
     const node = this.#node(name, "--drain");

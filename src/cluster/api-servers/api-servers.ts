@@ -212,8 +212,8 @@ export class ApiServers implements Api {
   }
 
   /**
-   * The number of successful API writes so far. It is 0 if the scenario has no etcd restore, because no write
-   * history is kept then.
+   * The number of entries (successful writes and rollbacks) in the API's history. It is 0 if the scenario has no
+   * etcd restore, because no history is kept then.
    */
   get written(): number {
     return this.#history?.length ?? 0;
@@ -225,11 +225,11 @@ export class ApiServers implements Api {
   }
 
   /**
-   * Returns the time of the API write that follows the first `after` successful writes, or undefined if there
+   * Returns the time of the history entry (a write or a rollback) at this zero-based index, or undefined if there
    * is none.
    */
-  writtenUs(after: number): Micros | undefined {
-    return this.#history?.atUs(after);
+  writtenUs(index: number): Micros | undefined {
+    return this.#history?.atUs(index);
   }
 
   /**

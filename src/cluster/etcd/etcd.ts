@@ -48,7 +48,7 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   #clockOffsetUs: Micros = 0;
   /** The time of the members' next event on the cluster's clock, or Infinity if there is none. */
   nextUs: Micros = Number.POSITIVE_INFINITY;
-  /** A member's role, leader or process state has changed since the last notification. */
+  /** The voters, or a member's role, leader or process state, have changed since the last notification. */
   #changed = false;
   /** Members that have installed a snapshot about which the apply listeners have not been notified yet. */
   #installed: number[] = [];

@@ -51,8 +51,8 @@ export class NodeProbes {
   }
 
   /**
-   * Records the time of a monitor pass, so that the probe timestamps of the nodes that it skips can be
-   * reconstructed later.
+   * Records when a node monitor pass ran. The simulator skips healthy nodes in a pass, and later derives their
+   * probe timestamps from these times.
    */
   recordPass(now: Micros): void {
     const passes = this.#passesUs;

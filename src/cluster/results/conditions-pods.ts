@@ -77,7 +77,7 @@ function whyPodWaits(
   return reason;
 }
 
-/** Returns, for each failed node that is not Ready, the reason why its pods have not been evicted. */
+/** Returns, for each failed node, the reason why its pods have not been evicted. */
 function reasonsOfNodes(
   { horizonUs, topology, controlPlane }: Model,
   store: ClusterStore,

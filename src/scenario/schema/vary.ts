@@ -17,7 +17,7 @@ const axis = z.union(
 export const varyFields = {
   vary: optional(
     z.record(z.string().min(1), axis),
-    "The settings to vary, called axes. An entry usually maps the path of a field to a list of values, of which the first is the baseline. To name an axis yourself, map the name to an object with `path` and `values`. To change several fields together, map the name to a set of labels, each with the fields that it sets.",
+    "The settings to vary, called axes. An entry usually maps the path of a field to a list of values, of which the first is the baseline. To name an axis yourself, map the name to an object with `path` and `values`. To change several fields together, map the name to named alternatives, each with the fields that it sets.",
     {},
   ),
   design: optional(

@@ -240,7 +240,7 @@ class Script {
     );
   }
 
-  /** Retries creating the pod, one request at a time, until it succeeds. */
+  /** Retries creating the pod, one request at a time, until it succeeds or `TRIES_UNTIL_MS` has passed. */
   #createWithRetries(action: Action): Step[] {
     let isBusy = false;
     const run = (): void => {

@@ -1,4 +1,4 @@
-/** The outcome of scheduling a changed snapshot, one row per pod. */
+/** Reports where each pod is scheduled after what-if changes to a snapshot, such as a drain or a lost zone. */
 
 import { placeOf } from "../../../kube/read/snapshot.js";
 import { constraintsOf } from "../binding.js";

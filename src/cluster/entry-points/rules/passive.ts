@@ -40,8 +40,8 @@ export function allEjectedAfterMs(
 }
 
 /**
- * Returns the time until an ejected server is tried again. nginx's clock counts whole seconds, which adds up
- * to 1 s.
+ * Returns the time until an ejected server is tried again. nginx measures time in whole seconds, so the
+ * ejection lasts up to 1 s longer than configured.
  */
 export function ejectionDurationMs({ forMs }: PassiveHealth, random: number): number {
   return forMs + 1000 * random;

@@ -236,7 +236,7 @@ export class SpreadExtremes {
 
   /**
    * Finds the smallest number of matching pods on a feasible node, for each group of equivalent nodes that is
-   * flagged in `#isCrowded`. A group is flagged if all of its feasible nodes may have matching pods.
+   * flagged in `#isCrowded`. The other groups are known to have a feasible node without matching pods.
    */
   #findFewest(
     groups: ClusterGroups,

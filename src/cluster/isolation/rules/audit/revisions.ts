@@ -19,8 +19,8 @@ export class Revisions {
   }
 
   /**
-   * Returns the id, starting at 0, of the group of pods (revision) that have the same values for the
-   * matchLabelKeys as these labels.
+   * Returns the revision id of a pod with these labels. Pods share an id if their matchLabelKeys values are
+   * equal. Ids start at 0.
    */
   of(labels: Labels): number {
     if (this.#keys.length === 0) return 0;
