@@ -12,7 +12,7 @@ const page = readFileSync(new URL("../../../docs/how-to/isolate-workloads.md", i
 
 describe("docs/how-to/isolate-workloads.md", () => {
   it("shows a rule for each dimension that passes schema validation", () => {
-    const rows = [...page.matchAll(/^\| (\w+) \| `(\{ name: .*?\})` \|/gm)];
+    const rows = [...page.matchAll(/^\| `(\w+)` \| `(\{ name: .*?\})` \|/gm)];
     expect(rows.map(([, dimension]) => dimension)).toEqual(DIMENSIONS);
     for (const [, , rule = ""] of rows)
       expect(isolationRule.safeParse(parse(rule)).error, rule).toBeUndefined();
