@@ -16,6 +16,8 @@ export interface FoundManifests extends Snapshot {
   readonly nodeGroups: readonly NodeGroup[];
   /** The first error of each file that is invalid or conflicts with another file. */
   readonly rejected: readonly string[];
+  /** All errors of those files. */
+  readonly errors: readonly string[];
   /** Messages about Helm charts, kustomizations and objects that are not simulated. */
   readonly notes: readonly string[];
   /** The notes about what is not simulated although it may change the results, worded as errors. */
@@ -32,12 +34,13 @@ const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)\//;
 export function findManifests(inputs: readonly string[], from: FileSource): FoundManifests {
   const notes = new Problems();
   const documents = new Map<string, readonly YamlDocument[]>();
-  const rejected = new Map<string, string>();
+  const rejected = new Map<string, readonly string[]>();
   const paths = expandPaths(inputs, from, notes).filter((file) => !IGNORED_FOLDERS.test(file));
   const found = (snapshot: ReturnType<typeof readWithGroups>, problems: Problems): FoundManifests => ({
     ...snapshot,
     files: [...documents.keys()],
-    rejected: [...rejected.values()],
+    rejected: [...rejected.values()].flatMap((errors) => errors.slice(0, 1)),
+    errors: [...rejected.values()].flat(),
     notes: [...notes.list(), ...problems.list()].map(formatProblem),
     unmodelled: problems
       .list()
@@ -47,7 +50,7 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
     const problems = new Problems();
     const read = [...readDocuments(file, from, problems)].filter(isManifest);
     const snapshot = readWithGroups(read, problems);
-    if (problems.hasErrors) rejected.set(file, firstError(problems));
+    if (problems.hasErrors) rejected.set(file, errorsOf(problems));
     else if (read.length > 0) documents.set(file, read);
     // A single file cannot conflict with another, so a large snapshot is read only once.
     if (paths.length === 1 && !problems.hasErrors) return found(snapshot, problems);
@@ -58,7 +61,7 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
     const conflicts = problems.list().filter(({ severity }) => severity === "error");
     if (conflicts.length === 0) return found(snapshot, problems);
     for (const problem of conflicts) {
-      if (documents.delete(problem.file)) rejected.set(problem.file, formatProblem(problem));
+      if (documents.delete(problem.file)) rejected.set(problem.file, [formatProblem(problem)]);
     }
   }
 }
@@ -71,9 +74,8 @@ function readWithGroups(
   return { ...readWithRaw(documents, problems, { nodeGroups }), nodeGroups: nodeGroups.finish() };
 }
 
-function firstError(problems: Problems): string {
-  const first = problems.list().find(({ severity }) => severity === "error");
-  return first === undefined ? "" : formatProblem(first);
+function errorsOf(problems: Problems): string[] {
+  return problems.list().flatMap((problem) => (problem.severity === "error" ? [formatProblem(problem)] : []));
 }
 
 type Mapping = Readonly<Record<string, unknown>>;

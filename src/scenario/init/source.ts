@@ -53,10 +53,10 @@ export function readSource(
   // Standard input is kept as text, so that it can be saved next to the scenario.
   const rendered = paths.includes("-") ? from.readFile("-") : undefined;
   const found = findManifests(searchPaths, from);
-  if (rendered !== undefined && !found.files.includes("-")) return { errors: found.rejected };
+  if (rendered !== undefined && !found.files.includes("-")) return { errors: found.errors };
   if (!found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || isWorkload(object)))
     return withoutManifests(paths, name, found, from);
-  const gaps = [...found.rejected, ...found.unmodelled];
+  const gaps = [...found.errors, ...found.unmodelled];
   if (strict === true && gaps.length > 0) return { errors: gaps };
   for (const line of found.rejected) warn(`left out: ${line}`);
   for (const line of found.notes) warn(line);
@@ -80,12 +80,14 @@ export function readSource(
 function withoutManifests(
   paths: readonly string[],
   name: string,
-  { rejected, notes }: FoundManifests,
+  { errors, notes }: FoundManifests,
   from: FileSource,
 ): Source | InputErrors {
-  if (paths.length > 0 || rejected.length > 0) {
+  // An invalid file may well hold workloads, so only its errors are reported.
+  if (errors.length > 0) return { errors: [...errors, ...notes] };
+  if (paths.length > 0) {
     const message = `${paths.join(" ") || "."}: expected Kubernetes manifests with at least one workload, found none`;
-    return { errors: [...rejected, ...notes, message] };
+    return { errors: [...notes, message] };
   }
   const files = withTexts(from, ".", EXAMPLE);
   const { objects } = findManifests(

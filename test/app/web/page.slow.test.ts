@@ -74,6 +74,14 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     );
   }
 
+  /** Drops files or folders from disk through the browser's own drag and drop, as a user does with the mouse. */
+  async function drop(...files: string[]): Promise<void> {
+    const session = await context.newCDPSession(page);
+    const data = { items: [], files, dragOperationsMask: 1 };
+    for (const type of ["dragEnter", "dragOver", "drop"] as const)
+      await session.send("Input.dispatchDragEvent", { type, x: 100, y: 200, data });
+  }
+
   it.each(SCENARIOS)("runs %s with the same digests as the command line", async (scenario) => {
     const { study } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
     const seconds = study === undefined ? 0 : shortHorizonUs(study.model) / 1e6;
@@ -86,9 +94,10 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
 
   it("creates a scenario from manifests, and saves a manual change as a file that the command line reproduces", async () => {
     await page.goto(`${PAGE}#runs=1`);
-    await page.setInputFiles("input[type=file] >> nth=0", [
-      inputFile("web.yaml", `${deployment(3)}---\n${SERVICE}`),
-    ]);
+    workspace.write("shop/web.yaml", deployment(3));
+    workspace.write("shop/network/service.yaml", SERVICE);
+    workspace.write("shop/.git/config.yaml", "not: [yaml");
+    await drop(join(workspace.folder, "shop"));
     const before = await digests();
     await page.selectOption("select[aria-label='Failure target']", "centre/zone-b");
     await page.click("text=Turn its power off");
@@ -104,7 +113,7 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     ]);
     for (const [path, text] of unzipped(readFileSync(await download.path())))
       workspace.write(`saved/${path}`, text);
-    expect(workspace.list("saved")).toEqual(["scenario.yaml", "web.yaml"]);
+    expect(workspace.list("saved")).toEqual(["scenario.yaml", "shop"]);
     const run = ["run", "saved/scenario.yaml", "--replication", "0", "--workers", "0", "--out", "out"];
     const { code, stderr } = await workspace.inProcess(...run);
     expect({ code, stderr }).toMatchObject({ stderr: "" });
@@ -116,7 +125,8 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     await page.goto(`${PAGE}#runs=1`);
     const text =
       FULL + deployment(9).replace(/^/gm, "        ").replace("        apiVersion", "      - apiVersion");
-    await page.setInputFiles("input[type=file] >> nth=0", [inputFile("full.yaml", text)]);
+    workspace.write("full.yaml", text);
+    await drop(join(workspace.folder, "full.yaml"));
     await digests();
     await page.selectOption("select[aria-label='Failure target']", "node/b-web-0");
     await page.waitForSelector(".views .observer >> text=node controller");
@@ -125,7 +135,6 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     await page.click("text=Why?");
     const shownText = await page.textContent("pre:visible");
     const command = (await page.textContent("text=seatrial explain")) ?? "";
-    workspace.write("full.yaml", text);
     const args = command.slice(command.indexOf("explain")).split(" ");
     const { code, stdout } = await workspace.inProcess(...args, "--quiet");
     expect({ code, stdout }).toEqual({ code: 0, stdout: `${shownText}\n${versionLine("1.34")}\n` });

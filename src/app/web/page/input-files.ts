@@ -23,13 +23,17 @@ interface Found {
   readonly file: File;
 }
 
+/** A dropped file or folder, independent of the browser API that gives access to it. */
+type Entry =
+  | { readonly name: string; readonly file: () => Promise<File> }
+  | { readonly name: string; readonly children: () => AsyncIterable<Entry> };
+
 /** Reads the dropped files, including folders recursively. Throws {@link RejectedFiles}. */
 export async function droppedFiles(transfer: DataTransfer): Promise<InputFile[]> {
-  // The entries are collected synchronously, because the browser clears the item list after the first
-  // `await`.
-  const entries = [...transfer.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
+  // Every item is accessed before the first `await`, because the browser clears the item list then.
+  const entries = await Promise.all([...transfer.items].map(droppedEntry));
   const found: Found[] = [];
-  for (const entry of entries) await walk(entry, found, true);
+  for (const entry of entries) if (entry !== undefined) await walk(entry, "", found);
   return contents(found);
 }
 
@@ -52,28 +56,64 @@ export function pastedFile(text: string): InputFile {
   return { path: "pasted.yaml", bytes: new TextEncoder().encode(text) };
 }
 
-async function walk(entry: FileSystemEntry, found: Found[], isTopLevel: boolean): Promise<void> {
-  if (!isTopLevel && SKIPPED_NAMES.test(entry.name)) return;
-  if (found.length > FILES_MAX) return;
-  if (isFile(entry)) {
-    if (!isTopLevel && !RELEVANT_FILES.test(entry.name)) return;
-    const file = await new Promise<File>((resolve, reject) => entry.file(resolve, reject));
-    found.push({ path: entry.fullPath.replace(/^\//, ""), file });
-    return;
-  }
-  const reader = (entry as FileSystemDirectoryEntry).createReader();
-  for (;;) {
-    // `readEntries` returns a folder in batches and ends with an empty one.
-    const batch = await new Promise<FileSystemEntry[]>((resolve, reject) =>
-      reader.readEntries(resolve, reject),
-    );
-    if (batch.length === 0) return;
-    for (const child of batch) await walk(child, found, false);
-  }
+/** The parts of the File System Access API that TypeScript's DOM library lacks. Only Chromium has them. */
+interface ItemWithHandle extends DataTransferItem {
+  getAsFileSystemHandle?(): Promise<FileSystemHandle | null>;
+}
+interface FolderHandle extends FileSystemHandle {
+  values(): AsyncIterable<FileSystemHandle>;
 }
 
-function isFile(entry: FileSystemEntry): entry is FileSystemFileEntry {
-  return entry.isFile;
+/**
+ * On a page that was opened from `file://`, Chromium cannot read the entries of `webkitGetAsEntry`, so a folder
+ * is read through its handle. Firefox and Safari have no such handles, and can read the entries.
+ */
+async function droppedEntry(item: ItemWithHandle): Promise<Entry | undefined> {
+  const entry = item.webkitGetAsEntry();
+  if (entry?.isDirectory !== true) {
+    const file = item.getAsFile();
+    return file === null ? undefined : { name: file.name, file: () => Promise.resolve(file) };
+  }
+  const handle = await item.getAsFileSystemHandle?.();
+  return handle === undefined || handle === null ? fromEntry(entry) : fromHandle(handle);
+}
+
+function fromHandle(handle: FileSystemHandle): Entry {
+  const { name } = handle;
+  if (handle.kind === "file") return { name, file: () => (handle as FileSystemFileHandle).getFile() };
+  return {
+    name,
+    async *children() {
+      for await (const child of (handle as FolderHandle).values()) yield fromHandle(child);
+    },
+  };
+}
+
+function fromEntry(entry: FileSystemEntry): Entry {
+  const { name } = entry;
+  if (entry.isFile)
+    return { name, file: () => new Promise((done, fail) => (entry as FileSystemFileEntry).file(done, fail)) };
+  return {
+    name,
+    async *children() {
+      const reader = (entry as FileSystemDirectoryEntry).createReader();
+      for (;;) {
+        // `readEntries` returns a folder in batches and ends with an empty one.
+        const batch = await new Promise<FileSystemEntry[]>((done, fail) => reader.readEntries(done, fail));
+        if (batch.length === 0) return;
+        yield* batch.map(fromEntry);
+      }
+    },
+  };
+}
+
+/** Adds the files below `entry` to `found`. What the user dropped itself is read whatever its name is. */
+async function walk(entry: Entry, parent: string, found: Found[]): Promise<void> {
+  const isTopLevel = parent === "";
+  if (found.length > FILES_MAX || (!isTopLevel && SKIPPED_NAMES.test(entry.name))) return;
+  const path = parent + entry.name;
+  if ("children" in entry) for await (const child of entry.children()) await walk(child, `${path}/`, found);
+  else if (isTopLevel || RELEVANT_FILES.test(entry.name)) found.push({ path, file: await entry.file() });
 }
 
 async function contents(found: readonly Found[]): Promise<InputFile[]> {
@@ -87,7 +127,9 @@ async function contents(found: readonly Found[]): Promise<InputFile[]> {
     throw new RejectedFiles(
       `These files total ${Math.round(size / 1e6)} MB, and this page accepts at most ${BYTES_MAX / 1e6} MB. Use the command line instead: seatrial init FILE`,
     );
+  // Browsers list a folder in no particular order.
+  const sorted = found.toSorted((a, b) => (a.path < b.path ? -1 : 1));
   return Promise.all(
-    found.map(async ({ path, file }) => ({ path, bytes: new Uint8Array(await file.arrayBuffer()) })),
+    sorted.map(async ({ path, file }) => ({ path, bytes: new Uint8Array(await file.arrayBuffer()) })),
   );
 }
