@@ -2,13 +2,16 @@
  * The logic that the commands for running experiments share. It shows progress, prints the results and
  * chooses the exit code.
  */
+import { join } from "node:path";
 import { type Execution, executeExperiment } from "../../analysis/experiments/execute.js";
 import type { Experiment } from "../../analysis/experiments/kind.js";
 import type { ExperimentDetails } from "../../analysis/experiments/open.js";
+import { REPORT_FILE } from "../../report/html.js";
 import { EXIT } from "./exit.js";
 import { jsonDocument, resultLines } from "./experiment-output.js";
 import { reportFailures } from "./failed-runs.js";
 import { interruptible } from "./interrupt.js";
+import { openReport } from "./open-page.js";
 import { type ExecutionOptions, type OutputOptions, poolOf } from "./options.js";
 import { progressLine } from "./progress.js";
 import type { Terminal } from "./terminal.js";
@@ -33,20 +36,20 @@ export function runAndShow(
       }),
     });
     terminal.status("");
-    const code = show(execution, options, terminal);
+    const code = await show(execution, options, terminal);
     if (execution.runs.skipped > 0) terminal.err(stoppedLine(execution));
     if (execution.canResume) terminal.err("To continue, run the same command with --resume.");
     return exitCode() ?? code;
   });
 }
 
-/** Prints the results and the errors, and returns the exit code. */
-export function show(
+/** Prints the results and the errors, opens the report if asked to, and returns the exit code. */
+export async function show(
   execution: Execution<ExperimentDetails>,
   options: OutputOptions,
   terminal: Terminal,
-): number {
-  const { details, runs, warnings, writeErrors, failed, verdicts } = execution;
+): Promise<number> {
+  const { details, runs, warnings, writeErrors, failed, verdicts, folder, files } = execution;
   if (details !== undefined || runs.skipped === 0) {
     if (options.json === true) terminal.out(JSON.stringify(jsonDocument(execution), undefined, 2));
     else if (options.quiet !== true) {
@@ -56,6 +59,7 @@ export function show(
   }
   for (const line of writeErrors) terminal.err(line);
   reportFailures(failed, terminal);
+  await openReport(options, files.includes(REPORT_FILE) ? join(folder, REPORT_FILE) : undefined, terminal);
   if (failed.length > 0) return EXIT.internal;
   if (writeErrors.length > 0) return EXIT.badInput;
   return verdicts.every(({ met }) => met) ? EXIT.success : EXIT.missed;

@@ -26,6 +26,7 @@ export interface OutputOptions {
   readonly quiet?: boolean;
   /** Prints every table instead of the summary alone. */
   readonly details?: boolean;
+  readonly open?: boolean;
 }
 
 /** The options that the commands for simulating a scenario share. */
@@ -89,10 +90,16 @@ export function poolOf({ workers, heap }: WorkerOptions): PoolOptions {
   return { workers, ...(heap === undefined ? {} : { workerHeapMiB: heap }) };
 }
 
-/** Adds `--out`, `--resume` and `--shard`, which `run`, `compare` and `etcd` share. */
+/** The option of every command that writes a report. `openReport` acts on it. */
+export function openOption(): Option {
+  return new Option("--open", "open the report in your browser");
+}
+
+/** Adds `--out`, `--open`, `--resume` and `--shard`, which `run`, `compare` and `etcd` share. */
 export function addExecutionOptions(command: Command): Command {
   return command
     .option("--out <dir>", "folder for the results (default: results/NAME)")
+    .addOption(openOption().conflicts("shard"))
     .option("--resume", "keep the runs that finished before the same command was stopped or killed")
     .option("--shard <i/n>", "run only the i-th of n shards; seatrial merge combines them", shard);
 }

@@ -61,7 +61,9 @@ export function addCompareCommand(program: Command, run: Run): void {
         "--first-difference [n]",
         "only show the first pod that two policies place differently in replication n, and why",
         0,
-      ).preset("0"),
+      )
+        .preset("0")
+        .conflicts("open"),
     )
     .addHelpText("after", EXAMPLES)
     .action((files: string[], options: Options) => run((terminal) => compare(files, options, terminal)));

@@ -1,5 +1,4 @@
 /** `seatrial ui`: opens the web page in the user's browser. */
-import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,6 +6,7 @@ import type { Command } from "commander";
 import { refuseToOverwrite, writeFiles } from "../../../analysis/input/files.js";
 import { builtFile } from "../../../base/package-files.js";
 import { EXIT } from "../exit.js";
+import { openPage } from "../open-page.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
 
@@ -45,24 +45,6 @@ async function ui({ out, force }: Options, terminal: Terminal): Promise<number> 
     return EXIT.success;
   }
   terminal.out(page);
-  if (!(await openInBrowser(page))) terminal.err("Could not start a browser. Open the file above manually.");
+  await openPage(page, terminal);
   return EXIT.success;
-}
-
-/** The command with which each platform opens a file in its default application. */
-const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
-  darwin: ["open"],
-  win32: ["rundll32", "url.dll,FileProtocolHandler"],
-};
-
-function openInBrowser(file: string): Promise<boolean> {
-  const [command = "", ...args] = OPENERS[process.platform] ?? ["xdg-open"];
-  return new Promise((resolve) => {
-    const opener = spawn(command, [...args, file], { detached: true, stdio: "ignore" });
-    opener.once("error", () => resolve(false));
-    opener.once("spawn", () => {
-      opener.unref();
-      resolve(true);
-    });
-  });
 }
