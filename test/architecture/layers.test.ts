@@ -20,6 +20,8 @@ const RULES = [
   "network",
   "traffic",
 ].map((component) => `cluster/${component}/rules`);
+/** Code that runs only in a browser's main thread, and cannot affect a result. */
+const PAGES = ["report/ui", "app/web/page"];
 const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
 
 /**
@@ -58,7 +60,10 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   analysis: [...MODEL, "scenario", "analysis", "report"],
   "analysis/snapshot": [...OBJECTS, ...RANDOM, "kube", "policies"],
   "analysis/snapshot/queries": [...MODEL, "analysis/input", "analysis/snapshot"],
-  report: [WORKLOAD_KINDS, "base"],
+  report: [WORKLOAD_KINDS, "base", "report/data/report.ts"],
+  "report/data": [...MODEL, "scenario", "analysis", "report"],
+  "report/playback": [...MODEL, "scenario", "analysis", "report"],
+  "report/ui": [WORKLOAD_KINDS, "base", "report"],
   "report/terminal": [...MODEL, "scenario", "analysis", "report"],
   "app/web": [...MODEL, "scenario", "analysis", "report"],
   "app/cli": [...MODEL, "scenario", "analysis", "report"],
@@ -141,6 +146,9 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   fflate: ["app/web"],
   // Bundled into the report page, so it is not a dependency of the package.
   "@observablehq/plot": ["report/page"],
+  // Bundled into the pages, so it is not a dependency of the package.
+  preact: PAGES,
+  "preact/hooks": PAGES,
   "ipaddr.js": ["cluster/container-network/rules/addresses/range.ts", "kube/read/api-rules/network.ts"],
 };
 
@@ -151,7 +159,7 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   // Cron schedules use `Date` only as a UTC calendar for a given timestamp.
   [/\bnew Date\(/, "kube/read/cron-times.ts"],
   [/\bnew Date\(\)/],
-  [/\bperformance\.now\b/],
+  [/\bperformance\.now\b/, ...PAGES],
   [/\blocaleCompare\b/],
   [/\btoLocale[A-Z]\w*\(/],
   [/\bIntl\./],
@@ -160,7 +168,7 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [/\brandomUUID\b/],
   [/\brandomBytes\b/],
   [/\bgetRandomValues\b/],
-  [/\bsetTimeout\b/],
+  [/\bsetTimeout\b/, ...PAGES],
   [/\bsetInterval\b/],
   // The pool yields between two runs in the main thread, so that signals are handled.
   [/\bsetImmediate\b/, "analysis/runner/pool.ts"],
@@ -191,9 +199,9 @@ describe("the architecture", () => {
 
   it("uses no wall clock, environment, locale or unseeded randomness below the CLI", () => {
     const violations = SOURCES.filter((file) => !isWithin(file.path, "app/cli")).flatMap((file) =>
-      BANNED.filter(([name, ...exempt]) => name.test(file.code) && !exempt.includes(file.path)).map(
-        ([name]) => `${file.path}: ${name.source}`,
-      ),
+      BANNED.filter(
+        ([name, ...exempt]) => name.test(file.code) && !exempt.some((path) => isWithin(file.path, path)),
+      ).map(([name]) => `${file.path}: ${name.source}`),
     );
     expect(violations).toEqual([]);
   });

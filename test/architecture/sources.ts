@@ -16,6 +16,7 @@ export interface SourceFile {
 }
 
 export const SOURCES: readonly SourceFile[] = listSources(src);
+const COMPONENT_FILES = new Set(SOURCES.map(({ path }) => path).filter((path) => path.endsWith(".tsx")));
 
 function listSources(folder: string): SourceFile[] {
   return readdirSync(folder, { withFileTypes: true })
@@ -23,7 +24,7 @@ function listSources(folder: string): SourceFile[] {
     .flatMap((entry) => {
       const path = join(folder, entry.name);
       if (entry.isDirectory()) return listSources(path);
-      if (!entry.name.endsWith(".ts")) return [];
+      if (!/\.tsx?$/.test(entry.name)) return [];
       return [parse(relative(src, path).replaceAll("\\", "/"), readFileSync(path, "utf8"))];
     });
 }
@@ -41,13 +42,14 @@ export function parse(path: string, text: string): SourceFile {
   return { path, text, code, imports };
 }
 
-/** Files of src that the file imports, as paths relative to src. */
+/** Modules of src that the file imports, as paths relative to src. */
 export function localImports(file: SourceFile): string[] {
   return file.imports
-    .filter((name) => name.startsWith("."))
+    .filter((name) => name.startsWith(".") && !name.endsWith(".css"))
     .map((name) =>
       normalize(join(dirname(file.path), name))
         .replaceAll("\\", "/")
         .replace(/\.js$/, ".ts"),
-    );
+    )
+    .map((path) => (COMPONENT_FILES.has(`${path}x`) ? `${path}x` : path));
 }

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { deflateSync, strToU8 } from "fflate";
+import { BROWSER_OPTIONS, pageScript } from "./page-script.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const shims = join(root, "src/app/web/shims");
@@ -29,18 +30,10 @@ const withShims = {
   },
 };
 
-async function bundled(entry, options = {}) {
+async function bundled(entry, options) {
   const { outputFiles } = await build({
-    entryPoints: [join(root, entry)],
-    write: false,
-    bundle: true,
-    minify: true,
-    format: "iife",
-    platform: "browser",
-    target: "es2022",
-    charset: "utf8",
-    legalComments: "eof",
-    logLevel: "warning",
+    ...BROWSER_OPTIONS,
+    entryPoints: [entry],
     ...options,
   });
   return outputFiles[0].text;
@@ -72,7 +65,7 @@ const [engine, page] = await Promise.all([
     define: { DEFLATED_TIME_ZONES: JSON.stringify(deflatedTimeZones()) },
     banner: { js: "globalThis.__zod_globalConfig = { jitless: true };" },
   }),
-  bundled("src/app/web/page/main.ts"),
+  pageScript("src/app/web/page/main.ts"),
 ]);
 const scenarios = filesBelow("")
   .sort()

@@ -1,17 +1,13 @@
-/**
- * Bundles the report's chart script and its libraries into dist/report/page.js, which is embedded in every
- * report.
- */
-import { build } from "esbuild";
+/** Builds dist/report/page.js, the script that is embedded in every report. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { pageScript } from "./page-script.mjs";
 
-await build({
-  entryPoints: ["src/report/page/main.ts"],
-  outfile: "dist/report/page.js",
-  bundle: true,
-  minify: true,
-  format: "iife",
-  target: "es2022",
-  charset: "utf8",
-  legalComments: "eof",
-  logLevel: "warning",
-});
+const [script, charts] = await Promise.all(
+  ["src/report/ui/main.tsx", "src/report/page/main.ts"].map(pageScript),
+);
+const folder = new URL("../../dist/report/", import.meta.url);
+mkdirSync(folder, { recursive: true });
+writeFileSync(
+  new URL("page.js", folder),
+  `if(document.getElementById("report")){${script}\n}else{${charts}\n}`,
+);

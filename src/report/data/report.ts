@@ -1,0 +1,44 @@
+/** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
+import type { Status } from "../summary/types.js";
+import type { RunReport } from "./run.js";
+
+export type ReportData =
+  // One line for each kind of page in ui/pages/pages.tsx.
+  RunReport;
+
+/** What every report has. */
+export interface ReportBase {
+  /** The name of the scenario, study or cluster. */
+  readonly name: string;
+  readonly verdict: VerdictData;
+  /** The rest of the summary as paragraphs. It follows the verdict for readers without JavaScript. */
+  readonly text: readonly string[];
+}
+
+/** The one scale of health that all pages use. */
+export type Health = "ok" | "degraded" | "down" | "unknown";
+
+export interface VerdictData {
+  readonly status: Status;
+  /** Replaces PASS, WARN or FAIL in the badge. */
+  readonly label?: string;
+  /** The question that the file's author wrote, or "". */
+  readonly question: string;
+  /** One sentence that answers the question. */
+  readonly headline: string;
+  /** Further sentences, or "". */
+  readonly detail: string;
+  /** At most four. */
+  readonly numbers: readonly LargeNumber[];
+  readonly assumptions: readonly string[];
+}
+
+export interface LargeNumber {
+  readonly label: string;
+  /** Formatted, with its unit. */
+  readonly value: string;
+  /** Short lines below the value, such as `median 1m 00s`. */
+  readonly notes: readonly string[];
+  /** Omitted for a number that is neither good nor bad. */
+  readonly health?: Health;
+}

@@ -1,0 +1,57 @@
+/**
+ * Renders a report as one self-contained HTML file. The file holds the verdict and the summary as static text,
+ * and a script that replaces this text with the interactive page. All text from the user's files is escaped.
+ */
+import type { ReportBase, ReportData } from "./data/report.js";
+import { STATUS_LABELS } from "./summary/prose.js";
+
+/** Blocks all network requests, whatever text the page contains. */
+const SECURITY_POLICY =
+  "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:";
+
+/** Yields the file in chunks. `script` is the bundle of src/report/ui. */
+export function* reportHtml(data: ReportData, version: string, script: string): Iterable<string> {
+  yield `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${SECURITY_POLICY}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>${escaped(data.name)} · Seatrial</title>
+</head>
+<body data-version="${escaped(version)}">
+<main>
+${staticText(data)}<p>Made by Seatrial ${escaped(version)}. The charts of this report need JavaScript.</p>
+</main>
+<script type="application/json" id="report">`;
+  yield JSON.stringify(data).replaceAll("<", "\\u003c");
+  yield "</script>\n<script>";
+  yield script.replaceAll("</script", "<\\/script");
+  yield "</script>\n</body>\n</html>\n";
+}
+
+function staticText({ name, verdict, text }: ReportBase): string {
+  const { status, label = STATUS_LABELS[status], question, headline, detail, numbers, assumptions } = verdict;
+  const elements = (tag: string, texts: readonly string[]): string =>
+    texts.map((one) => (one === "" ? "" : `<${tag}>${escaped(one)}</${tag}>\n`)).join("");
+  const list = (items: readonly string[]): string =>
+    items.length === 0 ? "" : `<ul>\n${elements("li", items)}</ul>\n`;
+  return [
+    elements("p", [name, question]),
+    elements("h1", [label === "" ? headline : `${label}: ${headline}`]),
+    elements("p", [detail]),
+    list(numbers.map(({ label: title, value, notes }) => [`${title}: ${value}`, ...notes].join("; "))),
+    elements("p", text),
+    list(assumptions.map((assumption) => `Assumed: ${assumption}`)),
+  ].join("");
+}
+
+/** Escapes text for use in element content or in a double-quoted attribute. */
+function escaped(text: string): string {
+  return text
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;")
+    .replaceAll('"', "&quot;");
+}

@@ -1,0 +1,33 @@
+import "./code.css";
+import { useState } from "preact/hooks";
+import { Button } from "./controls.js";
+
+/** A command or a file's text, with a button that copies it. */
+export function CodeBlock({ text }: { readonly text: string }) {
+  return (
+    <div class="code-block">
+      <pre>
+        <code>{text}</code>
+      </pre>
+      <CopyButton key={text} text={text} />
+    </div>
+  );
+}
+
+export function CopyButton({ text, label = "Copy" }: { readonly text: string; readonly label?: string }) {
+  const [outcome, setOutcome] = useState<string>();
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(text);
+      setOutcome("Copied");
+    } catch {
+      // Browsers offer the clipboard only to local files and to pages that are served over HTTPS.
+      setOutcome("Cannot copy");
+    }
+  };
+  return (
+    <Button onClick={copy} onBlur={() => setOutcome(undefined)} aria-live="polite">
+      {outcome ?? label}
+    </Button>
+  );
+}

@@ -1,0 +1,2 @@
+/** Components import their stylesheets, and esbuild bundles them. */
+declare module "*.css";

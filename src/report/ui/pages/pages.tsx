@@ -1,0 +1,11 @@
+/** Selects the page for each kind of report. */
+import type { JSX } from "preact";
+import type { ReportData } from "../../data/report.js";
+import { RunPage } from "./run.js";
+
+export function ReportPage({ data }: { readonly data: ReportData }): JSX.Element {
+  switch (data.kind) {
+    case "run":
+      return <RunPage data={data} />;
+  }
+}

@@ -1,0 +1,65 @@
+/** Opens pages from disk in a real browser that is offline. The tests of one file share the browser. */
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import axe from "axe-core";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, afterEach, expect } from "vitest";
+
+const browserFile = (process.env.PATH ?? "")
+  .split(delimiter)
+  .flatMap((folder) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)))
+  .find((file) => existsSync(file));
+
+/** For `describe.skipIf`. */
+export const NO_BROWSER = browserFile === undefined;
+if (NO_BROWSER) console.warn("The pages are not opened: no Chromium on the PATH");
+
+interface PageOptions {
+  readonly width?: number;
+  readonly height?: number;
+  readonly colorScheme?: "light" | "dark";
+  readonly javaScriptEnabled?: boolean;
+  /** The fragment of the address, with its `#`. */
+  readonly hash?: string;
+}
+
+/**
+ * Call this once in a test file or a `describe` block. It returns a function that opens an HTML file, by default
+ * at 1440 x 900. A test fails if one of its pages throws, writes to the console or makes a network request.
+ */
+export function useBrowser(): (file: string, options?: PageOptions) => Promise<Page> {
+  let browser: Browser | undefined;
+  const problems: string[] = [];
+  afterEach(async () => {
+    for (const context of browser?.contexts() ?? []) await context.close();
+    expect(problems.splice(0)).toEqual([]);
+  });
+  afterAll(() => browser?.close());
+  return async (file, { width = 1440, height = 900, hash = "", ...options } = {}) => {
+    browser ??= await chromium.launch({ executablePath: browserFile ?? "" });
+    const page = await browser.newPage({ offline: true, viewport: { width, height }, ...options });
+    // The timeout is generous because the machine may be busy.
+    page.setDefaultTimeout(120_000);
+    page.on("pageerror", (error) => problems.push(String(error)));
+    page.on("console", (message) => problems.push(message.text()));
+    page.on("request", (request) => {
+      if (!/^(?:file|blob|data):/.test(request.url())) problems.push(`request ${request.url()}`);
+    });
+    await page.goto(pathToFileURL(file).href + hash);
+    return page;
+  };
+}
+
+/** Returns the serious and critical accessibility violations that axe-core finds. */
+export async function accessibilityProblems(page: Page): Promise<string[]> {
+  await page.evaluate(axe.source);
+  const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ resultTypes: ['violations'] })");
+  return violations
+    .filter(({ impact }) => impact === "serious" || impact === "critical")
+    .flatMap(({ id, nodes }) => nodes.slice(0, 3).map(({ html }) => `${id}: ${html.slice(0, 200)}`));
+}
+
+export function scrollsSideways(page: Page): Promise<boolean> {
+  return page.evaluate("document.documentElement.scrollWidth > innerWidth");
+}
