@@ -1,0 +1,54 @@
+/** The input of a check, and the interface between the trials and the search for fixes. */
+import type { CheckResult, Severity, TrialOutcome } from "../../base/check/result.js";
+import type { Micros } from "../../base/units/time.js";
+import type { NodeGroup } from "../../kube/read/node-groups.js";
+import type { TextFile } from "../../kube/read/texts.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import type { Fields } from "../../scenario/init/part.js";
+
+export interface CheckInput {
+  readonly name: string;
+  /** The manifests or the snapshot, as parsed. A fix is tried by checking changed copies of them. */
+  readonly documents: readonly YamlDocument[];
+  readonly settings: CheckSettings;
+}
+
+/** What seatrial.yaml says about the cluster and its objectives. */
+export interface CheckSettings {
+  /**
+   * Validated fields of a Scenario's `spec` that replace the guesses: `kubernetesVersion`, `topology`,
+   * `controlPlane`, `applications`, `workload.timings` and `workload.calls`.
+   */
+  readonly cluster: Fields;
+  readonly objectives: readonly CheckObjective[];
+  /** The file that has `cluster` below its `spec`, for the positions in messages. */
+  readonly document?: YamlDocument;
+  /** Nodes that are added to every zone, to try spare capacity as a fix. Each is a copy of the zone's largest node. */
+  readonly spareNodesPerZone?: number;
+}
+
+export interface CheckObjective {
+  /** A Service as `service/NAMESPACE/NAME`, in which `*` matches any text. */
+  readonly of: string;
+  /** The longest time for which requests may fail in any trial. */
+  readonly atMostUs: Micros;
+  readonly severity: Severity;
+}
+
+/** The findings for one version of the input, without fixes. */
+export interface Assessment extends CheckResult {
+  /** For each workload, the worst trial of each kind, also if it did no harm. */
+  readonly outcomes: ReadonlyMap<string, readonly TrialOutcome[]>;
+  readonly zones: readonly string[];
+  /** True if the nodes come from the input or from seatrial.yaml, and are not an estimate. */
+  readonly knowsNodes: boolean;
+  readonly nodeGroups: readonly NodeGroup[];
+  /** Returns the scenarios that the findings refer to, with their manifests. */
+  replayFiles(): TextFile[];
+}
+
+/**
+ * Runs the trials for an input. Workloads whose objects are the same as in an earlier call are not simulated again.
+ * In a snapshot, `changed` names the workloads whose pods are scheduled anew because their template has changed.
+ */
+export type Assess = (input: CheckInput, changed?: readonly string[]) => Promise<Assessment>;

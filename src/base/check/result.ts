@@ -1,0 +1,120 @@
+/**
+ * The result of `seatrial check`, as plain data. Every output format and the report are rendered from it.
+ * Times are in seconds, as in the JSON output.
+ */
+import type { Assumption } from "../assumption.js";
+import type { RuleName } from "./rules.js";
+
+/** From the most to the least severe. */
+export const SEVERITIES = ["critical", "warning", "info"] as const;
+
+export type Severity = (typeof SEVERITIES)[number];
+
+export const TRIAL_KINDS = ["zoneOutage", "zonePartition", "nodeFailure", "drain", "rollout"] as const;
+
+export type TrialKind = (typeof TRIAL_KINDS)[number];
+
+/** One failure or planned change. The kind `start` stands for the start of the pods, without any failure. */
+export interface Trial {
+  readonly kind: TrialKind | "start";
+  /** A zone, a node, or a workload such as `deployment/shop/cart`. It is empty for `start`. */
+  readonly target: string;
+}
+
+/** What one trial did to the subject of a finding. */
+export interface Figures {
+  /** The total time in which no request succeeded. */
+  readonly downSeconds: number;
+  /** The total time in which any requests failed. */
+  readonly degradedSeconds: number;
+  /** From 0 to 1. */
+  readonly lowestSuccessRate: number;
+  readonly failedRequests: number;
+  /** True if the harm lasted until the trial repaired the failure, so a longer failure does more harm. */
+  readonly untilRepair: boolean;
+  /** True if a drain or rollout had stopped making progress when the trial ended. */
+  readonly neverEnds: boolean;
+  /** The pods that were missing just before the repair, or when a drain or rollout had stopped. */
+  readonly missingPods: number;
+}
+
+export interface TrialOutcome {
+  readonly trial: Trial;
+  readonly figures: Figures;
+}
+
+/** A position in the user's files. `file` is `-` for standard input. */
+export interface Location {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** One root cause. `trial` and `figures` are those of the trial that did the most harm. */
+export interface Finding extends TrialOutcome, Location {
+  /** `RULE:WORKLOAD`, or `RULE:cluster`. It stays the same when lines move or figures change. */
+  readonly id: string;
+  readonly severity: Severity;
+  readonly rule: RuleName;
+  /** The workload's main Service, such as `service/shop/cart`. Without one, the workload, or `cluster`. */
+  readonly subject: string;
+  /** The workloads to change, such as `deployment/shop/cart`, the main one first. */
+  readonly workloads: readonly string[];
+  /** The PodDisruptionBudget, ResourceQuota or claim that is involved, as `kind/namespace/name` in lower case. */
+  readonly object?: string;
+  /** The Services that lose requests: the workload's own, followed by those that depend on them. */
+  readonly affected: readonly string[];
+  /** What happens, as a sentence without its full stop: "shop/cart is down for 6m 27s if zone-b fails". */
+  readonly title: string;
+  /** Why it happens, in full sentences. */
+  readonly why: string;
+  /** The worst trial of each other kind that has the same cause. */
+  readonly otherTrials: readonly TrialOutcome[];
+  /** How many of the sampled placements have the weakness. It is undefined if the placement is known or does not matter. */
+  readonly likelihood?: { readonly placements: number; readonly of: number };
+  /** The scenario that repeats the trial, as a path in the results folder. */
+  readonly scenario: string;
+  /** The command that runs `scenario`. */
+  readonly replay: string;
+  readonly fix?: Fix;
+  /** Why no change to the manifests helps, in full sentences. It is set only if there is no `fix`. */
+  readonly noFix?: string;
+}
+
+/** A change that was simulated, and that removes a finding or reduces its harm. */
+export interface Fix extends Location {
+  /** For example "replicas 1 -> 2, spread over zones". */
+  readonly summary: string;
+  /** False if the finding remains, with less harm. */
+  readonly resolves: boolean;
+  /** What the finding's kind of trial does after the change. */
+  readonly figures: Figures;
+  /** The same as a sentence without its full stop: "50% of requests fail for 52s". */
+  readonly result: string;
+  /** The additional resource requests and nodes. */
+  readonly cost: { readonly cpuCores: number; readonly memoryBytes: number; readonly nodes: number };
+  /** The change as YAML: kustomize patches and new objects. It is empty if the change is to the nodes. */
+  readonly patch: string;
+  /** What the simulation cannot tell, such as whether the application can run twice. */
+  readonly caveat?: string;
+}
+
+/** A Service about which the check can say nothing. */
+export interface UncheckedService {
+  readonly service: string;
+  /** A clause, such as "its selector matches no workload". */
+  readonly reason: string;
+}
+
+export interface CheckResult {
+  readonly name: string;
+  /** Ranked by harm to users. */
+  readonly findings: readonly Finding[];
+  /** The Services that were checked, as `service/NAMESPACE/NAME`. */
+  readonly services: readonly string[];
+  readonly unchecked: readonly UncheckedService[];
+  /** How many zones, nodes or workloads the trials of each kind cover, including the equivalent ones that were skipped. */
+  readonly trials: Readonly<Record<TrialKind, number>>;
+  /** The number of simulations. */
+  readonly runs: number;
+  readonly assumptions: readonly Assumption[];
+}
