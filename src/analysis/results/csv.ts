@@ -3,12 +3,12 @@ import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } fro
 import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
+import { asTextCell } from "../../base/csv-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import type { CompactResult, ExperimentResult, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
-import { asTextCell } from "./csv-text.js";
 import { ISOLATION_FILES, QUEUES_FILE, tablesOf, type WritableRun } from "./scenario-tables.js";
 
 /** The number of rows per write, which balances speed against memory. */

@@ -6,12 +6,12 @@
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "../../base/assert.js";
+import { fromTextCell } from "../../base/csv-text.js";
 import type { MetricValue, Replication } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { CsvLines } from "../../kube/read/csv-lines.js";
 import { type EndedRun, type FailedRun, type RunId, storedRun } from "../runner/runs.js";
 import { METRIC_COLUMNS, metricCells, type Table, type TableCell } from "./columns.js";
-import { fromTextCell } from "./csv-text.js";
 
 const RUNS_TABLE = "cells.csv";
 const METRICS_TABLE = "replications.csv";

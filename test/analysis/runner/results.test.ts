@@ -6,7 +6,6 @@ import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { derived } from "../../../src/analysis/results/columns.js";
 import { csvChunks, writeResult } from "../../../src/analysis/results/csv.js";
-import { asTextCell } from "../../../src/analysis/results/csv-text.js";
 import { runRenderer } from "../../../src/analysis/results/rendered-runs.js";
 import type { WritableRun } from "../../../src/analysis/results/scenario-tables.js";
 import type { ScenarioOutcome } from "../../../src/analysis/runner/experiment.js";
@@ -14,6 +13,7 @@ import { type ExperimentResult, resultOf, runExperiment } from "../../../src/ana
 import { evaluateObjectives } from "../../../src/analysis/runner/objectives.js";
 import { planRuns, type RunIndex } from "../../../src/analysis/runner/runs.js";
 import { constantWarnings, summarise } from "../../../src/analysis/statistics/summary.js";
+import { asTextCell } from "../../../src/base/csv-text.js";
 import {
   type FailureRow,
   type MetricValue,

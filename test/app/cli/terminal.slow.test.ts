@@ -4,9 +4,9 @@ import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { asTextCell, fromTextCell } from "../../../src/analysis/results/csv-text.js";
 import { addCommands, main } from "../../../src/app/cli/program.js";
 import { fittedMessage } from "../../../src/app/cli/terminal-text.js";
+import { asTextCell, fromTextCell } from "../../../src/base/csv-text.js";
 import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();

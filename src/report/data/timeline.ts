@@ -1,0 +1,112 @@
+/** Builds the data of the timeline from the runs of a scenario. */
+import type { SeriesTable } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { chosenColumns, columnTitle, withCost } from "./timeline-columns.js";
+import { bandOf, downsampled, lineOf } from "./timeline-lines.js";
+import { runTimelineOf, type TimelineRun } from "./timeline-run.js";
+import type { Line, RunGroup, RunId, Series, TimelineData, TimeRange } from "./timeline-types.js";
+
+export interface TimelineInput {
+  readonly name: string;
+  readonly warmUpUs: Micros;
+  readonly horizonUs: Micros;
+  readonly runs: readonly TimelineRun[];
+  /** The run whose lanes and marks are shown. The default is the first. */
+  readonly shown?: RunId | undefined;
+  /** The column of timeseries.csv to open with. The default is the success rate of the most harmed Service. */
+  readonly firstSeries?: string | undefined;
+  /** The hourly price of one node, by the name of its pool. With it, the timeline offers the cost as a series. */
+  readonly prices?: Readonly<Record<string, number>> | undefined;
+}
+
+/** The most runs of one policy that are kept as single lines, apart from the shown run. The band covers all. */
+const SINGLE_RUNS_MAX = 20;
+/** The entries of all lines together. They take about 2 MB in the page. */
+const ENTRIES_MAX = 150_000;
+/** Each line may keep this many entries, however many lines there are. */
+const LINE_ENTRIES_MIN = 120;
+
+export function timelineOf(input: TimelineInput): TimelineData {
+  const { name, warmUpUs, horizonUs, runs, prices = {} } = input;
+  const extent = { from: 0, to: horizonUs / SECOND };
+  const shown =
+    runs.find((run) => run.policy === input.shown?.policy && run.replication === input.shown.replication) ??
+    runs[0];
+  const ofRun = shown === undefined ? { lanes: [], marks: [] } : runTimelineOf(shown, extent);
+  const tables = runs.flatMap((run) =>
+    run.series === undefined ? [] : { run, table: withCost(run.series, prices) },
+  );
+  const { columns, omitted } = chosenColumns(
+    tables.map(({ table }) => table),
+    warmUpUs,
+    input.firstSeries,
+  );
+  const series = columns.map((column) => seriesOf(column, tables, shown));
+  return {
+    name,
+    extent,
+    warmUpSeconds: warmUpUs / SECOND,
+    series: withinBudget(series, ofRun.focus),
+    ...(omitted > 0 ? { omittedSeries: omitted } : {}),
+    ...ofRun,
+  };
+}
+
+function seriesOf(
+  column: string,
+  tables: readonly { readonly run: RunId; readonly table: SeriesTable }[],
+  shown: RunId | undefined,
+): Series {
+  const measured = tables.filter(({ table }) => table.columns.includes(column));
+  const groups = [...groupedBy(measured, ({ run }) => run.policy)].map(([policy, own]): RunGroup => {
+    const samples = own.map(({ table }) => {
+      const index = table.columns.indexOf(column);
+      return table.rows.map((row) => row[index] ?? 0);
+    });
+    return {
+      policy,
+      runCount: own.length,
+      runs: own.flatMap(({ run }, index) =>
+        index < SINGLE_RUNS_MAX || run === shown
+          ? { replication: run.replication, line: lineOf(samples[index] ?? []) }
+          : [],
+      ),
+      ...(own.length > 1 ? { band: bandOf(samples) } : {}),
+    };
+  });
+  return { ...columnTitle(column), stepSeconds: (measured[0]?.table.intervalUs ?? SECOND) / SECOND, groups };
+}
+
+/** Downsamples the longest lines until all fit into the page. The series that opens the timeline keeps more. */
+function withinBudget(series: readonly Series[], focus: TimeRange | undefined): Series[] {
+  const [first, others] = [series.slice(0, 1), series.slice(1)];
+  const firstMax = lineEntriesMax(first, ENTRIES_MAX / 3);
+  const othersMax = lineEntriesMax(others, (2 * ENTRIES_MAX) / 3);
+  return series.map((one, index) => {
+    const detail = focus && { from: focus.from / one.stepSeconds, to: focus.to / one.stepSeconds };
+    const reduce = (line: Line): Line => downsampled(line, index === 0 ? firstMax : othersMax, detail);
+    const groups = one.groups.map(({ band, runs, ...group }) => ({
+      ...group,
+      runs: runs.map(({ replication, line }) => ({ replication, line: reduce(line) })),
+      ...(band && { band: { min: reduce(band.min), median: reduce(band.median), max: reduce(band.max) } }),
+    }));
+    return { ...one, groups };
+  });
+}
+
+/** Returns the largest length to which lines can be cut so that they have at most `budget` entries in all. */
+function lineEntriesMax(series: readonly Series[], budget: number): number {
+  const lengths = series
+    .flatMap(({ groups }) => groups)
+    .flatMap(({ runs, band }) => [...runs.map(({ line }) => line), ...Object.values(band ?? {})])
+    .map(({ starts }) => starts.length)
+    .sort((a, b) => a - b);
+  let left = budget;
+  for (const [index, length] of lengths.entries()) {
+    const even = Math.floor(left / (lengths.length - index));
+    if (length > even) return Math.max(LINE_ENTRIES_MIN, even);
+    left -= length;
+  }
+  return budget;
+}

@@ -1,0 +1,106 @@
+/** The arithmetic of the time axis and the value axis. */
+import { timeUnitUs } from "../../../base/metrics/metric-text.js";
+import { durationText } from "../../../base/units/duration-text.js";
+import { SECOND } from "../../../base/units/time.js";
+import type { TimeRange } from "../../data/timeline-types.js";
+
+/** Maps the visible range of time to the pixels from `left` to `right`. */
+export interface TimeScale extends TimeRange {
+  readonly left: number;
+  readonly right: number;
+}
+
+/** The shortest range that can be shown. It resolves the messages of one Raft election. */
+const RANGE_SECONDS_MIN = 0.01;
+
+export function xOf({ from, to, left, right }: TimeScale, seconds: number): number {
+  return left + ((right - left) * (seconds - from)) / (to - from);
+}
+
+/** The time at a pixel, limited to the visible range. */
+export function secondsAt({ from, to, left, right }: TimeScale, x: number): number {
+  return clamp(from + ((to - from) * (x - left)) / (right - left), from, to);
+}
+
+export function clamp(value: number, low: number, high: number): number {
+  return Math.min(high, Math.max(low, value));
+}
+
+export function contains({ from, to }: TimeRange, seconds: number): boolean {
+  return seconds >= from && seconds <= to;
+}
+
+/** Moves a range into `extent`, and limits its length. */
+export function within({ from, to }: TimeRange, extent: TimeRange): TimeRange {
+  if (!(to >= from)) return extent;
+  const length = Math.min(Math.max(to - from, RANGE_SECONDS_MIN), extent.to - extent.from);
+  if (length === to - from && from >= extent.from && to <= extent.to) return { from, to };
+  const start = clamp(from, extent.from, extent.to - length);
+  return { from: start, to: Math.min(start + length, extent.to) };
+}
+
+/** Multiplies the length of a range by `factor`, while the time `fixed` keeps its place on the screen. */
+export function zoomed({ from, to }: TimeRange, factor: number, fixed: number): TimeRange {
+  const limited = Math.max(factor, RANGE_SECONDS_MIN / (to - from));
+  return { from: fixed - (fixed - from) * limited, to: fixed + (to - fixed) * limited };
+}
+
+export function shifted({ from, to }: TimeRange, seconds: number): TimeRange {
+  return { from: from + seconds, to: to + seconds };
+}
+
+const STEPS_SECONDS = [
+  0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800,
+  3600, 7200, 14_400, 21_600, 43_200, 86_400,
+];
+
+/** The shortest round duration that divides the range into at most `countMax` steps. */
+export function roundStep({ from, to }: TimeRange, countMax: number): number {
+  const least = (to - from) / Math.max(1, countMax);
+  return STEPS_SECONDS.find((step) => step >= least) ?? Math.ceil(least / 86_400) * 86_400;
+}
+
+export function timeTicks(range: TimeRange, countMax: number): number[] {
+  const step = roundStep(range, countMax);
+  const first = Math.ceil(range.from / step);
+  return Array.from(
+    { length: Math.floor(range.to / step) - first + 1 },
+    (_, index) => (first + index) * step,
+  );
+}
+
+/** Formats a time with as many digits as the visible range can tell apart. */
+export function timeText(seconds: number, { from, to }: TimeRange): string {
+  const length = to - from;
+  const resolutionUs = length > 120 ? SECOND : length > 12 ? SECOND / 10 : length > 1.2 ? SECOND / 100 : 1000;
+  return durationText(Math.round((seconds * SECOND) / resolutionUs) * resolutionUs, resolutionUs);
+}
+
+/** The lower ends of an axis of success rates. A dip to 99.95 % would be invisible on an axis from 0. */
+const SUCCESS_FLOORS = [0.999, 0.99, 0.9];
+
+/** Returns the lowest, the middle and the highest value of an axis that covers the values from `min` to `max`. */
+export function valueTicks(min: number, max: number, isSuccessRate: boolean, unit: string): number[] {
+  if (unit === "share" && max <= 1) {
+    const low = isSuccessRate && min < 1 ? (SUCCESS_FLOORS.find((floor) => floor <= min) ?? 0) : 0;
+    return [low, (low + 1) / 2, 1];
+  }
+  if (max <= 0) return [0, 1, 2];
+  const magnitude = Number(`1e${Math.floor(Math.log10(max / 2))}`);
+  const half = ([1, 2, 3, 4, 5, 6, 8].find((digit) => digit * magnitude >= max / 2) ?? 10) * magnitude;
+  return [0, half, 2 * half];
+}
+
+/** Formats a value of a series. A success rate below 100 % is never rounded up to it. */
+export function seriesValueText(value: number, unit: string): string {
+  const unitUs = timeUnitUs(unit);
+  if (unitUs !== undefined) return durationText(value * unitUs);
+  if (unit !== "share")
+    return withSeparators(value >= 1000 ? Math.round(value) : Number(value.toPrecision(4)));
+  const digits = [3, 4, 5, 6, 7].find((count) => Number((100 * value).toPrecision(count)) < 100) ?? 9;
+  return `${Number((100 * value).toPrecision(value > 0.99 && value < 1 ? Math.max(4, digits) : 3))}%`;
+}
+
+function withSeparators(value: number): string {
+  return Number.isInteger(value) ? String(value).replace(/\B(?=(?:\d{3})+$)/g, ",") : String(value);
+}

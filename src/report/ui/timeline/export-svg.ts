@@ -1,0 +1,91 @@
+/** Makes a standalone SVG file of the timeline, which looks the same without the page's stylesheets. */
+
+const SVG = "http://www.w3.org/2000/svg";
+const PAINT = [
+  "fill",
+  "stroke",
+  "fill-opacity",
+  "stroke-opacity",
+  "stroke-width",
+  "stroke-dasharray",
+  "stroke-linecap",
+];
+const FONT = ["font-family", "font-size", "font-weight", "text-anchor"];
+const MARGIN = 12;
+const LINE_HEIGHT = 20;
+const KEY_WIDTH = 26;
+
+/** `root` is the timeline's element. The file has the title, the picture without the cursor, and the legend. */
+export function standaloneSvg(root: Element, title: string): string {
+  const picture = root.querySelector(".timeline-picture > g");
+  const { width, height } = root.querySelector(".timeline-picture")?.getBoundingClientRect() ?? {
+    width: 0,
+    height: 0,
+  };
+  const { color, fontFamily, backgroundColor } = getComputedStyle(root);
+  const text = (content: string, x: number, y: number, attributes = {}): Element =>
+    create("text", { x, y, fill: color, "font-family": fontFamily, "font-size": 12, ...attributes }, [
+      content,
+    ]);
+
+  const pictureTop = MARGIN + LINE_HEIGHT + 4;
+  let [x, y] = [MARGIN, pictureTop + height + 6];
+  const legend = [...root.querySelectorAll('.timeline-legend [aria-pressed="true"]')].flatMap((item) => {
+    const itemWidth = item.getBoundingClientRect().width + MARGIN;
+    if (x > MARGIN && x + itemWidth > width) [x, y] = [MARGIN, y + LINE_HEIGHT];
+    const parts = [
+      placed(item.querySelector("path"), x, y + 2),
+      text(item.textContent ?? "", x + KEY_WIDTH, y + 12),
+    ];
+    x += itemWidth;
+    return parts;
+  });
+
+  const size = {
+    width: Math.ceil(width + 2 * MARGIN),
+    height: y + (legend.length > 0 ? LINE_HEIGHT : 0) + MARGIN,
+  };
+  const svg = create("svg", { ...size, viewBox: `0 0 ${size.width} ${size.height}`, role: "img" }, [
+    create("title", {}, [title]),
+    create("rect", { ...size, fill: backgroundColor }, []),
+    text(title, MARGIN, MARGIN + 12, { "font-size": 14, "font-weight": 600 }),
+    placed(picture, MARGIN, pictureTop),
+    ...legend,
+  ]);
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${new XMLSerializer().serializeToString(svg)}\n`;
+}
+
+function placed(source: Element | null, x: number, y: number): Element {
+  return create("g", { transform: `translate(${x} ${y})` }, source === null ? [] : [styledCopy(source)]);
+}
+
+/** Copies an element, with its computed style as attributes in place of its classes. */
+function styledCopy(source: Element): Element {
+  const own = [...source.attributes].filter(({ name }) => name !== "class" && !name.startsWith("data-"));
+  const style = getComputedStyle(source);
+  const properties =
+    source.tagName === "text" ? ["fill", ...FONT] : /^(?:g|title)$/.test(source.tagName) ? [] : PAINT;
+  return create(
+    source.tagName,
+    Object.fromEntries([
+      ...own.map(({ name, value }) => [name, value]),
+      ...properties.map((name) => [name, style.getPropertyValue(name)]),
+    ]),
+    [...source.childNodes].map((child) =>
+      child instanceof Element ? styledCopy(child) : (child.textContent ?? ""),
+    ),
+  );
+}
+
+function create(
+  tag: string,
+  attributes: Readonly<Record<string, string | number>>,
+  children: readonly (Element | string)[],
+): Element {
+  const element = document.createElementNS(SVG, tag);
+  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
+  // XML cannot hold control characters, which a name in a scenario file may have.
+  for (const child of children)
+    element.append(typeof child === "string" ? child.replace(/\p{Cc}/gu, " ") : child);
+  return element;
+}

@@ -1,0 +1,199 @@
+/** One zoomable time axis with a chart, lanes and event marks. It is also the scrubber of a replay. */
+import "./timeline.css";
+import { useMemo, useState } from "preact/hooks";
+import { lanesCsv, seriesCsv } from "../../data/timeline-csv.js";
+import type { Lane, RunId, RunTimeline, Series, TimelineData } from "../../data/timeline-types.js";
+import { Button, Select, Tooltip } from "../common/controls.js";
+import { download } from "../common/download.js";
+import { useSize } from "../common/use-size.js";
+import { contains, secondsAt, xOf } from "./axis.js";
+import { type Curve, curvesOf } from "./curves.js";
+import { standaloneSvg } from "./export-svg.js";
+import { layoutOf, MARKS_HEIGHT } from "./layout.js";
+import { Picture, type View } from "./picture.js";
+import { Cursor, Readout, readoutText, seriesTitle } from "./readout.js";
+import { LastEvent, Legend, PlayControls, ZoomControls } from "./toolbar.js";
+import { useGestures } from "./use-gestures.js";
+import { type Navigation, type NavigationProps, useNavigation } from "./use-navigation.js";
+
+export interface TimelineProps extends NavigationProps {
+  readonly data: TimelineData;
+  /** The run that is drawn in bold. The default is the first. */
+  readonly shown?: RunId | undefined;
+  /** Replaces the lanes, the marks and the opening range of `data`. */
+  readonly run?: RunTimeline | undefined;
+  /** Further lanes, such as those of the selected node. Each replaces a lane of the run that has the same label. */
+  readonly lanes?: readonly Lane[] | undefined;
+  readonly seriesId?: string | undefined;
+  readonly onSeries?: ((id: string) => void) | undefined;
+  /** Draws the other policies from the start. Otherwise the reader switches them on in the legend. */
+  readonly showsAllPolicies?: boolean | undefined;
+}
+
+export function Timeline(props: TimelineProps) {
+  const { data, shown, run = data, lanes: moreLanes, showsAllPolicies = false } = props;
+  const { extent, warmUpSeconds } = data;
+  const { marks } = run;
+  const [root, { width }] = useSize();
+  const navigation = useNavigation(props, extent, run.focus ?? { from: warmUpSeconds, to: extent.to }, marks);
+  const { range } = navigation;
+
+  const [ownSeriesId, setOwnSeriesId] = useState<string>();
+  const series = data.series.find(({ id }) => id === (props.seriesId ?? ownSeriesId)) ?? data.series[0];
+  const chooseSeries = (id: string): void => {
+    setOwnSeriesId(id);
+    props.onSeries?.(id);
+  };
+  const [toggled, setToggled] = useState<Readonly<Record<string, boolean>>>({});
+  const curves = useMemo(
+    () => (series ? curvesOf(series, shown) : []),
+    [series, shown?.policy, shown?.replication],
+  );
+
+  const view = useMemo((): View => {
+    const isVisible = ({ key, kind }: Curve): boolean =>
+      toggled[key] ?? (kind === "policy" ? showsAllPolicies : kind !== "runs");
+    const lanes = lanesFor(series, run.lanes, moreLanes ?? []);
+    const layout = layoutOf(width, range, series !== undefined, lanes);
+    return { layout, series, curves: curves.filter(isVisible), lanes, marks, warmUpSeconds };
+  }, [width, range, series, curves, toggled, showsAllPolicies, run.lanes, moreLanes, marks, warmUpSeconds]);
+
+  return (
+    <div class="timeline" ref={root}>
+      <div class="timeline-bar">
+        <PlayControls navigation={navigation} hasMarks={marks.length > 0} />
+        {series && (
+          <Select
+            label="Series"
+            hideLabel
+            value={series.id}
+            options={data.series.map((one) => ({ value: one.id, label: seriesTitle(one) }))}
+            onChange={chooseSeries}
+          />
+        )}
+        <LastEvent navigation={navigation} marks={marks} />
+        <ZoomControls navigation={navigation} />
+        <Exports name={data.name} view={view} root={root} />
+      </div>
+      {width > 0 && <Surface view={view} navigation={navigation} />}
+      <div class="timeline-foot">
+        <Legend
+          curves={curves}
+          visible={view.curves}
+          onToggle={(curve) => setToggled({ ...toggled, [curve.key]: !view.curves.includes(curve) })}
+        />
+        <span class="muted">
+          {curves.some(({ lines }) => lines.some((line) => line.isDownsampled)) &&
+            "Downsampled, with all extremes. "}
+          {data.omittedSeries && `${data.omittedSeries} more series are in timeseries.csv. `}
+          <span class="timeline-hint no-print">Drag to zoom. Click, or drag the axis, to move in time.</span>
+        </span>
+      </div>
+    </div>
+  );
+}
+
+function lanesFor(series: Series | undefined, ofRun: readonly Lane[], more: readonly Lane[]): Lane[] {
+  const relevant = ofRun.filter(({ services }) => services?.includes(series?.service ?? "") ?? true);
+  return [...new Map([...relevant, ...more].map((lane) => [lane.label, lane])).values()];
+}
+
+function Surface({ view, navigation }: { readonly view: View; readonly navigation: Navigation }) {
+  const { layout } = view;
+  const { width, height, scale, axisTop } = layout;
+  const { seconds, range, extent } = navigation;
+  const { hover, selection, handlers } = useGestures({
+    layout,
+    cursorSeconds: seconds,
+    onSeek: navigation.seek,
+    onZoom: navigation.setRange,
+  });
+  // Preact skips an element that it has rendered before, so a frame of the replay redraws only the cursor.
+  const picture = useMemo(() => <Picture {...view} />, [view]);
+  const now = seconds ?? range.from;
+  return (
+    <>
+      <div
+        class="timeline-surface"
+        role="slider"
+        tabIndex={0}
+        aria-label="Simulated time"
+        aria-description="The arrow keys move in time, N and P go to events, and plus, minus and 0 zoom."
+        aria-valuemin={extent.from}
+        aria-valuemax={extent.to}
+        aria-valuenow={now}
+        aria-valuetext={readoutText(view, now)}
+        data-from={range.from}
+        data-to={range.to}
+        onKeyDown={navigation.onKeyDown}
+        onDblClick={() => navigation.setRange(navigation.opening)}
+        {...handlers}
+      >
+        <svg
+          class="timeline-picture"
+          viewBox={`0 0 ${width} ${height}`}
+          width={width}
+          height={height}
+          aria-hidden="true"
+        >
+          {picture}
+          {selection && (
+            <rect
+              class="timeline-selection"
+              x={xOf(scale, selection.from)}
+              width={xOf(scale, selection.to) - xOf(scale, selection.from)}
+              height={axisTop}
+            />
+          )}
+          {hover && (
+            <line class="timeline-crosshair" x1={hover.x} x2={hover.x} y1={MARKS_HEIGHT} y2={axisTop} />
+          )}
+          {seconds !== undefined && contains(range, seconds) && <Cursor view={view} seconds={seconds} />}
+        </svg>
+      </div>
+      {hover && (
+        <Tooltip x={hover.clientX} y={hover.clientY}>
+          <Readout view={view} seconds={secondsAt(scale, hover.x)} />
+        </Tooltip>
+      )}
+    </>
+  );
+}
+
+interface ExportsProps {
+  readonly name: string;
+  readonly view: View;
+  readonly root: { readonly current: Element | null };
+}
+
+function Exports({ name, view: { series, lanes, marks, layout }, root }: ExportsProps) {
+  const file = (...parts: string[]): string => [name, ...parts].join("-").replace(/[^\p{L}\p{N}.]+/gu, "-");
+  const saveSvg = (): void => {
+    const title = series ? `${name}, ${seriesTitle(series)}` : name;
+    if (root.current)
+      download(`${file("timeline")}.svg`, standaloneSvg(root.current, title), "image/svg+xml");
+  };
+  return (
+    <span class="timeline-group no-print">
+      <Button title="Save the picture" onClick={saveSvg}>
+        SVG
+      </Button>
+      {series && (
+        <Button
+          title="Save the values in the visible range"
+          onClick={() => download(`${file(series.id)}.csv`, seriesCsv(series, layout.scale), "text/csv")}
+        >
+          CSV
+        </Button>
+      )}
+      {lanes.length + marks.length > 0 && (
+        <Button
+          title="Save the lanes and events in the visible range"
+          onClick={() => download(`${file("events")}.csv`, lanesCsv(lanes, marks, layout.scale), "text/csv")}
+        >
+          Events CSV
+        </Button>
+      )}
+    </span>
+  );
+}
