@@ -5,6 +5,7 @@ import type { Replication } from "../base/metrics/replication.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
+import { amountText } from "./summary/spread.js";
 import { capitalised, listText, subjectText } from "./words.js";
 
 /** A cause matters if it explains at least this fraction of the failed requests, and one request in some run. */
@@ -65,7 +66,7 @@ export function rankCauses(runs: readonly Run[], service?: string): RankedCause[
   return largestFirst(rows, ({ kind }) => kind).map((group) => rank(group, total, runs.length));
 }
 
-/** Says when the requests to a Service failed in one run, or returns "" if none did. */
+/** Says for how long and when the requests to a Service failed in one run, or returns "" if none did. */
 export function failingTimeText(
   { causes = [], conditions = [] }: Omit<Run, "replication">,
   service: string,
@@ -79,7 +80,12 @@ export function failingTimeText(
       .filter(({ of }) => of === service)
       .map((row) => (row.ongoing ? { ...row, fromUs: Math.min(row.fromUs, sinceUs) } : row)),
   );
-  return periods.length === 0 ? "" : whenText(periods);
+  if (periods.length === 0) return "";
+  const { from, until, length } = extentTexts(periods);
+  if (from === until) return `within ${length} at ${from}`;
+  return periods.length > 1
+    ? `in ${periods.length} periods totalling ${length}`
+    : `in ${length}, from ${from} to ${until}`;
 }
 
 function rank(rows: readonly RunRow[], total: number, runCount: number): RankedCause {
@@ -88,13 +94,15 @@ function rank(rows: readonly RunRow[], total: number, runCount: number): RankedC
   const byObject = largestFirst(worstRows, ({ object }) => object);
   const main = mainRow(byObject[0] ?? []);
   const kind = causeKind(main.kind);
-  const details = largestFirst(byObject[0] ?? [], ({ detail }) => detail).flatMap(
-    ([row]) => row?.detail ?? [],
-  );
+  const differsBetweenRuns = byRun.some((ofRun) => {
+    const own = ofRun.filter(({ object }) => object === main.object);
+    return own.length > 0 && mainRow(own).detail !== main.detail;
+  });
+  const clause = (differsBetweenRuns && kind.anywhere) || kind.sentence;
   const words = {
     object: subjectText(main.object),
     detail: main.detail ?? "",
-    allDetails: listText(details),
+    allDetails: detailsText(byObject[0] ?? []),
     effect: main.effect,
   };
   const share = failedIn(rows) / total;
@@ -104,7 +112,7 @@ function rank(rows: readonly RunRow[], total: number, runCount: number): RankedC
   const periods = periodsOf(worstRows);
   const others = byObject.slice(1).map((group) => subjectText(mainRow(group).object));
   const sentences = [
-    [kind.sentence(words), EFFECTS[main.effect]].filter((part) => part !== "").join(", so "),
+    [clause(words), EFFECTS[main.effect]].filter((part) => part !== "").join(", so "),
     main.via === undefined ? "" : `requests to ${subjectText(main.of)} depend on ${subjectText(main.via)}`,
     note ?? "",
     others.length === 0 ? "" : `the same kind of problem affected ${listText(others)}`,
@@ -126,6 +134,17 @@ function rank(rows: readonly RunRow[], total: number, runCount: number): RankedC
     setting,
     remedy: remedy === "" ? "" : `${capitalised(remedy)}.`,
   };
+}
+
+/** For example `a`, or `a (300 failed requests) and b (120)`. */
+function detailsText(rows: readonly RunRow[]): string {
+  const groups = largestFirst(rows, ({ detail }) => detail);
+  return listText(
+    groups.map((group, index) => {
+      const count = `${amountText(failedIn(group), "requests")}${index === 0 ? " failed requests" : ""}`;
+      return `${group[0]?.detail}${groups.length === 1 ? "" : ` (${count})`}`;
+    }),
+  );
 }
 
 /** Returns the texts to use instead of the usual ones if a condition of the run explains most of the row's period. */
@@ -202,10 +221,14 @@ function extentOf(periods: readonly Period[]): { fromUs: Micros; untilUs: Micros
   };
 }
 
-function whenText(periods: readonly Period[]): string {
+function extentTexts(periods: readonly Period[]): { from: string; until: string; length: string } {
   const { fromUs, untilUs, durationUs } = extentOf(periods);
-  const [from, length] = [durationText(fromUs), durationText(durationUs)];
   const until = periods.at(-1)?.ongoing === true ? "the end of the run" : durationText(untilUs);
+  return { from: durationText(fromUs), until, length: durationText(durationUs) };
+}
+
+function whenText(periods: readonly Period[]): string {
+  const { from, until, length } = extentTexts(periods);
   if (periods.length > 1)
     return `in ${periods.length} periods between ${from} and ${until} (${length} in total)`;
   return from === until ? `at ${from} (${length})` : `from ${from} to ${until} (${length})`;

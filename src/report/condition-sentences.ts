@@ -425,6 +425,7 @@ function dataLostText(
         : `it was available again at ${at(untilUs)}`;
     return `no copy of the data of ${owner} was left at ${when}: ${suffix}`;
   }
+  if (lost === 0) return "";
   const subject = of === "etcd" ? "the remaining members" : `the copy in ${detail}`;
   if (untilUs !== null) return `a failover of ${owner} to ${subject} at ${when} would have lost ${writes}`;
   return `a failover of ${owner} to ${subject} loses ${writes} from before ${when}`;

@@ -5,6 +5,7 @@ import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/
 import type { FailureTarget } from "../base/failures/targets.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
+import { groupedBy } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
 import { at } from "./condition-sentences.js";
 import type { ReportInput } from "./report-input.js";
@@ -65,15 +66,54 @@ export function incidentSentence(incidents: readonly Incident[], terms?: Topolog
   return `${incidents.map((one) => clauseOf(one, [one], terms)).join("; ")}.`;
 }
 
+/**
+ * Describes failures without their times, such as `zone a lost its power`, or without names, `a zone lost its power`.
+ * Returns undefined if that takes more than two clauses.
+ */
+export function incidentClause(
+  incidents: readonly Incident[],
+  withNames: boolean,
+  terms?: TopologyTerms,
+): string | undefined {
+  const byKind = groupedBy(incidents, ({ kind }) => kind);
+  const clauses = [...byKind].map(([kind, alike]) => {
+    const targets = distinctTargets(alike, terms);
+    const subject = subjectOf(targets);
+    const text = withNames && targets.length <= 2 ? subject.text : unnamedText(targets);
+    return targets.length === 0 ? "" : FAILURE_KINDS[kind].summary({ ...subject, text });
+  });
+  const isDescribable = clauses.length > 0 && clauses.length <= DESCRIBED_MAX && !clauses.includes("");
+  return isDescribable ? clauses.join(" and ") : undefined;
+}
+
+/** For example "a node", or "3 etcd members and a node". */
+function unnamedText(targets: readonly NamedTarget[]): string {
+  const parts = [...groupedBy(targets, ({ noun }) => noun)].map(([noun, alike]) => {
+    if (alike[0]?.kind === "podsOf")
+      return `${noun} ${listText(
+        alike.map(({ name }) => name),
+        2,
+      )}`;
+    const bare = noun.replace(/^the /, "");
+    return alike.length > 1 ? `${alike.length} ${bare}s` : `${/^[aeiou]/i.test(bare) ? "an" : "a"} ${bare}`;
+  });
+  return listText(parts);
+}
+
 /** Describes, in one clause, a group of failures that all have the same kind and times as `first`. */
 function clauseOf(first: Incident, incidents: readonly Incident[], terms: TopologyTerms | undefined): string {
-  const all = incidents.flatMap(({ scope }) => targetsOf(scope));
-  const targets = [...new Map(all.map((target) => [`${target.noun} ${target.name}`, target])).values()];
+  const targets = distinctTargets(incidents, terms);
   // A failure can have no target. For example, the scope `nodeOf` (the node of a workload's pod) matches
   // nothing while the workload has no scheduled pod.
   if (targets.length === 0) return `failure ${first.name} found no node to affect at ${at(first.atUs)}`;
-  const subject = subjectOf(targets.map((target) => ({ ...target, noun: termFor(target.noun, terms) })));
+  const subject = subjectOf(targets);
   return `${FAILURE_KINDS[first.kind].summary(subject)} ${timeOf(first, subject)}`;
+}
+
+function distinctTargets(incidents: readonly Incident[], terms: TopologyTerms | undefined): NamedTarget[] {
+  const all = incidents.flatMap(({ scope }) => targetsOf(scope));
+  const targets = new Map(all.map((target) => [`${target.noun} ${target.name}`, target]));
+  return [...targets.values()].map((target) => ({ ...target, noun: termFor(target.noun, terms) }));
 }
 
 interface NamedTarget {
@@ -129,8 +169,12 @@ function subjectOf(targets: readonly NamedTarget[]): FailureSubject {
   const noun = targets[0]?.noun ?? "";
   const isPlural = targets.length > 1 || kinds.includes("podsOf");
   const sharesNoun = !noun.startsWith("the ") && targets.every((target) => target.noun === noun);
+  // A name such as `zone-a` already says what it is.
+  const prefix = targets.every(({ name }) => name.startsWith(`${noun}-`))
+    ? ""
+    : `${noun}${isPlural ? "s" : ""} `;
   const text = sharesNoun
-    ? `${noun}${isPlural ? "s" : ""} ${listText(targets.map(({ name }) => name))}`
+    ? prefix + listText(targets.map(({ name }) => name))
     : listText(targets.map((target) => `${target.noun} ${target.name}`));
   return { text, isPlural, kinds };
 }

@@ -93,4 +93,6 @@ export interface ReportInput {
   /** The metrics that the scenario declares, the primary one first. */
   readonly declaredMetrics?: readonly MetricRef[];
   readonly assumptions?: readonly Assumption[];
+  /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
+  readonly separateFailures?: readonly string[];
 }

@@ -102,8 +102,9 @@ describe("the summary of one policy", () => {
   it("starts with the worst run, and shows it beside the median with the command that replays it", () => {
     expect(screenOf(inputOf(SOMETIMES_DOWN, [RTO]))).toMatchInlineSnapshot(`
       [
-        "WARN  shop/cart fell to 0 % success (2 of 5 runs) and took up to 6m 27s (median",
-        "      1m) to recover; the other Service lost no requests.",
+        "WARN  Some or all requests to shop/cart failed for 6m 27s when centre a lost its",
+        "      power (worst of 5 runs).",
+        "      The other Service lost no requests.",
         "",
         "SERVICE     LOWEST SUCCESS          RECOVERY   FAILED REQUESTS",
         "            median   worst   median    worst    median   worst",
@@ -156,12 +157,12 @@ describe("the summary of one policy", () => {
     );
     const { verdict } = summaryOf(inputOf(runs, [{ ...RTO, of: "statefulset/shop/web" }]));
     expect(verdict.status).toBe("warn");
-    expect(verdict.text).toMatch(/^shop\/db had not recovered when the run ended \(1 of 2 runs\)/);
+    expect(verdict.text).toMatch(/^shop\/db had not recovered by the end of the run.* \(1 of 2 runs\)/);
   });
 
   it("names the objective after a PASS, because an outage can be within it", () => {
     expect(summaryOf(inputOf(SOMETIMES_DOWN, [{ ...RTO, atMost: 600 }])).verdict.text).toMatch(
-      /fell to 0 %.*This is within the objective \(rto of shop\/\* at most 10m\)\.$/,
+      /failed for 6m 27s.*This is within the objective \(rto of shop\/\* at most 10m\)\.$/,
     );
   });
 
@@ -170,8 +171,64 @@ describe("the summary of one policy", () => {
       const run = runOf(replication, [{ name: "db", seconds: 50, isLasting: failure === "zone-b" }]);
       return { ...run, failures: run.failures.map((row) => ({ ...row, failure })) };
     });
-    expect(summaryOf(inputOf(runs)).verdict.text).toBe(
-      "shop/db had not recovered when the run ended (1 of 3 runs: zone-b). It recovered from zone-a and zone-c within 50s.",
+    const separateFailures = ["zone-a", "zone-b", "zone-c"];
+    expect(summaryOf(inputOf(runs, [], { separateFailures })).verdict).toMatchObject({
+      headline:
+        "shop/db had not recovered by the end of the run, 50s after centre a lost its power (1 of 3 runs).",
+      detail: "It recovered from zone-a and zone-c within 50s.",
+    });
+  });
+
+  it("does not mix failures that take turns, neither in a median nor in the headline", () => {
+    const runs = [300, 10, 310, 12, 320, 14].map((seconds, replication) =>
+      runOf(replication, [{ name: "db", seconds, low: seconds > 100 ? 0.9 : 0 }]),
+    );
+    const input = inputOf(runs, [], { separateFailures: ["link", "node"] });
+    const { verdict, services, failures } = summaryOf(input);
+    expect(verdict.headline).toMatch(
+      /^Up to 10 % of the requests to shop\/db failed for 5m 20s .*\(worst of 6 runs\)\.$/,
+    );
+    expect(verdict.detail).toBe("Under node, its success rate fell to 0 %.");
+    expect(services[0]?.recovery).toMatchObject({ median: { value: 310 }, failure: "link" });
+    expect(failures.map(({ failure, recovery }) => [failure, recovery?.median.value])).toEqual([
+      ["link", 310],
+      ["node", 12],
+    ]);
+    expect(screenOf(input).filter((line) => /^(?:link|node) /.test(line))).toHaveLength(2);
+  });
+
+  it("calls a Service down only if no request succeeded until it recovered", () => {
+    const headlineOf = (rates: readonly number[]): string => {
+      const series = {
+        intervalUs: MINUTE,
+        columns: ["availability/shop/db"],
+        rows: rates.map((rate) => [rate]),
+      };
+      const runs = [180, 0, 120].map((seconds, replication) =>
+        runOf(replication, [{ name: "db", seconds }], seconds > 0 ? { series } : {}),
+      );
+      return summaryOf(inputOf(runs)).verdict.headline;
+    };
+    expect(headlineOf([1, 0, 0, 0, 1])).toBe(
+      "shop/db was down for up to 3m when centre a lost its power (2 of 3 runs).",
+    );
+    expect(headlineOf([1, 0, 0.6, 0.6, 1])).toMatch(/^Some or all requests to shop\/db failed for 3m /);
+  });
+
+  it("names the kind of target if the runs end alike but lose different ones", () => {
+    const runs = ["a", "b", "c"].map((zone, replication) => {
+      const run = runOf(replication, [{ name: "web", seconds: 60, low: 0.5 }]);
+      return { ...run, failures: run.failures.map((row) => ({ ...row, scope: `centre/${zone}` })) };
+    });
+    expect(summaryOf(inputOf(runs)).verdict.headline).toBe(
+      "Up to 50 % of the requests to shop/web failed for 1m when a centre lost its power (all 3 runs).",
+    );
+  });
+
+  it("speaks of a single pod in the singular", () => {
+    const metrics = [measurement("podsCreated", "cluster", 1), measurement("podsPendingAtEnd", "cluster", 0)];
+    expect(summaryOf(inputOf([runOf(0, [], { metrics })])).verdict.headline).toBe(
+      "The only pod was not Pending at the end.",
     );
   });
 
@@ -189,7 +246,7 @@ describe("the summary of one policy", () => {
     const run = runOf(0, [{ name: "web", seconds: 0 }], { conditions: [stuck] });
     const metrics = [...run.metrics, measurement("writesLost", "statefulset/shop/db", 40)];
     expect(summaryOf(inputOf([{ ...run, metrics }])).verdict.text).toMatch(
-      /shop\/db from a copy loses 40 acknowledged writes\. 7 pods .* stuck in ContainerCreating.* All requests succeeded\.$/,
+      /shop\/db from a copy loses 40 acknowledged writes\. 7 pods .* stuck in ContainerCreating.* All requests succeeded when centre a lost its power\.$/,
     );
   });
 
@@ -201,7 +258,7 @@ describe("the summary of one policy", () => {
   it("starts with a missed objective that the harm does not explain", () => {
     const runs = [runOf(0, [], { metrics: [measurement("cost", "cluster", 12)] })];
     const { verdict } = summaryOf(inputOf(runs, [{ metric: "cost", of: "cluster", atMost: 10 }]));
-    expect(verdict).toEqual({ status: "fail", text: "Objective cost at most 10: missed (12)." });
+    expect(verdict).toMatchObject({ status: "fail", text: "Objective cost at most 10: missed (12)." });
   });
 
   it("names a workload that lacks replicas at the end of one run", () => {
@@ -311,7 +368,7 @@ describe("the summary of a comparison", () => {
 
   it("names a policy that may be as good as the best", () => {
     const { verdict } = compared({ default: BASE, a: [5, 7.1, 6, 8], b: [5.3, 7, 6.2, 7.9] });
-    expect(verdict.text).toContain("; b is not significantly behind.");
+    expect(verdict.text).toContain(". b is not significantly behind.");
   });
 
   it("counts a difference that is identical in every run, but nothing from a single run", () => {

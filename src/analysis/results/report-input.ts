@@ -16,7 +16,7 @@ export function reportInputOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
-  { model: { terms }, assumptions = [], declaredMetrics = [] }: ScenarioModel,
+  { model: { terms, failures }, assumptions = [], declaredMetrics = [] }: ScenarioModel,
 ): ReportInput {
   const { study, replications, summary } = result;
   const comparison = result.comparison.map(({ difference, ...row }) => ({
@@ -25,7 +25,8 @@ export function reportInputOf(
   }));
   const rankings = policyRankings(study.policies, summary, declaredMetrics);
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
-  return { ...study, question, terms, ...tables, declaredMetrics, assumptions };
+  const separateFailures = failures.filter(({ separateRuns }) => separateRuns).map(({ name }) => name);
+  return { ...study, question, terms, ...tables, declaredMetrics, assumptions, separateFailures };
 }
 
 /** Lists each node with the names of its site, centre and rack. */

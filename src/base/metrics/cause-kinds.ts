@@ -9,7 +9,7 @@ export interface CauseWords {
   /** For example `Deployment shop/web`. */
   readonly object: string;
   readonly detail: string;
-  /** A list of the details of all the object's rows, the largest first. */
+  /** A list of the details of all the object's rows, the largest first. Several come with their failed requests. */
   readonly allDetails: string;
   readonly effect: Effect;
 }
@@ -19,7 +19,9 @@ export interface CauseKind {
   readonly description: string;
   /** What happened, as a clause in the past tense. */
   sentence(words: CauseWords): string;
-  /** The Kubernetes setting that decides how much harm the cause does, or "" if there is none. */
+  /** The clause to use instead of `sentence` if the detail is a place, and that differs between runs. */
+  anywhere?(words: CauseWords): string;
+  /** The setting of Kubernetes or of the scenario that decides how much harm the cause does, or "" if there is none. */
   readonly setting: string;
   /** What to change, as an imperative clause, or "" if the model cannot tell. */
   remedy(words: CauseWords): string;
@@ -54,12 +56,15 @@ export const CAUSE_KINDS = {
   nodeFailure: {
     description: "Pods were on a node that failed or was cut off from the network (detail: the nodes).",
     sentence: ({ object, detail }) => `${object} lost its pods ${detail}`,
+    anywhere: ({ object }) => `${object} lost its pods on the nodes that failed`,
     setting: "node-monitor-grace-period",
     remedy: lostPodsRemedy,
   },
   allReplicasLost: {
     description: "One failure took every replica of a workload (detail: the replicas and where they ran).",
     sentence: ({ object, detail }) => `${object} had ${detail}, which failed`,
+    anywhere: ({ object, detail }) =>
+      `${object} lost ${detail.startsWith("its only") ? "its only replica" : "all its replicas"} to one failure`,
     setting: SPREAD,
     remedy: (words) =>
       words.detail.startsWith("its only")
@@ -70,6 +75,7 @@ export const CAUSE_KINDS = {
     description:
       "Pods were evicted from, or lost with, spot instances that were reclaimed (detail: the nodes).",
     sentence: ({ object, detail }) => `a spot interruption took the pods of ${object} ${detail}`,
+    anywhere: ({ object }) => `a spot interruption took pods of ${object}`,
     setting: "",
     remedy: ({ object, effect }) =>
       effect === "deadEndpoint"
@@ -112,8 +118,10 @@ export const CAUSE_KINDS = {
   entryFailover: {
     description: "Users entered at a centre without power, and had not been moved yet (detail: the centre).",
     sentence: ({ detail }) => `users' requests entered at ${detail}, which was down`,
-    setting: "",
-    remedy: () => "",
+    anywhere: () => "users kept entering the cluster where it was down",
+    setting: "network.entryFailover",
+    remedy: () =>
+      "move clients sooner, with faster health checks or a shorter DNS TTL, and set network.entryFailover to that time",
   },
   entryPoint: {
     description: "An entry point had no working host or backend, or still used one that was down.",

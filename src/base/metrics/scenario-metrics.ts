@@ -147,7 +147,7 @@ export const SCENARIO_METRICS = {
   writeLatency: {
     unit: "ms",
     subjects: ["data"],
-    label: "Write latency of replication",
+    label: "Added write latency",
     description:
       "The mean time for which an application's primary waits for its replicas to confirm a write, until the first failure. It counts only the round trips between centres, and is 0 for asynchronous replication.",
     better: "lower",

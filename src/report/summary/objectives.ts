@@ -38,6 +38,8 @@ export function objectiveNote(
     if (results.length > 2) return `This is within all ${results.length} objectives.`;
     return `This is within the objective${results.length === 1 ? "" : "s"} (${results.map(title).join("; ")}).`;
   }
+  if (new Set(verdicts.map(({ policy }) => policy)).size === 1)
+    return `The objective (${title(missed)}) is missed.`;
   const policies = verdicts
     .filter(
       (one) => isMissed(one) && one.objective.metric === missed.metric && one.objective.of === missed.of,

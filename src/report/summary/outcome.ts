@@ -11,37 +11,45 @@ import { incidentSentence, incidentsOf } from "../incidents.js";
 import { capitalised, countText, listText, nameText } from "../words.js";
 import { replicaRecovery } from "./findings.js";
 import { harmSentences } from "./harm.js";
-import { amountText, metricTitle, type PolicyResults, runValueText } from "./spread.js";
+import { noHarmHeadline } from "./headline.js";
+import {
+  amountText,
+  COUNT_UNITS,
+  lowerCased,
+  metricTitle,
+  type PolicyResults,
+  runValueText,
+} from "./spread.js";
 import type { ServiceRow, Spread } from "./types.js";
 
-const SENTENCES_MAX = 3;
-/** A sentence that is not essential is added only if all of them together stay within about four lines. */
-const LENGTH_MAX = 290;
-
-export const NO_HARM = "All requests succeeded.";
+/** A sentence that is not essential is added only if all of them together stay within about five lines. */
+const LENGTH_MAX = 360;
+const OPTIONAL_MAX = 2;
 
 /** The sentence about the Services already covers these metrics. */
 export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost", "rto"];
 
+/** Returns whole sentences. The first is the headline. */
 export function outcomeSentences(
   results: PolicyResults,
   services: readonly ServiceRow[],
   declared: readonly MetricRef[],
 ): string[] {
-  const [primary = "", ...also] = declared.map((name) =>
-    REQUEST_METRICS.includes(name.metric) ? "" : metricSentence(results, name),
-  );
-  const harm = harmSentences(results, services);
   const [isolation, data] = [isolationSentence(results), dataSentence(results)];
-  const serious = [
-    ...(harm === "" ? [isolation, primary] : [primary, harm, isolation]),
+  const [primary = "", ...also] = declared.map((name) => {
+    if (name.metric === "writesLost") return dataSentence(results, [name.of]);
+    return REQUEST_METRICS.includes(name.metric) ? "" : metricSentence(results, name);
+  });
+  const harm = harmSentences(results, services);
+  const isHarmless = harm.length === 0 && services.some(({ successRate }) => successRate);
+  const noHarm = isHarmless ? noHarmHeadline(results) : "";
+  const all = [
+    ...(harm.length === 0 ? [isolation, primary] : [primary, ...harm, isolation]),
     missedTargetSentence(results),
     rolloutSentence(results, true),
     data,
     declared.length > 0 ? "" : blockedSentence(results, services.length > 0),
-  ].filter((text) => text !== "");
-  const others = [
-    harm === "" && services.some(({ successRate }) => successRate) ? NO_HARM : "",
+    noHarm,
     jobSentence(results),
     ...also,
     controlPlaneSentence(results),
@@ -50,12 +58,13 @@ export function outcomeSentences(
     services.length > 0 || declared.some(({ metric }) => metric === "podsPendingAtEnd")
       ? ""
       : placementSentence(results),
-  ];
-  const all = [...serious, ...others].filter((text) => text !== "").slice(0, SENTENCES_MAX);
-  const essential = [primary, harm, data, NO_HARM, ...also];
+  ].filter((text, index, texts) => text !== "" && texts.indexOf(text) === index);
+  const essential = [all[0], primary, ...harm, data, noHarm, ...also];
+  const optional = all.filter((text) => !essential.includes(text)).slice(0, OPTIONAL_MAX);
   return all.filter(
     (text, index) =>
-      index === 0 || essential.includes(text) || all.slice(0, index + 1).join(" ").length <= LENGTH_MAX,
+      essential.includes(text) ||
+      (optional.includes(text) && all.slice(0, index + 1).join(" ").length <= LENGTH_MAX),
   );
 }
 
@@ -70,7 +79,15 @@ function metricSentence(results: PolicyResults, name: MetricRef): string {
   if (metric === undefined || spread === null) return "";
   const value =
     metric.better === "neither" ? runValueText(spread.median, metric.unit) : spreadText(spread, metric.unit);
-  return `${metricTitle(metric.label, name.of)}: ${value}.`;
+  // "Replicas (lowest)" becomes "the lowest number of replicas".
+  const [, label = metric.label, statistic] =
+    /^(.*) \((mean|median|peak|lowest|longest|p\d+)\)$/.exec(metric.label) ?? [];
+  const words = [
+    statistic,
+    COUNT_UNITS.includes(metric.unit) && "number of",
+    lowerCased(metricTitle(label, name.of)),
+  ];
+  return `The ${words.filter(Boolean).join(" ")} was ${value}.`;
 }
 
 /** A failure that found nothing to affect must not pass for one that the cluster survived. */
@@ -98,8 +115,8 @@ function blockedSentence({ runs, policy }: PolicyResults, withPending: boolean):
 }
 
 /** Reports the loss of acknowledged writes, if the scenario measures it. */
-function dataSentence(results: PolicyResults): string {
-  const subjects = results.subjects("writesLost");
+function dataSentence(results: PolicyResults, only?: readonly string[]): string {
+  const subjects = results.subjects("writesLost").filter((of) => only?.includes(of) ?? true);
   const clauses = subjects.flatMap((of) => {
     const values = results.values({ metric: "writesLost", of });
     const destroyed = values.filter(({ censored }) => censored);
@@ -107,11 +124,14 @@ function dataSentence(results: PolicyResults): string {
     const inRuns = (some: typeof values): string =>
       results.inTheseRuns(some.map(({ replication }) => replication));
     const most = Math.round(behind.reduce((max, { value }) => Math.max(max, value), 0));
-    if (behind.length > 0) {
-      const writes = `${behind.length > 1 ? "up to " : ""}${countText(most, "acknowledged write")}`;
-      return [`recovering ${nameText(of)} from a copy loses ${writes}${inRuns(behind)}`];
-    }
-    return destroyed.length === 0 ? [] : [`no copy of ${nameText(of)} was left${inRuns(destroyed)}`];
+    const writes = `${behind.length > 1 ? "up to " : ""}${countText(most, "acknowledged write")}`;
+    const parts = [
+      ...(destroyed.length > 0 ? [`no copy of ${nameText(of)} was left${inRuns(destroyed)}`] : []),
+      ...(behind.length > 0
+        ? [`recovering ${nameText(of)} from a copy loses ${writes}${inRuns(behind)}`]
+        : []),
+    ];
+    return parts.length === 0 ? [] : [parts.join("; ")];
   });
   // An application's data matters more than that of etcd, which comes first.
   const clause = clauses.at(-1);
@@ -225,6 +245,8 @@ function placementSentence(results: PolicyResults): string {
   if (created == null || pending == null) return "";
   if (created.worst.value === 0) return "The scenario creates no pods.";
   const all = amountText(created.median.value, "pods");
+  if (created.worst.value === 1)
+    return `The only pod was ${pending.worst.value === 0 ? "not " : ""}Pending at the end.`;
   if (pending.worst.value === 0) return `None of the ${all} pods was Pending at the end.`;
   return `Of ${all} pods, ${spreadText(pending, "pods")} ${pending.median.value === 1 ? "was" : "were"} Pending at the end.`;
 }

@@ -1,7 +1,7 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 import { percentText } from "../../base/metrics/metric-text.js";
 import type { RankedCause } from "../causes.js";
-import type { Status, Summary } from "./types.js";
+import type { Headline, Status, Summary } from "./types.js";
 
 export const STATUS_LABELS: Readonly<Record<Status, string>> = {
   pass: "PASS",
@@ -9,6 +9,12 @@ export const STATUS_LABELS: Readonly<Record<Status, string>> = {
   fail: "FAIL",
   none: "",
 };
+
+/** The first of the sentences becomes the headline. */
+export function verdictOf(status: Status, sentences: readonly string[]): Headline {
+  const [headline = "", ...others] = sentences;
+  return { status, headline, detail: others.join(" "), text: sentences.join(" ") };
+}
 
 const CAUSES_MAX = 3;
 

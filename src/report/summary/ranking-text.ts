@@ -1,7 +1,7 @@
 /** Puts a ranking into words. A sentence claims a difference only where the runs support it. */
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { listText } from "../words.js";
-import { amountText, closeAmountText, lowerCased, metricTitle } from "./spread.js";
+import { capitalised, listText, nameText } from "../words.js";
+import { amountText, COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 
 /** Whether the runs separate any candidate from the best, or some candidates have a value and others never do. */
 export function showsDifference({ rows }: Ranking): boolean {
@@ -11,52 +11,59 @@ export function showsDifference({ rows }: Ranking): boolean {
   );
 }
 
-/** `noun` is what is ranked, in the plural. */
-function rankingSentence(ranking: Ranking, noun: string): string {
+/** `noun` is what is ranked, in the plural. The first sentence stands alone, and any other qualifies it. */
+function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[] {
   const { rows, unit } = ranking;
   const title = metricTitle(ranking.label, ranking.of);
   const measured = rows.filter(({ mean }) => mean !== null);
   const [best] = measured;
-  const unfinished = unfinishedText(rows);
-  if (best === undefined) return `${title}: not measured${unfinished}.`;
+  const unfinished = unfinishedText(ranking);
+  if (best === undefined) return [`${title}: not measured${unfinished === "" ? "" : `; ${unfinished}`}.`];
   if (rows.length === 1) {
     const [mean, worst] = [meansText([best], unit), closeAmountText(best.worst?.value ?? 0, unit)];
-    return `${title}: ${mean}${worst === mean ? "" : ` on average, ${worst} in the worst run`}.`;
+    return [`${title}: ${mean}${worst === mean ? "" : ` on average, ${worst} in the worst run`}.`];
   }
   if (measured.some(({ isBehindBest }) => isBehindBest))
-    return `${leadText(ranking, measured)}${unfinished}.`;
+    return [
+      ...leadSentences(ranking, measured),
+      ...(unfinished === "" ? [] : [`${capitalised(unfinished)}.`]),
+    ];
   if (measured.some(({ isAlwaysBehind }) => isAlwaysBehind)) {
     const observed = measured.map((row) => ({ ...row, isBehindBest: row.isAlwaysBehind === true }));
     const runs = best.runs === 1 ? "in the only run" : `in each of ${best.runs} runs`;
-    return `${leadText(ranking, observed)}. That held ${runs}; add replications to confirm it.`;
+    const [lead = "", ...doubt] = leadSentences(ranking, observed);
+    return [lead, `That held ${runs}; add replications to confirm it.`, ...doubt];
   }
   const range = meansText(measured, unit);
-  if (unfinished !== "") return `${title}: ${range} with ${namesText(measured)}${unfinished}.`;
-  return measured.every(({ runs }) => runs < 2)
-    ? `One run cannot show whether the ${noun} differ in ${lowerCased(title)} (${range}).`
-    : `The ${rows.length} ${noun} show no significant difference in ${lowerCased(title)} (${range}).`;
+  if (unfinished !== "" && ranking.metric === "rto" && measured.length <= rows.length / 2) {
+    const lead = `${nameText(ranking.of)} recovers in every run only with ${namesText(measured)}, after ${range}.`;
+    return [lead, `${capitalised(unfinished)}.`];
+  }
+  if (unfinished !== "")
+    return [
+      `The ${lowerCased(title)} is ${range} with ${namesText(measured)}.`,
+      `${capitalised(unfinished)}.`,
+    ];
+  if (measured.every(({ runs }) => runs < 2))
+    return [`One run cannot show whether the ${noun} differ in ${lowerCased(title)} (${range}).`];
+  const isAhead = meansText(measured.slice(0, 2), unit) !== meansText([best], unit);
+  return [
+    `The ${rows.length} ${noun} show no significant difference in ${lowerCased(title)} (${range}).`,
+    ...(isAhead && isFirst
+      ? [`${best.name} has the best mean, which ${best.runs} runs cannot confirm.`]
+      : []),
+  ];
 }
 
-const COUNT_UNITS: readonly string[] = [
-  "pods",
-  "nodes",
-  "requests",
-  "operations",
-  "writes",
-  "times",
-  "changes",
-  "terms",
-];
-
 /** Contrasts the best candidate with the baseline, or else with the worst, and names those that may be as good. */
-function leadText({ label, of, unit, better }: Ranking, measured: readonly RankedRow[]): string {
+function leadSentences({ label, of, unit, better }: Ranking, measured: readonly RankedRow[]): string[] {
   const tied = measured.filter(({ isBehindBest }) => !isBehindBest);
   const leaders = tied.filter((row) => meansText([row], unit) === meansText(tied.slice(0, 1), unit));
   const close = tied.slice(leaders.length);
   const doubt =
     close.length === 0
-      ? ""
-      : `; ${namesText(close)} ${close.length === 1 ? "is" : "are"} not significantly behind`;
+      ? []
+      : [`${namesText(close)} ${close.length === 1 ? "is" : "are"} not significantly behind.`];
   const behind = measured.filter(({ isBehindBest }) => isBehindBest);
   const others = behind.some(({ isBaseline }) => isBaseline)
     ? behind.filter(({ isBaseline }) => isBaseline)
@@ -69,7 +76,10 @@ function leadText({ label, of, unit, better }: Ranking, measured: readonly Ranke
     leaders.length === 1 && unit !== "share" && Math.abs(change) < 0.9
       ? `${amountText(Number(Math.abs(change).toPrecision(2)), "share")} ${change < 0 ? "less" : "more"} than ${namesText(others)} (${meansText(others, unit)})`
       : `against ${meansText(others, unit)} with ${namesText(others)}`;
-  return `${lead} ${lowerCased(metricTitle(label, of))}: ${meansText(leaders, unit)}, ${contrast}${doubt}`;
+  return [
+    `${lead} ${lowerCased(metricTitle(label, of))}: ${meansText(leaders, unit)}, ${contrast}.`,
+    ...doubt,
+  ];
 }
 
 function namesText(rows: readonly RankedRow[]): string {
@@ -85,22 +95,24 @@ function meansText(rows: readonly RankedRow[], unit: string): string {
   return [...new Set([means[0], means.at(-1)].map((mean) => closeAmountText(mean ?? 0, unit)))].join(" to ");
 }
 
-function unfinishedText(rows: readonly RankedRow[]): string {
+function unfinishedText({ rows, metric }: Ranking): string {
   const unfinished = rows.filter(({ censored }) => censored > 0);
   if (unfinished.length === 0) return "";
   const sum = (count: (row: RankedRow) => number): number =>
     unfinished.reduce((all, row) => all + count(row), 0);
   const [censored, runs] = [sum((row) => row.censored), sum((row) => row.runs)];
   const count = censored < runs ? `${censored} of ${runs} runs` : "any run";
-  return `; with ${namesText(unfinished)}, it was not reached in ${count}`;
+  return `with ${namesText(unfinished)}, ${metric === "rto" ? "it did not recover" : "it was not reached"} in ${count}`;
 }
 
 /**
- * The sentence of the first ranking, followed by that of the next one that shows a difference. If the user chose
+ * The sentences of the first ranking, followed by those of the next one that shows a difference. If the user chose
  * the metrics (`areDeclared`), the absence of a difference is an answer too.
  */
 export function rankingSentences(rankings: readonly Ranking[], noun: string, areDeclared = false): string[] {
   const [first, ...others] = rankings;
   const second = others.find(showsDifference) ?? (areDeclared ? others[0] : undefined);
-  return [first, second].flatMap((ranking) => (ranking === undefined ? [] : rankingSentence(ranking, noun)));
+  return [first, second].flatMap((ranking) =>
+    ranking === undefined ? [] : sentencesOf(ranking, noun, ranking === first),
+  );
 }

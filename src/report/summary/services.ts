@@ -7,16 +7,49 @@ import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ReportInput } from "../report-input.js";
 import { nameText } from "../words.js";
-import { type PolicyResults, spreadOf } from "./spread.js";
-import type { ServiceRow } from "./types.js";
+import type { PolicyResults } from "./spread.js";
+import type { FailureHarm, ServiceRow } from "./types.js";
 
 /** Requests are a continuous flow, so less than this rounds to no failed request. */
 const FAILED_MIN = 0.5;
 
 /** Returns a row for each Service with traffic, the most harmed first. */
-export function serviceRows(results: PolicyResults, warmUpUs: Micros): ServiceRow[] {
-  const runs = new Map(
-    results.runs.map((run) => [
+export function serviceRows(results: PolicyResults): ServiceRow[] {
+  const runs = indexedRuns(results);
+  return results
+    .subjects("requestsLost")
+    .flatMap((of) => serviceRow(results, of, runHarms(results, of, runs)) ?? [])
+    .sort(moreHarmedFirst);
+}
+
+/** If the failures take turns, returns a row of the Service for each of them, the worst first. */
+export function failureRows(results: PolicyResults, service: ServiceRow | undefined): FailureHarm[] {
+  if (service === undefined || !results.takesTurns) return [];
+  const byFailure = groupedBy(
+    runHarms(results, service.of),
+    ({ replication }) => results.failureOf(replication) ?? "",
+  );
+  return [...byFailure]
+    .flatMap(([failure, harms]) => {
+      const row = serviceRow(results, service.of, harms);
+      return row === undefined ? [] : [{ failure, ...row }];
+    })
+    .sort(moreHarmedFirst);
+}
+
+/** What happened to one Service in one run. A value is undefined if the run did not measure it. */
+export interface RunHarm {
+  readonly replication: number;
+  readonly failedRequests: RunValue;
+  readonly successRate: RunValue | undefined;
+  readonly lowestSuccess: RunValue | undefined;
+  /** The longest recovery, in seconds. */
+  readonly recovery: RunValue | undefined;
+}
+
+function indexedRuns({ runs }: PolicyResults) {
+  return new Map(
+    runs.map((run) => [
       run.replication,
       {
         run,
@@ -25,33 +58,77 @@ export function serviceRows(results: PolicyResults, warmUpUs: Micros): ServiceRo
       },
     ]),
   );
-  const rows = results.subjects("requestsLost").flatMap((of): ServiceRow[] => {
-    const failedRequests = results.spread({ metric: "requestsLost", of });
-    if (failedRequests === null) return [];
-    const workloads = [...new Set(results.runs.flatMap(({ backends }) => backends?.[of] ?? []))];
-    const successRate = results.spread({ metric: "availability", of });
-    const lows = [...runs.values()].flatMap(({ run, failures, columns }): RunValue[] => {
-      const own = workloads.flatMap((workload) => failures.get(workload) ?? []);
-      const column = columns.get(`availability/${subjectOf(of).name}`);
-      const value = Math.min(
-        lowestInSeries(run, column, warmUpUs),
-        lowestAfterFailures(own.map((row) => ownPart(row, of) ?? row)),
-      );
-      return Number.isFinite(value) ? [{ replication: run.replication, value, censored: false }] : [];
-    });
-    const recoveries = workloads.flatMap((workload) =>
+}
+
+function workloadsOf({ runs }: PolicyResults, service: string): string[] {
+  return [...new Set(runs.flatMap(({ backends }) => backends?.[service] ?? []))];
+}
+
+export function runHarms(results: PolicyResults, of: string, runs = indexedRuns(results)): RunHarm[] {
+  const workloads = workloadsOf(results, of);
+  const byRun = (values: readonly RunValue[]) => groupedBy(values, ({ replication }) => replication);
+  const successRates = byRun(results.values({ metric: "availability", of }));
+  const recoveries = byRun(
+    workloads.flatMap((workload) =>
       results
         .values({ metric: "rto", of: workload })
         .map((value) => ownRecovery(value, runs.get(value.replication)?.failures.get(workload) ?? [], of)),
+    ),
+  );
+  return results.values({ metric: "requestsLost", of }).map((failedRequests) => {
+    const { replication } = failedRequests;
+    const { run, failures, columns } = runs.get(replication) ?? {};
+    const own = workloads.flatMap((workload) => failures?.get(workload) ?? []);
+    const value = Math.min(
+      lowestInSeries(run?.series, columns?.get(`availability/${subjectOf(of).name}`), results.warmUpUs),
+      lowestAfterFailures(own.map((row) => ownPart(row, of) ?? row)),
     );
-    const lowestSuccess = successRate && spreadOf(lows, "higher");
-    const recovery = spreadOf(longestOfEachRun(recoveries), "lower");
-    const outageRuns = successRate === null ? 0 : lows.filter(({ value }) => value === 0).length;
-    return [
-      { of, name: nameText(of), workloads, successRate, lowestSuccess, outageRuns, recovery, failedRequests },
-    ];
+    const successRate = successRates.get(replication)?.[0];
+    const isMeasured = successRate !== undefined && Number.isFinite(value);
+    return {
+      replication,
+      failedRequests,
+      successRate,
+      lowestSuccess: isMeasured ? { replication, value, censored: false } : undefined,
+      recovery: recoveries.get(replication)?.sort(worseFirst("lower"))[0],
+    };
   });
-  return rows.sort(moreHarmedFirst);
+}
+
+function serviceRow(results: PolicyResults, of: string, runs: readonly RunHarm[]): ServiceRow | undefined {
+  // Of two runs that recovered equally fast, the one with more failed requests is the worse.
+  const harms = runs.toSorted((a, b) => b.failedRequests.value - a.failedRequests.value);
+  const spread = (field: Exclude<keyof RunHarm, "replication">, better: "higher" | "lower") =>
+    results.spreadOf(
+      harms.flatMap((harm) => harm[field] ?? []),
+      better,
+    );
+  const failedRequests = spread("failedRequests", "lower");
+  if (failedRequests === null) return undefined;
+  return {
+    of,
+    name: nameText(of),
+    workloads: workloadsOf(results, of),
+    successRate: spread("successRate", "higher"),
+    lowestSuccess: spread("lowestSuccess", "higher"),
+    outageRuns: harms.filter(({ lowestSuccess }) => lowestSuccess?.value === 0).length,
+    recovery: spread("recovery", "lower"),
+    failedRequests,
+  };
+}
+
+/** Returns the row of the failure from which a Service took longest to recover, with its lowest success rate. */
+export function slowestFailure(
+  failures: readonly FailureRow[],
+  { of, workloads }: ServiceRow,
+): { row: FailureRow; minShare: number } | undefined {
+  const [slowest] = failures
+    .filter(({ workload }) => workloads.includes(workload))
+    .map((row) => ({ row, ...recoveryIn(row, of) }))
+    .sort(
+      (a, b) => Number(b.censored && b.rtoUs > 0) - Number(a.censored && a.rtoUs > 0) || b.rtoUs - a.rtoUs,
+    );
+  return slowest;
 }
 
 export function isHarmed({ failedRequests }: ServiceRow): boolean {
@@ -76,22 +153,20 @@ function ownPart({ services }: FailureRow, of: string): ServiceRecovery | undefi
   return services?.find((service) => service.of === of);
 }
 
+function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
+  const { censored, preShare, minShare } = row;
+  return ownPart(row, of) ?? { of, rtoUs: row.rtoUs ?? row.rtoAtLeastUs ?? 0, censored, preShare, minShare };
+}
+
 /** Replaces a workload's recovery time in one run with that of one of its Services, where they differ. */
 function ownRecovery(value: RunValue, rows: readonly FailureRow[], of: string): RunValue {
   if (rows.every((row) => ownPart(row, of) === undefined)) return value;
-  const parts = rows.map(
-    (row) => ownPart(row, of) ?? { rtoUs: row.rtoUs ?? row.rtoAtLeastUs ?? 0, censored: row.censored },
-  );
+  const parts = rows.map((row) => recoveryIn(row, of));
   return {
     ...value,
     value: parts.reduce((longest, { rtoUs }) => Math.max(longest, rtoUs), 0) / SECOND,
     censored: parts.some(({ rtoUs, censored }) => censored && rtoUs > 0),
   };
-}
-
-function longestOfEachRun(values: readonly RunValue[]): RunValue[] {
-  const byRun = groupedBy(values.toSorted(worseFirst("lower")), ({ replication }) => replication);
-  return [...byRun.values()].flatMap((ofRun) => ofRun.slice(0, 1));
 }
 
 /** The failure rows have the exact lowest rate, whereas the time series has means over intervals. */
@@ -103,7 +178,7 @@ function lowestAfterFailures(rows: readonly Pick<FailureRow, "preShare" | "minSh
 }
 
 function lowestInSeries(
-  { series }: ReportInput["runs"][number],
+  series: ReportInput["runs"][number]["series"],
   column: number | undefined,
   fromUs: Micros,
 ): number {

@@ -4,47 +4,52 @@ import { percentText, timeUnitUs, valueText } from "../../base/metrics/metric-te
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
-import { incidentsOf } from "../incidents.js";
+import type { Micros } from "../../base/units/time.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
 import { listText, nameText } from "../words.js";
 import type { Spread } from "./types.js";
-
-/** Returns null if there are no values. */
-export function spreadOf(values: readonly RunValue[], better: "higher" | "lower"): Spread | null {
-  const sorted = values.toSorted(worseFirst(better));
-  const middle = (sorted.length - 1) / 2;
-  const [worst, worse, other] = [sorted[0], sorted[Math.floor(middle)], sorted[Math.ceil(middle)]];
-  if (worst === undefined || worse === undefined || other === undefined) return null;
-  const median = { value: (worse.value + other.value) / 2, censored: worse.censored };
-  return { median, worst, runs: sorted.length };
-}
 
 /** The finished runs of one policy, with their metrics indexed by name. */
 export class PolicyResults {
   readonly policy: string;
   readonly runs: ReportInput["runs"];
-  /** Whether each run had a different one of the scenario's failures. */
-  readonly takesTurns: boolean;
+  readonly terms: ReportInput["terms"];
+  readonly warmUpUs: Micros;
+  readonly #separateFailures: readonly string[];
+  readonly #runs: ReadonlyMap<number, ReportInput["runs"][number]>;
   readonly #rows = new Map<string, Map<string, MetricSummary>>();
 
-  constructor({ runs, summary }: ReportInput, policy: string) {
+  constructor({ runs, summary, terms, warmUpUs, separateFailures = [] }: ReportInput, policy: string) {
     this.policy = policy;
     this.runs = runs.filter((run) => run.policy === policy);
-    this.takesTurns = takesTurns(this.runs);
+    this.terms = terms;
+    this.warmUpUs = warmUpUs;
+    this.#separateFailures = separateFailures.length > 1 && this.runs.length > 1 ? separateFailures : [];
+    this.#runs = new Map(this.runs.map((run) => [run.replication, run]));
     for (const row of summary) {
       if (row.policy !== policy) continue;
       this.#rows.set(row.metric, (this.#rows.get(row.metric) ?? new Map()).set(row.of, row));
     }
   }
 
-  run(replication: number): ReportInput["runs"][number] | undefined {
-    return this.runs.find((run) => run.replication === replication);
+  /** Whether the runs simulate different failures, one each. */
+  get takesTurns(): boolean {
+    return this.#separateFailures.length > 0;
   }
 
-  /** Returns the names of the failures in these replications. */
+  run(replication: number): ReportInput["runs"][number] | undefined {
+    return this.#runs.get(replication);
+  }
+
+  /** Returns the failure whose turn it is in a run, or undefined if the failures do not take turns. */
+  failureOf(replication: number): string | undefined {
+    return this.#separateFailures[replication % this.#separateFailures.length];
+  }
+
+  /** Returns the failures whose turn it is in these runs, in the order of the scenario. */
   failuresIn(replications: readonly number[]): string[] {
-    const runs = this.runs.filter(({ replication }) => replications.includes(replication));
-    return incidentsOf({ runs }).map(({ name }) => name);
+    const names = new Set(replications.map((replication) => this.failureOf(replication)));
+    return this.#separateFailures.filter((name) => names.has(name));
   }
 
   row({ metric, of }: MetricRef): MetricSummary | undefined {
@@ -58,7 +63,23 @@ export class PolicyResults {
   /** For a metric that only describes a run, the highest value counts as the worst. */
   spread(name: MetricRef): Spread | null {
     const isHigherBetter = METRICS.Scenario.find(name.metric)?.better === "higher";
-    return spreadOf(this.values(name), isHigherBetter ? "higher" : "lower");
+    return this.spreadOf(this.values(name), isHigherBetter ? "higher" : "lower");
+  }
+
+  /**
+   * Returns null if there are no values. Of equal values, the first is the worst. A median over different failures
+   * would describe none of them, so it covers only the failure of the worst run.
+   */
+  spreadOf(values: readonly RunValue[], better: "higher" | "lower"): Spread | null {
+    const sorted = values.toSorted((a, b) => worseFirst(better)(a, { ...b, replication: a.replication }));
+    const [worst] = sorted;
+    if (worst === undefined) return null;
+    const failure = this.failureOf(worst.replication);
+    const alike = sorted.filter(({ replication }) => this.failureOf(replication) === failure);
+    const middle = (alike.length - 1) / 2;
+    const [worse = worst, other = worst] = [alike[Math.floor(middle)], alike[Math.ceil(middle)]];
+    const median = { value: (worse.value + other.value) / 2, censored: worse.censored };
+    return { median, worst, runs: sorted.length, ...(failure !== undefined && { failure }) };
   }
 
   subjects(metric: string): string[] {
@@ -76,10 +97,6 @@ export class PolicyResults {
     if (!this.takesTurns || count === this.runs.length) return this.inRuns(count);
     return ` (${count} of ${this.runs.length} runs: ${listText(this.failuresIn(replications))})`;
   }
-}
-
-export function takesTurns(runs: ReportInput["runs"]): boolean {
-  return incidentsOf({ runs }).length > 1 && runs.every((run) => incidentsOf({ runs: [run] }).length === 1);
 }
 
 /** Formats a value with its unit. Large counts get thousands separators. */
@@ -118,6 +135,18 @@ export function metricTitle(label: string, of: string): string {
   if (of.startsWith("event/")) return `${label} after ${nameText(of)}`;
   return of.includes("/") ? `${label} of ${nameText(of)}` : label;
 }
+
+/** The units of metrics that count things. */
+export const COUNT_UNITS: readonly string[] = [
+  "pods",
+  "nodes",
+  "requests",
+  "operations",
+  "writes",
+  "times",
+  "changes",
+  "terms",
+];
 
 /** Lower-cases the first letter of a label, unless it starts an abbreviation or a Kubernetes term. */
 export function lowerCased(label: string): string {

@@ -4,14 +4,15 @@ import { groupedBy } from "../../base/units/lists.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
 import type { ReportInput } from "../report-input.js";
-import { capitalised, listText } from "../words.js";
+import { capitalised, listText, nameText } from "../words.js";
 import { findingsOf } from "./findings.js";
 import { keyNumbersOf } from "./key-numbers.js";
 import { isMissed, objectiveNote, objectiveResults, worstStatus, worstVerdict } from "./objectives.js";
-import { isolationRules, jobCounts, NO_HARM, outcomeSentences, REQUEST_METRICS } from "./outcome.js";
+import { isolationRules, jobCounts, outcomeSentences, REQUEST_METRICS } from "./outcome.js";
+import { verdictOf } from "./prose.js";
 import { rankingSentences, showsDifference } from "./ranking-text.js";
-import { isHarmed, isUnrecovered, serviceRows } from "./services.js";
-import { PolicyResults, takesTurns } from "./spread.js";
+import { failureRows, isHarmed, isUnrecovered, serviceRows } from "./services.js";
+import { PolicyResults } from "./spread.js";
 import type { KeyNumber, ObjectiveResult, Status, Summary, WorstRun } from "./types.js";
 import { mostHarmfulRun, type PolicyHarm, worstRunBy } from "./worst-run.js";
 
@@ -22,7 +23,7 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
   const { question, rankings = [], assumptions = [], warmUpUs, horizonUs } = input;
   const policies = input.policies.map((policy): PolicyHarm => {
     const results = new PolicyResults(input, policy);
-    return { results, services: serviceRows(results, warmUpUs) };
+    return { results, services: serviceRows(results) };
   });
   const shown = policies.find(({ results }) => results.runs.length > 0);
   const { results, services } = shown ?? { results: new PolicyResults(input, ""), services: [] };
@@ -31,20 +32,22 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
     assumptions.some(({ field }) => field === "objectives"),
   );
   const keyNumbers = keyNumbersOf(input, results, services);
-  const { text, baseline } = shown ? headlineOf(input, shown, policies, objectives) : NOTHING_FINISHED;
+  const { sentences, baseline } = shown ? answerOf(input, shown, policies, objectives) : NOTHING_FINISHED;
   const status = statusOf(objectives, policies);
   // The label must be understandable beside a sentence about an outage, or about the best policy.
-  const needsNote = status === "pass" ? text !== NO_HARM : status === "fail" && policies.length > 1;
+  const needsNote = (status === "pass" || status === "fail") && !sentences[0]?.startsWith(MISSED_OBJECTIVE);
+  const note = needsNote ? [objectiveNote(objectives, input.objectives)] : [];
   return {
-    verdict: { status, text: needsNote ? `${text} ${objectiveNote(objectives, input.objectives)}` : text },
+    verdict: verdictOf(status, [...sentences, ...note]),
     question,
     rankings,
     policy: results.policy,
     runs: results.runs.length,
     baseline,
-    incident: incidentText(input),
+    incident: incidentText(input, results),
     keyNumbers,
     services,
+    failures: failureRows(results, services[0]),
     causes: rankCauses(results.runs),
     findings: findingsOf(results, horizonUs - warmUpUs),
     worstRun: worstRunOf(input, policies, keyNumbers, replayCommand),
@@ -53,11 +56,12 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
   };
 }
 
-const NOTHING_FINISHED = { text: "No run finished.", baseline: "" };
+const NOTHING_FINISHED = { sentences: ["No run finished."], baseline: "" };
+const MISSED_OBJECTIVE = "Objective";
 
-function incidentText(input: ReportInput): string {
+function incidentText(input: ReportInput, results: PolicyResults): string {
   const incidents = incidentsOf(input);
-  if (!takesTurns(input.runs)) {
+  if (!results.takesTurns) {
     const scopes = new Map(incidents.map(({ name, scope }) => [name, scope]));
     const varies = input.runs.some(({ failures }) =>
       failures.some(({ failure, scope }) => scopes.get(failure) !== scope),
@@ -65,8 +69,8 @@ function incidentText(input: ReportInput): string {
     const note = varies ? " The target differs between runs." : "";
     return capitalised(incidentSentence(incidents, input.terms)) + note;
   }
-  const first = incidentSentence(incidents.slice(0, 1), input.terms);
-  return `The runs simulate ${incidents.length} failures in turn, one each. For example, ${first}`;
+  const first = incidentSentence(incidentsOf({ runs: results.runs.slice(0, 1) }), input.terms);
+  return `The runs simulate ${input.separateFailures?.length} failures in turn, one each. For example, ${first}`;
 }
 
 function statusOf(objectives: readonly ObjectiveResult[], policies: readonly PolicyHarm[]): Status {
@@ -78,12 +82,12 @@ function statusOf(objectives: readonly ObjectiveResult[], policies: readonly Pol
 }
 
 /** A comparison leads with its ranking if the policies differ, and otherwise with what happened. */
-function headlineOf(
+function answerOf(
   input: ReportInput,
   { results, services }: PolicyHarm,
   policies: readonly PolicyHarm[],
   objectives: readonly ObjectiveResult[],
-): { text: string; baseline: string } {
+): { sentences: string[]; baseline: string } {
   const { rankings = [], declaredMetrics = [] } = input;
   if (policies.length === 1) {
     const outcome = outcomeSentences(results, services, declaredMetrics);
@@ -93,21 +97,18 @@ function headlineOf(
       missed === undefined ||
       missed.metric === declaredMetrics[0]?.metric ||
       (REQUEST_METRICS.includes(missed.metric) && services.some(isHarmed));
-    const sentences = isExplained ? outcome : [`Objective ${missed.text}`, ...outcome.slice(0, 1)];
-    return { text: sentences.join(" "), baseline: "" };
+    const sentences = isExplained ? outcome : [`${MISSED_OBJECTIVE} ${missed.text}`, ...outcome.slice(0, 1)];
+    return { sentences, baseline: "" };
   }
-  const counts = [...isolationSentences(policies), ...jobSentences(policies)].slice(0, 1);
-  const compared = [...counts, ...rankingSentences(rankings, "policies", declaredMetrics.length > 0)].slice(
-    0,
-    2,
-  );
+  const [isolation, jobs] = [isolationSentences(policies), jobSentences(policies)];
+  const ranked = rankingSentences(rankings, "policies", declaredMetrics.length > 0);
+  const differ = rankings.some(showsDifference) || declaredMetrics.length > 0;
+  const compared = differ ? [...isolation, ...ranked, ...jobs] : [...isolation, ...jobs, ...ranked];
   const outcome = outcomeSentences(results, services, []);
-  const differ = rankings.some(showsDifference) || counts.length > 0;
-  if (differ || declaredMetrics.length > 0) return { text: compared.join(" "), baseline: outcome.join(" ") };
-  return {
-    text: [`With ${results.policy}: ${outcome.slice(0, 2).join(" ")}`, ...compared].join(" "),
-    baseline: "",
-  };
+  if (differ || compared.length > ranked.length) return { sentences: compared, baseline: outcome.join(" ") };
+  const [first, ...others] = outcome;
+  const lead = first === undefined ? [] : [`With ${results.policy}: ${first}`];
+  return { sentences: [...lead, ...compared, ...others.slice(0, 2)], baseline: "" };
 }
 
 function isolationSentences(policies: readonly PolicyHarm[]): string[] {
@@ -117,10 +118,16 @@ function isolationSentences(policies: readonly PolicyHarm[]): string[] {
     .sort((a, b) => a.broken.length - b.broken.length);
   const total = counts[0]?.rules.length;
   if (total === undefined) return [];
-  const parts = [...groupedBy(counts, ({ rules, broken }) => rules.length - broken.length)].map(
-    ([held, same]) => `${held} of ${total} with ${listText(same.map(({ policy }) => policy))}`,
-  );
-  return [`Required isolation rules that held in every run: ${parts.join("; ")}.`];
+  const [best = [], ...others] = groupedBy(counts, ({ broken }) => broken.length).values();
+  const held = (same: typeof counts): number => total - (same[0]?.broken.length ?? 0);
+  const names = (same: typeof counts): string => listText(same.map(({ policy }) => policy));
+  const broken = best[0]?.broken.map(nameText) ?? [];
+  const rest = others.map((same) => `${held(same)} with ${names(same)}`).join("; ");
+  return [
+    `${held(best)} of ${total} required isolation rules held in every run with ${names(best)}.`,
+    ...(broken.length === 0 ? [] : [`With ${best[0]?.policy}, ${listText(broken, 4)} did not.`]),
+    ...(rest === "" ? [] : [`Fewer held with the other policies: ${rest}.`]),
+  ];
 }
 
 /** Returns nothing if every run completed all its Jobs. */
@@ -154,7 +161,7 @@ function worstRunOf(
   const runs = input.runs.filter(
     ({ policy, replication }) => policy === choice.policy && replication === choice.replication,
   );
-  const own = takesTurns(input.runs)
+  const own = all.some(({ takesTurns }) => takesTurns)
     ? `${incidentSentence(incidentsOf({ runs }), input.terms).slice(0, -1)}; `
     : "";
   return { ...choice, text: own + choice.text, command: replayCommand?.(choice) ?? null };

@@ -17,7 +17,11 @@ export type Status = "pass" | "warn" | "fail" | "none";
 
 export interface Headline {
   readonly status: Status;
-  /** One to three sentences that answer the question. */
+  /** One short sentence that answers the question. */
+  readonly headline: string;
+  /** The sentences that support the headline, or "". */
+  readonly detail: string;
+  /** The headline followed by the detail. */
   readonly text: string;
 }
 
@@ -43,6 +47,8 @@ export interface Summary extends Answer {
   readonly keyNumbers: readonly KeyNumber[];
   /** Every Service with traffic, the most harmed first. */
   readonly services: readonly ServiceRow[];
+  /** If the failures have `separateRuns`: the most harmed Service under each of them, the worst first. */
+  readonly failures: readonly FailureHarm[];
   /** The causes of failed requests, the largest first. */
   readonly causes: readonly RankedCause[];
   /** Sentences about replicas, Jobs and abnormal conditions. Similar ones are merged. */
@@ -54,12 +60,14 @@ export interface Summary extends Answer {
   readonly assumptions: readonly Assumption[];
 }
 
-/** The values of a metric over runs. The median is the `p50` of summary.csv. */
+/** The values of a metric over runs. The median is the `p50` of summary.csv, unless `failure` is set. */
 export interface Spread {
   readonly median: Pick<RunValue, "value" | "censored">;
   readonly worst: RunValue;
   /** The number of runs that have a value. */
   readonly runs: number;
+  /** If the failures have `separateRuns`: that of the worst run. The median covers only the runs of this failure. */
+  readonly failure?: string;
 }
 
 export interface KeyNumber extends MetricRef, Spread {
@@ -84,6 +92,11 @@ export interface ServiceRow {
   /** In seconds, over the runs in which a failure affected the Service. It is null if none did. */
   readonly recovery: Spread | null;
   readonly failedRequests: Spread;
+}
+
+/** A Service in the runs of one failure. */
+export interface FailureHarm extends ServiceRow {
+  readonly failure: string;
 }
 
 export interface WorstRun {

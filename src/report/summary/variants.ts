@@ -1,9 +1,18 @@
 /** The answers of the experiments that compare variants: a Study, an EtcdStudy and a comparison of layouts. */
 import type { Ranking } from "../../base/metrics/ranking.js";
-import { type LayoutsView, outcomeText } from "../layouts.js";
+import { groupedBy } from "../../base/units/lists.js";
+import {
+  applicationLatencies,
+  LATENCY_HEADER,
+  type LayoutsView,
+  type LayoutView,
+  latencyText,
+  outcomeText,
+} from "../layouts.js";
 import type { EvaluatedObjective } from "../report-input.js";
 import { listText } from "../words.js";
 import { objectiveResults, worstStatus } from "./objectives.js";
+import { verdictOf } from "./prose.js";
 import { rankingSentences } from "./ranking-text.js";
 import type { Answer, Status } from "./types.js";
 
@@ -15,38 +24,69 @@ export function studyAnswer(
 ): Answer {
   const sentences = rankingSentences(rankings, rankBy === undefined ? "variants" : `values of ${rankBy}`);
   const note = rankBy === undefined ? [] : [`Each value of ${rankBy} is rated by its worst variant.`];
-  const text = sentences.length === 0 ? "No run finished." : [...sentences, ...note].join(" ");
-  return { verdict: { status: statusOf(verdicts), text }, question, rankings };
+  const all = sentences.length === 0 ? ["No run finished."] : [...sentences, ...note];
+  return { verdict: verdictOf(statusOf(verdicts), all), question, rankings };
 }
 
 /** Names the layouts that survive the most failures. Each layout defines its own failures, so their number varies. */
 export function layoutsAnswer(view: LayoutsView, verdicts: readonly EvaluatedObjective[]): Answer {
   const layouts = view.layouts
     .filter(({ cells }) => cells.every(({ result }) => result.runs.length > 0))
-    .map(({ name, cells }) => {
-      const fatal = cells.filter(({ result }) => !outcomeText(result).survives).map(({ failure }) => failure);
-      return { name, fatal, survived: cells.length - fatal.length };
+    .map((layout): RatedLayout => {
+      const fatal = layout.cells
+        .filter(({ result }) => !outcomeText(result).survives)
+        .map(({ failure }) => failure);
+      return { ...layout, fatal, survived: layout.cells.length - fatal.length };
     })
     .sort((a, b) => b.survived - a.survived || a.fatal.length - b.fatal.length);
-  return { verdict: { status: statusOf(verdicts), text: layoutsText(layouts) }, question: "", rankings: [] };
+  return { verdict: verdictOf(statusOf(verdicts), layoutSentences(layouts)), question: "", rankings: [] };
+}
+
+interface RatedLayout extends LayoutView {
+  /** The names of the failures that the layout does not survive. */
+  readonly fatal: readonly string[];
+  readonly survived: number;
 }
 
 /** `layouts` starts with the best. */
-function layoutsText(layouts: readonly { name: string; fatal: string[]; survived: number }[]): string {
+function layoutSentences(layouts: readonly RatedLayout[]): string[] {
   const [first] = layouts;
-  if (first === undefined) return "No layout finished its runs.";
+  if (first === undefined) return ["No layout finished its runs."];
   const { survived, fatal } = first;
-  if (survived === 0) return "No layout survives any of its failures without manual action or data loss.";
+  if (survived === 0) return ["No layout survives any of its failures without manual action or data loss."];
   const best = layouts.filter((one) => one.survived === survived && one.fatal.length === fatal.length);
   const names = listText(
     best.map(({ name }) => name),
     4,
   );
-  const left = [...new Set(best.flatMap((one) => one.fatal))];
-  const rest = left.length === 0 ? "" : ` Not survived: ${listText(left)}.`;
+  const areMany = best.length > 2;
+  const subject = areMany ? `${best.length} of ${layouts.length} layouts` : names;
   const count = `${survived} of ${survived + fatal.length}`;
-  return `${names} ${best.length === 1 ? "survives" : "survive"} the most failures without manual action or data loss: ${count}.${rest}`;
+  const left = [...new Set(best.flatMap((one) => one.fatal))];
+  return [
+    `${subject} ${best.length === 1 ? "survives" : "survive"} the most failures without manual action or data loss: ${count}.`,
+    ...(areMany ? [`They are ${names}.`] : []),
+    ...(left.length === 0 ? [] : [`Not survived: ${listText(left)}.`]),
+    ...latencySentences(best),
+  ];
 }
+
+/** Says what the layouts cost in write latency: that of an application if one reports it, or else that of etcd. */
+function latencySentences(layouts: readonly RatedLayout[]): string[] {
+  const [application] = applicationLatencies({ layouts, replications: 0 });
+  const texts = application?.texts ?? layouts.map(({ latencies }) => latencyText(latencies));
+  const measured = layouts
+    .map(({ name }, index) => ({ name, text: texts[index] }))
+    .filter(({ text }) => text !== "–");
+  const groups = [...groupedBy(measured, ({ text }) => text)];
+  const parts = groups.map(([text, same]) =>
+    same.length === layouts.length ? text : `${text} with ${listText(same.map(({ name }) => name))}`,
+  );
+  if (parts.length === 0 || parts.length > LATENCIES_MAX) return [];
+  return [`The ${application?.header ?? LATENCY_HEADER} is ${parts.join("; ")}.`];
+}
+
+const LATENCIES_MAX = 4;
 
 function statusOf(verdicts: readonly EvaluatedObjective[]): Status {
   return worstStatus(objectiveResults(verdicts).map(({ status }) => status));

@@ -5,7 +5,7 @@ import { USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
-import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.js";
+import { isHarmed, isUnrecovered, moreHarmedFirst, slowestFailure } from "./services.js";
 import {
   amountText,
   lowerCased,
@@ -53,11 +53,10 @@ export function mostHarmfulRun(policies: readonly PolicyHarm[]): Choice | undefi
 /** Returns the stages of a Service's slowest recovery, and how long it outlasted the failure's repair. */
 export function slowestRecovery(
   results: PolicyResults,
-  { recovery, workloads }: ServiceRow,
+  service: ServiceRow,
 ): { stages: WorstRun["stages"]; afterRepairUs: Micros | undefined } {
-  const [row] = (results.run(recovery?.worst.replication ?? -1)?.failures ?? [])
-    .filter(({ workload }) => workloads.includes(workload))
-    .sort((a, b) => (b.rtoUs ?? 0) - (a.rtoUs ?? 0));
+  const run = results.run(service.recovery?.worst.replication ?? -1);
+  const row = slowestFailure(run?.failures ?? [], service)?.row;
   // A stage can be recorded in several spans.
   const stages = [...groupedBy(row?.users ?? [], ({ stage }) => stage)].map(([stage, spans]) => ({
     stage,

@@ -8,14 +8,43 @@ import { differenceText, NONE, SIGNIFICANT } from "./estimates.js";
 import { type Line, styledLines } from "./styles.js";
 import { headedLines, wrapped } from "./wrap.js";
 
-const SERVICES_MAX = 5;
+const ROWS_MAX = 5;
 const POLICIES_MAX = 12;
 
 /** Lists the most harmed Services, and counts the others. It is empty if no request failed. */
-export function serviceLines({ services, runs }: Summary, width: number, showAll: boolean): Line[] {
+export function serviceLines({ services, failures, runs }: Summary, width: number, showAll: boolean): Line[] {
   const harmed = services.filter(isHarmed);
   if (harmed.length === 0) return [];
-  const shown = showAll || services.length <= SERVICES_MAX ? services : harmed.slice(0, SERVICES_MAX);
+  const shown = showAll || services.length <= ROWS_MAX ? services : harmed.slice(0, ROWS_MAX);
+  const runsEach = runs / Math.max(1, failures.length);
+  const isPartial = shown.some(({ recovery }) => recovery !== null && recovery.runs < runs);
+  return harmLines("SERVICE", shown, runsEach, width, [
+    ...hiddenNote(services, shown, "Service"),
+    ...(isPartial ? ["RECOVERY covers only the runs in which a failure affected the Service."] : []),
+    ...(failures.length > 0 && runsEach > 1
+      ? ["Each median covers the runs of the failure with the worst run."]
+      : []),
+  ]);
+}
+
+/** If the failures take turns, lists how each of them harmed the most harmed Service. */
+export function failureLines({ failures, runs }: Summary, width: number, showAll: boolean): Line[] {
+  const [worst] = failures;
+  if (worst === undefined || !failures.some(isHarmed)) return [];
+  const rows = failures.map((row) => ({ ...row, name: row.failure }));
+  const shown = showAll ? rows : rows.slice(0, ROWS_MAX);
+  const title = `${shortened(worst.name, NAME_WIDTH_MIN)} UNDER`;
+  return harmLines(title, shown, runs / failures.length, width, hiddenNote(rows, shown, "failure"));
+}
+
+/** `runs` is the number of runs that a median covers. */
+function harmLines(
+  title: string,
+  shown: readonly ServiceRow[],
+  runs: number,
+  width: number,
+  notes: readonly string[],
+): Line[] {
   const columns = [
     { title: "LOWEST SUCCESS", unit: "share", spread: (row: ServiceRow) => row.lowestSuccess },
     { title: "RECOVERY", unit: "s", spread: (row: ServiceRow) => row.recovery },
@@ -40,7 +69,7 @@ export function serviceLines({ services, runs }: Summary, width: number, showAll
     ...pairs.map((lines) => lines[index] ?? ""),
   ]);
   const lines = tableLines({
-    header: ["SERVICE", ...columns.map(({ title }) => title)],
+    header: [title, ...columns.map(({ title }) => title)],
     rows: rows.slice(runs === 1 ? 1 : 0),
   });
   const headerLines = lines.length - shown.length;
@@ -48,24 +77,19 @@ export function serviceLines({ services, runs }: Summary, width: number, showAll
     ...styledLines(lines.slice(0, headerLines), "dim"),
     ...lines.slice(headerLines),
     ...styledLines(
-      serviceNotes(services, shown, runs).flatMap((note) => wrapped(note, width)),
+      notes.flatMap((note) => wrapped(note, width)),
       "dim",
     ),
   ];
 }
 
-function serviceNotes(services: readonly ServiceRow[], shown: readonly ServiceRow[], runs: number): string[] {
-  const hidden = services.filter((row) => !shown.includes(row));
+function hiddenNote(all: readonly ServiceRow[], shown: readonly ServiceRow[], noun: string): string[] {
+  const hidden = all.filter((row) => !shown.includes(row));
   const harmed = hidden.filter(isHarmed).length;
-  const isPartial = shown.some(({ recovery }) => recovery !== null && recovery.runs < runs);
-  return [
-    ...(hidden.length === 0
-      ? []
-      : [
-          `… and ${counted(hidden.length, "more Service")}, ${harmed === 0 ? "none" : harmed} with failed requests (--details)`,
-        ]),
-    ...(isPartial ? ["RECOVERY covers only the runs in which a failure affected the Service."] : []),
-  ];
+  const count = counted(hidden.length, `more ${noun}`);
+  return hidden.length === 0
+    ? []
+    : [`… and ${count}, ${harmed === 0 ? "none" : harmed} with failed requests (--details)`];
 }
 
 function spreadCells(spread: Spread | null, unit: string, runs: number): string[] {

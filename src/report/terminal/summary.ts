@@ -11,7 +11,7 @@ import {
 } from "../summary/prose.js";
 import type { Headline, ObjectiveResult, Status, Summary } from "../summary/types.js";
 import { type Line, labelledLines, type Style, styledLines } from "./styles.js";
-import { keyNumberLines, rankingLines, serviceLines } from "./summary-tables.js";
+import { failureLines, keyNumberLines, rankingLines, serviceLines } from "./summary-tables.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
 const FINDINGS_MAX = 6;
@@ -34,13 +34,15 @@ export function summarySections(whole: Summary, width: number, showAll: boolean)
   const line = proseWidth(width);
   const isComparison = rankings.length > 0;
   const services = serviceLines(summary, width, showAll);
+  const failures = failureLines(summary, width, showAll);
   const numbers = services.length === 0 && !isComparison ? keyNumbers : [];
   const assumed = assumptionsText(summary, showAll ? undefined : ASSUMPTIONS_MAX);
   return [
     verdictLines(verdict, width),
     rankingLines(rankings, width),
     isComparison ? wrapped(baseline === "" ? "" : `With ${policy}: ${baseline}`, line, "  ") : [],
-    services,
+    failures.length > 0 && summary.services.length === 1 ? [] : services,
+    failures,
     keyNumberLines(
       numbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
       runs,
@@ -51,10 +53,15 @@ export function summarySections(whole: Summary, width: number, showAll: boolean)
   ];
 }
 
-export function verdictLines({ status, text }: Headline, width: number): Line[] {
-  if (status === "none") return styledLines(wrapped(text, proseWidth(width), "  "), "bold");
+export function verdictLines({ status, headline, detail }: Headline, width: number): Line[] {
+  const line = proseWidth(width);
+  if (status === "none")
+    return [...styledLines(wrapped(headline, line, "  "), "bold"), ...wrapped(detail, line, "  ")];
   const label = { text: `${STATUS_LABELS[status]}  `, style: STATUS_STYLES[status] };
-  return labelledLines(label, { text, style: "bold" }, proseWidth(width));
+  return [
+    ...labelledLines(label, { text: headline, style: "bold" }, line),
+    ...labelledLines({ text: " ".repeat(label.text.length) }, { text: detail }, line),
+  ];
 }
 
 function causeLines(summary: Summary, width: number): Line[] {

@@ -1,0 +1,170 @@
+/**
+ * Says in one sentence what happened to a Service: how many requests failed, for how long, under which failure
+ * and in how many runs. The numbers of the sentence always belong together, so they come from one run, or from
+ * runs that ended alike.
+ */
+import type { FailureRow, RunValue } from "../../base/metrics/replication.js";
+import { subjectOf } from "../../base/metrics/subject.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
+import { failingTimeText } from "../causes.js";
+import { type Incident, incidentClause, incidentsOf } from "../incidents.js";
+import { capitalised } from "../words.js";
+import { isUnrecovered, type RunHarm, runHarms, slowestFailure } from "./services.js";
+import { amountText, type PolicyResults, requestsText } from "./spread.js";
+import type { ServiceRow } from "./types.js";
+
+export interface HarmHeadline {
+  readonly text: string;
+  /** The lowest success rate that the sentence accounts for. */
+  readonly lowestSuccess: number;
+}
+
+export function harmHeadline(results: PolicyResults, service: ServiceRow): HarmHeadline {
+  const outages = runHarms(results, service.of).flatMap((harm) => outageOf(results, service, harm) ?? []);
+  const worst = outages.find(({ replication }) => replication === service.recovery?.worst.replication);
+  if (worst === undefined) return { text: `${lostRequestsClause(results, service)}.`, lowestSuccess: 0 };
+  const { name } = service;
+  if (isUnrecovered(service)) {
+    const same = outages.filter(({ censored }) => censored);
+    const time = amountText(Math.min(...same.map(({ value }) => value)), "s");
+    const state = same.every(({ isDown }) => isDown) ? "was still down at" : "had not recovered by";
+    const text = `${name} ${state} the end of the run, ${time} after ${failureText(results, same).text}`;
+    return { text: `${text}${runsText(same.length, results)}.`, lowestSuccess: 0 };
+  }
+  if (worst.isDown) {
+    const same = outages.filter(({ isDown }) => isDown);
+    const upTo = same.every((one) => timeText(one) === timeText(worst)) ? "" : "up to ";
+    const text = `${name} was down for ${upTo}${timeText(worst)} ${whenText(results, same)}`;
+    return { text: `${text}${runsText(same.length, results)}.`, lowestSuccess: 0 };
+  }
+  const clause = (outage: Outage): string => {
+    const fraction = amountText(1 - outage.lowestSuccess, "share");
+    const part = fraction === amountText(1, "share") ? "some or all" : `up to ${fraction} of the`;
+    return `${part} requests to ${name} failed for ${timeText(outage)}`;
+  };
+  const areAlike = outages.every((one) => clause(one) === clause(worst));
+  const when = whenText(results, areAlike ? outages : [worst]);
+  const runs = areAlike ? runsText(outages.length, results) : worstOfText(results);
+  return { text: `${capitalised(clause(worst))} ${when}${runs}.`, lowestSuccess: worst.lowestSuccess };
+}
+
+/** Says that no request failed, and under which failures. */
+export function noHarmHeadline(results: PolicyResults): string {
+  const runs = results.runs.map((run) => ({
+    incidents: incidentsOf({ runs: [run] }).filter(({ scope }) => scope !== ""),
+  }));
+  const hadFailures = runs.every(({ incidents }) => incidents.length > 0);
+  return `All requests succeeded${hadFailures ? ` ${whenText(results, runs)}` : ""}${runsText(runs.length, results)}.`;
+}
+
+/** The slowest recovery of a Service in one run. `value` is its length in seconds. */
+interface Outage extends RunValue {
+  readonly lowestSuccess: number;
+  /** Whether practically no request succeeded until the recovery. */
+  readonly isDown: boolean;
+  /**
+   * The failure from which the recovery is measured, and the harmful ones that began before it ended. If the
+   * control plane delayed the recovery, every failure that overlapped it counts.
+   */
+  readonly incidents: readonly Incident[];
+}
+
+function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): Outage | undefined {
+  const { recovery } = harm;
+  const run = results.run(harm.replication);
+  if (run === undefined || recovery === undefined || recovery.value === 0) return undefined;
+  const slowest = slowestFailure(run.failures, service);
+  if (slowest === undefined) return undefined;
+  const { row, minShare } = slowest;
+  const untilUs = row.atUs + Math.round(recovery.value * SECOND);
+  const harmful = new Set(
+    run.failures.filter((one) => one === row || isHarmful(one, service)).map(({ failure }) => failure),
+  );
+  const waitedForLeaders = row.users?.some(({ stage }) => stage === "controlPlane") === true;
+  const incidents = incidentsOf({ runs: [run] }).filter(({ name, atUs, endedUs }) =>
+    waitedForLeaders
+      ? atUs < untilUs && (endedUs ?? untilUs) > row.atUs
+      : atUs < untilUs && atUs >= row.atUs && harmful.has(name),
+  );
+  const isDown = minShare === 0 && staysDown(run, service, row.atUs, untilUs);
+  return { ...recovery, lowestSuccess: minShare, isDown, incidents };
+}
+
+function isHarmful({ workload, lostRequests }: FailureRow, { workloads }: ServiceRow): boolean {
+  return lostRequests > 0 && workloads.includes(workload);
+}
+
+/** A Service counts as down if its mean success rate is at most this. */
+const DOWN_SUCCESS_MAX = 0.02;
+
+/** Checks the intervals of the time series that lie wholly within the period. Without any, it cannot tell. */
+function staysDown(
+  { series }: PolicyResults["runs"][number],
+  { of }: ServiceRow,
+  fromUs: number,
+  untilUs: number,
+): boolean {
+  if (series === undefined) return false;
+  const column = series.columns.indexOf(`availability/${subjectOf(of).name}`);
+  const rows = series.rows.slice(
+    Math.ceil(fromUs / series.intervalUs),
+    Math.floor(untilUs / series.intervalUs),
+  );
+  const total = rows.reduce((sum, row) => sum + (row[column] ?? 1), 0);
+  return rows.length > 0 && total <= DOWN_SUCCESS_MAX * rows.length;
+}
+
+function timeText({ value }: Outage): string {
+  return durationText(value * SECOND);
+}
+
+type WithIncidents = Pick<Outage, "incidents">;
+
+function whenText(results: PolicyResults, runs: readonly WithIncidents[]): string {
+  const { text, isClause } = failureText(results, runs);
+  return `${isClause ? "when" : "under"} ${text}`;
+}
+
+/** Describes the failures of some runs as precisely as they agree: by target, by kind of target, or by name. */
+function failureText(
+  { terms }: PolicyResults,
+  runs: readonly WithIncidents[],
+): { text: string; isClause: boolean } {
+  for (const withNames of [true, false]) {
+    const clauses = new Set(runs.map(({ incidents }) => incidentClause(incidents, withNames, terms)));
+    const [text] = clauses;
+    if (clauses.size === 1 && text !== undefined) return { text, isClause: true };
+  }
+  const names = [
+    ...new Set(runs.flatMap(({ incidents }) => incidents.map(({ name }) => name.replace(/#\d+$/, "")))),
+  ];
+  const [first, second] = names;
+  const conjunction = runs.every(({ incidents }) => incidents.length === 1) ? "or" : "and";
+  if (names.length > 2)
+    return { text: `${conjunction === "or" ? "any of " : ""}${names.length} failures`, isClause: false };
+  return {
+    text: `failure ${first}${second === undefined ? "" : ` ${conjunction} ${second}`}`,
+    isClause: false,
+  };
+}
+
+/** Describes harm that no injected failure caused, in the run that lost the most requests. */
+export function lostRequestsClause(results: PolicyResults, { name, of, failedRequests }: ServiceRow): string {
+  const clause = ({ replication, value }: RunValue): string =>
+    `${name} lost ${requestsText(value)} ${failingTimeText(results.run(replication) ?? {}, of)}`.trimEnd();
+  const harmed = results.values({ metric: "requestsLost", of }).filter(({ value }) => value > 0);
+  const worst = clause(failedRequests.worst);
+  const areAlike = harmed.every((one) => clause(one) === worst);
+  return worst + (areAlike ? runsText(harmed.length, results) : worstOfText(results));
+}
+
+function runsText(count: number, { runs }: PolicyResults): string {
+  if (runs.length === 1) return "";
+  if (count < runs.length) return ` (${count} of ${runs.length} runs)`;
+  return count === 2 ? " (both runs)" : ` (all ${count} runs)`;
+}
+
+function worstOfText({ runs }: PolicyResults): string {
+  return ` (${runs.length === 2 ? "worse" : "worst"} of ${runs.length} runs)`;
+}
