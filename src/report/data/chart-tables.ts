@@ -1,0 +1,89 @@
+/** The numbers behind each chart, as the rows of a CSV file. The first row is the header. */
+import type { RankedDifference } from "../../base/metrics/ranking.js";
+import type {
+  DifferenceData,
+  Estimate,
+  HeatMapData,
+  RankedChartData,
+  ResponseChartData,
+  TornadoChartData,
+} from "./chart-types.js";
+import type { CsvCell } from "./csv.js";
+
+export type ChartTable = readonly (readonly CsvCell[])[];
+
+const ESTIMATE_COLUMNS = ["runs", "censored", "mean", "ci95Low", "ci95High", "worst"];
+const DIFFERENCE_COLUMNS = ["meanDifference", "halfWidth95", "significant"];
+
+export function rankedTable({ rowTitle, unit, baseline, rows }: RankedChartData): ChartTable {
+  const compared = (cells: readonly CsvCell[]): readonly CsvCell[] => (baseline === undefined ? [] : cells);
+  return [
+    [rowTitle, "unit", ...ESTIMATE_COLUMNS, ...compared(DIFFERENCE_COLUMNS)],
+    ...rows.map(({ name, estimate, difference }) => [
+      name,
+      unit,
+      ...estimateCells(estimate),
+      ...compared(differenceCells(difference)),
+    ]),
+  ];
+}
+
+export function responseTable({ xTitle, unit, categories, lines, states }: ResponseChartData): ChartTable {
+  return [
+    ["series", xTitle, "unit", ...ESTIMATE_COLUMNS, "result", "details"],
+    ...lines.flatMap(({ name, points }) =>
+      points.map(({ x, estimate, health, details = [] }) => [
+        name,
+        categories?.[x] ?? x,
+        unit,
+        ...estimateCells(estimate),
+        (health && states?.[health]) ?? null,
+        details.join("; "),
+      ]),
+    ),
+  ];
+}
+
+export function tornadoTable({ unit, groups }: TornadoChartData): ChartTable {
+  return [
+    ["parameter", "from", "to", "unit", ...DIFFERENCE_COLUMNS],
+    ...groups.flatMap(({ name, bars }) =>
+      bars.map(({ from, to, difference }) => [name, from, to, unit, ...differenceCells(difference)]),
+    ),
+  ];
+}
+
+export function heatMapTable({ rowTitle, columns, rows, states }: HeatMapData): ChartTable {
+  return [
+    [rowTitle, "column", "value", "text", "note", "result"],
+    ...rows.flatMap(({ name, cells }) =>
+      cells.flatMap((cell, column): CsvCell[][] => {
+        if (cell === null) return [];
+        const { value = null, text, note = null, health } = cell;
+        return [[name, columns[column] ?? "", value, text, note, (health && states?.[health]) ?? null]];
+      }),
+    ),
+  ];
+}
+
+export function differenceTable({ rows }: DifferenceData): ChartTable {
+  const side = (prefix: string): string[] => ESTIMATE_COLUMNS.map((column) => `${prefix}.${column}`);
+  return [
+    ["metric", "unit", ...side("before"), ...side("after"), ...DIFFERENCE_COLUMNS],
+    ...rows.map(({ label, unit, before, after, difference }) => [
+      label,
+      unit,
+      ...estimateCells(before),
+      ...estimateCells(after),
+      ...differenceCells(difference),
+    ]),
+  ];
+}
+
+function estimateCells({ runCount, censored, mean, interval, runs }: Estimate): CsvCell[] {
+  return [runCount, censored, mean, interval?.[0] ?? null, interval?.[1] ?? null, runs[0]?.value ?? null];
+}
+
+function differenceCells(difference: RankedDifference | null | undefined): CsvCell[] {
+  return [difference?.mean ?? null, difference?.halfWidth ?? null, difference?.significant ?? null];
+}

@@ -1,0 +1,77 @@
+/** Formats the values of the charts, for their labels and tooltips and for the large numbers. */
+import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.js";
+import type { RankedDifference } from "../../base/metrics/ranking.js";
+import { closeAmountText } from "../summary/spread.js";
+import { countText } from "../words.js";
+import type { Estimate, Quantity } from "./chart-types.js";
+
+export const NO_VALUE = "–";
+
+export function quantityText(value: number, { unit, currency = "" }: Quantity): string {
+  return currency + closeAmountText(value, unit);
+}
+
+/** A tick must not be rounded, or two ticks of a narrow axis would read the same. */
+export function tickText(value: number, quantity: Quantity): string {
+  const isLargeCount = timeUnitUs(quantity.unit) === undefined && Number.isInteger(value) && value >= 1000;
+  return isLargeCount
+    ? quantityText(value, quantity)
+    : (quantity.currency ?? "") + preciseValueText(value, quantity.unit);
+}
+
+/** Without a mean, it gives the lower bound of the worst run, such as `> 18m`. */
+export function meanText(estimate: Estimate, quantity: Quantity): string {
+  return estimate.mean === null ? worstText(estimate, quantity) : quantityText(estimate.mean, quantity);
+}
+
+export function worstText({ runs: [worst], censored }: Estimate, quantity: Quantity): string {
+  if (worst === undefined) return censored > 0 ? "not reached" : NO_VALUE;
+  return `${worst.censored ? "> " : ""}${quantityText(worst.value, quantity)}`;
+}
+
+/** Says what {@link meanText} stands for, or returns "" if that needs no explanation. */
+export function spreadNote(estimate: Estimate, quantity: Quantity): string {
+  const { runCount, censored } = estimate;
+  if (censored > 0) return runCount === 1 ? "not reached" : `not reached in ${censored} of ${runCount} runs`;
+  return runCount > 1 && estimate.runs.length > 0 ? `worst run ${worstText(estimate, quantity)}` : "";
+}
+
+/** For example `+0.12 pp` or `−1m 05s`. Fractions differ by percentage points. */
+export function changeText(amount: number, quantity: Quantity): string {
+  const size = sizeText(Math.abs(amount), quantity);
+  return amount === 0 ? size : `${amount > 0 ? "+" : "−"}${size}`;
+}
+
+/** Like {@link changeText}, with the half-width of the 95 % confidence interval. */
+export function differenceText({ mean, halfWidth }: RankedDifference, quantity: Quantity): string {
+  const width = halfWidth ? ` ± ${sizeText(halfWidth, quantity).replace(" pp", "")}` : "";
+  return changeText(mean, quantity) + width;
+}
+
+export function significanceText({ mean, halfWidth, significant }: RankedDifference): string {
+  if (significant) return "significant";
+  if (halfWidth === null) return "one run, not tested";
+  return mean === 0 && halfWidth === 0 ? "no difference" : "not significant";
+}
+
+/** The lines of a tooltip. */
+export function estimateLines(estimate: Estimate, quantity: Quantity): string[] {
+  const { mean, interval, runCount, censored, runs } = estimate;
+  if (mean === null && runCount === 0) return ["No run has a value."];
+  if (runCount <= 1) return [meanText(estimate, quantity)];
+  return [
+    mean === null
+      ? `${censored} of ${runCount} runs ended before the value was reached`
+      : `Mean of ${countText(runCount, "run")}: ${quantityText(mean, quantity)}`,
+    ...(interval
+      ? [`95 % interval: ${interval.map((end) => quantityText(end, quantity)).join(" to ")}`]
+      : []),
+    ...(runs[0] ? [`Worst run: ${worstText(estimate, quantity)} (replication ${runs[0].replication})`] : []),
+  ];
+}
+
+function sizeText(size: number, quantity: Quantity): string {
+  if (quantity.unit !== "share") return quantityText(size, quantity);
+  const points = 100 * size;
+  return `${Number(points >= 0.1 ? points.toFixed(points >= 10 ? 1 : 2) : points.toPrecision(2))} pp`;
+}

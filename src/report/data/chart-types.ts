@@ -1,0 +1,140 @@
+/** What the charts draw, as plain data. Numbers are in the unit of their metric, as in the CSV files. */
+import type { RankedDifference } from "../../base/metrics/ranking.js";
+import type { RunValue } from "../../base/metrics/replication.js";
+import type { Health } from "./report.js";
+
+export interface Chart {
+  readonly title: string;
+  /** A sentence that says how to read the chart. */
+  readonly note: string;
+}
+
+export interface Quantity {
+  /** A unit of the metric table, such as `share` or `s`. */
+  readonly unit: string;
+  /** The currency symbol of a cost. */
+  readonly currency?: string | undefined;
+}
+
+/** One metric over several runs. */
+export interface Estimate {
+  /** Null if there is no run, or if a run ended before the value could be measured. */
+  readonly mean: number | null;
+  /** The 95 % confidence interval of the mean, limited to the values that the metric can have. */
+  readonly interval: readonly [low: number, high: number] | null;
+  /** The number of runs with a value, including the censored ones. It is 0 for a value that was not simulated. */
+  readonly runCount: number;
+  readonly censored: number;
+  /** The worst run comes first. Of many runs, only evenly spaced ranks remain, including the worst and the best. */
+  readonly runs: readonly RunValue[];
+}
+
+/** An objective's limit, or another value that is drawn as a line across the chart. */
+export interface Limit {
+  readonly value: number;
+  readonly label: string;
+  /** The side of the line that is shaded, because values there are not acceptable or not possible. */
+  readonly excludes: "above" | "below";
+}
+
+export interface RankedChartData extends Chart, Quantity {
+  /** What a row is, such as "policy". */
+  readonly rowTitle: string;
+  /** The name of the row that the differences refer to. */
+  readonly baseline?: string | undefined;
+  readonly rows: readonly RankedChartRow[];
+  readonly limit?: Limit | undefined;
+}
+
+export interface RankedChartRow {
+  readonly name: string;
+  readonly estimate: Estimate;
+  readonly difference?: RankedDifference | null;
+  /** Draws the row in the accent colour. In a ranking, it marks those that no other is shown to beat. */
+  readonly isLeading: boolean;
+}
+
+/** A metric against a parameter. */
+export interface ResponseChartData extends Chart, Quantity {
+  readonly xTitle: string;
+  /** If it is given, a point's `x` is an index into it. Otherwise `x` is a whole number on a linear axis. */
+  readonly categories?: readonly string[] | undefined;
+  readonly lines: readonly ResponseLine[];
+  readonly limit?: Limit | undefined;
+  /** What the health of a point means, for the legend and the tooltips. */
+  readonly states?: Readonly<Partial<Record<Health, string>>>;
+}
+
+export interface ResponseLine {
+  readonly name: string;
+  /** Whether the points are joined. */
+  readonly isJoined: boolean;
+  readonly points: readonly ResponsePoint[];
+}
+
+export interface ResponsePoint {
+  readonly x: number;
+  readonly estimate: Estimate;
+  readonly health?: Health;
+  /** A word that is written next to the point, such as "today". */
+  readonly label?: string | undefined;
+  /** Further lines for the tooltip. */
+  readonly details?: readonly string[];
+}
+
+/** How a value compares with its baseline. `changed` is for a metric that is neither good nor bad. */
+export type Outcome = "better" | "worse" | "changed" | "same" | "unclear";
+
+/** The effect of changing one parameter at a time. */
+export interface TornadoChartData extends Chart, Quantity {
+  /** The largest effect comes first. */
+  readonly groups: readonly { readonly name: string; readonly bars: readonly TornadoBar[] }[];
+}
+
+export interface TornadoBar {
+  readonly from: string;
+  readonly to: string;
+  /** Null if a run on either side ended before the value could be measured. */
+  readonly difference: RankedDifference | null;
+  readonly outcome: Outcome;
+}
+
+export interface HeatMapData extends Chart {
+  readonly rowTitle: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly { readonly name: string; readonly cells: readonly (HeatCell | null)[] }[];
+  /** What the health of a cell means, for the legend and the tooltips. */
+  readonly states?: Readonly<Partial<Record<Health, string>>>;
+}
+
+/** A cell is coloured by its health, or else by its level. With neither, it is plain text. */
+export interface HeatCell {
+  readonly text: string;
+  /** A second, smaller line. */
+  readonly note?: string | undefined;
+  /** The number behind `text`, for the CSV file. */
+  readonly value?: number | null;
+  readonly health?: Health;
+  /** From 0 for the lightest colour to 1 for the darkest. */
+  readonly level?: number;
+  /** Further lines for the tooltip. */
+  readonly details?: readonly string[];
+}
+
+/** Two variants side by side, such as a scenario without and with a change. */
+export interface DifferenceData extends Chart {
+  readonly before: string;
+  readonly after: string;
+  readonly rows: readonly DifferenceRow[];
+}
+
+export interface DifferenceRow extends Quantity {
+  readonly label: string;
+  readonly before: Estimate;
+  readonly after: Estimate;
+  /** Over the replications that have a value on both sides. Null if there is none, or one is censored. */
+  readonly difference: RankedDifference | null;
+  readonly outcome: Outcome;
+  /** The outcome in words, such as "better" or "not significant". */
+  readonly outcomeText: string;
+}

@@ -1,0 +1,149 @@
+/** Compares two variants of a scenario metric by metric, such as the scenario without and with a change. */
+import { rankAll } from "../../analysis/statistics/ranking.js";
+import { type MeasuredRun, summarise } from "../../analysis/statistics/summary.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
+import type { MetricSummary } from "../report-input.js";
+import { shownMetrics } from "../shown-metrics.js";
+import { metricTitle } from "../summary/spread.js";
+import { countText } from "../words.js";
+import { significanceText } from "./chart-text.js";
+import type { DifferenceData, DifferenceRow, Estimate } from "./chart-types.js";
+import { directionOf, estimateOf, outcomeOf } from "./estimate.js";
+
+/** One side of a what-if. Runs with the same replication number must have had the same random seed. */
+export interface Side {
+  readonly name: string;
+  readonly runs: readonly Pick<MeasuredRun, "replication" | "metrics">[];
+}
+
+/** The number of workloads or Services for which a metric is shown. */
+const SUBJECTS_MAX = 3;
+const LOSS_METRICS = ["requestsLost", "writesLost"];
+
+/** `declared` are the metrics that the scenario names, which are always shown. */
+export function whatIfDifference(
+  before: Side,
+  after: Side,
+  declared: readonly MetricRef[] = [],
+): DifferenceData {
+  const sides = ["before", "after"] as const;
+  const runs = [before, after].flatMap((side, index) =>
+    side.runs.map((run) => ({ ...run, policy: sides[index] ?? "" })),
+  );
+  const { rows } = summarise(sides, runs);
+  const rankings = furtherRankings(sides, rows, [], declared);
+  return { ...differenceOf(sides, rows, rankings, declared.length), before: before.name, after: after.name };
+}
+
+/**
+ * Ranks the policies by `wanted` and by the metrics that every report shows, except those that are `ranked`
+ * already. The significance is corrected for all of these comparisons together.
+ */
+export function furtherRankings(
+  policies: readonly string[],
+  summary: readonly MetricSummary[],
+  ranked: readonly MetricRef[],
+  wanted: readonly MetricRef[] = [],
+): Ranking[] {
+  const names = new Map([...wanted, ...usualMetrics(summary)].map((name) => [keyOf(name), name]));
+  for (const name of ranked) names.delete(keyOf(name));
+  return rankAll(
+    [...names.values()].flatMap((name) => {
+      const metric = METRICS.Scenario.find(name.metric);
+      const rows = summary.filter((row) => row.metric === name.metric && row.of === name.of);
+      const candidates = policies.map((policy) => ({
+        name: policy,
+        runs: rows.find((row) => row.policy === policy)?.runs ?? [],
+      }));
+      return metric === undefined || rows.length === 0 ? [] : [{ metric, of: name.of, candidates }];
+    }),
+  );
+}
+
+/** Has one row for each ranking. The first `fixed` rows keep their place, and the changed ones follow. */
+export function differenceOf(
+  [before, after]: readonly [string, string],
+  summary: readonly MetricSummary[],
+  rankings: readonly Ranking[],
+  fixed: number,
+): DifferenceData {
+  const rows = rankings.map(({ metric, of, label, unit, rows: ranked }): DifferenceRow => {
+    const estimate = (policy: string): Estimate =>
+      estimateOf(summary.find((row) => row.policy === policy && row.metric === metric && row.of === of));
+    const sides = { before: estimate(before), after: estimate(after) };
+    const difference = ranked.find(({ name }) => name === after)?.difference ?? null;
+    return {
+      label: metricTitle(label, of),
+      unit,
+      ...sides,
+      difference,
+      ...outcomeFor(metric, sides, difference),
+    };
+  });
+  const order = ({ outcome }: DifferenceRow): number =>
+    ({ better: 0, worse: 0, changed: 1, unclear: 2, same: 3 })[outcome];
+  const runs = Math.max(0, ...rows.map((row) => Math.min(row.before.runCount, row.after.runCount)));
+  return {
+    title: "Before and after",
+    note:
+      runs > 1
+        ? `Means of ${countText(runs, "run")} with the same random seeds on both sides. ± is the 95 % confidence interval.`
+        : "One run on each side, with the same random seed. Add runs to see which differences hold.",
+    before,
+    after,
+    rows: [...rows.slice(0, fixed), ...rows.slice(fixed).sort((a, b) => order(a) - order(b))],
+  };
+}
+
+/** A single pair of runs must differ by this fraction of its value to be called better or worse. */
+const NOTICEABLE = 0.05;
+
+function outcomeFor(
+  metric: string,
+  { before, after }: Pick<DifferenceRow, "before" | "after">,
+  difference: RankedDifference | null,
+): Pick<DifferenceRow, "outcome" | "outcomeText"> {
+  if (difference === null) {
+    if (before.runCount === 0 || after.runCount === 0)
+      return { outcome: "unclear", outcomeText: "measured on one side only" };
+    const [always, never] = [
+      (side: Estimate) => side.censored === side.runCount,
+      (side: Estimate) => side.censored === 0,
+    ];
+    if (always(before) && never(after)) return { outcome: "better", outcomeText: "now reached" };
+    if (never(before) && always(after)) return { outcome: "worse", outcomeText: "no longer reached" };
+    return { outcome: "unclear", outcomeText: "cannot be compared" };
+  }
+  const outcome = outcomeOf(metric, difference);
+  if (outcome === "same") return { outcome, outcomeText: "unchanged" };
+  if (outcome !== "unclear") return { outcome, outcomeText: outcome };
+  // What matters in a success rate is the part that fails.
+  const sizes = [before, after].map(({ mean }) =>
+    metric === "availability" ? 1 - (mean ?? 0) : (mean ?? 0),
+  );
+  if (difference.halfWidth !== null || Math.abs(difference.mean) < NOTICEABLE * Math.max(...sizes))
+    return { outcome, outcomeText: significanceText(difference) };
+  const direction = directionOf(metric, difference.mean);
+  return { outcome: direction, outcomeText: `${direction} in this run` };
+}
+
+/** A metric is shown for the cluster if it is measured there, and otherwise for the subjects with the highest values. */
+function usualMetrics(summary: readonly MetricSummary[]): MetricRef[] {
+  const [first = "", ...others] = shownMetrics("report", summary).map(({ name }): string => name);
+  const size = ({ mean, censored }: MetricSummary): number => (censored > 0 ? Number.MAX_VALUE : (mean ?? 0));
+  return [first, ...LOSS_METRICS, ...others].flatMap((metric) => {
+    const rows = summary
+      .filter((row) => row.metric === metric && size(row) > 0)
+      .sort((a, b) => size(b) - size(a));
+    const subjects = [...new Set(rows.map(({ of }) => of))];
+    return (subjects.includes("cluster") ? ["cluster"] : subjects.slice(0, SUBJECTS_MAX)).map((of) => ({
+      metric,
+      of,
+    }));
+  });
+}
+
+function keyOf({ metric, of }: MetricRef): string {
+  return `${metric} ${of}`;
+}

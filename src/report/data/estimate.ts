@@ -1,0 +1,59 @@
+/** Converts the statistics of a metric into what the charts draw. */
+import { METRICS } from "../../base/metrics/metric-table.js";
+import type { RankedDifference } from "../../base/metrics/ranking.js";
+import { worseFirst } from "../../base/metrics/run-values.js";
+import type { EvaluatedObjective, MetricSummary } from "../report-input.js";
+import type { Estimate, Limit, Outcome } from "./chart-types.js";
+
+/** More single runs than this cannot be told apart in a chart. */
+const RUNS_MAX = 40;
+
+export function estimateOf(row: MetricSummary | undefined): Estimate {
+  if (row === undefined) return exactEstimate(null);
+  const { metric, unit, mean, ci95Low, ci95High, n, censored, runs = [] } = row;
+  const sorted = runs.toSorted(worseFirst(betterOf(metric) === "higher" ? "higher" : "lower"));
+  const kept = Math.min(RUNS_MAX, sorted.length);
+  return {
+    mean,
+    interval:
+      ci95Low === null || ci95High === null
+        ? null
+        : [Math.max(0, ci95Low), unit === "share" ? Math.min(Math.max(1, mean ?? 1), ci95High) : ci95High],
+    runCount: n + censored,
+    censored,
+    runs: Array.from({ length: kept }, (_, rank) =>
+      Math.round((rank * (sorted.length - 1)) / (kept - 1 || 1)),
+    ).flatMap((index) => sorted[index] ?? []),
+  };
+}
+
+/** A value that was computed and not simulated, such as a cost. */
+export function exactEstimate(value: number | null): Estimate {
+  return { mean: value, interval: null, runCount: 0, censored: 0, runs: [] };
+}
+
+export function betterOf(metric: string): "higher" | "lower" | "neither" {
+  return METRICS.Scenario.find(metric)?.better ?? "neither";
+}
+
+export function outcomeOf(metric: string, difference: RankedDifference | null): Outcome {
+  if (difference === null) return "unclear";
+  if (difference.mean === 0 && !difference.halfWidth) return "same";
+  return difference.significant ? directionOf(metric, difference.mean) : "unclear";
+}
+
+/** Whether a change by `amount` is an improvement. */
+export function directionOf(metric: string, amount: number): Outcome {
+  const better = betterOf(metric);
+  if (better === "neither") return "changed";
+  return amount > 0 === (better === "higher") ? "better" : "worse";
+}
+
+/** The line for an objective. `label` gives its bound as text. */
+export function limitOf({ atLeast, atMost = 0 }: EvaluatedObjective["objective"], label: string): Limit {
+  return {
+    value: atLeast ?? atMost,
+    label: `objective: ${label}`,
+    excludes: atLeast === undefined ? "above" : "below",
+  };
+}

@@ -1,0 +1,110 @@
+/** The card around every chart: its title, the tooltip, the table of its numbers and the downloads. */
+import "./charts.css";
+import type { ComponentChildren } from "preact";
+import { useMemo, useState } from "preact/hooks";
+import type { ChartTable } from "../../data/chart-tables.js";
+import type { Chart } from "../../data/chart-types.js";
+import { type CsvCell, csvText } from "../../data/csv.js";
+import { Button, Tooltip } from "../common/controls.js";
+import { download } from "../common/download.js";
+import { Card } from "../common/page.js";
+import { DataTable } from "../common/table.js";
+import { useSize } from "../common/use-size.js";
+import { svgFileText } from "./svg-file.js";
+
+interface ChartFrameProps {
+  readonly chart: Chart;
+  readonly table: ChartTable;
+  /** Draws one `svg` element for the available width in pixels. */
+  readonly children: (width: number) => ComponentChildren;
+}
+
+const WIDTH_MIN = 280;
+
+interface Hover {
+  readonly x: number;
+  readonly y: number;
+  readonly lines: readonly string[];
+}
+
+export function ChartFrame({ chart: { title, note }, table, children }: ChartFrameProps) {
+  const [ref, { width }] = useSize();
+  const [hover, setHover] = useState<Hover>();
+  const [showsTable, setShowsTable] = useState(false);
+  const follow = ({ target, clientX: x, clientY: y }: PointerEvent): void => {
+    const tip =
+      target instanceof Element ? target.closest("[data-tip]")?.getAttribute("data-tip") : undefined;
+    setHover(tip ? { x, y, lines: tip.split("\n") } : undefined);
+  };
+  const saveSvg = (): void => {
+    const svg = ref.current?.querySelector("svg");
+    if (svg) download(fileName(title, "svg"), svgFileText(svg, title), "image/svg+xml");
+  };
+  const actions = (
+    <>
+      <Button aria-pressed={showsTable} onClick={() => setShowsTable(!showsTable)}>
+        Table
+      </Button>
+      <Button onClick={saveSvg}>SVG</Button>
+      <CsvButton title={title} table={table} />
+    </>
+  );
+  return (
+    <Card title={title} note={note} actions={actions} class="chart-card">
+      <div
+        class="chart"
+        ref={ref}
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a chart that scrolls must be reachable by keyboard
+        tabIndex={0}
+        onPointerMove={follow}
+        onPointerDown={follow}
+        onPointerLeave={() => setHover(undefined)}
+      >
+        <Drawing width={width} draw={children} />
+      </div>
+      {hover && (
+        <Tooltip x={hover.x} y={hover.y}>
+          <b>{hover.lines[0]}</b>
+          {hover.lines.slice(1).map((line) => (
+            <p key={line}>{line}</p>
+          ))}
+        </Tooltip>
+      )}
+      {showsTable && <Numbers title={title} table={table} />}
+    </Card>
+  );
+}
+
+/** Keeps the chart from being laid out again on every move of the pointer. */
+function Drawing({ width, draw }: { readonly width: number; readonly draw: ChartFrameProps["children"] }) {
+  return useMemo(() => <>{width > 0 && draw(Math.max(WIDTH_MIN, width))}</>, [width, draw]);
+}
+
+export function CsvButton({ title, table }: { readonly title: string; readonly table: ChartTable }) {
+  return <Button onClick={() => download(fileName(title, "csv"), csvText(table), "text/csv")}>CSV</Button>;
+}
+
+/** The attribute that gives an element of a chart its tooltip. The first line is the heading. */
+export function tip(lines: readonly string[]): { "data-tip": string } {
+  return { "data-tip": lines.filter((line) => line !== "").join("\n") };
+}
+
+function Numbers({
+  title,
+  table: [header = [], ...rows],
+}: {
+  readonly title: string;
+  readonly table: ChartTable;
+}) {
+  const columns = header.map((name, index) => ({
+    title: String(name),
+    numeric: rows.some((row) => typeof row[index] === "number"),
+    cell: ({ [index]: cell }: readonly CsvCell[]) =>
+      String(typeof cell === "number" ? Number(cell.toPrecision(6)) : (cell ?? "")),
+  }));
+  return <DataTable label={title} columns={columns} rows={rows} />;
+}
+
+function fileName(title: string, extension: string): string {
+  return `${(title.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? ["chart"]).join("-")}.${extension}`;
+}

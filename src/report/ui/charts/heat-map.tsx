@@ -1,0 +1,180 @@
+/** A matrix of results. A cell is coloured by its health or by the size of its value, and always has its text. */
+import type { ComponentChildren } from "preact";
+import { heatMapTable } from "../../data/chart-tables.js";
+import { NO_VALUE } from "../../data/chart-text.js";
+import type { HeatCell, HeatMapData } from "../../data/chart-types.js";
+import { ChartFrame, tip } from "./frame.js";
+import { HealthDot, legendOf, stateEntries } from "./marks.js";
+import { fittedText, textWidth, widestText, wrappedText } from "./text.js";
+
+export interface CellIndex {
+  readonly row: number;
+  readonly column: number;
+}
+
+interface HeatMapProps {
+  readonly data: HeatMapData;
+  readonly selected?: CellIndex | undefined;
+  /** If it is given, the cells with a health state are buttons. */
+  readonly onSelect?: (cell: CellIndex) => void;
+  /** A picture between each row's name and its cells. */
+  readonly picture?: {
+    readonly title: string;
+    readonly width: number;
+    readonly height: number;
+    readonly draw: (row: number) => ComponentChildren;
+  };
+}
+
+const CELL_WIDTH_MIN = 92;
+const NAME_WIDTH_MAX = 260;
+const HEADER_LINE = 15;
+const GAP = 4;
+
+export function HeatMap(props: HeatMapProps) {
+  return (
+    <ChartFrame chart={props.data} table={heatMapTable(props.data)}>
+      {(width) => <Drawing {...props} available={width} />}
+    </ChartFrame>
+  );
+}
+
+function Drawing({
+  data,
+  selected,
+  onSelect,
+  picture,
+  available,
+}: HeatMapProps & { readonly available: number }) {
+  const { rowTitle, columns, rows, states } = data;
+  const cells = rows.flatMap((row) => row.cells);
+  const nameWidth =
+    Math.min(
+      NAME_WIDTH_MAX,
+      0.4 * available,
+      widestText([rowTitle, ...rows.map(({ name }) => name)], 13, 600),
+    ) + 14;
+  const left = nameWidth + (picture ? picture.width + 10 : 0);
+  const cellWidth = Math.max(CELL_WIDTH_MIN, (available - left) / columns.length);
+  const width = Math.floor(left + columns.length * cellWidth);
+  const rowHeight = Math.max(cells.some((cell) => cell?.note) ? 44 : 32, (picture?.height ?? 0) + GAP);
+  const headers = columns.map((column) => wrappedText(column, cellWidth - 8, 3, 12, 600));
+  const top = HEADER_LINE * Math.max(...headers.map(({ length }) => length)) + 8;
+  const bottom = top + rows.length * rowHeight;
+  const legend = legendOf(
+    stateEntries(
+      states,
+      cells.map((cell) => cell?.health),
+    ),
+    available,
+  );
+  return (
+    <svg
+      width={width}
+      height={bottom + legend.height + 6}
+      role={onSelect ? "group" : "img"}
+      aria-label={`${data.title}. The table has the values.`}
+    >
+      <g class="chart-header" transform={`translate(0 ${top - 14})`}>
+        <text x={2}>{fittedText(rowTitle, nameWidth - 10, 12, 600)}</text>
+        <text x={nameWidth}>{picture?.title}</text>
+        {headers.flatMap((lines, column) =>
+          lines.map((line, index) => (
+            <text
+              key={`${column} ${line}`}
+              class="chart-middle"
+              x={left + (column + 0.5) * cellWidth - GAP / 2}
+              y={(index + 1 - lines.length) * HEADER_LINE}
+            >
+              {line}
+            </text>
+          )),
+        )}
+      </g>
+      {rows.map(({ name, cells: own }, row) => (
+        <g key={name} transform={`translate(0 ${top + row * rowHeight})`}>
+          <text class="chart-strong" x={2} y={(rowHeight - GAP) / 2} {...tip([name])}>
+            {fittedText(name, nameWidth - 14, 13, 600)}
+          </text>
+          {picture && <g transform={`translate(${nameWidth} 0)`}>{picture.draw(row)}</g>}
+          {own.map((cell, column) => (
+            <g key={columns[column]} transform={`translate(${left + column * cellWidth} 0)`}>
+              <Cell
+                cell={cell ?? { text: NO_VALUE }}
+                name={`${name}, ${columns[column]}`}
+                state={(cell?.health && states?.[cell.health]) ?? ""}
+                width={cellWidth - GAP}
+                height={rowHeight - GAP}
+                isSelected={selected?.row === row && selected.column === column}
+                onSelect={cell?.health && onSelect && (() => onSelect({ row, column }))}
+              />
+            </g>
+          ))}
+        </g>
+      ))}
+      <g transform={`translate(0 ${bottom + 6})`}>{legend.items}</g>
+    </svg>
+  );
+}
+
+interface CellProps {
+  readonly cell: HeatCell;
+  readonly name: string;
+  readonly state: string;
+  readonly width: number;
+  readonly height: number;
+  readonly isSelected: boolean;
+  readonly onSelect: (() => void) | undefined;
+}
+
+function Cell({
+  cell: { text, note = "", health, level, details = [] },
+  name,
+  state,
+  width,
+  height,
+  isSelected,
+  onSelect,
+}: CellProps) {
+  const iconWidth = health ? 22 : 0;
+  const shown = fittedText(text, width - iconWidth - 6, 13, 600);
+  const start = (width - iconWidth - textWidth(shown, 13, 600)) / 2;
+  const y = height / 2 - (note ? 7 : 0);
+  const button = onSelect && {
+    role: "button" as const,
+    tabindex: 0,
+    "aria-label": `${name}: ${[text, note, state].filter((part) => part !== "").join(", ")}`,
+    "aria-pressed": isSelected,
+    onClick: onSelect,
+    onKeyDown: (event: KeyboardEvent) => {
+      if (event.key !== "Enter" && event.key !== " ") return;
+      event.preventDefault();
+      onSelect();
+    },
+  };
+  return (
+    <g
+      class="chart-cell"
+      data-health={health}
+      data-shaded={level !== undefined}
+      {...button}
+      {...tip([name, state, text, note, ...details])}
+    >
+      <rect
+        width={width}
+        height={height}
+        rx={5}
+        fill-opacity={level === undefined ? 1 : 0.06 + 0.44 * level}
+      />
+      {health && <HealthDot health={health} x={start + 8} y={y} />}
+      <text class="chart-strong" x={start + iconWidth} y={y}>
+        {shown}
+      </text>
+      {note && (
+        <text class="chart-cell-note chart-middle" x={width / 2} y={y + 17}>
+          {fittedText(note, width - 6, 11.5)}
+        </text>
+      )}
+    </g>
+  );
+}

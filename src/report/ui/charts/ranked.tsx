@@ -1,0 +1,182 @@
+/** Ranks candidates by one metric. Each row shows the mean, its confidence interval and the single runs. */
+import { estimatesAxis, scaleOf } from "../../data/chart-axis.js";
+import { rankedTable } from "../../data/chart-tables.js";
+import {
+  differenceText,
+  estimateLines,
+  meanText,
+  significanceText,
+  spreadNote,
+  tickText,
+} from "../../data/chart-text.js";
+import type { RankedChartData, RankedChartRow } from "../../data/chart-types.js";
+import { ChartFrame, tip } from "./frame.js";
+import { EstimateMarks } from "./marks.js";
+import { fittedText, textWidth, widestText } from "./text.js";
+
+const GAP = 18;
+const AXIS_HEIGHT = 22;
+/** With less room than this beside the texts, the marks go on a line of their own. */
+const PLOT_WIDTH_MIN = 190;
+
+export function RankedChart({ data }: { readonly data: RankedChartData }) {
+  return (
+    <ChartFrame chart={data} table={rankedTable(data)}>
+      {(width) => <Drawing data={data} width={width} />}
+    </ChartFrame>
+  );
+}
+
+function Drawing({ data, width }: { readonly data: RankedChartData; readonly width: number }) {
+  const { rows, limit, unit } = data;
+  const texts = rows.map((row) => textsOf(row, data));
+  const { isStacked, nameWidth, left, right, valueEnd, rowHeight } = layoutOf(data, texts, width);
+  const estimates = rows.map(({ estimate }) => estimate);
+  // A value that was not simulated has no spread to zoom in on.
+  const others = [
+    ...(limit ? [limit.value] : []),
+    ...(estimates.every(({ runCount }) => runCount === 0) ? [0] : []),
+  ];
+  const axis = estimatesAxis(estimates, others, unit, (right - left) / 95);
+  const x = scaleOf(axis, left, right);
+  const top = limit ? 18 : 0;
+  const bottom = top + rows.length * rowHeight;
+  return (
+    <svg
+      width={width}
+      height={bottom + AXIS_HEIGHT}
+      role="img"
+      aria-label={`${data.title}. ${rows.map(({ name }, index) => `${name}: ${texts[index]?.value}`).join("; ")}`}
+    >
+      {axis.ticks.map((tick) => (
+        <g key={tick}>
+          {!isStacked && <line class="chart-grid" x1={x(tick)} x2={x(tick)} y1={top} y2={bottom} />}
+          <text class="chart-small chart-middle" x={x(tick)} y={bottom + 12}>
+            {tickText(tick, data)}
+          </text>
+        </g>
+      ))}
+      {limit && (
+        <g>
+          <line class="chart-limit" x1={x(limit.value)} x2={x(limit.value)} y1={top - 2} y2={bottom} />
+          <text
+            class="chart-small chart-middle"
+            x={Math.min(
+              width - textWidth(limit.label, 12) / 2,
+              Math.max(textWidth(limit.label, 12) / 2, x(limit.value)),
+            )}
+            y={7}
+          >
+            {limit.label}
+          </text>
+        </g>
+      )}
+      {rows.map(({ name, estimate, isLeading }, index) => {
+        const { value, valueNote, change, changeNote } = texts[index] ?? NO_TEXTS;
+        const y = isStacked ? rowHeight - 14 : rowHeight / 2;
+        const [first, second] = isStacked || valueNote || changeNote ? [13, 29] : [y, y];
+        const versus = change && changeNote ? `Against ${data.baseline}: ${change}, ${changeNote}` : "";
+        return (
+          <g
+            key={name}
+            class="chart-row"
+            data-series={isLeading ? 0 : "other"}
+            transform={`translate(0 ${top + index * rowHeight})`}
+            {...tip([name, ...estimateLines(estimate, data), versus])}
+          >
+            <rect class="chart-hover" width={width} height={rowHeight} rx={4} />
+            <text class={isLeading ? "chart-strong" : ""} x={2} y={isStacked ? first : y}>
+              {fittedText(name, nameWidth, 13, 600)}
+            </text>
+            {axis.min === 0 && estimate.mean !== null ? (
+              <rect
+                class="chart-bar"
+                x={left}
+                y={y - 9}
+                width={Math.max(1, x(estimate.mean) - left)}
+                height={18}
+                rx={2}
+              />
+            ) : (
+              <line class="chart-grid" x1={left} x2={right} y1={y} y2={y} />
+            )}
+            <EstimateMarks
+              name={name}
+              estimate={estimate}
+              quantity={data}
+              axis={axis}
+              at={(at, aside) => [x(at), y + aside]}
+            />
+            {estimate.mean !== null && estimate.runCount > 0 && (
+              <circle class="chart-mean" cx={x(estimate.mean)} cy={y} r={6} />
+            )}
+            <text class="chart-strong chart-end" x={valueEnd} y={first}>
+              {value}
+            </text>
+            <text class="chart-small chart-end" x={valueEnd} y={second}>
+              {valueNote}
+            </text>
+            <text
+              class={isStacked ? "chart-small" : "chart-end"}
+              x={isStacked ? 2 : width - 2}
+              y={isStacked ? second : first}
+            >
+              {isStacked && change && rows[index]?.difference
+                ? `${change}${rows[index].difference.significant ? "" : " (n.s.)"}`
+                : change}
+            </text>
+            {!isStacked && (
+              <text class="chart-small chart-end" x={width - 2} y={second}>
+                {changeNote}
+              </text>
+            )}
+          </g>
+        );
+      })}
+    </svg>
+  );
+}
+
+const NO_TEXTS = { value: "", valueNote: "", change: "", changeNote: "" };
+type RowTexts = typeof NO_TEXTS;
+
+function textsOf({ name, estimate, difference }: RankedChartRow, data: RankedChartData): RowTexts {
+  return {
+    value: meanText(estimate, data),
+    valueNote: spreadNote(estimate, data),
+    change: difference ? differenceText(difference, data) : name === data.baseline ? "baseline" : "",
+    changeNote: difference ? significanceText(difference) : "",
+  };
+}
+
+function layoutOf({ rows }: RankedChartData, texts: readonly RowTexts[], width: number) {
+  const widest = (key: keyof RowTexts, sizePx: number, weight = 400): number =>
+    widestText(
+      texts.map((text) => text[key]),
+      sizePx,
+      weight,
+    );
+  const valueWidth = Math.max(widest("value", 13, 600), widest("valueNote", 12));
+  const changeWidth = Math.max(widest("change", 13), widest("changeNote", 12));
+  const nameWidth = Math.min(
+    0.35 * width,
+    widestText(
+      rows.map(({ name }) => name),
+      13,
+      600,
+    ),
+  );
+  const valueEnd = width - 2 - (changeWidth > 0 ? changeWidth + GAP : 0);
+  const [left, right] = [nameWidth + GAP, valueEnd - valueWidth - GAP];
+  if (right - left >= PLOT_WIDTH_MIN)
+    return { isStacked: false, nameWidth, left, right, valueEnd, rowHeight: 42 };
+  const stackedNameWidth = width - widest("value", 13, 600) - GAP;
+  return {
+    isStacked: true,
+    nameWidth: stackedNameWidth,
+    left: 24,
+    right: width - 28,
+    valueEnd: width - 2,
+    rowHeight: 66,
+  };
+}

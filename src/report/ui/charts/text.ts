@@ -1,0 +1,49 @@
+/** SVG neither wraps nor shortens text, so the charts measure it. */
+
+/** The font size of the charts' labels, as in charts.css. */
+const LABEL_PX = 13;
+
+let context: CanvasRenderingContext2D | null | undefined;
+let family = "";
+
+export function textWidth(text: string, sizePx = LABEL_PX, weight = 400): number {
+  context ??= document.createElement("canvas").getContext("2d");
+  family ||= getComputedStyle(document.body).fontFamily;
+  if (context === null) return 0.6 * sizePx * text.length;
+  context.font = `${weight} ${sizePx}px ${family}`;
+  return context.measureText(text).width;
+}
+
+export function widestText(texts: readonly string[], sizePx = LABEL_PX, weight = 400): number {
+  return Math.ceil(Math.max(0, ...texts.map((text) => textWidth(text, sizePx, weight))));
+}
+
+/** Cuts a text in the middle, because similar names differ at either end. */
+export function fittedText(text: string, width: number, sizePx = LABEL_PX, weight = 400): string {
+  let fitted = text;
+  for (
+    let half = Math.min(100, text.length >> 1);
+    half > 1 && textWidth(fitted, sizePx, weight) > width;
+    half--
+  )
+    fitted = `${text.slice(0, half)}…${text.slice(1 - half)}`;
+  return fitted;
+}
+
+/** Breaks a text after spaces, hyphens and slashes. The last line is shortened if the text needs more lines. */
+export function wrappedText(
+  text: string,
+  width: number,
+  linesMax: number,
+  sizePx = LABEL_PX,
+  weight = 400,
+): string[] {
+  const lines: string[] = [];
+  for (const part of text.split(/(?<=[ /-])/)) {
+    const joined = `${lines.at(-1)}${part}`;
+    const fits = lines.length === linesMax || textWidth(joined.trimEnd(), sizePx, weight) <= width;
+    if (lines.length > 0 && fits) lines[lines.length - 1] = joined;
+    else lines.push(part);
+  }
+  return lines.map((line) => fittedText(line.trimEnd(), width, sizePx, weight));
+}
