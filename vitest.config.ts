@@ -6,7 +6,6 @@ const BUILT = [
   "test/analysis/runner/**/*.test.ts",
   "test/library/**/*.test.ts",
   "test/docs/manual.test.ts",
-  "test/report/page.test.ts",
 ];
 
 /** Tests that inject a bug by mocking a module, and therefore need their own copies of the modules. */

@@ -4,6 +4,7 @@
  */
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model.js";
+import { type RunReport, runReportOf } from "../../report/data/run.js";
 import type { ReportInput } from "../../report/report-input.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
@@ -21,12 +22,12 @@ import {
 } from "../input/open-scenario.js";
 import { openVariant } from "../input/open-study.js";
 import type { ExperimentInputOptions } from "../input/options.js";
-import { inputsOfScenario, policyFiles } from "../input/provenance.js";
+import { inputsOfScenario, policyFiles, replicationCommand } from "../input/provenance.js";
 import { type ExperimentInputs, writeResult } from "../results/csv.js";
 import { unmeasuredWarnings } from "../results/rankings.js";
 import { runRenderer } from "../results/rendered-runs.js";
 import { reportInputOf } from "../results/report-input.js";
-import { reportPage } from "../results/report-page.js";
+import { reportFile } from "../results/report-page.js";
 import type { RenderedRun } from "../results/scenario-tables.js";
 import {
   type CompactResult,
@@ -49,6 +50,9 @@ export interface ScenarioDetails {
   readonly answer: Summary;
   /** The same result in the form that the reports take. */
   readonly report: ReportInput;
+  readonly inputs: ExperimentInputs;
+  /** Warnings about the input files. */
+  readonly warnings: readonly string[];
 }
 
 interface Setup {
@@ -74,8 +78,9 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     );
     const { model, eventsOf } = scenario;
     const runWarnings = result.replications.flatMap((run) => run.warnings);
+    const details: ScenarioDetails = { kind: "Scenario", result, model, answer, report, inputs, warnings };
     return {
-      details: { kind: "Scenario", result, model, answer, report },
+      details,
       verdicts,
       warnings: [
         ...new Set([
@@ -86,13 +91,27 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       ],
       write: (folder) =>
         writeResult(folder, result, { version: VERSION, events: eventsOf !== undefined, inputs }, [
-          reportPage(report, result.replications, model, warnings),
+          reportFile(runReport(details)),
         ]),
     };
   },
   describeFailure: ({ scenario, repeat, nodes }, run) =>
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
+
+export function runReport({ result, model, answer, report, inputs, warnings }: ScenarioDetails): RunReport {
+  const pools = model.autoscaling?.nodes?.groups ?? [];
+  return runReportOf({
+    input: report,
+    summary: answer,
+    runs: result.replications,
+    warnings,
+    files: inputs.files,
+    command: (replication) =>
+      replication === undefined ? inputs.command : replicationCommand(inputs, replication),
+    prices: Object.fromEntries(pools.map(({ name, price }) => [name, price])),
+  });
+}
 
 export async function openScenarioExperiment(
   file: string,

@@ -84,6 +84,17 @@ export function inputsOfStudy(
   };
 }
 
+/** Narrows the command of `inputs`, which ends with the options of `overrides`, to a single replication. */
+export function replicationCommand({ command, overrides }: ExperimentInputs, replication: number): string {
+  const optionsText = (options: Overrides): string =>
+    optionWords(options)
+      .map((word) => ` ${quoted(word)}`)
+      .join("");
+  const { replications: _count, ...others } = overrides as Overrides;
+  const start = command.slice(0, command.length - optionsText(overrides as Overrides).length);
+  return start + optionsText({ ...others, replication: String(replication) });
+}
+
 /** The paths of the user's policy files. */
 export function policyFiles({ policies }: ScenarioModel): string[] {
   return policies.flatMap(({ file }) => (file === undefined ? [] : [file]));

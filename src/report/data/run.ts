@@ -1,6 +1,101 @@
 /** The data of the report on a scenario's runs. */
+import type { CompactRun } from "../../base/metrics/replication.js";
+import { durationText } from "../../base/units/duration-text.js";
+import type { ReportInput } from "../report-input.js";
+import { proseOf } from "../summary/prose.js";
+import { PolicyResults } from "../summary/spread.js";
+import type { Summary } from "../summary/types.js";
+import { countText } from "../words.js";
 import type { ReportBase } from "./report.js";
+import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
+import { type Cause, causesOf } from "./run-causes.js";
+import { highlightsOf } from "./run-highlights.js";
+import { type RunScreenData, runScreenOf } from "./run-screen.js";
+import { type ResultTable, resultTables } from "./run-tables.js";
+import { scenarioVerdict } from "./verdict.js";
 
 export interface RunReport extends ReportBase {
   readonly kind: "run";
+  readonly screen: RunScreenData;
+  readonly sections: RunSectionsData;
+}
+
+/** What follows the first screen. */
+export interface RunSectionsData {
+  /** The policy that the sections describe, if there are several. Otherwise "". */
+  readonly policy: string;
+  readonly causes: readonly Cause[];
+  readonly breakdowns: readonly Breakdown[];
+  readonly findings: readonly string[];
+  readonly tables: readonly ResultTable[];
+  /** Warnings, including the parts of the input that are not modelled. */
+  readonly warnings: readonly string[];
+  readonly provenance: Provenance;
+}
+
+export interface Provenance {
+  readonly facts: readonly (readonly [label: string, value: string])[];
+  /** They are run in the scenario's folder. */
+  readonly commands: readonly { readonly label: string; readonly command: string }[];
+  readonly files: readonly { readonly file: string; readonly sha256: string | null }[];
+}
+
+export interface RunReportInput {
+  readonly input: ReportInput;
+  readonly summary: Summary;
+  readonly runs: readonly CompactRun[];
+  /** The warnings about the input files. */
+  readonly warnings: readonly string[];
+  readonly files: Provenance["files"];
+  /** Returns the command that repeats one replication, or by default all of them. */
+  readonly command: (replication?: number) => string;
+  /** The hourly price of one node, by the name of its pool. */
+  readonly prices?: Readonly<Record<string, number>> | undefined;
+}
+
+export function runReportOf(parts: RunReportInput): RunReport {
+  const { input, summary, runs, warnings } = parts;
+  const results = new PolicyResults(input, summary.policy);
+  const ofPolicy = runs.filter(({ policy }) => policy === summary.policy);
+  const causes = causesOf(summary);
+  const breakdowns = breakdownsOf(ofPolicy);
+  const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
+  return {
+    kind: "run",
+    name: input.name,
+    verdict: scenarioVerdict(summary, input),
+    text: [...paragraphs.slice(1), ...items, ...summary.objectives.map(({ text }) => `Objective ${text}`)],
+    screen: runScreenOf(parts, highlightsOf({ summary, results, runs: ofPolicy, causes, breakdowns })),
+    sections: {
+      policy: input.policies.length > 1 ? summary.policy : "",
+      causes,
+      breakdowns,
+      findings: [summary.incident, ...summary.findings].filter((text) => text !== ""),
+      tables: resultTables(input, summary, results, ofPolicy),
+      warnings: [...new Set([...warnings, ...runs.flatMap((run) => run.warnings)])],
+      provenance: provenanceOf(parts),
+    },
+  };
+}
+
+function provenanceOf({ input, summary: { worstRun }, runs, files, command }: RunReportInput): Provenance {
+  const { policies, replications, seed, warmUpUs, horizonUs, kubernetesVersion } = input;
+  const planned = replications * policies.length;
+  const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
+  return {
+    facts: [
+      [policies.length === 1 ? "Policy" : "Policies", policies.join(", ")],
+      ["Runs", `${runs.length < planned ? `${runs.length} of ` : ""}${countText(planned, "run")}`],
+      ["Measured", `${durationText(horizonUs - warmUpUs)}${warmUp}`],
+      ["Seed", seed],
+      ...(kubernetesVersion === undefined ? [] : [["Kubernetes", kubernetesVersion] as const]),
+    ],
+    commands: [
+      { label: "Repeat all runs", command: command() },
+      ...(worstRun === null || replications === 1
+        ? []
+        : [{ label: "Replay the worst run", command: command(worstRun.replication) }]),
+    ],
+    files,
+  };
 }

@@ -1,0 +1,103 @@
+/**
+ * The recovery breakdowns of the report. Each bar is the slowest recovery of one workload in any run. A mean
+ * over runs is not shown, because it can describe a recovery that no run had.
+ */
+import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
+import type { FailureRow, Replication } from "../../base/metrics/replication.js";
+import { worseFirst } from "../../base/metrics/run-values.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { SECOND } from "../../base/units/time.js";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
+import { nameText } from "../words.js";
+import { STAGE_LABELS } from "./timeline-recovery.js";
+import type { StageGroup } from "./timeline-types.js";
+
+export interface Breakdown {
+  /** What has recovered at the end: the success rate or the number of replicas. */
+  readonly kind: "users" | "capacity";
+  /** The workloads that did not recover come first, and then the slowest. */
+  readonly bars: readonly RecoveryBar[];
+  /** The number of further workloads, which all recovered sooner or did not recover either. */
+  readonly omitted: number;
+}
+
+export interface RecoveryBar {
+  readonly workload: string;
+  /** The slowest recovery that was completed. It is null if there was none. */
+  readonly slowest: {
+    readonly replication: number;
+    readonly seconds: number;
+    readonly stages: readonly Stage[];
+  } | null;
+  /** The number of runs that ended before the workload had recovered. */
+  readonly unrecoveredRuns: number;
+  readonly runs: number;
+}
+
+export interface Stage {
+  readonly label: string;
+  /** The event that ends the stage, as a clause. */
+  readonly until: string;
+  readonly group: StageGroup;
+  readonly seconds: number;
+}
+
+type Run = Pick<Replication, "replication" | "failures">;
+
+const BARS_MAX = 8;
+
+export function breakdownsOf(runs: readonly Run[]): Breakdown[] {
+  const rows = runs.flatMap(({ replication, failures }) => failures.map((row) => ({ replication, row })));
+  const workloads = [...groupedBy(rows, ({ row }) => row.workload)];
+  return (["users", "capacity"] as const).flatMap((kind) => {
+    const bars = workloads
+      // The pods of a DaemonSet return only when their node does.
+      .filter(([workload]) => kind === "users" || workloadKindOfSubject(workload)?.label !== "DaemonSet")
+      .map(([workload, own]) => barOf(workload, own, kind, runs.length))
+      .filter(({ slowest, unrecoveredRuns }) => slowest !== null || unrecoveredRuns > 0)
+      .sort(
+        (a, b) =>
+          b.unrecoveredRuns - a.unrecoveredRuns || (b.slowest?.seconds ?? 0) - (a.slowest?.seconds ?? 0),
+      );
+    const omitted = Math.max(0, bars.length - BARS_MAX);
+    return bars.length === 0 ? [] : { kind, bars: bars.slice(0, BARS_MAX), omitted };
+  });
+}
+
+function barOf(
+  workload: string,
+  rows: readonly { readonly replication: number; readonly row: FailureRow }[],
+  kind: Breakdown["kind"],
+  runs: number,
+): RecoveryBar {
+  const recoveries = rows.map(({ replication, row }) => ({ replication, row, ...recoveryOf(row, kind) }));
+  const unrecovered = recoveries.filter(({ censored }) => censored).map(({ replication }) => replication);
+  const [slowest] = recoveries.filter(({ value }) => value > 0).sort(worseFirst("lower"));
+  return {
+    workload: nameText(workload),
+    slowest: slowest
+      ? { replication: slowest.replication, seconds: slowest.value, stages: stagesOf(slowest.row, kind) }
+      : null,
+    unrecoveredRuns: new Set(unrecovered).size,
+    runs,
+  };
+}
+
+/** `value` is in seconds. It is 0 if the failure did no harm or the recovery was not completed. */
+function recoveryOf(row: FailureRow, kind: Breakdown["kind"]): { value: number; censored: boolean } {
+  const { rtoUs, rtoAtLeastUs = 0, censored, capacity } = row;
+  return kind === "users"
+    ? { value: (rtoUs ?? 0) / SECOND, censored: censored && rtoAtLeastUs > 0 }
+    : { value: (capacity?.fullUs ?? 0) / SECOND, censored: (capacity?.missingPods ?? 0) > 0 };
+}
+
+function stagesOf({ users = [], capacity }: FailureRow, kind: Breakdown["kind"]): Stage[] {
+  const spans =
+    kind === "users"
+      ? users.map((span) => ({ ...span, until: USER_STAGES[span.stage] }))
+      : (capacity?.spans ?? []).map((span) => ({ ...span, until: CAPACITY_STAGES[span.stage] }));
+  return spans.map(({ stage, until, fromUs, toUs }) => {
+    const [label, group] = STAGE_LABELS[stage];
+    return { label, until, group, seconds: (toUs - fromUs) / SECOND };
+  });
+}

@@ -1,0 +1,279 @@
+/** The tables below the first screen of the report, with every value formatted. */
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
+import { subjectOf } from "../../base/metrics/subject.js";
+import type { EvaluatedObjective, ReportInput } from "../report-input.js";
+import { isHarmed } from "../summary/services.js";
+import { closeAmountText, metricTitle, PolicyResults, runValueText } from "../summary/spread.js";
+import type { Spread, Summary } from "../summary/types.js";
+import { listText } from "../words.js";
+import type { Health } from "./report.js";
+import {
+  isolationResults,
+  pendingGroups,
+  queueResults,
+  requestedResources,
+  serviceState,
+} from "./run-facts.js";
+import { areObjectivesAssumed, objectiveHealth } from "./verdict.js";
+
+export interface ResultTable {
+  /** The tables about the outcome come before the causes, and those about capacity after them. */
+  readonly place: "outcome" | "capacity";
+  readonly title: string;
+  readonly note: string;
+  readonly columns: readonly { readonly title: string; readonly numeric?: boolean }[];
+  readonly rows: readonly (readonly Cell[])[];
+}
+
+/** `note` is a second, smaller line. A cell with `health` is shown as a badge. */
+export type Cell = string | { readonly text: string; readonly note?: string; readonly health?: Health };
+
+const NONE = "–";
+/** The CSV files have the rest. */
+const ROWS_MAX = 500;
+
+/** Leaves out the tables that would be empty. `runs` are those of the policy of `results`. */
+export function resultTables(
+  input: ReportInput,
+  summary: Summary,
+  results: PolicyResults,
+  runs: readonly CompactRun[],
+): ResultTable[] {
+  return [
+    serviceTable(summary),
+    failureTable(summary),
+    objectiveTable(input),
+    isolationTable(input),
+    queueTable(results, runs),
+    pendingTable(results),
+    subjectTable(results, "Allocation", "Resource", requestedResources(results), [
+      "utilisation",
+      "utilisationMax",
+      "utilisationAtEnd",
+      "imbalance",
+      "fragmentation",
+    ]),
+    subjectTable(results, "Node pools", "Pool", results.subjects("nodesMax"), ["nodesMax", "nodeHours"]),
+    clusterTable(input, results),
+  ]
+    .filter(({ rows }) => rows.length > 0)
+    .map(({ rows, note, ...table }) => ({
+      ...table,
+      note: rows.length > ROWS_MAX ? `${note} These are the first ${ROWS_MAX} of ${rows.length} rows.` : note,
+      rows: rows.slice(0, ROWS_MAX),
+    }));
+}
+
+function numeric(...titles: readonly string[]): ResultTable["columns"] {
+  return titles.map((title) => ({ title, numeric: true }));
+}
+
+function worstNote(runs: number): string {
+  return runs > 1
+    ? `Each value is that of the worst of ${runs} runs, with the median below it if it differs.`
+    : "";
+}
+
+function spreadCell(spread: Spread | null, unit: string): Cell {
+  if (spread === null) return NONE;
+  const [worst, median] = [runValueText(spread.worst, unit), runValueText(spread.median, unit)];
+  const failure = spread.failure === undefined ? "" : ` with ${spread.failure}`;
+  return worst === median ? worst : { text: worst, note: `median ${median}${failure}` };
+}
+
+function serviceTable({ services, runs }: Summary): ResultTable {
+  return {
+    place: "outcome",
+    title: "Services",
+    note: worstNote(runs),
+    columns: [
+      { title: "Service" },
+      { title: "State" },
+      ...numeric("Lowest success rate", "Recovery time", "Failed requests", "Success rate overall"),
+    ],
+    rows: services.map((service) => [
+      service.name,
+      {
+        ...serviceState(service),
+        ...(service.outageRuns > 0 && runs > 1 && { note: `0 % in ${service.outageRuns} of ${runs} runs` }),
+      },
+      spreadCell(service.lowestSuccess, "share"),
+      spreadCell(service.recovery, "s"),
+      spreadCell(service.failedRequests, "requests"),
+      spreadCell(service.successRate, "share"),
+    ]),
+  };
+}
+
+function failureTable({ failures }: Summary): ResultTable {
+  return {
+    place: "outcome",
+    title: "Failures",
+    note: "Each failure has its own runs. The values are those of its most affected Service, in the worst run.",
+    columns: [
+      ...["Failure", "Service", "State"].map((title) => ({ title })),
+      ...numeric("Lowest success rate", "Recovery time", "Failed requests"),
+    ],
+    rows: failures.map((harm) => [
+      harm.failure,
+      isHarmed(harm) ? harm.name : NONE,
+      serviceState(harm),
+      spreadCell(harm.lowestSuccess, "share"),
+      spreadCell(harm.recovery, "s"),
+      spreadCell(harm.failedRequests, "requests"),
+    ]),
+  };
+}
+
+const WORST_FIRST: readonly Health[] = ["down", "degraded", "unknown", "ok"];
+
+function objectiveTable(input: ReportInput): ResultTable {
+  const hasPolicies = input.policies.length > 1;
+  const areAssumed = areObjectivesAssumed(input);
+  const rows = input.objectives
+    .map((verdict) => ({ verdict, health: objectiveHealth(verdict, areAssumed) }))
+    .sort((a, b) => WORST_FIRST.indexOf(a.health) - WORST_FIRST.indexOf(b.health))
+    .map(({ verdict, health }) => {
+      const { policy, of, objective, unit, runs, missedRuns } = verdict;
+      return [
+        metricTitle(METRICS.Scenario.find(objective.metric)?.label ?? objective.metric, of),
+        ...(hasPolicies ? [policy] : []),
+        { text: objectiveResultText(verdict), health },
+        boundText(objective, unit),
+        objectiveValueText(verdict),
+        `${missedRuns} of ${runs}`,
+      ];
+    });
+  return {
+    place: "outcome",
+    title: "Objectives",
+    note: areAssumed
+      ? "These objectives were assumed, so meeting them is not a pass. Replace them with yours."
+      : "",
+    columns: [
+      { title: "Objective" },
+      ...(hasPolicies ? [{ title: "Policy" }] : []),
+      { title: "Result" },
+      ...numeric("Target", "Mean", "Runs that missed"),
+    ],
+    rows,
+  };
+}
+
+function objectiveResultText({ judged, met, runs, missedRuns, objective }: EvaluatedObjective): string {
+  if (judged === false) return "not evaluated";
+  if (!met) return "missed";
+  if (runs === 0) return "not tested";
+  if (missedRuns === 0) return "met";
+  return objective.runsFraction === undefined ? "met on average" : "met in enough runs";
+}
+
+/** A value that would look equal to the target gets more digits. */
+function objectiveValueText({ value, unit, objective: { atLeast, atMost = 0 } }: EvaluatedObjective): string {
+  if (value === null) return NONE;
+  const text = closeAmountText(value, unit);
+  return text === closeAmountText(atLeast ?? atMost, unit) ? preciseValueText(value, unit) : text;
+}
+
+function isolationTable(input: ReportInput): ResultTable {
+  const byPolicy = input.policies.map((policy) => isolationResults(new PolicyResults(input, policy)));
+  const rules = [...new Set(byPolicy.flat().map(({ rule }) => rule))];
+  return {
+    place: "outcome",
+    title: "Isolation rules",
+    note: "The worst run of each rule. isolation.csv says which workload broke a rule, and when.",
+    columns: ["Rule", ...input.policies].map((title) => ({ title })),
+    rows: rules.map((rule) => [
+      rule,
+      ...byPolicy.map((own): Cell => {
+        const result = own.find((one) => one.rule === rule);
+        return result === undefined ? NONE : { text: result.text, health: result.health };
+      }),
+    ]),
+  };
+}
+
+function queueTable(results: PolicyResults, runs: readonly CompactRun[]): ResultTable {
+  return {
+    place: "outcome",
+    title: "Kueue queues",
+    note: worstNote(runs.length),
+    columns: [
+      { title: "ClusterQueue" },
+      ...numeric("Mean wait", "Longest wait", "Waiting at the end", "Preemptions"),
+    ],
+    rows: queueResults(results, runs).map(({ queue, meanWait, longestWait, waitingAtEnd, preemptions }) => [
+      queue,
+      spreadCell(meanWait, "s"),
+      spreadCell(longestWait, "s"),
+      spreadCell(waitingAtEnd, "times"),
+      spreadCell(preemptions, "times"),
+    ]),
+  };
+}
+
+function pendingTable({ runs }: PolicyResults): ResultTable {
+  const { replication, groups } = pendingGroups(runs);
+  return {
+    place: "capacity",
+    title: "Pending pods at the end",
+    note: runs.length > 1 ? `In replication ${replication}, which had the most.` : "",
+    columns: [{ title: "Reason" }, ...numeric("Pods"), { title: "Workloads" }],
+    rows: groups.map(({ reason, pods, workloads, message }) => [
+      message === "" ? reason : { text: reason, note: `For example: ${message}` },
+      String(pods),
+      listText(workloads),
+    ]),
+  };
+}
+
+/** A table of medians with one row for each subject and one column for each metric that was measured. */
+function subjectTable(
+  results: PolicyResults,
+  title: string,
+  subjectTitle: string,
+  subjects: readonly string[],
+  names: readonly string[],
+): ResultTable {
+  const metrics = names
+    .flatMap((name) => METRICS.Scenario.find(name) ?? [])
+    .filter(({ name }) => subjects.some((of) => results.spread({ metric: name, of })));
+  return {
+    place: "capacity",
+    title,
+    note: results.runs.length > 1 ? `Medians of ${results.runs.length} runs.` : "",
+    columns: [{ title: subjectTitle }, ...numeric(...metrics.map(({ label }) => label))],
+    rows: subjects.map((of) => [
+      subjectOf(of).name,
+      ...metrics.map(({ name, unit }) => {
+        const spread = results.spread({ metric: name, of });
+        return spread === null ? NONE : runValueText(spread.median, unit);
+      }),
+    ]),
+  };
+}
+
+/** The declared metrics, and those of the whole cluster that were not always zero. */
+function clusterTable({ declaredMetrics = [] }: ReportInput, results: PolicyResults): ResultTable {
+  const isDeclared = (metric: string): boolean =>
+    declaredMetrics.some((one) => one.metric === metric && one.of === "cluster");
+  const others = METRICS.Scenario.all
+    .map(({ name }) => ({ metric: name, of: "cluster" }))
+    .filter((name) => !isDeclared(name.metric) && results.values(name).some(({ value }) => value !== 0));
+  const hasRuns = results.runs.length > 1;
+  return {
+    place: "capacity",
+    title: "Metrics",
+    note: "summary.csv has all metrics, with their means and confidence intervals.",
+    columns: [{ title: "Metric" }, ...(hasRuns ? numeric("Median", "Worst run") : numeric("Value"))],
+    rows: [...declaredMetrics, ...others].flatMap((name) => {
+      const [metric, spread] = [METRICS.Scenario.find(name.metric), results.spread(name)];
+      if (metric === undefined || spread === null) return [];
+      const worst = metric.better === "neither" ? NONE : runValueText(spread.worst, metric.unit);
+      const label = metricTitle(metric.label, name.of);
+      return [[label, runValueText(spread.median, metric.unit), ...(hasRuns ? [worst] : [])]];
+    }),
+  };
+}

@@ -1,0 +1,51 @@
+import "./run-highlights.css";
+import type { Highlight, HighlightRow, Selection } from "../../data/run-highlights.js";
+import { HealthIcon } from "../common/badge.js";
+
+interface Selectable {
+  readonly onSelect: (selection: Selection) => void;
+}
+
+export function Highlights({
+  highlights,
+  onSelect,
+}: Selectable & { readonly highlights: readonly Highlight[] }) {
+  return (
+    <div class="highlights">
+      {highlights.map(({ title, rows, sentences }) => (
+        <div key={title}>
+          <h2>{title}</h2>
+          {rows.map((row, index) => (
+            <Row key={index} {...row} onSelect={onSelect} />
+          ))}
+          {sentences.map((sentence) => (
+            <p key={sentence} class={rows.length > 0 ? "muted" : undefined}>
+              {sentence}
+            </p>
+          ))}
+        </div>
+      ))}
+    </div>
+  );
+}
+
+function Row({ label, value, health, fraction, stage, selection, onSelect }: HighlightRow & Selectable) {
+  return (
+    <div class="highlights-row" data-bar={fraction !== undefined}>
+      <span class="highlights-label">
+        {health && <HealthIcon health={health} />}
+        {selection ? (
+          <button type="button" onClick={() => onSelect(selection)}>
+            {label}
+          </button>
+        ) : (
+          label
+        )}
+      </span>
+      {fraction !== undefined && (
+        <span class="highlights-bar" data-stage={stage} style={{ "--fraction": fraction }} />
+      )}
+      <span class="highlights-value">{value}</span>
+    </div>
+  );
+}

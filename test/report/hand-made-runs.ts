@@ -1,0 +1,82 @@
+/** Hand-made runs, for the tests of the summary and of the report's data. */
+import { policyRankings } from "../../src/analysis/results/rankings.js";
+import { evaluateObjectives } from "../../src/analysis/runner/objectives.js";
+import { summarise } from "../../src/analysis/statistics/summary.js";
+import { measurement } from "../../src/base/metrics/metric-table.js";
+import type { FailureRow, MetricValue } from "../../src/base/metrics/replication.js";
+import { MINUTE, SECOND } from "../../src/base/units/time.js";
+import type { ReportInput } from "../../src/report/report-input.js";
+import type { Objective } from "../../src/scenario/objectives.js";
+
+export type Run = ReportInput["runs"][number];
+
+/** What a zone outage does to one Service in one run. `seconds` is its recovery time, and 0 means unaffected. */
+interface Outage {
+  readonly name: string;
+  readonly seconds: number;
+  readonly low?: number;
+  readonly isLasting?: boolean;
+}
+
+export function runOf(replication: number, outages: readonly Outage[], more: Partial<Run> = {}): Run {
+  const failures = outages.map(
+    ({ name, seconds, low = 0, isLasting = false }): FailureRow => ({
+      failure: "outage",
+      kind: "power",
+      scope: "centre/a",
+      atUs: MINUTE,
+      endedUs: null,
+      workload: `statefulset/shop/${name}`,
+      stages: {} as FailureRow["stages"],
+      rtoUs: isLasting ? null : seconds * SECOND,
+      censored: isLasting,
+      ...(isLasting && { rtoAtLeastUs: seconds * SECOND }),
+      lostRequests: 10 * seconds,
+      preShare: 1,
+      minShare: seconds === 0 ? 1 : low,
+      users: isLasting ? [] : [{ stage: "noticed", fromUs: 0, toUs: seconds * SECOND }],
+    }),
+  );
+  const metrics = outages.flatMap(({ name, seconds, isLasting }): MetricValue[] => [
+    measurement("availability", `service/shop/${name}`, 1 - seconds / 1000),
+    measurement("requestsLost", `service/shop/${name}`, 10 * seconds),
+    { ...measurement("rto", `statefulset/shop/${name}`, seconds, isLasting), untouched: seconds === 0 },
+  ]);
+  const backends = Object.fromEntries(
+    outages.map(({ name }) => [`service/shop/${name}`, [`statefulset/shop/${name}`]]),
+  );
+  return { policy: "default", replication, failures, metrics, backends, warnings: [], ...more };
+}
+
+export function inputOf(
+  runs: readonly Run[],
+  objectives: readonly Objective[] = [],
+  more: Partial<ReportInput> = {},
+): ReportInput {
+  const policies = [...new Set(runs.map(({ policy }) => policy))];
+  const { rows } = summarise(policies, runs);
+  return {
+    name: "shop",
+    question: "",
+    seed: "1",
+    policies,
+    warmUpUs: 0,
+    horizonUs: 20 * MINUTE,
+    replications: runs.length / policies.length,
+    runs,
+    summary: rows,
+    comparison: [],
+    objectives: evaluateObjectives(objectives, policies, rows),
+    rankings: policyRankings(policies, rows, more.declaredMetrics ?? []),
+    ...more,
+  };
+}
+
+export const RTO: Objective = { metric: "rto", of: "statefulset/shop/*", atMost: 240 };
+/** The only replica of cart is in the lost zone in two of five runs. */
+export const SOMETIMES_DOWN = [60, 387, 60, 381, 60].map((seconds, replication) =>
+  runOf(replication, [
+    { name: "web", seconds: 0 },
+    { name: "cart", seconds, low: seconds === 60 ? 0.67 : 0 },
+  ]),
+);

@@ -1,0 +1,148 @@
+/** Tests the data of the run report, using hand-made runs. */
+import { describe, expect, it } from "vitest";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import { measurement } from "../../src/base/metrics/metric-table.js";
+import { SECOND } from "../../src/base/units/time.js";
+import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
+import { isolationResults, pendingGroups } from "../../src/report/data/run-facts.js";
+import { resultTables } from "../../src/report/data/run-tables.js";
+import { scenarioVerdict } from "../../src/report/data/verdict.js";
+import type { ReportInput } from "../../src/report/report-input.js";
+import { PolicyResults } from "../../src/report/summary/spread.js";
+import { summaryOf } from "../../src/report/summary/summary.js";
+import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
+
+function numbersOf(input: ReportInput) {
+  return scenarioVerdict(summaryOf(input), input).numbers;
+}
+
+function tableOf(input: ReportInput, title: string) {
+  const tables = resultTables(input, summaryOf(input), new PolicyResults(input, "default"), []);
+  return tables.find((table) => table.title === title);
+}
+
+describe("an outage in two of five runs", () => {
+  const input = inputOf(SOMETIMES_DOWN, [RTO]);
+
+  it("gives the large numbers of the worst run, and no green for an objective that is met only on average", () => {
+    expect(numbersOf(input).slice(0, 2)).toEqual([
+      {
+        label: "Lowest success rate of shop/cart",
+        value: "0 %",
+        notes: ["worst of 5, median 67 %"],
+        health: "down",
+      },
+      {
+        label: "Recovery time (RTO) of shop/cart",
+        value: "6m 27s",
+        notes: ["worst of 5, median 1m", "objective at most 4m, missed in 2 of 5"],
+        health: "degraded",
+      },
+    ]);
+    expect(tableOf(input, "Objectives")?.rows[0]).toContainEqual({
+      text: "met on average",
+      health: "degraded",
+    });
+  });
+
+  it("draws the recovery of the slowest run", () => {
+    expect(breakdownsOf(SOMETIMES_DOWN)).toMatchObject([
+      { kind: "users", bars: [{ workload: "shop/cart", slowest: { replication: 1, seconds: 387 } }] },
+    ]);
+  });
+
+  it("says in how many runs the Service was down entirely", () => {
+    expect(tableOf(input, "Services")?.rows.map(([name, state]) => [name, state])).toEqual([
+      ["shop/cart", { text: "outage", health: "down", note: "0 % in 2 of 5 runs" }],
+      ["shop/web", { text: "available", health: "ok" }],
+    ]);
+  });
+});
+
+describe("an objective that every run meets", () => {
+  const runs = [0, 1].map((replication) => runOf(replication, [{ name: "cart", seconds: 60, low: 0.5 }]));
+
+  it("is green only if the user chose it", () => {
+    expect(numbersOf(inputOf(runs, [RTO]))[1]?.health).toBe("ok");
+    const assumptions = [
+      { text: "recovery within 4m", file: "/home/shop/s.yaml", line: 9, field: "objectives" },
+    ];
+    const input = inputOf(runs, [RTO], { assumptions });
+    const verdict = scenarioVerdict(summaryOf(input), input);
+    expect(verdict).toMatchObject({ status: "none", assumptions: ["recovery within 4m (s.yaml:9)"] });
+    expect(verdict.numbers.filter(({ health }) => health !== undefined)).toEqual([]);
+    expect(tableOf(input, "Objectives")?.rows[0]).toContainEqual({ text: "met", health: "unknown" });
+  });
+});
+
+describe("the recovery breakdown", () => {
+  it("puts a workload first that still lacked a replica at the end of a run", () => {
+    const replacedAfter = (replication: number, seconds: readonly (number | null)[]): Run => {
+      const run = runOf(replication, [
+        { name: "web", seconds: 0 },
+        { name: "db", seconds: 0 },
+      ]);
+      const failures = run.failures.map((row, index) => {
+        const time = seconds[index] ?? null;
+        const fullUs = time === null ? null : time * SECOND;
+        return { ...row, capacity: { lostPods: 1, missingPods: time === null ? 1 : 0, fullUs, spans: [] } };
+      });
+      return { ...run, failures };
+    };
+    expect(breakdownsOf([replacedAfter(0, [400, 100]), replacedAfter(1, [380, null])])).toMatchObject([
+      {
+        kind: "capacity",
+        bars: [
+          { workload: "shop/db", unrecoveredRuns: 1, runs: 2, slowest: { seconds: 100 } },
+          { workload: "shop/web", unrecoveredRuns: 0, slowest: { seconds: 400 } },
+        ],
+      },
+    ]);
+  });
+});
+
+describe("Pending pods", () => {
+  const pending = (name: string, amount: number, reason: string): ConditionRow => ({
+    of: `deployment/default/${name}`,
+    condition: "unscheduled",
+    cause: "message",
+    amount,
+    unit: "pods",
+    fromUs: 0,
+    untilUs: null,
+    detail: `0/9 nodes are available: ${reason}.`,
+  });
+
+  it("are counted by reason, in the run that has the most", () => {
+    const conditions = [
+      pending("a", 4, "9 Insufficient memory"),
+      pending("b", 2, "9 Insufficient cpu"),
+      pending("c", 3, "9 Insufficient cpu"),
+    ];
+    const runs = [runOf(0, [], { conditions: conditions.slice(1) }), runOf(1, [], { conditions })];
+    expect(pendingGroups(runs)).toMatchObject({
+      replication: 1,
+      groups: [
+        { reason: "Insufficient cpu", pods: 5, workloads: ["c", "b"] },
+        { reason: "Insufficient memory", pods: 4, workloads: ["a"] },
+      ],
+    });
+  });
+});
+
+describe("an isolation rule", () => {
+  it("holds only if no run broke it", () => {
+    const runs = [0, 90, 0].map((seconds, replication) =>
+      runOf(replication, [], {
+        metrics: [
+          measurement("violation", "isolation/racks", seconds),
+          measurement("violation", "isolation/zones", 0),
+        ],
+      }),
+    );
+    expect(isolationResults(new PolicyResults(inputOf(runs), "default"))).toEqual([
+      { rule: "racks", health: "down", text: "broken for 1m 30s (1 of 3 runs)" },
+      { rule: "zones", health: "ok", text: "held" },
+    ]);
+  });
+});

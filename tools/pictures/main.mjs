@@ -1,0 +1,49 @@
+/** Makes the pictures in docs/images from real runs. It needs the built package, and Chromium on the PATH. */
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { chromium } from "playwright-core";
+
+/** Each picture shows the first screen of the report that its last command writes. */
+const PICTURES = {
+  "report.png": [["run", "production-centre-lost"]],
+  "tutorial.png": [
+    ["init", "bookshop", "--out", "tutorial"],
+    ["run", "tutorial/scenario.yaml"],
+  ],
+};
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const executablePath = (process.env.PATH ?? "")
+  .split(delimiter)
+  .flatMap((folder) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)))
+  .find((file) => existsSync(file));
+if (executablePath === undefined) throw new Error("Chromium is not on the PATH");
+
+const folder = mkdtempSync(join(tmpdir(), "seatrial-pictures-"));
+const browser = await chromium.launch({ executablePath });
+try {
+  cpSync(join(root, "docs/examples/bookshop"), join(folder, "bookshop"), { recursive: true });
+  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, colorScheme: "light" });
+  for (const [file, commands] of Object.entries(PICTURES)) {
+    const out = join(folder, `${file}.results`);
+    for (const command of commands.slice(0, -1)) seatrial(command);
+    seatrial([...commands.at(-1), "--out", out]);
+    await page.goto(pathToFileURL(join(out, "report.html")).href);
+    await page.waitForSelector(".screen-timeline svg");
+    await page.screenshot({ path: join(root, "docs/images", file) });
+    console.log(`docs/images/${file}`);
+  }
+} finally {
+  await browser.close();
+  rmSync(folder, { recursive: true });
+}
+
+function seatrial(args) {
+  const command = [join(root, "dist/cli/main.js"), ...args];
+  const { status, stderr } = spawnSync(process.execPath, command, { cwd: folder, encoding: "utf8" });
+  // Exit code 1 only means that an objective was missed.
+  if (status !== 0 && status !== 1) throw new Error(`seatrial ${args.join(" ")} failed:\n${stderr}`);
+}
