@@ -51,8 +51,8 @@ export function breakdownsOf(runs: readonly Run[]): Breakdown[] {
   const workloads = [...groupedBy(rows, ({ row }) => row.workload)];
   return (["users", "capacity"] as const).flatMap((kind) => {
     const bars = workloads
-      // The pods of a DaemonSet return only when their node does.
-      .filter(([workload]) => kind === "users" || workloadKindOfSubject(workload)?.label !== "DaemonSet")
+      // Only a workload with a number of replicas is expected to replace its pods while a node is down.
+      .filter(([workload]) => kind === "users" || workloadKindOfSubject(workload)?.size === "replicas")
       .map(([workload, own]) => barOf(workload, own, kind, runs.length))
       .filter(({ slowest, unrecoveredRuns }) => slowest !== null || unrecoveredRuns > 0)
       .sort(

@@ -31,7 +31,7 @@ export function RunSections({ data }: { readonly data: RunSectionsData }) {
           <BreakdownCard key={breakdown.kind} {...breakdown} />
         ))}
       </Columns>
-      <Columns>{cards("capacity")}</Columns>
+      <div class="run-capacity">{cards("capacity")}</div>
       <ListCard title="Warnings and what is not modelled" items={warnings} />
       <ProvenanceCard {...provenance} />
     </>

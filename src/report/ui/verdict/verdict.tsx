@@ -15,8 +15,8 @@ export function Verdict(props: VerdictData & { readonly children?: ComponentChil
   const { status, label = STATUS_LABELS[status], question, headline, detail, numbers, assumptions } = props;
   return (
     <section class="card verdict" data-status={status} aria-label="Verdict">
+      {question && <p class="verdict-question">{question}</p>}
       <div class="verdict-text">
-        {question && <p class="verdict-question">{question}</p>}
         <h1 data-long={headline.length > LONG_HEADLINE}>
           {label && (
             <>
