@@ -132,7 +132,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   ],
   highs: ["analysis/capacity/search/solver.ts"],
   commander: ["app/cli"],
-  yaml: ["kube/read/yaml.ts"],
+  yaml: ["kube/read/yaml.ts", "kube/read/yaml-splice.ts"],
   zod: ["scenario"],
   jiti: ["policies/load.ts"],
   // These three are loaded with `require` on first use, and statically by the shim of the web page.

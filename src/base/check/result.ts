@@ -96,6 +96,8 @@ export interface Fix extends Location {
   readonly patch: string;
   /** What the simulation cannot tell, such as whether the application can run twice. */
   readonly caveat?: string;
+  /** Another change that was simulated and that reduces the harm, as a full sentence. It is not applied. */
+  readonly alternative?: string;
 }
 
 /** A Service about which the check can say nothing. */

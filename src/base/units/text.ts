@@ -52,6 +52,32 @@ export function decodeChunks(chunks: readonly Uint8Array[]): string {
   }
 }
 
+/**
+ * Encodes a text in the way that `original` is encoded, with its byte order mark and its invalid bytes. Returns
+ * undefined for UTF-32.
+ */
+export function encodeLike(original: Uint8Array, text: string): Uint8Array | undefined {
+  const encoding = encodingOf(original);
+  if (encoding === "utf-32le" || encoding === "utf-32be") return undefined;
+  const start = new TextDecoder(encoding, { ignoreBOM: true }).decode(original.subarray(0, 4));
+  const marked = start.startsWith("\uFEFF") ? `\uFEFF${text}` : text;
+  if (encoding === "utf-8") {
+    // Splitting at a captured pattern puts the invalid bytes at the odd indices.
+    return marked
+      .split(/(\p{Surrogate})/u)
+      .map((part, index) =>
+        index % 2 === 0
+          ? new TextEncoder().encode(part)
+          : Uint8Array.of(part.charCodeAt(0) - INVALID_BYTE_BASE),
+      )
+      .reduce(joined);
+  }
+  const view = new DataView(new ArrayBuffer(2 * marked.length));
+  for (let at = 0; at < marked.length; at++)
+    view.setUint16(2 * at, marked.charCodeAt(at), encoding === "utf-16le");
+  return new Uint8Array(view.buffer);
+}
+
 function decodeUtf32(bytes: Uint8Array, isLittleEndian: boolean): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let text = "";

@@ -3,6 +3,7 @@
  * errors.
  */
 
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { BatchObject, KubernetesObject, WorkloadObject } from "../api/objects.js";
 import { WORKLOAD_KINDS } from "../rules/workload-kinds.js";
 import { checkObject } from "./api-rules/check.js";
@@ -381,18 +382,6 @@ function hasItems({ value }: Field): boolean {
 
 function keyOf(kind: string, namespace: string, name: string): string {
   return `${kind}/${namespace}/${name}`;
-}
-
-/** Compares plain data deeply, ignoring the order of keys. */
-function isDeepEqual(a: unknown, b: unknown): boolean {
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
-  const keys = Object.keys(a);
-  return (
-    keys.length === Object.keys(b).length &&
-    keys.every(
-      (key) => Object.hasOwn(b, key) && isDeepEqual(a[key as keyof typeof a], b[key as keyof typeof b]),
-    )
-  );
 }
 
 /** Forwards the problems of a list item, with the item's path as a prefix. */

@@ -1,6 +1,6 @@
 /**
- * The only module that uses the yaml package. It parses any YAML as kubectl does (sigs.k8s.io/yaml on top of
- * go-yaml v2), finds the position of a path, writes YAML, and edits hand-written YAML.
+ * This module and yaml-splice.ts use the yaml package. It parses any YAML as kubectl does (sigs.k8s.io/yaml on
+ * top of go-yaml v2), finds the position of a path, writes YAML, and edits hand-written YAML.
  *
  * As in kubectl, unquoted scalars follow YAML 1.1 (see yaml-scalars.ts), keys become strings, aliases are
  * expanded within go-yaml's limits, and timestamps stay strings. `<<` merges are applied in the order
@@ -84,7 +84,7 @@ interface ParsedText {
 }
 
 /** Parses a document, and accepts the indentation that go-yaml accepts (see yaml-continuations.ts). */
-function parseLeniently(text: string): ParsedText {
+export function parseLeniently(text: string): ParsedText {
   const strict = { document: parseDocument(text, PARSE_OPTIONS), originalOffset: (offset: number) => offset };
   if (strict.document.errors.length === 0) return strict;
   const { text: indented, originalOffset } = indentContinuations(text);
@@ -234,11 +234,11 @@ function setOwn(object: Record<string, unknown>, key: string, value: unknown): v
  * Narrows a collection item to a syntax node. The yaml package types such items as unknown, although they are
  * nodes in a parsed document.
  */
-function asNode(item: unknown): Node | undefined {
+export function asNode(item: unknown): Node | undefined {
   return isScalar(item) || isAlias(item) || isMap(item) || isSeq(item) ? item : undefined;
 }
 
-function isMergeKey(key: Node | undefined): boolean {
+export function isMergeKey(key: Node | undefined): boolean {
   return (
     isScalar(key) &&
     key.value === "<<" &&

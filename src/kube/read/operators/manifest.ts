@@ -3,6 +3,7 @@
  * Field of the custom resource. An absent Field leaves its key out, and an invalid one is reported where the user
  * wrote it (see `Field.derive`).
  */
+import { isMapping } from "../../../base/units/plain-data.js";
 import { ANNOTATION_APPLICATION } from "../../api/well-known.js";
 import { Field } from "../field.js";
 
@@ -73,10 +74,6 @@ function opened(value: unknown): unknown {
   if (!(value instanceof Field)) return value;
   if (Array.isArray(value.value)) return value.list();
   return isMapping(value.value) ? Object.fromEntries(value.entries()) : value.value;
-}
-
-function isMapping(value: unknown): value is Mapping {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 export interface WorkloadParts {

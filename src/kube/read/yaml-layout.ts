@@ -1,0 +1,46 @@
+/** Writes new YAML in the layout of the document that it is added to. */
+import { isMapping } from "../../base/units/plain-data.js";
+import { resolvePlain } from "./yaml-scalars.js";
+
+export interface Layout {
+  /** The number of spaces by which a nested mapping is indented. */
+  readonly mappingIndent: number;
+  /** The number of spaces by which the dashes of a list are indented below its key. */
+  readonly listIndent: number;
+}
+
+/** Returns the lines of a mapping or list in block style, without indentation at the top level. */
+export function blockLines(value: unknown, layout: Layout): string[] {
+  if (!isFilledCollection(value)) return [flowText(value)];
+  if (Array.isArray(value)) {
+    return value.flatMap((item) =>
+      blockLines(item, layout).map((line, index) => `${index === 0 ? "-" : " "} ${line}`),
+    );
+  }
+  return Object.entries(value).flatMap(([key, member]) =>
+    isFilledCollection(member)
+      ? [`${flowText(key)}:`, ...nestedLines(member, layout)]
+      : [`${flowText(key)}: ${flowText(member)}`],
+  );
+}
+
+/** Returns the lines of a mapping or list, indented as the value of a key. */
+export function nestedLines(value: unknown, layout: Layout): string[] {
+  const indent = " ".repeat(Array.isArray(value) ? layout.listIndent : layout.mappingIndent);
+  return blockLines(value, layout).map((line) => indent + line);
+}
+
+/** Returns any value on one line. */
+export function flowText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(flowText).join(", ")}]`;
+  if (isMapping(value)) {
+    const pairs = Object.entries(value).map(([key, member]) => `${flowText(key)}: ${flowText(member)}`);
+    return `{${pairs.join(", ")}}`;
+  }
+  if (typeof value !== "string") return String(value);
+  return /^[\w/][\w./%-]*$/.test(value) && resolvePlain(value) === value ? value : JSON.stringify(value);
+}
+
+export function isFilledCollection(value: unknown): value is object {
+  return typeof value === "object" && value !== null && Object.keys(value).length > 0;
+}

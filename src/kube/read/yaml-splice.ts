@@ -1,0 +1,278 @@
+/**
+ * Changes a hand-written YAML document so that it holds other data, and touches only the text that must change.
+ *
+ * Writing a syntax tree back would normalise the indentation, spacing and line breaks of the whole document.
+ * Instead, the tree is compared with the old and the new data, and each difference replaces a range of the text.
+ * The caller must parse the result again: a value with an anchor changes wherever an alias refers to it.
+ */
+import {
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  type Node,
+  type Pair,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from "yaml";
+import { isDeepEqual, isMapping } from "../../base/units/plain-data.js";
+import { asNode, isMergeKey, parseLeniently } from "./yaml.js";
+import { blockLines, flowText, isFilledCollection, type Layout, nestedLines } from "./yaml-layout.js";
+
+export interface SplicedYaml {
+  readonly text: string;
+  readonly layout: Layout;
+  /** The anchors of changed values that an alias refers to, with their offsets in the old text. */
+  readonly sharedAnchors: readonly { readonly name: string; readonly offset: number }[];
+}
+
+/** `before` is the data that `text` holds. The text must end with a line break, and `newline` ends new lines. */
+export function spliceYaml(text: string, before: unknown, after: unknown, newline: string): SplicedYaml {
+  return new Splicer(text, newline).run(before, after);
+}
+
+type Mapping = Readonly<Record<string, unknown>>;
+
+interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** A pair of a mapping or an item of a list. */
+interface Entry extends Span {
+  readonly isRemoved: boolean;
+}
+
+class Splicer {
+  readonly #text: string;
+  readonly #newline: string;
+  readonly #root: Node | undefined;
+  readonly #originalOffset: (offset: number) => number;
+  readonly #aliases = new Set<string>();
+  readonly #layout: Layout;
+  readonly #splices: (Span & { readonly text: string })[] = [];
+  readonly #sharedAnchors: { name: string; offset: number }[] = [];
+
+  constructor(text: string, newline: string) {
+    const { document, originalOffset } = parseLeniently(text);
+    this.#text = text;
+    this.#newline = newline;
+    this.#root = asNode(document.contents);
+    this.#originalOffset = originalOffset;
+    let mappingIndent: number | undefined;
+    let listIndent: number | undefined;
+    visit(document, {
+      Alias: (_, alias) => void this.#aliases.add(alias.source),
+      Pair: (_, { key, value }) => {
+        if (!isBlockCollection(value) || !isNode(key)) return;
+        const indent = this.#columnOf(this.#startOf(value)) - this.#columnOf(this.#startOf(key));
+        if (isMap(value)) mappingIndent ??= indent;
+        else listIndent ??= indent;
+      },
+    });
+    this.#layout = { mappingIndent: mappingIndent ?? 2, listIndent: listIndent ?? 0 };
+  }
+
+  run(before: unknown, after: unknown): SplicedYaml {
+    if (this.#root !== undefined) this.#change(this.#root, before, after);
+    // The sort is stable, so at one offset the lines of an inner collection stay before those of an outer one.
+    const splices = this.#splices.sort((a, b) => a.start - b.start || a.end - b.end);
+    let [text, copied] = ["", 0];
+    for (const splice of splices) {
+      text += this.#text.slice(copied, splice.start) + splice.text;
+      copied = splice.end;
+    }
+    return {
+      text: text + this.#text.slice(copied),
+      layout: this.#layout,
+      sharedAnchors: this.#sharedAnchors,
+    };
+  }
+
+  /** `blockKey` is the node's key if the node is a value in a block mapping. */
+  #change(node: Node, before: unknown, after: unknown, blockKey?: Node): void {
+    if (isDeepEqual(before, after)) return;
+    if (!isAlias(node) && node.anchor !== undefined && this.#aliases.has(node.anchor)) {
+      const offset = this.#text.lastIndexOf(`&${node.anchor}`, this.#startOf(node));
+      this.#sharedAnchors.push({ name: node.anchor, offset });
+    }
+    const areFilled = isFilledCollection(before) && isFilledCollection(after);
+    if (areFilled && isMap(node) && isMapping(before) && isMapping(after))
+      this.#changeMapping(node, before, after);
+    else if (areFilled && isSeq(node) && Array.isArray(before) && Array.isArray(after))
+      this.#changeList(node, before, after);
+    else this.#replace(node, after, blockKey);
+  }
+
+  #changeMapping(map: YAMLMap, before: Mapping, after: Mapping): void {
+    const written = new Set<string>();
+    const entries = map.items.map((pair): Entry => {
+      const [key, value] = [asNode(pair.key), asNode(pair.value)];
+      const name = isScalar(key) ? String(key.value) : "";
+      const isOwn = !isMergeKey(key) && Object.hasOwn(before, name);
+      const isRemoved = isOwn && !Object.hasOwn(after, name);
+      if (isOwn) written.add(name);
+      if (isOwn && !isRemoved && value !== undefined)
+        this.#change(value, before[name], after[name], map.flow ? undefined : key);
+      return { start: this.#startOf(key ?? map), end: this.#pairEnd(pair), isRemoved };
+    });
+    // A key that comes from a merge key (`<<`) is changed by overriding it.
+    const added = Object.entries(after).filter(
+      ([name, value]) => !written.has(name) && !isDeepEqual(before[name], value),
+    );
+    if (map.flow) {
+      this.#changeFlow(entries, added.length === 0 ? "" : flowText(Object.fromEntries(added)).slice(1, -1));
+      return;
+    }
+    const column = this.#columnOf(this.#startOf(map));
+    const hasMergeKey = map.items.some(({ key }) => isMergeKey(asNode(key)));
+    for (const [name, value] of added) {
+      const isLast = hasMergeKey || isFilledCollection(value);
+      const at = (isLast ? undefined : this.#beforeFirstBlock(entries)) ?? this.#endOfBlock(map, column);
+      this.#insertLines(at, column, blockLines({ [name]: value }, this.#layout));
+    }
+    this.#removeBlockEntries(entries);
+  }
+
+  #changeList(list: YAMLSeq, before: readonly unknown[], after: readonly unknown[]): void {
+    let next = 0;
+    const entries = list.items.map((item, index): Entry => {
+      const node = asNode(item) ?? list;
+      const hasSurplus = before.length - index > after.length - next;
+      const isRemoved = hasSurplus && !isDeepEqual(before[index], after[next]);
+      if (!isRemoved) this.#change(node, before[index], after[next++]);
+      const start = this.#startOf(node);
+      return { start: list.flow ? start : this.#dashBefore(start), end: this.#endOf(node), isRemoved };
+    });
+    const added = after.slice(next);
+    if (list.flow) {
+      this.#changeFlow(entries, flowText(added).slice(1, -1));
+      return;
+    }
+    const column = this.#columnOf(this.#startOf(list));
+    if (added.length > 0)
+      this.#insertLines(this.#endOfBlock(list, column), column, blockLines(added, this.#layout));
+    this.#removeBlockEntries(entries);
+  }
+
+  #changeFlow(entries: readonly Entry[], added: string): void {
+    const lastKept = entries.findLastIndex(({ isRemoved }) => !isRemoved);
+    for (const [index, { start, isRemoved }] of entries.entries()) {
+      if (isRemoved && index < lastKept) this.#splice(start, entries[index + 1]?.start ?? start, "");
+    }
+    const start = entries[lastKept]?.end ?? entries[0]?.start ?? 0;
+    const separator = lastKept >= 0 && added !== "" ? ", " : "";
+    this.#splice(start, entries.at(-1)?.end ?? start, separator + added);
+  }
+
+  #removeBlockEntries(entries: readonly Entry[]): void {
+    // If the first entry shares its line with a dash, the first entry that is kept moves up to that line.
+    const [first] = entries;
+    const firstKept = entries.find(({ isRemoved }) => !isRemoved);
+    const movesUp = first?.isRemoved === true && firstKept !== undefined && !this.#beginsLine(first.start);
+    if (movesUp) this.#splice(first.start, firstKept.start, "");
+    for (const { start, end, isRemoved } of entries) {
+      if (!isRemoved || (movesUp && start < firstKept.start)) continue;
+      if (this.#beginsLine(start)) this.#splice(this.#lineStart(start), this.#lineEnd(end), "");
+      else this.#splice(start, this.#lineEnd(end), this.#newline);
+    }
+  }
+
+  #replace(node: Node, value: unknown, blockKey: Node | undefined): void {
+    const [start, end] = [this.#startOf(node), this.#endOf(node)];
+    const text = isScalar(node) && typeof value === "string" ? quotedLike(node.type, value) : flowText(value);
+    const keepsPlace = start < end && !isBlockCollection(node) && !isFilledCollection(value);
+    if (blockKey === undefined || keepsPlace) {
+      this.#splice(start, end, text + (this.#text[end - 1] === "\n" ? this.#newline : ""));
+      return;
+    }
+    const afterColon = this.#text.indexOf(":", this.#endOf(blockKey)) + 1;
+    const valueEnd = start === end ? afterColon : this.#text.slice(0, end).trimEnd().length;
+    this.#splice(afterColon, valueEnd, isFilledCollection(value) ? "" : ` ${text}`);
+    if (isFilledCollection(value)) {
+      const column = this.#columnOf(this.#startOf(blockKey));
+      this.#insertLines(this.#lineEnd(valueEnd), column, nestedLines(value, this.#layout));
+    }
+  }
+
+  /** A new scalar reads best above the long values of its mapping, as `replicas` does above `template`. */
+  #beforeFirstBlock(entries: readonly Entry[]): number | undefined {
+    const index = entries.findIndex(({ start, end }) => this.#lineEnd(start + 1) < end);
+    const [previous, block] = [entries[index - 1], entries[index]];
+    if (block === undefined) return undefined;
+    if (previous !== undefined) return this.#lineEnd(previous.end);
+    if (!this.#beginsLine(block.start)) return undefined;
+    let at = this.#lineStart(block.start);
+    while (at > 0 && /^\s*#/.test(this.#text.slice(this.#lineStart(at - 1), at)))
+      at = this.#lineStart(at - 1);
+    return at;
+  }
+
+  /** Returns the offset after a block collection and the comment lines that are indented as part of its last entry. */
+  #endOfBlock(collection: Node, column: number): number {
+    const comments = new RegExp(`(?: {${column + 1},}#.*\\r?\\n)*`, "y");
+    const end = this.#lineEnd(this.#endOf(collection));
+    comments.lastIndex = end;
+    return end + (comments.exec(this.#text)?.[0].length ?? 0);
+  }
+
+  #insertLines(at: number, column: number, lines: readonly string[]): void {
+    this.#splice(at, at, lines.map((line) => " ".repeat(column) + line + this.#newline).join(""));
+  }
+
+  #splice(start: number, end: number, text: string): void {
+    this.#splices.push({ start, end, text });
+  }
+
+  #startOf(node: Node): number {
+    return this.#originalOffset(node.range?.[0] ?? 0);
+  }
+
+  /** Returns the end of the node's last value. The range of a block collection can include later comments. */
+  #endOf(node: Node): number {
+    if (!isBlockCollection(node)) return this.#originalOffset(node.range?.[1] ?? 0);
+    const last = node.items.at(-1);
+    return isNode(last) ? this.#endOf(last) : this.#pairEnd(last as Pair);
+  }
+
+  #pairEnd({ key, value }: Pair): number {
+    const node = asNode(value) ?? asNode(key);
+    return node === undefined ? 0 : this.#endOf(node);
+  }
+
+  #dashBefore(item: number): number {
+    let at = this.#text.lastIndexOf("-", item - 1);
+    // A hyphen in an anchor or a comment is not the item's dash.
+    while (at > 0 && !/^[ -]*$/.test(this.#text.slice(this.#lineStart(at), at)))
+      at = this.#text.lastIndexOf("-", at - 1);
+    return at;
+  }
+
+  #lineStart(offset: number): number {
+    return offset === 0 ? 0 : this.#text.lastIndexOf("\n", offset - 1) + 1;
+  }
+
+  /** Returns the offset after the line break of the line in which a value ends at `end`. */
+  #lineEnd(end: number): number {
+    return this.#text.indexOf("\n", end - 1) + 1;
+  }
+
+  #columnOf(offset: number): number {
+    return offset - this.#lineStart(offset);
+  }
+
+  #beginsLine(offset: number): boolean {
+    return this.#text.slice(this.#lineStart(offset), offset).trim() === "";
+  }
+}
+
+function isBlockCollection(node: unknown): node is (YAMLMap | YAMLSeq) & { flow?: false } {
+  return (isMap(node) || isSeq(node)) && node.flow !== true;
+}
+
+function quotedLike(style: string | undefined, value: string): string {
+  if (style === "QUOTE_SINGLE") return `'${value.replaceAll("'", "''")}'`;
+  return style === "QUOTE_DOUBLE" ? JSON.stringify(value) : flowText(value);
+}
