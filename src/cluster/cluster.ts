@@ -45,6 +45,7 @@ import { NetworkState } from "./network/network.js";
 import { externalLocation } from "./network/rules/locations.js";
 import { Instances } from "./nodes/instances.js";
 import { NodeLeases } from "./nodes/leases.js";
+import { PlaybackRecorder } from "./playback/playback-recorder.js";
 import { KueueController } from "./queues/kueue-controller.js";
 import { createRecorder } from "./results/create-recorder.js";
 import { DataCopies } from "./results/data-copies.js";
@@ -208,6 +209,11 @@ export class Cluster extends ClusterBase {
   readonly data = this.add(this.model.data && new DataCopies(this.core, this.model.data));
   readonly etcdLosses = this.add(new EtcdLosses());
 
+  // The recording for playback comes last, so that it sees the state that the other components have reached.
+  readonly playback = this.add(
+    this.options.playback === true ? this.recorder.forwardTo(new PlaybackRecorder(this.core, this)) : undefined,
+  );
+
   constructor(...parameters: ConstructorParameters<typeof ClusterBase>) {
     super(...parameters);
     this.sim.attachNested(this.etcd);
@@ -234,7 +240,8 @@ export class Cluster extends ClusterBase {
       components.warnings(),
       this.options.pendingReasons,
     );
-    return components.appendResults(run, model.horizonUs);
+    const results = components.appendResults(run, model.horizonUs);
+    return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 
   #policyNeedsUsage(): boolean {

@@ -570,6 +570,8 @@ export interface MetricsModel {
 export interface RunOptions {
   /** Keep the event log (events.csv). */
   readonly events?: boolean;
+  /** Add the `recording` from which the report and the web page play the run back. */
+  readonly playback?: boolean;
   /** Set to false to skip the audit of isolation rules. */
   readonly audit?: boolean;
   /** Check every invariant after every event. */

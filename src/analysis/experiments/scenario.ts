@@ -148,7 +148,7 @@ export async function openScenarioExperiment(
       repeat: repeatOptions(opened),
       nodes,
     },
-    plan: scenarioPlan(scenario, runs, runRenderer()),
+    plan: scenarioPlan(withPlayback(scenario), runs, runRenderer()),
     source: {
       command: "compare",
       entryFiles: [opened.parsed.file],
@@ -157,6 +157,11 @@ export async function openScenarioExperiment(
     warnings,
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
+}
+
+/** Every run is recorded, because which runs the report plays back is known only when all have ended. */
+function withPlayback(scenario: ScenarioModel): ScenarioModel {
+  return { ...scenario, options: { ...scenario.options, playback: true } };
 }
 
 /** Applies `--replication` and `--events`. */

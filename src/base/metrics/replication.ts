@@ -223,6 +223,11 @@ export interface Replication {
   /** The event log, which is empty unless it was requested. */
   readonly events: readonly EventRow[];
   /**
+   * A `Recording` (base/playback) as JSON, which is cheaper to keep and to send between threads than objects. It is
+   * present only with the run option `playback`.
+   */
+  readonly recording?: string;
+  /**
    * A hash of the run's observable state changes, as 16 hex digits. It is used to check that runs are
    * reproducible.
    */

@@ -62,6 +62,10 @@ export class EtcdMembership {
     return this.#voters;
   }
 
+  isRemoved(member: number): boolean {
+    return this.#removed.has(member);
+  }
+
   /**
    * Sets whether an injected failure keeps the member down. Once no failure does, the member is started,
    * unless it has been removed from the cluster.

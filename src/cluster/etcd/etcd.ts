@@ -327,6 +327,11 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     return this.#membership.voters;
   }
 
+  /** Whether the member belongs to the etcd cluster, as a voter or as a learner. */
+  isMember(id: number): boolean {
+    return !this.#membership.isRemoved(id);
+  }
+
   /** Sends a membership change to the leader. `done` receives an error message, or undefined on success. */
   change(request: MemberChange, done: (error: string | undefined) => void): void {
     this.#update(() => this.#membership.change(request, done));

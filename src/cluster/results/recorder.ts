@@ -15,6 +15,7 @@ import { isTerminal } from "../../kube/api/pods.js";
 import type { PathChange } from "../entry-points/path-change.js";
 import type { FailureTarget, Model } from "../model.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition } from "../observer.js";
+import type { PlaybackRecorder } from "../playback/playback-recorder.js";
 import type { PodLosses } from "../requests/pod-losses.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -63,6 +64,7 @@ export class ClusterRecorder implements Observer {
    * that have not yet been matched with a pod that it brings back.
    */
   #removedByRestore: Map<string, PodRecord[]> | undefined;
+  #playback: PlaybackRecorder | undefined;
 
   constructor(
     model: Model,
@@ -92,6 +94,12 @@ export class ClusterRecorder implements Observer {
    */
   onContainers(listener: (pod: PodRecord, delta: 1 | -1) => void): void {
     this.#containerListeners.push(listener);
+  }
+
+  /** Passes the reports of components on to `playback`, and returns it. */
+  forwardTo(playback: PlaybackRecorder): PlaybackRecorder {
+    this.#playback = playback;
+    return playback;
   }
 
   /** Records the initial contents of the store. Call it before the run starts. */
@@ -372,6 +380,7 @@ export class ClusterRecorder implements Observer {
     if (message !== pod.message) this.#losses.unschedulable(pod, filterMessage);
     this.#count("unschedulableAttempts");
     this.#log.unschedulable(pod, message, this.#now());
+    this.#playback?.unschedulable(pod, filterMessage);
   }
 
   maintenance(node: number, isOff: boolean): void {
@@ -380,6 +389,7 @@ export class ClusterRecorder implements Observer {
 
   machineDown(node: number, isDown: boolean): void {
     this.#conditions.machineDown(node, isDown);
+    this.#playback?.machineDown(node);
   }
 
   proxies(service: number, centre: number, pods: readonly number[]): void {
@@ -392,7 +402,9 @@ export class ClusterRecorder implements Observer {
   entryPoint(name: string, description: string, path: PathChange): void {
     const now = this.#now();
     this.#causes.routingChanged(path, now);
-    if (description !== "") this.#log.entryPoint(name, description, now);
+    if (description === "") return;
+    this.#log.entryPoint(name, description, now);
+    this.#playback?.note("entryPoint", name, description);
   }
 
   /** Records the new success rate of a service. */
@@ -418,11 +430,13 @@ export class ClusterRecorder implements Observer {
       this.#count("leaderChanges");
     }
     this.#log.leader(of, holder, term, now);
+    this.#playback?.leader(of, holder);
   }
 
   voters(members: readonly number[]): void {
     this.#conditions.voters(members);
     this.#log.voters(members, this.#now());
+    this.#playback?.voters();
   }
 
   restoring(isUnderWay: boolean): void {
@@ -433,6 +447,7 @@ export class ClusterRecorder implements Observer {
     const now = this.#now();
     if (action === "exit") this.#conditions.processEnded(name, now);
     this.#log.process(name, action, now);
+    this.#playback?.process(name, action);
   }
 
   failure(
@@ -453,10 +468,12 @@ export class ClusterRecorder implements Observer {
       this.#losses.failures.end(failure, occurrence);
     }
     this.#log.failure(action, failure, occurrence, now);
+    this.#playback?.failure(action, failure, occurrence, targets);
   }
 
   primary(application: string, pod: PodRecord | undefined): void {
     this.#log.primary(application, pod, this.#now());
+    this.#playback?.primary(application, pod);
   }
 
   failedOver(services: readonly number[]): void {
@@ -465,6 +482,7 @@ export class ClusterRecorder implements Observer {
 
   actor(name: string, step: string): void {
     this.#log.actor(name, step, this.#now());
+    this.#playback?.note("action", name, step);
   }
 
   condition(key: string, fact: ConditionFact | undefined): void {

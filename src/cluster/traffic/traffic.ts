@@ -10,7 +10,7 @@ import type { PodRoutes } from "../container-network/pod-routes.js";
 import type { ClusterCore } from "../core.js";
 import type { Discovery, StartedPods } from "../discovery/discovery.js";
 import type { CentreFraction, RetryPolicy } from "../entry-points/entry-point.js";
-import { EntryPointChain } from "../entry-points/entry-point-chain.js";
+import { type EntryLoss, EntryPointChain } from "../entry-points/entry-point-chain.js";
 import { Blame } from "../requests/blame.js";
 import type { PathDiagnosis } from "../requests/path-diagnosis.js";
 import { Requests } from "../requests/requests.js";
@@ -236,6 +236,19 @@ export class Traffic {
     return inClusterEntries(home, this.#flow(service).rates, (centre) => network.isCentrePowered(centre));
   }
 
+  /** Returns where the requests fail that {@link entriesOf} leaves out. */
+  entryLossesOf(home: number, service: number): EntryLoss[] {
+    const homes = this.#externalHomes(home, service);
+    return homes
+      .flatMap((centre) => this.#entries.lossesOf(centre, service))
+      .map((loss) => ({ ...loss, fraction: loss.fraction / homes.length }));
+  }
+
+  /** Returns the centres whose entry points the users of `home` use. Clients inside the cluster use none. */
+  #externalHomes(home: number, service: number): readonly number[] {
+    return this.#inCluster.has(service) ? [] : this.outcomes.shifts.homesOf(home);
+  }
+
   /**
    * The retry policy of the last proxy before the pods, which decides whether a request that fails at a pod
    * is retried.
@@ -286,6 +299,11 @@ export class Traffic {
   /** Returns the total request rate of the Service's users. */
   ratePerSecond(service: number): number {
     return this.#flow(service).total;
+  }
+
+  /** Returns the request rates of the Service's users, by their home centre. */
+  ratesOf(service: number): readonly number[] {
+    return this.#flow(service).rates;
   }
 
   /** Returns the current success rate of the Service's users, from 0 to 1. */
@@ -369,7 +387,7 @@ export class Traffic {
     const { retryPolicy, from } = this.#clientsOf(service);
     for (const [home, rate] of rates.entries()) {
       if (rate === 0) continue;
-      const homes = this.#inCluster.has(service) ? [] : this.outcomes.shifts.homesOf(home);
+      const homes = this.#externalHomes(home, service);
       for (const loss of homes.flatMap((centre) => this.#entries.lossesOf(centre, service)))
         blame.addAll(diagnosis.ofEntry(loss), (rate * loss.fraction) / homes.length);
       for (const { centre, fraction } of this.entriesOf(home, service)) {

@@ -1,0 +1,128 @@
+/** Records the processes of the control plane, their leaders, and etcd's quorum. */
+import { hasTrait } from "../../base/failures/failure-kinds.js";
+import type {
+  EtcdState,
+  ProcessKind,
+  ProcessState,
+  RecordedFailure,
+  RecordedProcess,
+  Recording,
+} from "../../base/playback/recording.js";
+import type { EtcdMembers } from "../etcd/etcd.js";
+import type { Model } from "../model.js";
+import type { NetworkState } from "../network/network.js";
+import { centreAt, externalLocation, locationName, nodeAt } from "../network/rules/locations.js";
+import type { LeaderOf } from "../observer.js";
+import { ChangeWriter, type RecordingClock } from "./change-writer.js";
+
+const COMPONENTS = {
+  etcdMember: "etcd",
+  apiServer: "kube-apiserver",
+  controllerManager: "kube-controller-manager",
+  scheduler: "kube-scheduler",
+} as const satisfies Record<ProcessKind, string>;
+
+export class ControlPlaneChanges {
+  readonly kind: Recording["controlPlane"];
+  readonly list: readonly RecordedProcess[];
+  readonly processes: ChangeWriter<ProcessState>;
+  readonly etcd: ChangeWriter<EtcdState>;
+  readonly #model: Model;
+  readonly #network: NetworkState;
+  readonly #members: EtcdMembers;
+  readonly #activeFailures: () => Iterable<RecordedFailure>;
+  /** The processes that have exited, as `COMPONENT/NAME`. */
+  readonly #exited = new Set<string>();
+  /** The leading member of etcd, and the location of the other components' leaders. */
+  readonly #leaders = new Map<LeaderOf, number>();
+
+  constructor(
+    clock: RecordingClock,
+    model: Model,
+    parts: { readonly network: NetworkState; readonly etcd: EtcdMembers },
+    activeFailures: () => Iterable<RecordedFailure>,
+  ) {
+    this.#model = model;
+    this.#network = parts.network;
+    this.#members = parts.etcd;
+    this.#activeFailures = activeFailures;
+    this.list = processesOf(model);
+    this.kind = kindOf(this.list);
+    this.processes = new ChangeWriter<ProcessState>(clock, "running");
+    this.etcd = new ChangeWriter(clock, { leader: -1, voters: 0, connected: 0 });
+  }
+
+  leader(of: LeaderOf, holder: number): void {
+    this.#leaders.set(of, holder);
+    this.refresh();
+  }
+
+  process(name: string, action: "exit" | "start"): void {
+    if (action === "exit") this.#exited.add(name);
+    else this.#exited.delete(name);
+    this.refresh();
+  }
+
+  refresh(): void {
+    if (this.kind === "ideal") return;
+    const voters = this.#members.voters();
+    const working = voters.filter((id) => this.#members.memberUp(id) && !this.#members.memberPaused(id));
+    const reachedBy = (member: number): number =>
+      working.filter((other) => this.#areLinked(member, other)).length;
+    const connected = Math.max(0, ...working.map(reachedBy));
+    // A leader that has lost its quorum takes an election timeout to step down, but it commits nothing meanwhile.
+    const leader = 2 * connected > voters.length ? (this.#leaders.get("etcd") ?? -1) : -1;
+    this.etcd.set(0, { leader, voters: voters.length, connected });
+    const memberState = (id: number): ProcessState => {
+      const isVoter = voters.includes(id);
+      if (!isVoter && !this.#members.isMember(id)) return "absent";
+      if (!this.#members.memberUp(id)) return "down";
+      if (this.#members.memberPaused(id)) return "paused";
+      if (id === leader) return "leader";
+      if (!isVoter) return "learner";
+      const isCutOff = leader >= 0 ? !this.#areLinked(id, leader) : 2 * reachedBy(id) <= voters.length;
+      return this.#members.isShutOut(id) || (isCutOff && reachedBy(id) < working.length) ? "cutOff" : "running";
+    };
+    for (const [id, instance] of this.list.entries())
+      this.processes.set(id, instance.kind === "etcdMember" ? memberState(id) : this.#stateOf(instance));
+  }
+
+  #stateOf({ kind, name }: RecordedProcess): ProcessState {
+    const component = COMPONENTS[kind];
+    if (this.#exited.has(`${component}/${name}`)) return "down";
+    for (const failure of this.#activeFailures()) {
+      if (!hasTrait(failure.kind, "pausesProcesses")) continue;
+      if (failure.targets.some((target) => target.kind === kind && target.name === name)) return "paused";
+    }
+    const leader = component === "kube-apiserver" ? -1 : (this.#leaders.get(component) ?? -1);
+    return leader >= 0 && locationName(this.#model, leader) === name ? "leader" : "running";
+  }
+
+  #areLinked(member: number, other: number): boolean {
+    const [a, b] = [this.#members.memberCentre(member), this.#members.memberCentre(other)];
+    return !this.#network.isCut(a, b) && !this.#network.isCut(b, a);
+  }
+}
+
+function processesOf(model: Model): RecordedProcess[] {
+  const { mode, etcd, apiServers, controllerManager, scheduler } = model.controlPlane;
+  if (mode === "ideal") return [];
+  const at = (kind: ProcessKind, location: number, name = locationName(model, location)): RecordedProcess => ({
+    kind,
+    name,
+    centre: location === externalLocation(model) ? -1 : centreAt(model, location),
+    node: nodeAt(model, location),
+  });
+  return [
+    ...etcd.members.map(({ centre, name }) => at("etcdMember", centre, name)),
+    ...apiServers.instances.map(({ centre, name }) => at("apiServer", centre, name)),
+    ...controllerManager.instances.map((location) => at("controllerManager", location)),
+    ...scheduler.instances.map((location) => at("scheduler", location)),
+  ];
+}
+
+function kindOf(processes: readonly RecordedProcess[]): Recording["controlPlane"] {
+  if (processes.length === 0) return "ideal";
+  if (processes.every(({ centre }) => centre < 0)) return "managed";
+  return processes.some(({ kind }) => kind === "etcdMember") ? "own" : "externalEtcd";
+}

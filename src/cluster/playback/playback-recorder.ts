@@ -1,0 +1,197 @@
+/**
+ * Records a run for playback in the report and the web page (base/playback/recording.ts). It only reads the state of
+ * the other components and schedules no events, so a run has the same results with and without it.
+ */
+import { present } from "../../base/assert.js";
+import {
+  type Element,
+  type LogEntry,
+  linkName,
+  type RecordedApplication,
+  type RecordedFailure,
+  type Recording,
+} from "../../base/playback/recording.js";
+import { SECOND } from "../../base/units/time.js";
+import { amountOf } from "../../policies/framework/pod-requests.js";
+import type { ClusterCore } from "../core.js";
+import type { EtcdMembers } from "../etcd/etcd.js";
+import { nameOf } from "../failures/failure-targets.js";
+import type { Kubelets } from "../kubelets/kubelet.js";
+import type { Load } from "../load/load.js";
+import type { FailureTarget, Model } from "../model.js";
+import type { NetworkState } from "../network/network.js";
+import type { LeaderOf } from "../observer.js";
+import type { PodRecord, Writable } from "../store/records.js";
+import type { Traffic } from "../traffic/traffic.js";
+import { ChangeWriter, DistinctValues, RecordingClock } from "./change-writer.js";
+import { ControlPlaneChanges } from "./control-plane-changes.js";
+import { InfrastructureChanges } from "./infrastructure-changes.js";
+import { PodChanges } from "./pod-changes.js";
+import { TrafficChanges } from "./traffic-changes.js";
+
+export interface RecordedParts {
+  readonly network: NetworkState;
+  readonly etcd: EtcdMembers;
+  readonly kubelets: Kubelets;
+  readonly traffic: Traffic;
+  readonly load: Load | undefined;
+}
+
+export class PlaybackRecorder {
+  readonly #model: Model;
+  readonly #clock: RecordingClock;
+  readonly #infrastructure: InfrastructureChanges;
+  readonly #controlPlane: ControlPlaneChanges;
+  readonly #pods: PodChanges;
+  readonly #traffic: TrafficChanges;
+  readonly #applications: readonly RecordedApplication[];
+  readonly #primaries: ChangeWriter<number>;
+  readonly #failures: RecordedFailure[] = [];
+  /** The key is `<failure index>/<occurrence>`. */
+  readonly #activeFailures = new Map<string, Writable<RecordedFailure>>();
+  readonly #log: LogEntry[] = [];
+
+  constructor(core: ClusterCore, parts: RecordedParts) {
+    const { model, sim, store } = core;
+    const clock = new RecordingClock(() => sim.now, model.warmUpUs);
+    this.#model = model;
+    this.#clock = clock;
+    this.#infrastructure = new InfrastructureChanges(clock, core, parts.network, parts.kubelets);
+    this.#controlPlane = new ControlPlaneChanges(clock, model, parts, () => this.#activeFailures.values());
+    this.#pods = new PodChanges(clock, store, parts.kubelets);
+    this.#traffic = new TrafficChanges(clock, core, parts.traffic, parts.load);
+    this.#applications = (model.applications ?? [])
+      .filter(({ serves }) => serves !== "quorum")
+      .map(({ name, members }) => ({ name, workloads: members.map(({ workload }) => workload) }));
+    this.#primaries = new ChangeWriter(clock, -1);
+  }
+
+  start(): void {
+    for (const { id } of this.#model.topology.nodes) this.#infrastructure.recordNode(id);
+    this.networkChanged();
+    this.#pods.start();
+    this.#traffic.start();
+  }
+
+  networkChanged(): void {
+    if (this.#clock.truncatedSeconds !== null) return;
+    this.#infrastructure.refresh();
+    this.#controlPlane.refresh();
+  }
+
+  // Reports that the run's recorder passes on (see `Observer`)
+
+  machineDown(node: number): void {
+    this.#infrastructure.recordNode(node);
+  }
+
+  unschedulable(pod: PodRecord, filterMessage: string): void {
+    this.#pods.unschedulable(pod, filterMessage);
+  }
+
+  leader(of: LeaderOf, holder: number): void {
+    this.#controlPlane.leader(of, holder);
+  }
+
+  voters(): void {
+    this.#controlPlane.refresh();
+  }
+
+  process(name: string, action: "exit" | "start"): void {
+    this.#controlPlane.process(name, action);
+  }
+
+  primary(application: string, pod: PodRecord | undefined): void {
+    const index = this.#applications.findIndex(({ name }) => name === application);
+    if (index >= 0) this.#primaries.set(index, pod?.id ?? -1);
+  }
+
+  note(kind: LogEntry["kind"], name: string, text: string): void {
+    if (this.#clock.admit()) this.#log.push({ seconds: this.#clock.seconds, kind, name, text });
+    // A manual action can change the members of etcd.
+    if (kind === "action") this.#controlPlane.refresh();
+  }
+
+  failure(action: "begin" | "end", index: number, occurrence: number, targets: readonly FailureTarget[]): void {
+    const key = `${index}/${occurrence}`;
+    const active = this.#activeFailures.get(key);
+    if (active !== undefined) active.to = this.#clock.seconds;
+    this.#activeFailures.delete(key);
+    if (action === "end" || !this.#clock.admit()) return;
+    const { name, kind } = present(this.#model.failures[index], `failure ${index} exists`);
+    const elements = new DistinctValues<Element>();
+    for (const target of targets) elements.indexOf(elementOf(this.#model, target));
+    const failure = { name, kind, from: this.#clock.seconds, to: null, targets: elements.values };
+    this.#failures.push(failure);
+    this.#activeFailures.set(key, failure);
+  }
+
+  recording(): Recording {
+    const { terms, topology, network, warmUpUs, horizonUs } = this.#model;
+    const offered = new Set(topology.nodes.flatMap(({ allocatable }) => Object.keys(allocatable)));
+    const resources = [...offered].filter((name) => name !== "pods").sort();
+    const amounts = new DistinctValues<readonly number[]>();
+    return {
+      ...(terms && { terms }),
+      startSeconds: warmUpUs / SECOND,
+      endSeconds: horizonUs / SECOND,
+      truncatedSeconds: this.#clock.truncatedSeconds,
+      controlPlane: this.#controlPlane.kind,
+      sites: topology.sites.map(({ name }) => name),
+      centres: topology.centres.map(({ id, name, site }) => ({
+        name,
+        site,
+        isStandby: network.standby?.includes(id) === true,
+      })),
+      racks: topology.racks.map(({ name }) => name),
+      links: this.#infrastructure.pairs,
+      resources,
+      nodes: {
+        name: topology.nodes.map(({ name }) => name),
+        centre: topology.nodes.map(({ centre }) => centre),
+        rack: topology.nodes.map(({ rack }) => rack),
+        allocatable: topology.nodes.map(({ allocatable }) =>
+          amounts.indexOf(resources.map((name) => amountOf(name, allocatable[name] ?? 0n))),
+        ),
+      },
+      pods: this.#pods.columns(resources, amounts),
+      amounts: amounts.values,
+      workloads: this.#pods.workloads.values,
+      services: this.#traffic.list,
+      applications: this.#applications,
+      processes: this.#controlPlane.list,
+      failures: this.#failures,
+      log: this.#log,
+      changes: this.#changes(),
+    };
+  }
+
+  #changes(): Recording["changes"] {
+    return {
+      centres: this.#infrastructure.centres.table(),
+      links: this.#infrastructure.links.table(),
+      nodes: this.#infrastructure.nodes.table(),
+      pods: this.#pods.pods.table(),
+      workloads: this.#pods.replicas.table(),
+      services: this.#traffic.successRates.table(),
+      applications: this.#primaries.table(),
+      processes: this.#controlPlane.processes.table(),
+      etcd: this.#controlPlane.etcd.table(),
+      traffic: this.#traffic.totals.table(),
+    };
+  }
+}
+
+function elementOf(model: Model, target: FailureTarget): Element {
+  if (target.kind === "link") {
+    const nameAt = (centre: number): string => model.topology.centres[centre]?.name ?? "";
+    const { from, to } = target;
+    return { kind: "link", name: linkName(nameAt(Math.min(from, to)), nameAt(Math.max(from, to))) };
+  }
+  if (target.kind === "podsOf" || target.kind === "nodeOf") {
+    const pod = /^pod\/(.*)$/.exec(target.workload)?.[1];
+    return pod === undefined ? { kind: "workload", name: target.workload } : { kind: "pod", name: pod };
+  }
+  const name = nameOf(model, target).replace(/^[^/]*\//, "");
+  return { kind: target.kind === "door" ? "users" : target.kind, name };
+}
