@@ -211,7 +211,9 @@ export class Cluster extends ClusterBase {
 
   // The recording for playback comes last, so that it sees the state that the other components have reached.
   readonly playback = this.add(
-    this.options.playback === true ? this.recorder.forwardTo(new PlaybackRecorder(this.core, this)) : undefined,
+    this.options.playback === true
+      ? this.recorder.forwardTo(new PlaybackRecorder(this.core, this))
+      : undefined,
   );
 
   constructor(...parameters: ConstructorParameters<typeof ClusterBase>) {

@@ -130,21 +130,9 @@ export interface RecordedProcess {
   readonly node: number;
 }
 
-/** Something in the cluster, identified by names so that it means the same in another run. */
-export interface Element {
-  readonly kind:
-    | ProcessKind
-    | "site"
-    | "centre"
-    | "rack"
-    | "node"
-    | "link"
-    | "pod"
-    | "workload"
-    | "service"
-    | "pending"
-    | "users"
-    | "etcd";
+/** Something that can fail, identified by its name. An entry point's host has the kind `users`. */
+export interface RecordedTarget {
+  readonly kind: ProcessKind | "site" | "centre" | "rack" | "node" | "link" | "pod" | "workload" | "users";
   readonly name: string;
 }
 
@@ -154,8 +142,7 @@ export interface RecordedFailure {
   readonly from: number;
   /** null if the failure lasts until the end of the run. */
   readonly to: number | null;
-  /** An entry point's host has the kind `users`. */
-  readonly targets: readonly Element[];
+  readonly targets: readonly RecordedTarget[];
 }
 
 export interface LogEntry {

@@ -81,7 +81,9 @@ export class ControlPlaneChanges {
       if (id === leader) return "leader";
       if (!isVoter) return "learner";
       const isCutOff = leader >= 0 ? !this.#areLinked(id, leader) : 2 * reachedBy(id) <= voters.length;
-      return this.#members.isShutOut(id) || (isCutOff && reachedBy(id) < working.length) ? "cutOff" : "running";
+      return this.#members.isShutOut(id) || (isCutOff && reachedBy(id) < working.length)
+        ? "cutOff"
+        : "running";
     };
     for (const [id, instance] of this.list.entries())
       this.processes.set(id, instance.kind === "etcdMember" ? memberState(id) : this.#stateOf(instance));
@@ -107,7 +109,11 @@ export class ControlPlaneChanges {
 function processesOf(model: Model): RecordedProcess[] {
   const { mode, etcd, apiServers, controllerManager, scheduler } = model.controlPlane;
   if (mode === "ideal") return [];
-  const at = (kind: ProcessKind, location: number, name = locationName(model, location)): RecordedProcess => ({
+  const at = (
+    kind: ProcessKind,
+    location: number,
+    name = locationName(model, location),
+  ): RecordedProcess => ({
     kind,
     name,
     centre: location === externalLocation(model) ? -1 : centreAt(model, location),

@@ -4,11 +4,11 @@
  */
 import { present } from "../../base/assert.js";
 import {
-  type Element,
   type LogEntry,
   linkName,
   type RecordedApplication,
   type RecordedFailure,
+  type RecordedTarget,
   type Recording,
 } from "../../base/playback/recording.js";
 import { SECOND } from "../../base/units/time.js";
@@ -112,16 +112,21 @@ export class PlaybackRecorder {
     if (kind === "action") this.#controlPlane.refresh();
   }
 
-  failure(action: "begin" | "end", index: number, occurrence: number, targets: readonly FailureTarget[]): void {
+  failure(
+    action: "begin" | "end",
+    index: number,
+    occurrence: number,
+    targets: readonly FailureTarget[],
+  ): void {
     const key = `${index}/${occurrence}`;
     const active = this.#activeFailures.get(key);
     if (active !== undefined) active.to = this.#clock.seconds;
     this.#activeFailures.delete(key);
     if (action === "end" || !this.#clock.admit()) return;
     const { name, kind } = present(this.#model.failures[index], `failure ${index} exists`);
-    const elements = new DistinctValues<Element>();
-    for (const target of targets) elements.indexOf(elementOf(this.#model, target));
-    const failure = { name, kind, from: this.#clock.seconds, to: null, targets: elements.values };
+    const distinct = new DistinctValues<RecordedTarget>();
+    for (const target of targets) distinct.indexOf(recordedTarget(this.#model, target));
+    const failure = { name, kind, from: this.#clock.seconds, to: null, targets: distinct.values };
     this.#failures.push(failure);
     this.#activeFailures.set(key, failure);
   }
@@ -182,7 +187,7 @@ export class PlaybackRecorder {
   }
 }
 
-function elementOf(model: Model, target: FailureTarget): Element {
+function recordedTarget(model: Model, target: FailureTarget): RecordedTarget {
   if (target.kind === "link") {
     const nameAt = (centre: number): string => model.topology.centres[centre]?.name ?? "";
     const { from, to } = target;

@@ -23,7 +23,12 @@ export class TrafficChanges {
   readonly #services: ReadonlyMap<number, { readonly index: number; flow: Flow }>;
   readonly #total: Flow;
 
-  constructor(clock: RecordingClock, { model, store }: ClusterCore, traffic: Traffic, load: Load | undefined) {
+  constructor(
+    clock: RecordingClock,
+    { model, store }: ClusterCore,
+    traffic: Traffic,
+    load: Load | undefined,
+  ) {
     this.#traffic = traffic;
     this.#centreCount = model.topology.centres.length;
     this.#total = this.#noFlow();

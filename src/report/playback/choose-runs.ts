@@ -1,0 +1,42 @@
+/** Chooses the runs that a report can play back. */
+import type { CompactRun } from "../../base/metrics/replication.js";
+import type { Summary } from "../summary/types.js";
+import { type Playback, playbackOf, type RecordedRun } from "./playback.js";
+
+export interface LabelledPlayback {
+  /** `first` is the baseline's first run, which is shown if no run stands out. */
+  readonly label: "worst" | "median" | "first";
+  readonly playback: Playback;
+}
+
+/** The median run is included only if both recordings together are at most this long. */
+const BOTH_BYTES_MAX = 2_000_000;
+
+type Run = RecordedRun & Pick<CompactRun, "requests">;
+
+/** Returns the worst run and, if it is small enough, the same policy's run with the median of failed requests. */
+export function reportPlaybacks(
+  runs: readonly Run[],
+  { worstRun, policy }: Pick<Summary, "worstRun" | "policy">,
+): LabelledPlayback[] {
+  const own = runs.filter((run) => run.policy === (worstRun?.policy ?? policy));
+  const worst = own.find(({ replication }) => replication === worstRun?.replication);
+  if (worst === undefined) return labelled("first", own[0]);
+  const median = medianRun(own);
+  const bytes = (worst.recording?.length ?? 0) + (median?.recording?.length ?? 0);
+  const hasMedian = median !== worst && bytes <= BOTH_BYTES_MAX;
+  return [...labelled("worst", worst), ...(hasMedian ? labelled("median", median) : [])];
+}
+
+function labelled(label: LabelledPlayback["label"], run: Run | undefined): LabelledPlayback[] {
+  const playback = run && playbackOf(run);
+  return playback === undefined ? [] : [{ label, playback }];
+}
+
+/** Returns undefined if no request failed in any run, because the runs then have no order. */
+function medianRun(runs: readonly Run[]): Run | undefined {
+  const failedIn = ({ requests = [] }: Run): number => requests.reduce((sum, { failed }) => sum + failed, 0);
+  if (runs.every((run) => failedIn(run) === 0)) return undefined;
+  const sorted = [...runs].sort((a, b) => failedIn(a) - failedIn(b) || a.replication - b.replication);
+  return sorted[(sorted.length - 1) >> 1];
+}

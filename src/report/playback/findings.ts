@@ -1,0 +1,97 @@
+/** The parts of an inspection, and the pieces that several kinds of selection share. */
+import { groupedBy } from "../../base/units/lists.js";
+import { nameText, subjectText } from "../words.js";
+import type { MapItem } from "./map-data.js";
+import { isDuring, type PlaybackCause } from "./playback.js";
+import type { Selection } from "./selection.js";
+import type { ClusterState } from "./state.js";
+import { POD_STATUS, podPhase, type Status, worstHealth } from "./status.js";
+
+export interface Findings {
+  readonly status?: Status;
+  /** Sentences that say why it is in this state. */
+  readonly explanation?: readonly string[];
+  readonly remedy?: string | undefined;
+  readonly facts?: readonly Fact[];
+  readonly lists?: readonly ItemList[];
+}
+
+export interface Fact {
+  readonly label: string;
+  readonly value: string;
+  /** A fraction to draw as a bar. */
+  readonly fill?: number;
+  /** What the value refers to. */
+  readonly selection?: Selection;
+}
+
+export interface Item extends MapItem {
+  readonly detail?: string;
+}
+
+export interface ItemList {
+  readonly title: string;
+  readonly count: number;
+  /** Returns the first items. A list can be long, so they are made only when they are shown. */
+  items(limit: number): readonly Item[];
+}
+
+export function itemList(title: string, items: readonly Item[]): ItemList {
+  return { title, count: items.length, items: (limit) => items.slice(0, limit) };
+}
+
+/** Lists pods, the unhealthy ones first. */
+export function podList(state: ClusterState, title: string, pods: readonly number[]): ItemList {
+  const byPhase = groupedBy(pods, (pod) => podPhase(state, pod) as string);
+  const sorted = Object.keys(POD_STATUS).flatMap((phase) => byPhase.get(phase) ?? []);
+  const primaries = state.playback.applications.map((_, id) => state.applications.of(id));
+  const itemOf = (pod: number): Item => {
+    const name = state.playback.pods.name[pod] ?? "";
+    const { text, health } = POD_STATUS[podPhase(state, pod)];
+    const short = podPhase(state, pod) === "unresponsive" ? "not responding" : text;
+    const detail = primaries.includes(pod) ? `primary, ${short}` : short;
+    return { selection: { kind: "pod", name }, text: nameText(`pod/${name}`), detail, health };
+  };
+  return { title, count: pods.length, items: (limit) => sorted.slice(0, limit).map(itemOf) };
+}
+
+/** Lists the workloads of pods with their numbers, the largest first. */
+export function workloadList(state: ClusterState, title: string, pods: readonly number[]): ItemList {
+  const { workloads, pods: table } = state.playback;
+  const groups = [...groupedBy(pods, (pod) => table.workload[pod] ?? -1)].sort(
+    (a, b) => b[1].length - a[1].length,
+  );
+  const itemOf = ([workload, own]: (typeof groups)[number]): Item => {
+    const name = workloads[workload] ?? "";
+    const health = worstHealth(own.map((pod) => POD_STATUS[podPhase(state, pod)].health));
+    return {
+      selection: { kind: "workload", name },
+      text: subjectText(name),
+      detail: String(own.length),
+      health,
+    };
+  };
+  return { title, count: groups.length, items: (limit) => groups.slice(0, limit).map(itemOf) };
+}
+
+const SENTENCES_SHOWN = 3;
+
+export function causesNow(
+  { playback, seconds }: ClusterState,
+  matches: (cause: PlaybackCause) => boolean,
+): PlaybackCause[] {
+  return playback.causes.filter((cause) => isDuring(cause, seconds) && matches(cause));
+}
+
+export function causeSentences(state: ClusterState, matches: (cause: PlaybackCause) => boolean): string[] {
+  return [...new Set(causesNow(state, matches).map(({ sentence }) => sentence))].slice(0, SENTENCES_SHOWN);
+}
+
+/** Returns the sentences of the abnormal conditions that hold now and whose subject matches. */
+export function conditionSentencesOf(
+  { playback, seconds }: ClusterState,
+  matches: (of: string) => boolean,
+): string[] {
+  const holding = playback.conditions.filter((one) => isDuring(one, seconds) && matches(one.of));
+  return [...new Set(holding.map(({ sentence }) => sentence))].slice(0, SENTENCES_SHOWN);
+}

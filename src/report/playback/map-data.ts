@@ -1,0 +1,226 @@
+/** What the map shows at one time, apart from the single nodes. */
+import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
+import { percentText } from "../../base/metrics/metric-text.js";
+import type { ProcessKind, ProcessState } from "../../base/playback/recording.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
+import { countText, nameText } from "../words.js";
+import { usualLink } from "./lanes.js";
+import { isDuring } from "./playback.js";
+import { shownResources } from "./resources.js";
+import {
+  ETCD,
+  failuresOf,
+  linkNames,
+  nodesByCentre,
+  PROCESS_NAMES,
+  type Selection,
+  USERS,
+} from "./selection.js";
+import type { ClusterState } from "./state.js";
+import {
+  countLooks,
+  etcdStatus,
+  FAILING_MIN,
+  failingHealth,
+  hasQuorum,
+  linkStatus,
+  NODE_LOOKS,
+  processStatus,
+  quorumSize,
+  type Status,
+} from "./status.js";
+
+/** Something that is drawn with a status and can be selected. */
+export interface MapItem extends Status {
+  readonly selection: Selection;
+}
+
+export interface MapCentre {
+  readonly id: number;
+  readonly name: string;
+  readonly site: string;
+  readonly isStandby: boolean;
+  /** A failure of the whole centre, such as `no power for 42s`. */
+  readonly failure: Status | undefined;
+  readonly nodes: readonly number[];
+  /** The number of nodes and their fill. */
+  readonly summary: string;
+  /** The nodes that are not simply Ready, as in `23 down, still marked Ready`. */
+  readonly problems: readonly Status[];
+  readonly processes: readonly MapProcess[];
+  readonly primaries: readonly MapItem[];
+  /** Undefined if the scenario has no traffic. */
+  readonly traffic: (Status & { readonly fraction: number }) | undefined;
+}
+
+export interface MapProcess extends MapItem {
+  readonly kind: ProcessKind;
+  readonly state: ProcessState;
+}
+
+export interface MapLink extends MapItem {
+  readonly a: number;
+  readonly b: number;
+}
+
+/** Returns the centres site by site. */
+export function mapCentres(state: ClusterState): MapCentre[] {
+  const { playback } = state;
+  return playback.centres
+    .map((centre, id) => ({ ...centre, id }))
+    .sort((a, b) => a.site - b.site || a.id - b.id)
+    .map(({ id, name, site, isStandby }) => {
+      const nodes = nodesByCentre(playback)[id] ?? [];
+      const looks = countLooks(state, nodes);
+      return {
+        id,
+        name,
+        site: playback.sites[site] ?? "",
+        isStandby,
+        failure: placeFailure(state, { kind: "centre", name }),
+        nodes,
+        summary: nodesSummary(state, nodes),
+        problems: [...looks]
+          .filter(([look]) => look !== "ready" && look !== "absent")
+          .map(([look, count]) => ({ ...NODE_LOOKS[look], text: `${count} ${NODE_LOOKS[look].text}` })),
+        processes: mapProcesses(state).filter((_, index) => playback.processes[index]?.centre === id),
+        primaries: primariesIn(state, id),
+        traffic: trafficOf(state, id),
+      };
+    });
+}
+
+/** Returns the most severe failure that is in effect on a whole site, centre or rack. */
+export function placeFailure(state: ClusterState, place: Selection): Status | undefined {
+  const active = failuresOf(state, place).filter((failure) => isDuring(failure, state.seconds));
+  const isOutage = ({ kind }: (typeof active)[number]): boolean =>
+    kind === "isolate" || FAILURE_KINDS[kind].traits.includes("stopsNodes");
+  const failure = active.find(isOutage) ?? active[0];
+  if (failure === undefined) return undefined;
+  const text = `${FAILURE_KINDS[failure.kind].label} for ${elapsedText(state, failure.from)}`;
+  return { text, health: isOutage(failure) ? "down" : "degraded" };
+}
+
+export function elapsedText({ seconds }: ClusterState, from: number): string {
+  return durationText(Math.floor(seconds - from) * SECOND);
+}
+
+function nodesSummary(state: ClusterState, nodes: readonly number[]): string {
+  const present = nodes.filter((node) => state.nodes.of(node).ready !== "absent");
+  const fills = shownResources(state.playback).flatMap(({ index, label }) => {
+    const fill = state.placement.fill(present, index);
+    return fill === undefined ? [] : [`${label} ${percentText(Math.round(100 * fill) / 100)}`];
+  });
+  return [countText(present.length, "node"), ...fills.slice(0, 2)].join(" · ");
+}
+
+export function mapProcesses({ playback, processes }: ClusterState): MapProcess[] {
+  return playback.processes.map(({ kind, name }, id) => ({
+    ...processStatus(kind, processes.of(id)),
+    selection: { kind, name },
+    kind,
+    state: processes.of(id),
+  }));
+}
+
+function primariesIn({ playback, applications }: ClusterState, centre: number): MapItem[] {
+  const { pods, nodes } = playback;
+  return playback.applications.flatMap(({ name }, id): MapItem[] => {
+    const pod = applications.of(id);
+    if (nodes.centre[pods.node[pod] ?? -1] !== centre) return [];
+    const selection = { kind: "pod", name: pods.name[pod] ?? "" } as const;
+    return [{ selection, text: name.replace(/^.*\//, ""), health: "ok" }];
+  });
+}
+
+export function trafficOf({ playback, traffic }: ClusterState, centre: number): MapCentre["traffic"] {
+  if (playback.services.length === 0) return undefined;
+  const fraction = traffic.of(0).entering[centre] ?? 0;
+  if (fraction === 0) return { fraction, text: "no traffic", health: "unknown" };
+  const failing = Math.min(1, (traffic.of(0).failing[centre] ?? 0) / fraction);
+  const failures = failing < FAILING_MIN ? "" : ` · ${failing === 1 ? "all" : wholePercent(failing)} failing`;
+  return {
+    fraction,
+    text: `${wholePercent(fraction)} of traffic${failures}`,
+    health: failingHealth(failing),
+  };
+}
+
+/** Rounds to a whole percentage, but never to none or all. */
+export function wholePercent(fraction: number): string {
+  const whole = Math.round(100 * fraction) / 100;
+  return percentText(whole === 0 || whole === 1 ? Math.round(1_000 * fraction) / 1_000 : whole);
+}
+
+export function mapUsers({ playback, traffic }: ClusterState): MapItem | undefined {
+  if (playback.services.length === 0) return undefined;
+  const { requestsPerSecond, failed } = traffic.of(0);
+  const failures = failed < FAILING_MIN ? "" : ` · ${wholePercent(failed)} failing`;
+  return { selection: USERS, text: `${requestsPerSecond} req/s${failures}`, health: failingHealth(failed) };
+}
+
+export function mapLinks({ playback, links, centres }: ClusterState): MapLink[] {
+  return playback.links.map(({ a, b }, id) => {
+    const status = linkStatus(links.of(id), usualLink(playback, id));
+    const isIdle = status.health === "ok" && !(centres.of(a).isPowered && centres.of(b).isPowered);
+    const selection = { kind: "link", name: linkNames(playback)[id] ?? "" } as const;
+    return { selection, a, b, text: status.text, health: isIdle ? "unknown" : status.health };
+  });
+}
+
+/** The state of the control plane as a whole. */
+export function mapControlPlane({ playback, etcd }: ClusterState): MapItem {
+  const texts = {
+    managed: "Managed control plane",
+    externalEtcd: "External etcd",
+    ideal: "Ideal control plane",
+  } as const;
+  if (playback.controlPlane !== "own")
+    return { selection: ETCD, text: texts[playback.controlPlane], health: "unknown" };
+  const now = etcd.of(0);
+  const what = !hasQuorum(now) ? "quorum lost" : now.leader < 0 ? "has no leader" : "quorum held";
+  const text = `etcd ${what} · ${now.connected} of ${now.voters}`;
+  return { selection: ETCD, text, health: etcdStatus(playback, now).health };
+}
+
+/** Returns a sentence about the loss of etcd's quorum, or undefined while it has one. */
+export function quorumAlarm({ playback, etcd }: ClusterState): string | undefined {
+  const now = etcd.of(0);
+  if (playback.controlPlane !== "own" || hasQuorum(now)) return undefined;
+  const members = `${now.connected} of ${now.voters} members connected, ${quorumSize(now)} needed`;
+  return `${members}. The API accepts no writes, so no pod is scheduled or replaced.`;
+}
+
+/** The components and applications that need a leader or primary and have none. */
+export function missingLeaders(state: ClusterState): MapItem[] {
+  const processes = mapProcesses(state);
+  const components = (["controllerManager", "scheduler"] as const).flatMap((kind): MapItem[] => {
+    const own = processes.filter((one) => one.kind === kind);
+    const [first] = own;
+    if (first === undefined || own.some((one) => one.state === "leader")) return [];
+    return [{ selection: first.selection, text: `${PROCESS_NAMES[kind]}: no leader`, health: "down" }];
+  });
+  const applications = state.playback.applications.flatMap(({ name }, id): MapItem[] =>
+    state.applications.of(id) >= 0
+      ? []
+      : [{ selection: { kind: "workload", name }, text: `${nameText(name)}: no primary`, health: "down" }],
+  );
+  return [...components, ...applications];
+}
+
+/** Shortens the reasons of a group of Pending pods. The inspector has the scheduler's own words. */
+export function shortReason(reason: string): string {
+  const reasons = reason.split("; ");
+  const lacking = reasons.flatMap((one) => /^Insufficient (?:.*\/)?(.*)$/.exec(one)?.[1] ?? []);
+  const others = reasons
+    .filter((one) => !one.startsWith("Insufficient "))
+    .map((one) =>
+      one
+        .replace(/^node\(s\) (?:didn't match (?:Pod's |pod )?|had |were )?/, "")
+        .replace(/ \{.*\}$|\(s\)$| rules$| constraints$|\/selector$/, ""),
+    );
+  return [...(lacking.length === 0 ? [] : [`Insufficient ${lacking.join(", ")}`]), ...new Set(others)].join(
+    "; ",
+  );
+}

@@ -1,0 +1,186 @@
+/** The things that a reader can select on the map, and how they relate to each other. */
+import {
+  linkName,
+  type ProcessKind,
+  type RecordedFailure,
+  type RecordedTarget,
+} from "../../base/playback/recording.js";
+import { termFor } from "../../base/topology-terms.js";
+import { nameText, subjectText } from "../words.js";
+import { isDuring, type Playback } from "./playback.js";
+import { type ClusterState, oncePerPlayback, stateAt } from "./state.js";
+
+/** It has names and no indexes, so that it means the same in another run. */
+export interface Selection {
+  readonly kind: RecordedTarget["kind"] | "service" | "pending" | "etcd";
+  readonly name: string;
+}
+
+export const ETCD: Selection = { kind: "etcd", name: "" };
+export const USERS: Selection = { kind: "users", name: "" };
+
+export const PROCESS_NAMES: Readonly<Record<ProcessKind, string>> = {
+  etcdMember: "etcd member",
+  apiServer: "kube-apiserver",
+  controllerManager: "kube-controller-manager",
+  scheduler: "kube-scheduler",
+};
+
+export function isSame(a: Selection | undefined, b: Selection | undefined): boolean {
+  return a?.kind === b?.kind && a?.name === b?.name;
+}
+
+/** Names a selection in the scenario's own terms, for example `zone a`. */
+export function selectionText(playback: Playback, { kind, name }: Selection): string {
+  switch (kind) {
+    case "etcdMember":
+    case "apiServer":
+    case "controllerManager":
+    case "scheduler":
+      return `${PROCESS_NAMES[kind]} ${name}`;
+    case "link":
+      return `link ${linkEnds(playback, name)?.join(" – ") ?? name}`;
+    case "workload":
+    case "service":
+      return subjectText(name);
+    case "pod":
+      return `pod ${nameText(`pod/${name}`)}`;
+    case "pending":
+      return "Pending pods";
+    case "users":
+      return name === "" ? "users" : `entry point ${name}`;
+    case "etcd":
+      return playback.controlPlane === "own" ? "etcd" : "control plane";
+    default:
+      return `${termFor(kind, playback.terms)} ${name}`;
+  }
+}
+
+/** Returns the names of the two centres of a link, or undefined if there is no such link. */
+export function linkEnds(playback: Playback, name: string): readonly [string, string] | undefined {
+  const link = playback.links[linkNames(playback).indexOf(name)];
+  return link && [playback.centres[link.a]?.name ?? "", playback.centres[link.b]?.name ?? ""];
+}
+
+export const linkNames = oncePerPlayback(({ links, centres }) =>
+  links.map(({ a, b }) => linkName(centres[a]?.name ?? "", centres[b]?.name ?? "")),
+);
+
+/** The nodes of each centre, rack by rack. Spare nodes that never join the cluster are left out. */
+export const nodesByCentre = oncePerPlayback(({ centres, nodes, changes, startSeconds }) => {
+  const { seconds, subject, state, states } = changes.nodes;
+  const spare = new Set<number>();
+  for (const [row, node] of subject.entries()) {
+    if (states[state[row] ?? 0]?.ready !== "absent") spare.delete(node);
+    else if (seconds[row] === startSeconds) spare.add(node);
+  }
+  const lists = centres.map((): number[] => []);
+  for (const [node, centre] of nodes.centre.entries()) if (!spare.has(node)) lists[centre]?.push(node);
+  return lists.map((list) => list.sort((a, b) => (nodes.rack[a] ?? 0) - (nodes.rack[b] ?? 0) || a - b));
+});
+
+/** Returns the index of a selection in its list of the playback, or -1. */
+export function indexOf(playback: Playback, { kind, name }: Selection): number {
+  switch (kind) {
+    case "site":
+      return playback.sites.indexOf(name);
+    case "centre":
+      return playback.centres.findIndex((centre) => centre.name === name);
+    case "rack":
+      return playback.racks.indexOf(name);
+    case "node":
+      return playback.nodes.name.indexOf(name);
+    case "link":
+      return linkNames(playback).indexOf(name);
+    case "pod":
+      return playback.pods.name.indexOf(name);
+    case "workload":
+      return playback.workloads.indexOf(name);
+    case "service":
+      return playback.services.findIndex((service) => service.name === name);
+    case "pending":
+    case "users":
+    case "etcd":
+      return 0;
+    default:
+      return playback.processes.findIndex((one) => one.kind === kind && one.name === name);
+  }
+}
+
+/** Returns all pods that have had this name, the oldest first. */
+export function podsNamed({ pods }: Playback, name: string): number[] {
+  const found: number[] = [];
+  for (let pod = pods.name.indexOf(name); pod >= 0; pod = pods.name.indexOf(name, pod + 1)) found.push(pod);
+  return found;
+}
+
+/** Returns the pod that has this name now, or else the last one that had it, or else the first that will. */
+export function currentPod({ playback, pods }: ClusterState, name: string): number {
+  const named = podsNamed(playback, name);
+  return named.findLast((pod) => pods.since(pod) !== undefined) ?? named[0] ?? -1;
+}
+
+/** Returns the nodes of a site, centre, rack or node. Anything else has none. */
+export function nodesIn(playback: Playback, selection: Selection): readonly number[] {
+  const index = indexOf(playback, selection);
+  const byCentre = nodesByCentre(playback);
+  if (index < 0) return [];
+  if (selection.kind === "site")
+    return byCentre.filter((_, id) => playback.centres[id]?.site === index).flat();
+  if (selection.kind === "centre") return byCentre[index] ?? [];
+  if (selection.kind === "rack") return byCentre.flat().filter((node) => playback.nodes.rack[node] === index);
+  return selection.kind === "node" ? [index] : [];
+}
+
+/** Returns the places that contain a selection, the smallest first. A link is in the places of both its ends. */
+export function placesOf(state: ClusterState, selection: Selection): Selection[] {
+  const { playback } = state;
+  const { sites, centres, racks, nodes, pods, links, processes } = playback;
+  const index = indexOf(playback, selection);
+  const named = (kind: Selection["kind"], name: string | undefined): Selection[] =>
+    name === undefined ? [] : [{ kind, name }];
+  const ofCentre = (centre = -1): Selection[] => [
+    ...named("centre", centres[centre]?.name),
+    ...named("site", sites[centres[centre]?.site ?? -1]),
+  ];
+  const ofNode = (node = -1): Selection[] => [
+    ...named("node", nodes.name[node]),
+    ...named("rack", racks[nodes.rack[node] ?? -1]),
+    ...ofCentre(nodes.centre[node]),
+  ];
+  switch (selection.kind) {
+    case "centre":
+      return ofCentre(index).slice(1);
+    case "rack":
+      return index < 0 ? [] : ofCentre(nodes.centre[nodes.rack.indexOf(index)]);
+    case "node":
+      return ofNode(index).slice(1);
+    case "link":
+      return [...ofCentre(links[index]?.a), ...ofCentre(links[index]?.b)];
+    case "pod": {
+      const pod = currentPod(state, selection.name);
+      return state.pods.of(pod).phase === "pending" ? [] : ofNode(pods.node[pod]);
+    }
+    default: {
+      const instance = selection.kind in PROCESS_NAMES ? processes[index] : undefined;
+      return instance === undefined || instance.node < 0 ? ofCentre(instance?.centre) : ofNode(instance.node);
+    }
+  }
+}
+
+/** Returns the failures of the whole run whose scope is the selection or a place that contains it. */
+export function failuresOf(state: ClusterState, selection: Selection): RecordedFailure[] {
+  const { failures, pods, workloads } = state.playback;
+  if (selection.kind === "users")
+    return failures.filter(({ targets }) => targets.some(({ kind }) => kind === "users"));
+  const scopes = [selection, ...placesOf(state, selection)];
+  if (selection.kind === "pod") {
+    const name = workloads[pods.workload[currentPod(state, selection.name)] ?? -1] ?? "";
+    scopes.push({ kind: "workload", name });
+  }
+  return failures.filter(({ targets }) => targets.some((one) => scopes.some((scope) => isSame(one, scope))));
+}
+
+export function activeFailures(playback: Playback, seconds: number, selection: Selection): RecordedFailure[] {
+  return failuresOf(stateAt(playback, seconds), selection).filter((failure) => isDuring(failure, seconds));
+}

@@ -1,0 +1,161 @@
+/**
+ * The state of the cluster at one time of a playback.
+ *
+ * A state is computed by applying all changes up to its time, which takes a few milliseconds for the largest
+ * recording. A playing map asks for many times at which little has changed, so the parts of the previous state that
+ * are still current are reused.
+ */
+import type { Changes, PodState, States } from "../../base/playback/recording.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Playback } from "./playback.js";
+
+export type ClusterState = { readonly [Table in keyof States]: TableState<States[Table]> } & {
+  readonly playback: Playback;
+  readonly seconds: number;
+  readonly placement: Placement;
+  /** The largest group comes first. */
+  readonly pending: readonly PendingGroup[];
+};
+
+export interface PendingGroup {
+  readonly reason: string;
+  readonly pods: readonly number[];
+}
+
+export const NOT_TRIED = "Not yet tried by the scheduler";
+
+const latestStates = new WeakMap<Playback, ClusterState>();
+
+export function stateAt(playback: Playback, seconds: number): ClusterState {
+  const before = latestStates.get(playback);
+  if (before?.seconds === seconds) return before;
+  // The changes of the warm-up are recorded at its end.
+  const until = Math.max(seconds, playback.startSeconds);
+  const tableAt = <Table extends keyof States>(name: Table, size: number): TableState<States[Table]> => {
+    const changes: Changes<States[Table]> = playback.changes[name];
+    const applied = countUpTo(changes.seconds, until);
+    const old = before?.[name] as TableState<States[Table]> | undefined;
+    return old?.applied === applied ? old : new TableState(changes, size, applied);
+  };
+  const pods = tableAt("pods", playback.pods.name.length);
+  const placement = before?.pods === pods ? before.placement : new Placement(playback, pods);
+  const state = {
+    playback,
+    seconds,
+    centres: tableAt("centres", playback.centres.length),
+    links: tableAt("links", playback.links.length),
+    nodes: tableAt("nodes", playback.nodes.name.length),
+    pods,
+    workloads: tableAt("workloads", playback.workloads.length),
+    services: tableAt("services", playback.services.length),
+    applications: tableAt("applications", playback.applications.length),
+    processes: tableAt("processes", playback.processes.length),
+    etcd: tableAt("etcd", 1),
+    traffic: tableAt("traffic", 1),
+    placement,
+    pending: placement.pending,
+  };
+  latestStates.set(playback, state);
+  return state;
+}
+
+/** The state of all subjects of a table after its first `applied` changes. */
+export class TableState<State> {
+  readonly applied: number;
+  readonly #changes: Changes<State>;
+  /** The row of each subject's latest change, or -1. */
+  readonly #rows: Int32Array;
+
+  constructor(changes: Changes<State>, size: number, applied: number) {
+    this.applied = applied;
+    this.#changes = changes;
+    this.#rows = new Int32Array(size).fill(-1);
+    for (let row = 0; row < applied; row++) this.#rows[changes.subject[row] as number] = row;
+  }
+
+  of(subject: number): State {
+    const row = this.#rows[subject] ?? -1;
+    return this.#changes.states[row < 0 ? 0 : (this.#changes.state[row] as number)] as State;
+  }
+
+  /** Returns the time of the subject's latest change, or undefined if it has not changed yet. */
+  since(subject: number): number | undefined {
+    return this.#changes.seconds[this.#rows[subject] ?? -1];
+  }
+}
+
+/** Which pods are on each node, what they request, and which pods have no node. */
+export class Placement {
+  readonly pending: readonly PendingGroup[];
+  readonly #playback: Playback;
+  readonly #podsOn: number[][];
+  /** One entry for each node and resource. */
+  readonly #requested: Float64Array;
+
+  constructor(playback: Playback, states: TableState<PodState>) {
+    const { pods, nodes, resources, amounts } = playback;
+    const width = resources.length;
+    const waiting: number[] = [];
+    this.#playback = playback;
+    this.#podsOn = nodes.name.map(() => []);
+    this.#requested = new Float64Array(nodes.name.length * width);
+    for (let pod = 0; pod < pods.node.length; pod++) {
+      const { phase } = states.of(pod);
+      if (phase === "pending") waiting.push(pod);
+      if (phase === "pending" || phase === "gone") continue;
+      const node = pods.node[pod] as number;
+      const requests = amounts[pods.requests[pod] as number] as readonly number[];
+      this.#podsOn[node]?.push(pod);
+      for (let resource = 0; resource < width; resource++)
+        (this.#requested[node * width + resource] as number) += requests[resource] as number;
+    }
+    this.pending = [...groupedBy(waiting, (pod) => states.of(pod).reason ?? NOT_TRIED)]
+      .map(([reason, group]) => ({ reason, pods: group }))
+      .sort((a, b) => b.pods.length - a.pods.length);
+  }
+
+  podsOn(node: number): readonly number[] {
+    return this.#podsOn[node] ?? [];
+  }
+
+  requested(node: number, resource: number): number {
+    return this.#requested[node * this.#playback.resources.length + resource] ?? 0;
+  }
+
+  allocatable(node: number, resource: number): number {
+    const { amounts, nodes } = this.#playback;
+    return amounts[nodes.allocatable[node] ?? -1]?.[resource] ?? 0;
+  }
+
+  /** Returns the requested fraction of a resource on these nodes, or undefined if they do not offer it. */
+  fill(nodes: readonly number[], resource: number): number | undefined {
+    let [requested, allocatable] = [0, 0];
+    for (const node of nodes) {
+      requested += this.requested(node, resource);
+      allocatable += this.allocatable(node, resource);
+    }
+    return allocatable === 0 ? undefined : requested / allocatable;
+  }
+}
+
+/** Returns how many of the ascending values are at most `limit`. */
+export function countUpTo(ascending: readonly number[], limit: number): number {
+  let [from, to] = [0, ascending.length];
+  while (from < to) {
+    const middle = (from + to) >> 1;
+    if ((ascending[middle] as number) <= limit) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}
+
+/** Wraps a function of a playback so that it is computed once for each playback. */
+export function oncePerPlayback<Value>(
+  compute: (playback: Playback) => Value,
+): (playback: Playback) => Value {
+  const values = new WeakMap<Playback, Value>();
+  return (playback) => {
+    if (!values.has(playback)) values.set(playback, compute(playback));
+    return values.get(playback) as Value;
+  };
+}

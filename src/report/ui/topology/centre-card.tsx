@@ -1,0 +1,119 @@
+/** One centre with its control plane and its nodes. */
+import type { ComponentChildren } from "preact";
+import type { ProcessState } from "../../../base/playback/recording.js";
+import type { MapCentre, MapProcess } from "../../playback/map-data.js";
+import { isSame } from "../../playback/selection.js";
+import { capitalised } from "../../words.js";
+import { HealthIcon } from "../common/badge.js";
+import { Chip, type MapContext } from "./chip.js";
+
+interface CentreCardProps {
+  readonly map: MapContext;
+  readonly centre: MapCentre;
+  /** The grid of nodes. */
+  readonly children: ComponentChildren;
+}
+
+export function CentreCard({ map, centre, children }: CentreCardProps) {
+  const { name, failure, summary, problems, processes, primaries, nodes, isStandby } = centre;
+  const selection = { kind: "centre", name } as const;
+  const hasControlPlane = map.state.playback.processes.some((instance) => instance.centre >= 0);
+  return (
+    <div
+      class="topology-centre"
+      data-failure={failure?.health}
+      data-selected={isSame(map.selection, selection)}
+    >
+      <header>
+        <Chip map={map} class="topology-name" item={{ selection, text: failure?.text ?? "", health: "ok" }}>
+          {name}
+        </Chip>
+        {failure === undefined ? (
+          <span class="muted">{nodes.length === 0 ? "" : summary}</span>
+        ) : (
+          <strong data-health={failure.health}>{capitalised(failure.text)}</strong>
+        )}
+      </header>
+      {hasControlPlane && <ControlPlaneRow map={map} processes={processes} />}
+      {nodes.length > 0 ? (
+        children
+      ) : (
+        <p class="topology-empty muted">
+          {isStandby ? "Standby cluster. Its nodes are not simulated." : "No nodes"}
+        </p>
+      )}
+      <footer>
+        {problems.map(({ text, health }) => (
+          <span key={text} class="topology-problem" data-health={health}>
+            <HealthIcon health={health} />
+            {text}
+          </span>
+        ))}
+        {primaries.map((item) => (
+          <Chip
+            key={item.selection.name}
+            map={map}
+            class="topology-primary"
+            item={{ ...item, text: "primary" }}
+          >
+            ★ {item.text} primary
+          </Chip>
+        ))}
+      </footer>
+    </div>
+  );
+}
+
+const SHORT_NAMES = { apiServer: "api", controllerManager: "kcm", scheduler: "sched" } as const;
+
+const SYMBOLS: Readonly<Record<ProcessState, string>> = {
+  leader: "★",
+  running: "",
+  learner: "L",
+  cutOff: "!",
+  paused: "‖",
+  down: "×",
+  absent: "–",
+};
+
+export function ControlPlaneRow(props: {
+  readonly map: MapContext;
+  readonly processes: readonly MapProcess[];
+}) {
+  const { map, processes } = props;
+  const members = processes.filter(({ kind }) => kind === "etcdMember");
+  return (
+    <div class="topology-control-plane">
+      {members.length > 0 && (
+        <span>
+          <span class="muted">etcd</span>
+          {members.map((item) => (
+            <Chip
+              key={item.selection.name}
+              map={map}
+              item={item}
+              class={`topology-member topology-${item.state}`}
+            >
+              {SYMBOLS[item.state]}
+            </Chip>
+          ))}
+        </span>
+      )}
+      <span>
+        {processes.map(
+          (item) =>
+            item.kind !== "etcdMember" && (
+              <Chip
+                key={item.kind + item.selection.name}
+                map={map}
+                item={item}
+                class={`topology-process topology-${item.state}`}
+              >
+                {`${SYMBOLS[item.state]} ${SHORT_NAMES[item.kind]}`.trim()}
+              </Chip>
+            ),
+        )}
+      </span>
+    </div>
+  );
+}

@@ -1,0 +1,30 @@
+/** A canvas cannot use CSS variables, so the theme's colours are resolved here. */
+
+const HEALTH_TOKENS = (["ok", "degraded", "down", "unknown"] as const).flatMap(
+  (health) => [health, `${health}-fill`, `${health}-soft`] as const,
+);
+const OTHER_TOKENS = ["surface", "border", "border-strong", "text", "muted", "accent"] as const;
+
+type Token = (typeof HEALTH_TOKENS)[number] | (typeof OTHER_TOKENS)[number];
+
+export type Palette = Readonly<Record<Token, string>> & { readonly series: readonly string[] };
+
+/** The key is the colour of text, which tells the themes apart. */
+const palettes = new Map<string, Palette>();
+
+export function currentPalette(): Palette {
+  const key = getComputedStyle(document.body).color;
+  const known = palettes.get(key);
+  if (known !== undefined) return known;
+  const probe = document.body.appendChild(document.createElement("span"));
+  const resolved = (token: string): string => {
+    probe.style.color = `var(--${token})`;
+    return getComputedStyle(probe).color;
+  };
+  const colours = [...HEALTH_TOKENS, ...OTHER_TOKENS].map((token) => [token, resolved(token)]);
+  const series = [1, 2, 3, 4, 5, 6, 7, 8].map((number) => resolved(`series-${number}`));
+  const palette = { ...(Object.fromEntries(colours) as Record<Token, string>), series };
+  probe.remove();
+  palettes.set(key, palette);
+  return palette;
+}

@@ -1,0 +1,206 @@
+/** The map of the cluster at one time of a playback. */
+import "./topology.css";
+import "./centre-card.css";
+import "./legend.css";
+import { useMemo, useState } from "preact/hooks";
+import { CHANGES_MAX } from "../../../base/playback/recording.js";
+import { durationText } from "../../../base/units/duration-text.js";
+import { SECOND } from "../../../base/units/time.js";
+import {
+  type MapCentre,
+  mapCentres,
+  mapControlPlane,
+  mapProcesses,
+  mapUsers,
+  missingLeaders,
+  quorumAlarm,
+  shortReason,
+} from "../../playback/map-data.js";
+import type { Playback } from "../../playback/playback.js";
+import { shownResources } from "../../playback/resources.js";
+import { ETCD, indexOf, nodesIn, type Selection } from "../../playback/selection.js";
+import { stateAt } from "../../playback/state.js";
+import { HealthIcon } from "../common/badge.js";
+import { Select } from "../common/controls.js";
+import { useSize } from "../common/use-size.js";
+import { CentreCard, ControlPlaneRow } from "./centre-card.js";
+import { SideBySide, Stacked } from "./centres.js";
+import { Chip, type MapContext } from "./chip.js";
+import type { Colouring, Scene } from "./draw-nodes.js";
+import { Legend } from "./legend.js";
+import { NodeGrid } from "./node-grid.js";
+
+export interface TopologyProps {
+  readonly playback: Playback;
+  readonly seconds: number;
+  readonly selection: Selection | undefined;
+  readonly onSelect: (selection: Selection | undefined) => void;
+}
+
+/** Centres are stacked if each would get less width than this, including its gap. */
+const CENTRE_WIDTH_MIN = 230;
+const PENDING_GROUPS_SHOWN = 3;
+
+export function Topology({ playback, seconds, selection, onSelect }: TopologyProps) {
+  const [root, { width }] = useSize();
+  const [chosen, setColouring] = useState<Colouring>("health");
+  const options = colourings(playback);
+  const colouring = options.some(({ value }) => value === chosen) ? chosen : "health";
+  const highlight = useMemo(
+    () => highlightOf(playback, selection),
+    [playback, selection?.kind, selection?.name],
+  );
+  const map = { state: stateAt(playback, seconds), selection, onSelect };
+  const centres = mapCentres(map.state);
+  const isStacked = width > 0 && width < CENTRE_WIDTH_MIN * centres.length;
+  const Arrangement = isStacked ? Stacked : SideBySide;
+  const mostNodes = Math.max(...centres.map(({ nodes }) => nodes.length));
+  const users = mapUsers(map.state);
+  const card = (centre: MapCentre) => (
+    <CentreCard map={map} centre={centre}>
+      <NodeGrid
+        {...map}
+        {...highlight}
+        {...{ colouring, mostNodes, isStacked }}
+        centre={centre.name}
+        nodes={centre.nodes}
+      />
+    </CentreCard>
+  );
+  const { truncatedSeconds } = playback;
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: Escape only adds a shortcut to the buttons inside.
+    <div
+      class="topology"
+      ref={root}
+      data-stacked={isStacked}
+      onKeyDown={({ key }) => key === "Escape" && onSelect(undefined)}
+    >
+      {truncatedSeconds !== null && seconds >= truncatedSeconds ? (
+        <p class="topology-empty muted">
+          The playback ends at {durationText(truncatedSeconds * SECOND)}, because it is limited to{" "}
+          {CHANGES_MAX / 1_000},000 changes. The results cover the whole run.
+        </p>
+      ) : (
+        <>
+          <QuorumAlarm map={map} />
+          <div class="topology-toolbar">
+            <ControlPlane map={map} />
+            <div>
+              {users && (
+                <Chip
+                  map={map}
+                  class="topology-chip topology-users"
+                  item={{ ...users, text: `Users · ${users.text}` }}
+                />
+              )}
+            </div>
+            <div class="no-print">
+              <Select label="Colour by" value={colouring} options={options} onChange={setColouring} />
+            </div>
+          </div>
+          <Arrangement map={map} centres={centres} card={card} />
+          <footer>
+            <Pending map={map} />
+            <Legend map={map} colouring={colouring} />
+          </footer>
+        </>
+      )}
+    </div>
+  );
+}
+
+function colourings(playback: Playback): { readonly value: Colouring; readonly label: string }[] {
+  return [
+    { value: "health", label: "Health" },
+    { value: "workload", label: "Workload" },
+    ...shownResources(playback).map(({ index, label }) => ({ value: index, label: `${label} utilisation` })),
+  ];
+}
+
+function highlightOf(
+  playback: Playback,
+  selection: Selection | undefined,
+): Pick<Scene, "selectedNodes" | "isPodSelected"> {
+  const none = { selectedNodes: new Set<number>(), isPodSelected: undefined };
+  if (selection === undefined) return none;
+  const { kind, name } = selection;
+  if (kind === "node" || kind === "rack")
+    return { ...none, selectedNodes: new Set(nodesIn(playback, selection)) };
+  if (kind === "pod") return { ...none, isPodSelected: (pod) => playback.pods.name[pod] === name };
+  if (kind !== "workload" && kind !== "service") return none;
+  const names =
+    kind === "workload" ? [name] : (playback.services[indexOf(playback, selection)]?.workloads ?? []);
+  const workloads = new Set(names.map((one) => playback.workloads.indexOf(one)));
+  return { ...none, isPodSelected: (pod) => workloads.has(playback.pods.workload[pod] ?? -1) };
+}
+
+function QuorumAlarm({ map }: { readonly map: MapContext }) {
+  const alarm = quorumAlarm(map.state);
+  if (alarm === undefined) return null;
+  return (
+    <Chip
+      map={map}
+      class="topology-alarm"
+      item={{ selection: ETCD, text: `quorum lost. ${alarm}`, health: "down" }}
+    >
+      <HealthIcon health="down" />
+      <span>
+        <strong>etcd quorum lost.</strong> {alarm}
+      </span>
+    </Chip>
+  );
+}
+
+function ControlPlane({ map }: { readonly map: MapContext }) {
+  const { state } = map;
+  const outside = mapProcesses(state).filter((_, id) => state.playback.processes[id]?.centre === -1);
+  return (
+    <div>
+      <Chip map={map} item={mapControlPlane(state)} />
+      {outside.length > 0 && <ControlPlaneRow map={map} processes={outside} />}
+    </div>
+  );
+}
+
+/** The Pending pods by reason, and what lacks a leader. */
+function Pending({ map }: { readonly map: MapContext }) {
+  const { pending } = map.state;
+  const total = pending.reduce((sum, { pods }) => sum + pods.length, 0);
+  const all = { kind: "pending", name: "" } as const;
+  const further = pending.length - PENDING_GROUPS_SHOWN;
+  return (
+    <div class="topology-pending">
+      {missingLeaders(map.state).map((item) => (
+        <Chip key={item.text} map={map} item={item} />
+      ))}
+      <Chip map={map} class="topology-name" item={{ selection: all, text: String(total), health: "ok" }}>
+        Pending pods: {total}
+      </Chip>
+      {pending.slice(0, PENDING_GROUPS_SHOWN).map(({ reason, pods }) => (
+        <Chip
+          key={reason}
+          map={map}
+          item={{
+            selection: { kind: "pending", name: reason },
+            text: `${pods.length} with ${reason}`,
+            health: "degraded",
+          }}
+        >
+          <strong>{pods.length}</strong>
+          <span>{shortReason(reason)}</span>
+        </Chip>
+      ))}
+      {further > 0 && (
+        <Chip
+          map={{ ...map, selection: undefined }}
+          item={{
+            selection: all,
+            text: `${further} more ${further === 1 ? "reason" : "reasons"}`,
+            health: "unknown",
+          }}
+        />
+      )}
+    </div>
+  );
+}
