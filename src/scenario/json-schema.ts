@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { etcdStudySchema } from "./etcd-study/schema.js";
 import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-schema-aliases.js";
+import { checkSchema } from "./schema/check.js";
 import { SCENARIO_API_VERSION, scenarioSchema } from "./schema/scenario.js";
 import { studySchema } from "./schema/study.js";
 
@@ -22,6 +23,11 @@ export function studyJsonSchema(): Readonly<Record<string, unknown>> {
 /** Returns the JSON Schema of an EtcdStudy. */
 export function etcdStudyJsonSchema(): Readonly<Record<string, unknown>> {
   return jsonSchemaOf(etcdStudySchema, "etcd-study", "Seatrial etcd study");
+}
+
+/** Returns the JSON Schema of seatrial.yaml, the settings of `seatrial check`. */
+export function checkJsonSchema(): Readonly<Record<string, unknown>> {
+  return jsonSchemaOf(checkSchema, "check", "Seatrial check");
 }
 
 /** Returns a JSON Schema with only the documented names, for the field reference. */

@@ -33,24 +33,34 @@ export interface ParsedScenario {
  */
 export function parseScenario(file: string, from: FileSource): ParsedScenario {
   const problems = new Problems();
-  const text = from.readFile(file);
-  if (text === undefined) {
-    problems.addFileError(file, "expected a scenario file, but it does not exist or cannot be read");
-    return { problems };
-  }
-  const [document, ...more] = readYaml(text, file, problems);
-  if (document === undefined) {
-    if (!problems.hasErrors) problems.addFileError(file, "expected a scenario, but the file is empty");
-    return { problems };
-  }
-  const second = more[0];
-  if (second !== undefined) {
-    const message = "expected only one YAML document in a scenario file";
-    problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
-  }
+  const document = readOnlyDocument(file, "scenario", from, problems);
+  if (document === undefined) return { problems };
   const scenario = checkShape(scenarioSchema, document.data, { document, at: [] }, problems);
   if (scenario === undefined) return { problems, document };
   const parsed = { file, document, scenario };
   checkScenario(parsed, problems);
   return problems.hasErrors ? { problems, document } : { scenario: parsed, problems, document };
+}
+
+/** Reads a file that must hold exactly one YAML document. `kind` names the file in errors. */
+export function readOnlyDocument(
+  file: string,
+  kind: string,
+  from: FileSource,
+  problems: Problems,
+): YamlDocument | undefined {
+  const text = from.readFile(file);
+  if (text === undefined) {
+    problems.addFileError(file, `expected a ${kind} file, but it does not exist or cannot be read`);
+    return undefined;
+  }
+  const errorsBefore = problems.errorCount;
+  const [document, second] = readYaml(text, file, problems);
+  if (document === undefined && problems.errorCount === errorsBefore)
+    problems.addFileError(file, `expected a ${kind}, but the file is empty`);
+  if (second !== undefined) {
+    const message = `expected only one YAML document in a ${kind} file`;
+    problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
+  }
+  return document;
 }

@@ -35,7 +35,11 @@ describe("the manual", () => {
 
   it("links to every page from its index", () => {
     const index = "docs/README.md";
-    const linked = captures(readPage(index), /\]\(([^)#]+)/g).map((path) => posix.join("docs", path));
+    // The pages of the rules are listed in the reference of seatrial check, which the index links to.
+    const linksOf = (page: string): string[] =>
+      captures(readPage(page), /\]\(([^)#]+)/g).map((path) => posix.join(posix.dirname(page), path));
+    const rules = linksOf("docs/reference/check.md").filter((page) => page.startsWith("docs/rules/"));
+    const linked = [...linksOf(index), ...rules];
     expect(markdownFiles("docs").filter((page) => page !== index && !linked.includes(page))).toEqual([]);
   });
 });

@@ -2,13 +2,20 @@
  * Checks that the generated parts of docs/reference are up to date with the code. `npm run docs` regenerates
  * them.
  */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { EXIT } from "../../src/app/cli/exit.js";
+import { RULES, type RuleName } from "../../src/base/check/rules.js";
 import { METRICS } from "../../src/base/metrics/metric-table.js";
+import { rulePage, ruleTable } from "../../tools/docs/check-rules.js";
 import { cliReference } from "../../tools/docs/cli-reference.js";
 import { failureKindsReference } from "../../tools/docs/failure-kinds.js";
-import { etcdStudyReference, scenarioReference, studyReference } from "../../tools/docs/field-reference.js";
+import {
+  checkReference,
+  etcdStudyReference,
+  scenarioReference,
+  studyReference,
+} from "../../tools/docs/field-reference.js";
 import { formerNamesReference } from "../../tools/docs/former-names.js";
 import { withGenerated } from "../../tools/docs/markdown.js";
 import { boundReference, metricReference } from "../../tools/docs/metric-reference.js";
@@ -21,6 +28,7 @@ const PAGES: Record<string, () => Sections | Promise<Sections>> = {
   "scenario.md": () => ({ fields: scenarioReference() }),
   "study.md": () => ({ fields: studyReference() }),
   "etcd-study.md": () => ({ fields: etcdStudyReference() }),
+  "check.md": () => ({ rules: ruleTable(), fields: checkReference() }),
   "failure-kinds.md": () => ({ kinds: failureKindsReference() }),
   "metrics.md": () => ({
     bounds: boundReference(),
@@ -41,6 +49,14 @@ describe("the reference", () => {
       readPage(page),
     );
     await expect(updated).toMatchFileSnapshot(`../../docs/reference/${page}`);
+  });
+
+  it("has an up-to-date page for every rule of seatrial check, and for no other", async () => {
+    const rules = Object.keys(RULES) as RuleName[];
+    for (const rule of rules) await expect(rulePage(rule)).toMatchFileSnapshot(`../../docs/rules/${rule}.md`);
+    expect(readdirSync("docs/rules").filter((page) => !rules.some((rule) => page === `${rule}.md`))).toEqual(
+      [],
+    );
   });
 
   it("lists nested commands and their options, but no hidden alias", async () => {

@@ -1,6 +1,7 @@
 /** Generates the field tables of the Scenario, Study and EtcdStudy references from their schemas. */
 import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
 import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
+import { CLUSTER_FIELDS, checkSchema } from "../../src/scenario/schema/check.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 import { studySchema } from "../../src/scenario/schema/study.js";
 import { code, escaped, headingLink, markdownTable } from "./markdown.js";
@@ -40,6 +41,17 @@ export function studyReference(): string {
 export function etcdStudyReference(): string {
   const { $defs: _, ...schema } = documentedJsonSchema(etcdStudySchema);
   return referenceOf(schema);
+}
+
+/** Returns the field tables for seatrial.yaml, without the fields that the Scenario reference describes. */
+export function checkReference(): string {
+  const { $defs: _, ...schema }: Schema = documentedJsonSchema(checkSchema);
+  const spec = schema.properties?.spec;
+  const own = Object.entries(spec?.properties ?? {}).filter(([name]) => !(name in CLUSTER_FIELDS));
+  return referenceOf({
+    ...schema,
+    properties: { ...schema.properties, spec: { ...spec, properties: Object.fromEntries(own) } },
+  });
 }
 
 /**

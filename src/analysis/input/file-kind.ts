@@ -6,9 +6,18 @@ import { readYaml } from "../../kube/read/yaml-reader.js";
 import { SCENARIO_API_VERSION } from "../../scenario/schema/scenario.js";
 import { BadInput } from "./bad-input.js";
 
-export type FileKind = "Scenario" | "Study" | "EtcdStudy" | "KubeSchedulerConfiguration" | "manifests";
+export type FileKind =
+  | "Scenario"
+  | "Study"
+  | "EtcdStudy"
+  | "Check"
+  | "KubeSchedulerConfiguration"
+  | "manifests";
 
 const KINDS = ["Scenario", "Study", "EtcdStudy", "KubeSchedulerConfiguration"] as const;
+
+/** Other projects have a kind named Check too, so that one is recognised only together with Seatrial's API group. */
+const OWN_KINDS = ["Scenario", "Study", "EtcdStudy", "Check"] as const;
 
 /** A file that cannot be read counts as manifests, so that the manifest reader reports the error. */
 export function kindOfFile(file: string, from: FileSource): FileKind {
@@ -16,8 +25,8 @@ export function kindOfFile(file: string, from: FileSource): FileKind {
   const known = KINDS.find((each) => each === kind);
   if (known !== undefined) return known;
   if (!isOurs) return "manifests";
-  const meant = closestOf(String(kind), ["Scenario", "Study", "EtcdStudy"]);
-  return KINDS.find((each) => each === meant) ?? "Scenario";
+  const meant = closestOf(String(kind), OWN_KINDS);
+  return OWN_KINDS.find((each) => each === meant) ?? "Scenario";
 }
 
 /** Matches the leading comments and blank lines of a file, and the simple `key: value` lines after them. */
@@ -57,6 +66,7 @@ const COMMANDS: ReadonlyMap<string, string> = new Map([
   ["Scenario", "run"],
   ["Study", "run"],
   ["EtcdStudy", "etcd"],
+  ["Check", "check --config"],
 ]);
 
 /**

@@ -10,6 +10,7 @@ import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { NO_CONFIG, readCheckConfig } from "../../scenario/check/config.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
@@ -51,6 +52,8 @@ async function check(file: string, options: ValidateOptions, from: FileSource): 
       return checkStudyFile(file, options, from);
     case "EtcdStudy":
       return checkEtcdStudy(file, from);
+    case "Check":
+      return checkConfigFile(file, from);
     case "KubeSchedulerConfiguration":
       return checkConfiguration(file, from);
     case "manifests": {
@@ -110,6 +113,16 @@ function checkEtcdStudy(file: string, from: FileSource): ValidatedFile {
     counted(study.replications, "replication"),
   ];
   return { file, what: `etcd study ${study.name}: ${counts.join(", ")}`, problems };
+}
+
+function checkConfigFile(file: string, from: FileSource): ValidatedFile {
+  const problems = new Problems();
+  const { settings, accepted } = readCheckConfig(file, from, problems) ?? NO_CONFIG;
+  const counts = [
+    counted(settings.objectives.length, "objective"),
+    counted(accepted.length, "accepted finding"),
+  ];
+  return { file, what: `settings of seatrial check: ${counts.join(", ")}`, problems };
 }
 
 function checkConfiguration(file: string, from: FileSource): ValidatedFile {

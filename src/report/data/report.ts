@@ -1,10 +1,11 @@
 /** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
 import type { Status } from "../summary/types.js";
+import type { CheckReport } from "./check.js";
 import type { RunReport } from "./run.js";
 
 export type ReportData =
   // One line for each kind of page in ui/pages/pages.tsx.
-  RunReport;
+  RunReport | CheckReport;
 
 /** What every report has. */
 export interface ReportBase {

@@ -1,6 +1,11 @@
 /** `seatrial schema`: the file formats as JSON Schemas. */
 import { Argument, type Command } from "commander";
-import { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "../../../scenario/json-schema.js";
+import {
+  checkJsonSchema,
+  etcdStudyJsonSchema,
+  scenarioJsonSchema,
+  studyJsonSchema,
+} from "../../../scenario/json-schema.js";
 import { EXIT } from "../exit.js";
 import type { Run } from "../program.js";
 
@@ -8,11 +13,17 @@ const EXAMPLES = `
 Examples:
   seatrial schema > seatrial.schema.json
   seatrial schema EtcdStudy > seatrial-etcd.schema.json
+  seatrial schema Check > seatrial-check.schema.json
 
 For editors that use the YAML language server, start a scenario with this line:
   # yaml-language-server: $schema=./seatrial.schema.json`;
 
-const SCHEMAS = { Scenario: scenarioJsonSchema, Study: studyJsonSchema, EtcdStudy: etcdStudyJsonSchema };
+const SCHEMAS = {
+  Scenario: scenarioJsonSchema,
+  Study: studyJsonSchema,
+  EtcdStudy: etcdStudyJsonSchema,
+  Check: checkJsonSchema,
+};
 
 export function addSchemaCommand(program: Command, run: Run): void {
   program

@@ -13,9 +13,10 @@ import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
-The kind field decides how a file is read: as a Scenario, a Study, an EtcdStudy
-or a KubeSchedulerConfiguration. Other YAML and JSON files, folders and glob
-patterns are read as Kubernetes manifests, and .ts and .js files as policies.
+The kind field decides how a file is read: as a Scenario, a Study, an EtcdStudy,
+a Check (seatrial.yaml) or a KubeSchedulerConfiguration. Other YAML and JSON
+files, folders and glob patterns are read as Kubernetes manifests, and .ts and
+.js files as policies.
 
 Examples:
   seatrial validate scenario.yaml

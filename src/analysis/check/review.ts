@@ -1,0 +1,85 @@
+/** Decides whether a check passes, from its findings, the accepted ones, the baseline and `--fail-on`. */
+import type { CheckResult, Finding } from "../../base/check/result.js";
+import {
+  type AcceptedFinding,
+  type CheckReview,
+  type FailOn,
+  isAtLeast,
+  type ReviewedFinding,
+} from "../../base/check/review.js";
+import { namePattern } from "../../base/name-pattern.js";
+import { closestOf, formatProblem } from "../../kube/read/problems.js";
+import type { Baseline } from "../../scenario/check/baseline.js";
+import { type AcceptedPattern, type CheckConfig, NO_CONFIG } from "../../scenario/check/config.js";
+import { compareWithBaseline } from "./baseline.js";
+
+export interface ReviewOptions {
+  readonly config?: CheckConfig | undefined;
+  readonly baseline?: Baseline | undefined;
+  readonly failOn?: FailOn | undefined;
+  /** The warnings from reading the input. */
+  readonly warnings?: readonly string[];
+}
+
+export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): CheckReview {
+  const { config = NO_CONFIG, baseline, failOn = "critical", warnings = [] } = options;
+  const comparison = baseline && compareWithBaseline(result, baseline);
+  const findings: ReviewedFinding[] = [];
+  const accepted: AcceptedFinding[] = [];
+  for (const finding of result.findings) {
+    const entry = config.accepted.find((pattern) => accepts(pattern, finding));
+    if (entry !== undefined) {
+      accepted.push({ ...finding, accepted: { reason: entry.reason, file: entry.file, line: entry.line } });
+      continue;
+    }
+    const state = comparison?.states.get(finding.id);
+    const fails = isAtLeast(finding.severity, failOn) && state?.state !== "known";
+    findings.push({ ...finding, fails, ...(state && { baseline: state }) });
+  }
+  // The fields are named, because `result` may be an assessment, whose other fields are not part of the output.
+  const { name, services, unchecked, trials, runs, assumptions } = result;
+  return {
+    name,
+    passed: failOn === "never" || (services.length > 0 && !findings.some(({ fails }) => fails)),
+    failOn,
+    findings,
+    accepted,
+    ...(comparison && { baseline: comparison.changes }),
+    services,
+    unchecked,
+    trials,
+    runs,
+    assumptions,
+    warnings: [...warnings, ...unusedEntries(config, result)],
+  };
+}
+
+export function accepts(entry: AcceptedPattern, finding: Finding): boolean {
+  return (
+    entry.rule === finding.rule &&
+    namesOf(finding, entry).some((name) => namePattern(entry.pattern).test(name))
+  );
+}
+
+function namesOf({ subject, workloads }: Finding, { field }: AcceptedPattern): readonly string[] {
+  return field === "subject" ? [subject] : workloads;
+}
+
+/** Warns about the accepted findings and the objectives that match nothing. */
+function unusedEntries({ accepted, settings }: CheckConfig, { findings, services }: CheckResult): string[] {
+  const unusedAccepted = accepted.flatMap((entry, index) => {
+    if (findings.some((finding) => accepts(entry, finding))) return [];
+    const { file, line, rule, field, pattern } = entry;
+    const names = findings.flatMap((finding) => (finding.rule === rule ? namesOf(finding, entry) : []));
+    const message = `no ${rule} finding has the ${field} ${pattern}, so this entry has no effect`;
+    return [{ file, line, path: `spec.accepted[${index}]`, message, meant: closestOf(pattern, names) }];
+  });
+  const unusedObjectives = settings.objectives.flatMap(({ file, line, of }, index) => {
+    if (services.some((service) => namePattern(of).test(service))) return [];
+    const message = `no checked Service matches ${of}, so this objective was not evaluated`;
+    return [{ file, line, path: `spec.objectives[${index}]`, message, meant: closestOf(of, services) }];
+  });
+  return [...unusedAccepted, ...unusedObjectives].map(({ meant, ...problem }) =>
+    formatProblem({ ...problem, ...(meant !== undefined && { suggestion: meant }), severity: "warning" }),
+  );
+}

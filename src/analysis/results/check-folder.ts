@@ -1,0 +1,120 @@
+/**
+ * The results folder of a check. Its findings.json lists all files that the check wrote. The next check uses
+ * that list to remove stale files without touching others, and to keep its own patches out of its input.
+ */
+import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import { dirname, join, posix, relative, resolve, sep } from "node:path";
+import type { CheckReview } from "../../base/check/review.js";
+import { VERSION } from "../../base/version.js";
+import { type FileSource, fileSource } from "../../kube/read/files.js";
+import type { TextFile } from "../../kube/read/texts.js";
+import { checkJunit } from "../../report/check/junit.js";
+import { checkMarkdown } from "../../report/check/markdown.js";
+import { checkSarif } from "../../report/check/sarif.js";
+import { checkReport } from "../../report/data/check.js";
+import { isSystemError } from "./csv.js";
+import { reportFile } from "./report-page.js";
+import type { Written } from "./results-folder.js";
+import { writeTogether } from "./write-together.js";
+
+/** The file that holds each format in the results folder. */
+export const CHECK_FILES = {
+  json: "findings.json",
+  sarif: "findings.sarif",
+  junit: "junit.xml",
+  markdown: "summary.md",
+} as const;
+
+export type CheckFormat = keyof typeof CHECK_FILES;
+
+export interface CheckOutput {
+  readonly review: CheckReview;
+  readonly folder: string;
+  /** The files in `folder` that belong to this check. */
+  readonly files: readonly string[];
+}
+
+/** Returns the text of one of the machine-readable formats. `details` makes the Markdown show every finding. */
+export function formatCheck(
+  { review, folder, files }: CheckOutput,
+  format: CheckFormat,
+  details = false,
+): string {
+  const json = (value: object): string => `${JSON.stringify(value, undefined, 2)}\n`;
+  switch (format) {
+    case "json":
+      return json({ seatrial: VERSION, kind: "Check", ...review, folder, files });
+    case "sarif":
+      return json(checkSarif(review, VERSION, repositoryPaths()));
+    case "junit":
+      return checkJunit(review, repositoryPaths());
+    case "markdown":
+      return checkMarkdown(review, details);
+  }
+}
+
+/** Code hosts expect paths from the root of the repository, also if the check ran in a sub-folder. */
+function repositoryPaths(): (file: string) => string {
+  let root = resolve(".");
+  while (!existsSync(join(root, ".git")) && root !== dirname(root)) root = dirname(root);
+  const base = existsSync(join(root, ".git")) ? root : ".";
+  return (file) => relative(base, file).replaceAll(sep, "/");
+}
+
+/** Writes the report, all formats and `extra`. If one file cannot be written, the folder stays as it was. */
+export function writeCheckFolder(folder: string, review: CheckReview, extra: readonly TextFile[]): Written {
+  const report = reportFile(checkReport(review));
+  const files = [report.file, ...Object.values(CHECK_FILES), ...extra.map(({ path }) => path)];
+  const formats = (Object.keys(CHECK_FILES) as CheckFormat[]).map((format) => ({
+    path: CHECK_FILES[format],
+    text: formatCheck({ review, folder, files }, format),
+  }));
+  const current = new Set(files);
+  const stale = listedFiles(folder, fileSource()).filter((file) => !current.has(file));
+  try {
+    const texts = [{ path: report.file, text: [...report.chunks].join("") }, ...extra, ...formats];
+    writeTogether(texts.map(({ path, text }) => ({ path: join(folder, path), content: text })));
+    for (const file of stale) removeWithEmptyFolders(folder, file);
+    return { files, writeErrors: [] };
+  } catch (error) {
+    if (!isSystemError(error)) throw error;
+    return { files: [], writeErrors: [`${folder} could not be written: ${error.message}`] };
+  }
+}
+
+function removeWithEmptyFolders(folder: string, file: string): void {
+  rmSync(join(folder, file), { force: true });
+  for (let parent = posix.dirname(file); parent !== "."; parent = posix.dirname(parent)) {
+    const path = join(folder, parent);
+    if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path);
+  }
+}
+
+/** Returns a FileSource whose folders do not list the files that earlier checks wrote. */
+export function withoutCheckResults(from: FileSource): FileSource {
+  const hidden = new Set<string>();
+  return {
+    ...from,
+    list: (folder) => {
+      const names = from.list(folder);
+      // A folder is always listed before its sub-folders.
+      if (names?.includes(CHECK_FILES.json))
+        for (const file of listedFiles(folder, from)) hidden.add(resolve(folder, file));
+      return hidden.size === 0 ? names : names?.filter((name) => !hidden.has(resolve(folder, name)));
+    },
+  };
+}
+
+/** The files that the findings.json in `folder` lists, as far as they are inside that folder. */
+function listedFiles(folder: string, from: FileSource): string[] {
+  try {
+    const { kind, files } = JSON.parse(from.readFile(join(folder, CHECK_FILES.json)) ?? "{}") as Record<
+      string,
+      unknown
+    >;
+    if (kind !== "Check" || !Array.isArray(files)) return [];
+    return files.filter((file) => typeof file === "string" && !/(?:^|\/)\.{0,2}(?:\/|$)|[\\:]/.test(file));
+  } catch {
+    return []; // The file is truncated, or another program wrote it.
+  }
+}

@@ -1,0 +1,55 @@
+/** Decides which findings a text shows in full, so that it stays readable with hundreds of Services. */
+import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { listText, nameText } from "../words.js";
+import { isChanged, isSerious } from "./words.js";
+
+/** Up to this many findings are all shown in full. */
+const UNGROUPED_MAX = 8;
+
+/** Findings with the same severity and rule, the most harmful first. */
+export type FindingGroup = readonly [first: ReviewedFinding, ...similar: ReviewedFinding[]];
+
+export interface GroupedFindings {
+  /** The first finding of each group is shown in full, and each of the others in one line. */
+  readonly main: readonly FindingGroup[];
+  /** The info findings, or those that the baseline already has. Each group is shown in one line. */
+  readonly brief: readonly FindingGroup[];
+}
+
+export function groupFindings({ findings, baseline }: CheckReview, showsAll: boolean): GroupedFindings {
+  const isMain = (finding: ReviewedFinding): boolean =>
+    showsAll || finding.fails || (baseline === undefined ? isSerious(finding) : isChanged(finding));
+  const main = findings.filter(isMain);
+  return {
+    main: showsAll || main.length <= UNGROUPED_MAX ? main.map((finding) => [finding]) : groupsOf(main),
+    brief: groupsOf(findings.filter((finding) => !isMain(finding))),
+  };
+}
+
+function groupsOf(findings: readonly ReviewedFinding[]): FindingGroup[] {
+  return [...groupedBy(findings, ({ severity, rule }) => `${severity} ${rule}`).values()].flatMap(
+    ([first, ...similar]): FindingGroup[] => (first === undefined ? [] : [[first, ...similar]]),
+  );
+}
+
+/** For example `shop/cart, shop/web and 12 more`. */
+export function subjectsText(group: readonly ReviewedFinding[], max: number): string {
+  return listText([...new Set(group.map(({ subject }) => nameText(subject)))], max);
+}
+
+/** Groups the unchecked Services by their reason, as `shop/a and shop/b: REASON.` */
+export function uncheckedTexts({ unchecked }: CheckReview, max: number): string[] {
+  return [...groupedBy(unchecked, ({ reason }) => reason)].map(
+    ([reason, services]) =>
+      `${listText(
+        services.map(({ service }) => nameText(service)),
+        max,
+      )}: ${reason}.`,
+  );
+}
+
+/** Keeps the first `max` texts, and counts the others in a last one. */
+export function shortened(texts: readonly string[], max: number): readonly string[] {
+  return texts.length <= max + 1 ? texts : [...texts.slice(0, max), `and ${texts.length - max} more`];
+}

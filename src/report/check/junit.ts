@@ -1,0 +1,106 @@
+/**
+ * A check as JUnit XML. Each finding is a test case, and so is each Service without one. GitLab identifies a case
+ * by its suite, `classname` and `name`, so these hold no figures, and it shows only the text of an element, so
+ * the text repeats the `message`.
+ */
+import type { Finding } from "../../base/check/result.js";
+import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { assumptionTexts, checkVerdict, factsOf, locationText } from "./words.js";
+
+interface TestCase {
+  readonly classname: string;
+  readonly name: string;
+  readonly file?: string;
+  readonly outcome?: {
+    readonly element: "failure" | "skipped";
+    readonly message: string;
+    readonly text?: string;
+  };
+}
+
+/** `pathOf` converts a file's path to one that is relative to the repository. */
+export function checkJunit(review: CheckReview, pathOf: (file: string) => string): string {
+  const cases = testCases(review, pathOf);
+  const count = (element: string): number =>
+    cases.filter(({ outcome }) => outcome?.element === element).length;
+  const totals = { tests: cases.length, failures: count("failure"), errors: 0 };
+  const notes = [...review.warnings, ...assumptionTexts(review).map((text) => `Assumed: ${text}`)];
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites${attributes({ name: "seatrial check", ...totals })}>`,
+    `  <testsuite${attributes({ name: review.name, ...totals, skipped: count("skipped") })}>`,
+    ...cases.map(caseElement),
+    `    <system-out>${escaped(notes.join("\n"))}</system-out>`,
+    "  </testsuite>",
+    "</testsuites>\n",
+  ].join("\n");
+}
+
+function testCases(review: CheckReview, pathOf: (file: string) => string): TestCase[] {
+  const { findings, accepted, services, unchecked, passed, failOn } = review;
+  const caseOf = (finding: Finding, element: "failure" | "skipped", message: string): TestCase => ({
+    classname: finding.subject,
+    name: finding.id,
+    ...(finding.file !== "-" && { file: pathOf(finding.file) }),
+    outcome: { element, message, text: findingText(finding) },
+  });
+  const excuse = ({ baseline }: ReviewedFinding): string =>
+    baseline?.state === "known" ? "Already in the baseline" : `Does not fail with --fail-on ${failOn}`;
+  const involved = new Set(
+    [...findings, ...accepted].flatMap(({ subject, affected }) => [subject, ...affected]),
+  );
+  const nothingChecked: TestCase = {
+    classname: "cluster",
+    name: "a Service was checked",
+    outcome: { element: passed ? "skipped" : "failure", message: checkVerdict(review).headline },
+  };
+  return [
+    ...(services.length === 0 ? [nothingChecked] : []),
+    ...findings.map((one) =>
+      one.fails ? caseOf(one, "failure", one.title) : caseOf(one, "skipped", excuse(one)),
+    ),
+    ...accepted.map((one) => caseOf(one, "skipped", `Accepted: ${one.accepted.reason}`)),
+    ...services
+      .filter((service) => !involved.has(service))
+      .map((classname) => ({ classname, name: "no findings" })),
+    ...unchecked.map(
+      ({ service, reason }): TestCase => ({
+        classname: service,
+        name: "no findings",
+        outcome: { element: "skipped", message: `Not checked: ${reason}` },
+      }),
+    ),
+  ];
+}
+
+function findingText(finding: Finding): string {
+  return [
+    `${finding.severity.toUpperCase()}: ${finding.title} (${locationText(finding)})`,
+    ...factsOf(finding, Number.POSITIVE_INFINITY).map(({ label, text }) => `${label}: ${text}`),
+    `Replay: ${finding.replay}`,
+  ].join("\n");
+}
+
+function caseElement({ outcome, ...names }: TestCase): string {
+  const start = `    <testcase${attributes(names)}`;
+  if (outcome === undefined) return `${start}/>`;
+  const { element, message, text = "" } = outcome;
+  const body = text.includes(message) ? text : `${message}\n${text}`.trimEnd();
+  return `${start}>\n      <${element}${attributes({ message })}>${escaped(body)}</${element}>\n    </testcase>`;
+}
+
+function attributes(values: Readonly<Record<string, string | number>>): string {
+  return Object.entries(values)
+    .map(([name, value]) => ` ${name}="${escaped(String(value)).replaceAll("\n", "&#10;")}"`)
+    .join("");
+}
+
+/** XML 1.0 cannot hold most control characters or a lone surrogate, not even as a character reference. */
+function escaped(text: string): string {
+  return text
+    .replace(/(?![\t\n])[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, "\uFFFD")
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;")
+    .replaceAll('"', "&quot;");
+}

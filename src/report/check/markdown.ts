@@ -1,0 +1,116 @@
+/** A check as Markdown, for a comment on a pull request or a job summary. GitHub and GitLab both render it. */
+import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { RULES } from "../../base/check/rules.js";
+import { counted } from "../../base/text-table.js";
+import { type FindingGroup, groupFindings, shortened, subjectsText, uncheckedTexts } from "./groups.js";
+import { assumptionTexts, checkVerdict, coverageText, factsOf, isChanged, locationText } from "./words.js";
+
+/** GitHub rejects a comment of more than 65,536 characters. The rest is left for the lists after the findings. */
+const FINDINGS_LENGTH_MAX = 40_000;
+const LIST_MAX = 10;
+
+/** With `details`, every finding is shown in full, whatever the length. */
+export function checkMarkdown(review: CheckReview, details = false): string {
+  const max = details ? Number.POSITIVE_INFINITY : LIST_MAX;
+  const { label, headline } = checkVerdict(review);
+  const { main, brief } = groupFindings(review, details);
+  const { fixed = [], notRechecked = [] } = review.baseline ?? {};
+  const list = (title: string, texts: readonly string[]): string =>
+    texts.length === 0 ? "" : `### ${title}\n\n${bullets(shortened(texts, max))}`;
+  const blocks = [
+    `## Seatrial check of ${escaped(review.name)}: ${label}`,
+    `**${escaped(headline)}** ${escaped(coverageText(review))}`.trimEnd(),
+    ...withinLength(
+      main.map((group) => groupBlock(group, max)),
+      details ? max : FINDINGS_LENGTH_MAX,
+    ),
+    list(
+      review.baseline === undefined ? "Info" : "Already in the baseline",
+      brief.map((group) => briefText(group, max)),
+    ),
+    list(
+      "Fixed since the baseline",
+      fixed.map(({ title }) => title),
+    ),
+    list(
+      "In the baseline, for Services that are gone or were not checked",
+      notRechecked.map(({ title }) => title),
+    ),
+    list(
+      "Accepted",
+      review.accepted.map(({ title, accepted }) => `${title}: ${accepted.reason}`),
+    ),
+    list("Not checked", uncheckedTexts(review, max)),
+    list("Warnings about the input", review.warnings),
+    list("Assumed", assumptionTexts(review)),
+  ];
+  return `${blocks.filter((block) => block !== "").join("\n\n")}\n`;
+}
+
+function groupBlock([first, ...similar]: FindingGroup, max: number): string {
+  const facts = [{ label: "Rule", text: `${first.rule}, at ${locationText(first)}` }, ...factsOf(first, max)];
+  const similarTexts = similar.map((finding) => `${finding.title} (${locationText(finding)})`);
+  return [
+    `### ${severityText(first)}: ${escaped(first.title)}`,
+    facts.map(({ label, text }) => `- **${label}:** ${escaped(text)}`).join("\n"),
+    ...(first.fix?.patch ? [folded("Patch", codeBlock(first.fix.patch, "yaml"))] : []),
+    ...(similar.length === 0
+      ? []
+      : [folded(counted(similar.length, "similar finding"), bullets(shortened(similarTexts, max)))]),
+  ].join("\n\n");
+}
+
+function severityText(finding: ReviewedFinding): string {
+  return `${finding.severity.toUpperCase()}${isChanged(finding) ? ` (${finding.baseline?.state})` : ""}`;
+}
+
+function briefText(group: FindingGroup, max: number): string {
+  const [{ severity, rule }] = group;
+  return `${severity.toUpperCase()}: ${RULES[rule].summary} (${rule}): ${subjectsText(group, max)}`;
+}
+
+function withinLength(blocks: readonly string[], lengthMax: number): string[] {
+  let length = 0;
+  const kept = blocks.filter((block) => {
+    length += block.length;
+    return length <= lengthMax;
+  });
+  return kept.length === blocks.length
+    ? kept
+    : [...kept, "**More findings do not fit here.** The report has all of them."];
+}
+
+function bullets(texts: readonly string[]): string {
+  return texts.map((text) => `- ${escaped(text)}`).join("\n");
+}
+
+function folded(summary: string, body: string): string {
+  return `<details><summary>${summary}</summary>\n\n${body}\n\n</details>`;
+}
+
+/** The fence is longer than any run of backticks in the text, so the text cannot end the block. */
+export function codeBlock(text: string, language: string): string {
+  const longest = (text.match(/`+/g) ?? []).reduce((most, { length }) => Math.max(most, length), 2);
+  const fence = "`".repeat(longest + 1);
+  return `${fence}${language}\n${text.trimEnd()}\n${fence}`;
+}
+
+/**
+ * Makes text literal and keeps it on one line. GitHub and GitLab find mentions, references and addresses after
+ * they have removed the backslashes, so a word that could be one is put in a code span instead.
+ */
+function escaped(text: string): string {
+  return text
+    .split(/[\s\p{Cc}]+/u)
+    .map((word, index) => {
+      if (/@|[#!%&~$]\w|:\/\/|www\.|:[a-z_+-]+:/i.test(word)) return codeSpan(word);
+      const literal = word.replace(/[\\`*_[\]<|~$#]/g, "\\$&");
+      // At the start of a list item, these would begin a nested list or a quotation.
+      return index === 0 ? literal.replace(/^(\d*)([-+>]|(?<=\d)[.)])/, "$1\\$2") : literal;
+    })
+    .join(" ");
+}
+
+function codeSpan(word: string): string {
+  return `\`${word.replaceAll("`", "'")}\``;
+}

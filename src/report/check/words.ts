@@ -1,0 +1,181 @@
+/** The phrases that all output formats of a check share. */
+import {
+  type Figures,
+  type Finding,
+  type Fix,
+  type Location,
+  SEVERITIES,
+  type Severity,
+  TRIAL_KINDS,
+  type Trial,
+  type TrialOutcome,
+} from "../../base/check/result.js";
+import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { percentText } from "../../base/metrics/metric-text.js";
+import { counted } from "../../base/text-table.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
+import type { Status } from "../summary/types.js";
+import { capitalised, listText, nameText } from "../words.js";
+
+export const TRIAL_NOUNS: Readonly<Record<Trial["kind"], string>> = {
+  zoneOutage: "zone outage",
+  zonePartition: "zone partition",
+  nodeFailure: "node failure",
+  drain: "drain",
+  rollout: "rollout",
+  start: "normal start",
+};
+
+export const SEVERITY_NOUNS: Readonly<Record<Severity, string>> = {
+  critical: "critical finding",
+  warning: "warning",
+  info: "info finding",
+};
+
+export interface CheckVerdict {
+  readonly status: Status;
+  readonly label: string;
+  /** One sentence that says whether the check passes. */
+  readonly headline: string;
+}
+
+export function checkVerdict(review: CheckReview): CheckVerdict {
+  const { passed, services, findings, unchecked } = review;
+  if (services.length === 0) {
+    const found = findings.length === 0 ? "" : ` The workloads have ${severityCounts(findings)}.`;
+    const headline = `No Service could be checked, so nothing is known about failed requests.${found}`;
+    return { status: passed ? "warn" : "fail", label: "NOT CHECKED", headline };
+  }
+  const status = !passed ? "fail" : unchecked.length > 0 || findings.some(isSerious) ? "warn" : "pass";
+  const gaps = unchecked.length === 0 ? "" : `; ${counted(unchecked.length, "Service")} could not be checked`;
+  const answer = review.baseline === undefined ? findingsAnswer(review) : baselineAnswer(review);
+  return { status, label: status.toUpperCase(), headline: `${answer}${gaps}.` };
+}
+
+function findingsAnswer({ findings, accepted, services }: CheckReview): string {
+  const shown = findings.filter((finding) => finding.fails || isSerious(finding));
+  const total = counted(services.length, "Service");
+  if (shown.length === 0) {
+    const others = accepted.some(isSerious) ? ", other than the accepted ones" : "";
+    return `No critical finding or warning for ${total}${others}`;
+  }
+  const affected = affectedServices(shown, services).length;
+  if (affected === 0)
+    return `${severityCounts(shown)}; no Service loses requests to ${shown.length === 1 ? "it" : "them"}`;
+  return `${severityCounts(shown)} ${shown.length === 1 ? "affects" : "affect"} ${affected} of ${total}`;
+}
+
+function baselineAnswer({ findings }: CheckReview): string {
+  const changed = findings.filter(isChanged);
+  if (changed.length === 0) return "Nothing is new or worse than in the baseline";
+  return `${severityCounts(changed)} ${changed.length === 1 ? "is" : "are"} new or worse than in the baseline`;
+}
+
+export function isSerious({ severity }: Finding): boolean {
+  return severity !== "info";
+}
+
+/** True if the finding is new or worse than in the baseline. */
+export function isChanged({ baseline }: ReviewedFinding): boolean {
+  return baseline !== undefined && baseline.state !== "known";
+}
+
+export function affectedServices(findings: readonly Finding[], services: readonly string[]): string[] {
+  const affected = new Set(findings.flatMap((finding) => finding.affected));
+  return services.filter((service) => affected.has(service));
+}
+
+/** For example `1 critical finding and 2 warnings`. */
+export function severityCounts(findings: readonly Pick<Finding, "severity">[]): string {
+  return listText(
+    SEVERITIES.flatMap((severity) => {
+      const { length } = findings.filter((finding) => finding.severity === severity);
+      return length === 0 ? [] : [counted(length, SEVERITY_NOUNS[severity])];
+    }),
+  );
+}
+
+/** Says what was tried. Returns "" if no Service was checked. */
+export function coverageText({ services, trials }: CheckReview): string {
+  const tried = TRIAL_KINDS.filter((kind) => trials[kind] > 0).map((kind) =>
+    counted(trials[kind], TRIAL_NOUNS[kind]),
+  );
+  if (services.length === 0 || tried.length === 0) return "";
+  return `Checked ${counted(services.length, "Service")} against ${listText(tried, tried.length)}.`;
+}
+
+export interface Fact {
+  readonly label: string;
+  readonly text: string;
+}
+
+/** What the text formats say about a finding after its title. `listMax` limits the names in a list. */
+export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, listMax: number): Fact[] {
+  const { why, subject, affected, otherTrials, baseline, fix, noFix } = finding;
+  const others = affected.filter((service) => service !== subject).map(nameText);
+  const facts: readonly (readonly [string, string | false | undefined])[] = [
+    ["Worse", baseline?.state === "worse" && `${capitalised(baseline.change)}.`],
+    ["Why", why],
+    ["Chance", likelihoodText(finding)],
+    ["Affects", others.length > 0 && `${listText(others, listMax)}.`],
+    ["Also", otherTrials.length > 0 && `${capitalised(otherTrials.map(outcomeText).join("; "))}.`],
+    ["Fix", fix && `${locationText(fix)}: ${fix.summary}`],
+    ["Result", fix && resultText(fix)],
+    ["Note", fix?.caveat],
+    ["No fix", noFix],
+  ];
+  return facts.flatMap(([label, text]) => (text ? [{ label, text }] : []));
+}
+
+export function likelihoodText({ likelihood }: Finding): string | undefined {
+  return likelihood && `${likelihood.placements} of ${likelihood.of} sampled placements have this weakness.`;
+}
+
+export function outcomeText({ trial, figures }: TrialOutcome): string {
+  return `${TRIAL_NOUNS[trial.kind]}: ${harmText(figures)}`;
+}
+
+/** The main harm in a few words, such as `down for 6m 27s`. */
+export function harmText(figures: Figures): string {
+  const { downSeconds, degradedSeconds, untilRepair, neverEnds, missingPods } = figures;
+  const lasting = (seconds: number): string =>
+    untilRepair ? "until repaired" : `for ${secondsText(seconds)}`;
+  if (neverEnds) return "never finishes";
+  if (downSeconds > 0) return `down ${lasting(downSeconds)}`;
+  if (degradedSeconds > 0)
+    return `up to ${percentText(1 - figures.lowestSuccessRate)} fail ${lasting(degradedSeconds)}`;
+  return missingPods > 0 ? `${counted(missingPods, "pod")} missing` : "no failed requests";
+}
+
+function resultText(fix: Fix): string {
+  const remains = fix.resolves ? "" : " The finding remains, with less harm.";
+  return `${capitalised(fix.result)} (simulated).${remains} ${costText(fix)}`;
+}
+
+export function costText({ cost: { cpuCores, memoryBytes, nodes } }: Fix): string {
+  const mebibytes = Math.round(memoryBytes / 2 ** 20);
+  const milliCores = Math.round(cpuCores * 1_000);
+  const parts = [
+    nodes > 0 && counted(nodes, "more node"),
+    milliCores > 0 && `${milliCores % 1_000 === 0 ? milliCores / 1_000 : `${milliCores}m`} CPU`,
+    mebibytes > 0 && `${mebibytes % 1_024 === 0 ? `${mebibytes / 1_024}Gi` : `${mebibytes}Mi`} of memory`,
+  ].filter((part) => part !== false);
+  return parts.length === 0 ? "Requests no more resources." : `Needs ${listText(parts)}.`;
+}
+
+export function locationText({ file, line }: Pick<Location, "file"> & Partial<Location>): string {
+  return `${file === "-" ? "standard input" : file}${line === undefined ? "" : `:${line}`}`;
+}
+
+/** The assumptions that decide whether an application serves come first. */
+export function assumptionTexts({ assumptions }: CheckReview): string[] {
+  return [...assumptions.filter(({ isKey }) => isKey), ...assumptions.filter(({ isKey }) => !isKey)].map(
+    (assumption) =>
+      assumption.line === undefined ? assumption.text : `${assumption.text} (${locationText(assumption)})`,
+  );
+}
+
+export function secondsText(seconds: number): string {
+  return durationText(seconds * SECOND);
+}

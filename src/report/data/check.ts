@@ -1,0 +1,139 @@
+/** The data of the report on a check. */
+import { type Finding, type Severity, TRIAL_KINDS, type TrialKind } from "../../base/check/result.js";
+import type { CheckReview } from "../../base/check/review.js";
+import { counted } from "../../base/text-table.js";
+import { uncheckedTexts } from "../check/groups.js";
+import {
+  affectedServices,
+  assumptionTexts,
+  checkVerdict,
+  coverageText,
+  harmText,
+  isSerious,
+  secondsText,
+} from "../check/words.js";
+import { nameText } from "../words.js";
+import type { Health, LargeNumber, ReportBase } from "./report.js";
+
+export interface CheckReport extends ReportBase {
+  readonly kind: "check";
+  readonly review: CheckReview;
+  readonly matrix: ServiceMatrix;
+}
+
+/** What each kind of trial does to each Service. */
+export interface ServiceMatrix {
+  readonly kinds: readonly TrialKind[];
+  /** The Services with the most harmful findings come first. */
+  readonly rows: readonly MatrixRow[];
+}
+
+export interface MatrixRow {
+  readonly service: string;
+  /** One for each of `kinds`. It is null if the Service has no finding for that kind. */
+  readonly cells: readonly (MatrixCell | null)[];
+}
+
+export interface MatrixCell {
+  readonly text: string;
+  readonly severity: Severity;
+  readonly findingId: string;
+}
+
+export function checkReport(review: CheckReview): CheckReport {
+  const { name, findings, accepted, services } = review;
+  const { status, label, headline } = checkVerdict(review);
+  // Without a baseline, the worst finding tells a reader more than the number of findings does.
+  const worst = review.baseline === undefined && services.length > 0 ? findings.find(isSerious) : undefined;
+  return {
+    kind: "check",
+    name,
+    verdict: {
+      status,
+      label,
+      question: "",
+      headline: worst === undefined ? headline : `${worst.title}.`,
+      detail: `${worst === undefined ? "" : headline} ${coverageText(review)}`.trim(),
+      numbers: services.length === 0 ? [] : largeNumbers(review),
+      assumptions: assumptionTexts(review),
+    },
+    text: [
+      ...findings.map(({ severity, title, why, fix, noFix = "" }) =>
+        `${severity.toUpperCase()}: ${title}. ${why} ${fix ? `Fix: ${fix.summary}.` : noFix}`.trim(),
+      ),
+      ...accepted.map((finding) => `Accepted: ${finding.title}. ${finding.accepted.reason}`),
+      ...uncheckedTexts(review, Number.POSITIVE_INFINITY).map((text) => `Not checked: ${text}`),
+    ],
+    review,
+    matrix: matrixOf(review),
+  };
+}
+
+function largeNumbers({ findings, accepted, services, unchecked }: CheckReview): LargeNumber[] {
+  const count = (label: string, severity: Severity, health: Health): LargeNumber => {
+    const own = findings.filter((finding) => finding.severity === severity);
+    const notes = [
+      [own.filter(({ fix }) => fix?.resolves).length, "with a proven fix"],
+      [accepted.filter((finding) => finding.severity === severity).length, "more accepted"],
+    ].flatMap(([number, text]) => (number === 0 ? [] : [`${number} ${text}`]));
+    return { label, value: String(own.length), notes, health: own.length === 0 ? "ok" : health };
+  };
+  const all = [...findings, ...accepted];
+  const affected = affectedServices(all.filter(isSerious), services).length;
+  return [
+    count("Critical findings", "critical", "down"),
+    count("Warnings", "warning", "degraded"),
+    {
+      label: "Services affected",
+      value: `${affected} of ${services.length}`,
+      notes: unchecked.length === 0 ? [] : [`${counted(unchecked.length, "more Service")} not checked`],
+    },
+    longestOutage(all),
+  ];
+}
+
+function longestOutage(findings: readonly Finding[]): LargeNumber {
+  const label = "Longest outage";
+  const [longest] = findings
+    .filter(({ figures }) => figures.downSeconds > 0)
+    .sort(
+      (a, b) =>
+        Number(b.figures.untilRepair) - Number(a.figures.untilRepair) ||
+        b.figures.downSeconds - a.figures.downSeconds,
+    );
+  if (longest === undefined) return { label, value: "none", notes: ["among the findings"] };
+  const { subject, figures, fix } = longest;
+  return {
+    label,
+    value: figures.untilRepair ? "until repair" : secondsText(figures.downSeconds),
+    notes: [nameText(subject), ...(fix ? [`with the fix: ${secondsText(fix.figures.downSeconds)}`] : [])],
+  };
+}
+
+function matrixOf({ findings, accepted, services, trials }: CheckReview): ServiceMatrix {
+  const kinds = TRIAL_KINDS.filter((kind) => trials[kind] > 0);
+  const checked = new Set(services);
+  const rows = new Map<string, (MatrixCell | null)[]>();
+  // The findings are ranked, so the first one that reaches a cell is the most harmful.
+  for (const finding of [...findings, ...accepted]) {
+    const { id, severity, subject, affected, otherTrials } = finding;
+    for (const service of new Set([subject, ...affected].filter((name) => checked.has(name)))) {
+      const cells = rows.get(service) ?? kinds.map(() => null);
+      rows.set(service, cells);
+      for (const { trial, figures } of [finding, ...otherTrials]) {
+        const text = service === subject ? harmText(figures) : `fails with ${nameText(subject)}`;
+        // Pods that never start are missing in every trial.
+        for (const [column, kind] of kinds.entries())
+          if (trial.kind === kind || trial.kind === "start")
+            cells[column] ??= { text, severity, findingId: id };
+      }
+    }
+  }
+  for (const service of services)
+    if (!rows.has(service))
+      rows.set(
+        service,
+        kinds.map(() => null),
+      );
+  return { kinds, rows: [...rows].map(([service, cells]) => ({ service, cells })) };
+}

@@ -1,0 +1,155 @@
+/** The text output of `seatrial check`. */
+import type { Severity } from "../../base/check/result.js";
+import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { RULES } from "../../base/check/rules.js";
+import {
+  type FindingGroup,
+  groupFindings,
+  shortened,
+  subjectsText,
+  uncheckedTexts,
+} from "../check/groups.js";
+import {
+  assumptionTexts,
+  checkVerdict,
+  coverageText,
+  type Fact,
+  factsOf,
+  isChanged,
+  locationText,
+} from "../check/words.js";
+import type { Status } from "../summary/types.js";
+import { joinedSections, type Line, labelledLines, type Style } from "./styles.js";
+import { commandLines, proseWidth, wrapped } from "./wrap.js";
+
+const SEVERITY_STYLES: Readonly<Record<Severity, Style>> = {
+  critical: "bad",
+  warning: "warning",
+  info: "dim",
+};
+const STATUS_STYLES: Readonly<Record<Status, Style>> = {
+  pass: "good",
+  warn: "warning",
+  fail: "bad",
+  none: "bold",
+};
+
+/** The width of the column that holds the severity and the labels of a finding. */
+const LABEL_WIDTH = 10;
+const LIST_MAX = 5;
+
+export interface CheckTextOptions {
+  readonly width: number;
+  /** Shows every finding in full, with the command that replays it. */
+  readonly details: boolean;
+  /** The paths of the report and of the folder of patches, if they were written. */
+  readonly report?: string | undefined;
+  readonly patches?: string | undefined;
+}
+
+interface Layout {
+  readonly width: number;
+  readonly details: boolean;
+  /** The most entries that a list shows. */
+  readonly max: number;
+}
+
+export function checkLines(review: CheckReview, options: CheckTextOptions): Line[] {
+  const { details, report, patches } = options;
+  const layout = {
+    width: proseWidth(options.width),
+    details,
+    max: details ? Number.POSITIVE_INFINITY : LIST_MAX,
+  };
+  const { main, brief } = groupFindings(review, details);
+  return joinedSections([
+    verdictLines(review, layout),
+    ...main.map((group) => groupLines(group, layout)),
+    briefLines(brief, review.baseline !== undefined, layout),
+    ...otherSections(review, layout),
+    [
+      ...(patches === undefined ? [] : [`Patches: ${patches}`]),
+      ...(report === undefined ? [] : [`Report: ${report}`]),
+      ...(details || review.findings.length === 0
+        ? []
+        : ["Add --details to print every finding, with the command that replays it."]),
+    ],
+  ]);
+}
+
+function verdictLines(review: CheckReview, { width }: Layout): Line[] {
+  const { status, label, headline } = checkVerdict(review);
+  const badge = { text: `${label}  `, style: STATUS_STYLES[status] };
+  return [
+    ...labelledLines(badge, { text: headline, style: "bold" }, width),
+    ...labelledLines({ text: " ".repeat(badge.text.length) }, { text: coverageText(review) }, width),
+  ];
+}
+
+function groupLines([first, ...similar]: FindingGroup, layout: Layout): Line[] {
+  const { width, details, max } = layout;
+  const factLines = ({ label, text }: Fact): Line[] =>
+    labelledLines({ text: `  ${label}`.padEnd(LABEL_WIDTH), style: "dim" }, { text }, width);
+  const similarTexts = similar.map((finding) => `${titleOf(finding)} (${locationText(finding)})`);
+  return [
+    ...labelledLines(severityLabel(first.severity), { text: titleOf(first), style: "bold" }, width),
+    ...factLines({ label: "Rule", text: `${first.rule}, at ${locationText(first)}` }),
+    ...factsOf(first, max).flatMap(factLines),
+    ...(details
+      ? [
+          [{ text: "  Replay", style: "dim" } as const],
+          ...commandLines(first.replay, width - 2).map((line) => `  ${line}`),
+        ]
+      : []),
+    ...shortened(similarTexts, max).flatMap((text, index) =>
+      factLines({ label: index === 0 ? "Similar" : "", text }),
+    ),
+  ];
+}
+
+function titleOf(finding: ReviewedFinding): string {
+  return isChanged(finding) ? `(${finding.baseline?.state}) ${finding.title}` : finding.title;
+}
+
+function severityLabel(severity: Severity) {
+  return { text: severity.toUpperCase().padEnd(LABEL_WIDTH), style: SEVERITY_STYLES[severity] };
+}
+
+function briefLines(groups: readonly FindingGroup[], hasBaseline: boolean, { width, max }: Layout): Line[] {
+  const lines = groups.flatMap((group) => {
+    const [{ severity, rule }] = group;
+    const text = `${RULES[rule].summary} (${rule}): ${subjectsText(group, max)}`;
+    return labelledLines(severityLabel(severity), { text }, width);
+  });
+  return hasBaseline && lines.length > 0 ? [heading("Already in the baseline:"), ...lines] : lines;
+}
+
+function otherSections(review: CheckReview, { width, max }: Layout): Line[][] {
+  const list = (title: string, texts: readonly string[], style?: Style): Line[] =>
+    texts.length === 0
+      ? []
+      : [
+          heading(title, style),
+          ...texts.flatMap((text) => wrapped(text, width - 2, "  ").map((line) => `  ${line}`)),
+        ];
+  const { fixed = [], notRechecked = [] } = review.baseline ?? {};
+  const titles = (findings: typeof fixed) =>
+    shortened(
+      findings.map(({ title }) => title),
+      max,
+    );
+  const accepted = review.accepted.map(
+    ({ title, accepted }) => `${title}: ${accepted.reason} (${locationText(accepted)})`,
+  );
+  return [
+    list("Fixed since the baseline:", titles(fixed), "good"),
+    list("In the baseline, for Services that are gone or were not checked:", titles(notRechecked)),
+    list("Accepted:", shortened(accepted, max)),
+    list("Not checked:", uncheckedTexts(review, max), "warning"),
+    list("Assumed (seatrial.yaml can change this):", assumptionTexts(review)),
+  ];
+}
+
+function heading(text: string, style: Style = "bold"): Line {
+  return [{ text, style }];
+}

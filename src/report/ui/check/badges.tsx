@@ -1,0 +1,25 @@
+import type { Severity } from "../../../base/check/result.js";
+import type { AcceptedFinding, ReviewedFinding } from "../../../base/check/review.js";
+import type { Health } from "../../data/report.js";
+import { Badge } from "../common/badge.js";
+
+export type ShownFinding = ReviewedFinding | AcceptedFinding;
+
+export const SEVERITY_HEALTH: Readonly<Record<Severity, Health>> = {
+  critical: "down",
+  warning: "degraded",
+  info: "unknown",
+};
+
+const BASELINE_TAGS = { new: "new", worse: "worse", known: "in the baseline" } as const;
+
+/** The severity, and whether the finding is accepted or how it compares with the baseline. */
+export function FindingBadges({ finding }: { readonly finding: ShownFinding }) {
+  const tag = "accepted" in finding ? "accepted" : finding.baseline && BASELINE_TAGS[finding.baseline.state];
+  return (
+    <>
+      <Badge health={SEVERITY_HEALTH[finding.severity]}>{finding.severity}</Badge>
+      {tag && <span class="check-tag">{tag}</span>}
+    </>
+  );
+}

@@ -1,0 +1,84 @@
+/** The report of `seatrial check`. The web page shows `CheckView` too, with buttons that start simulations. */
+import "../check/check.css";
+import { useRef, useState } from "preact/hooks";
+import type { CheckReview } from "../../../base/check/review.js";
+import { uncheckedTexts } from "../../check/groups.js";
+import type { CheckReport } from "../../data/check.js";
+import { type FindingActions, FindingDetail } from "../check/finding-detail.js";
+import { FindingList } from "../check/finding-list.js";
+import { Matrix } from "../check/matrix.js";
+import { Card, Columns, Page } from "../common/page.js";
+import { Verdict } from "../verdict/verdict.js";
+
+export function CheckPage({ data }: { readonly data: CheckReport }) {
+  return (
+    <Page name={data.name}>
+      <CheckView data={data} />
+    </Page>
+  );
+}
+
+export function CheckView({ data, ...actions }: { readonly data: CheckReport } & FindingActions) {
+  const { review, verdict, matrix } = data;
+  const findings = [...review.findings, ...review.accepted];
+  const [selectedId, setSelectedId] = useState<string>();
+  const detail = useRef<HTMLDivElement>(null);
+  const selected =
+    findings.find(({ id }) => id === selectedId) ?? review.findings.find(({ fails }) => fails) ?? findings[0];
+  const select = (id: string): void => {
+    setSelectedId(id);
+    const top = detail.current?.getBoundingClientRect().top ?? 0;
+    if (top < 0 || top > innerHeight * 0.7) detail.current?.scrollIntoView();
+  };
+  return (
+    <>
+      <Verdict {...verdict} />
+      {selected && (
+        <>
+          <div class="check-findings no-print">
+            <FindingList findings={findings} selectedId={selected.id} onSelect={select} />
+            <div ref={detail}>
+              <FindingDetail key={selected.id} finding={selected} {...actions} />
+            </div>
+          </div>
+          {/* Paper has no selection, so it gets the findings one after another. */}
+          <div class="check-printed">
+            {findings
+              .filter(({ severity }) => severity !== "info")
+              .map((finding) => (
+                <FindingDetail key={finding.id} finding={finding} />
+              ))}
+          </div>
+        </>
+      )}
+      {matrix.rows.length > 0 && <Matrix matrix={matrix} onSelect={select} />}
+      <OtherLists review={review} />
+    </>
+  );
+}
+
+function OtherLists({ review }: { readonly review: CheckReview }) {
+  const { fixed = [], notRechecked = [] } = review.baseline ?? {};
+  const lists = [
+    { title: "Not checked", texts: uncheckedTexts(review, Number.POSITIVE_INFINITY) },
+    { title: "Fixed since the baseline", texts: fixed.map(({ title }) => title) },
+    {
+      title: "In the baseline, for Services that are gone or were not checked",
+      texts: notRechecked.map(({ title }) => title),
+    },
+    { title: "Warnings about the input", texts: review.warnings },
+  ].filter(({ texts }) => texts.length > 0);
+  return (
+    <Columns>
+      {lists.map(({ title, texts }) => (
+        <Card key={title} title={title}>
+          <ul>
+            {texts.map((text) => (
+              <li key={text}>{text}</li>
+            ))}
+          </ul>
+        </Card>
+      ))}
+    </Columns>
+  );
+}

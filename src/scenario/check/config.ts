@@ -1,0 +1,86 @@
+/** Reads seatrial.yaml, the optional settings of `seatrial check`. */
+import type { Location, Severity } from "../../base/check/result.js";
+import type { Acceptance } from "../../base/check/review.js";
+import type { RuleName } from "../../base/check/rules.js";
+import type { Micros } from "../../base/units/time.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import type { Problems } from "../../kube/read/problems.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { checkScenario } from "../checks.js";
+import { durationUs } from "../scalars.js";
+import { readOnlyDocument } from "../scenario.js";
+import { CHECK_OBJECTIVE_DEFAULTS, checkSchema } from "../schema/check.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { checkShape } from "../shape.js";
+
+export interface CheckConfig {
+  readonly name?: string;
+  /** What the trials need. */
+  readonly settings: {
+    readonly cluster: Partial<ScenarioSpec>;
+    readonly objectives: readonly ConfiguredObjective[];
+    readonly document?: YamlDocument;
+  };
+  readonly accepted: readonly AcceptedPattern[];
+}
+
+export interface ConfiguredObjective extends Location {
+  readonly of: string;
+  readonly atMostUs: Micros;
+  readonly severity: Severity;
+}
+
+export interface AcceptedPattern extends Acceptance {
+  readonly rule: RuleName;
+  readonly field: "subject" | "workload";
+  /** The value of that field, in which `*` matches any text. */
+  readonly pattern: string;
+}
+
+/** The settings without a seatrial.yaml. */
+export const NO_CONFIG: CheckConfig = { settings: { cluster: {}, objectives: [] }, accepted: [] };
+
+/** Returns undefined if the file has errors. References to workloads are validated when the manifests are read. */
+export function readCheckConfig(file: string, from: FileSource, problems: Problems): CheckConfig | undefined {
+  const errorsBefore = problems.errorCount;
+  const document = readOnlyDocument(file, "Check", from, problems);
+  if (document === undefined) return undefined;
+  const written = checkShape(checkSchema, document.data, { document, at: [] }, problems);
+  if (written === undefined) return undefined;
+  const { apiVersion, metadata, spec: { objectives = [], accepted = [], ...cluster } = {} } = written;
+  // The cluster's fields must follow the same rules as in a Scenario. The trials add a horizon and traffic.
+  const spec = {
+    ...cluster,
+    horizon: "1h",
+    workload: { ...cluster.workload, defaultTraffic: { rate: "1/s" } },
+  };
+  checkScenario(
+    { document, scenario: { apiVersion, kind: "Scenario", metadata: { name: "check" }, spec } },
+    problems,
+  );
+  if (problems.errorCount > errorsBefore) return undefined;
+  const at = (list: string, index: number): Location => ({
+    file,
+    line: document.positionOf(["spec", list, index]).line,
+  });
+  return {
+    ...metadata,
+    settings: {
+      cluster,
+      document,
+      objectives: objectives.map(({ of, atMost, severity }, index) => ({
+        of: of ?? CHECK_OBJECTIVE_DEFAULTS.of,
+        atMostUs: durationUs(atMost),
+        severity: severity ?? CHECK_OBJECTIVE_DEFAULTS.severity,
+        ...at("objectives", index),
+      })),
+    },
+    accepted: accepted.map(({ rule, subject, workload, reason }, index) => ({
+      rule,
+      field: subject === undefined ? "workload" : "subject",
+      pattern: subject ?? workload ?? "",
+      reason: reason.trim().replace(/\s+/g, " "),
+      ...at("accepted", index),
+    })),
+  };
+}

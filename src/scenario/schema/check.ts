@@ -1,0 +1,98 @@
+/** The schema of seatrial.yaml, the optional settings of `seatrial check`. */
+import { z } from "zod";
+import { SEVERITIES } from "../../base/check/result.js";
+import { RULES, type RuleName } from "../../base/check/rules.js";
+import { oneOf, optional, withExactlyOneOf } from "../fields.js";
+import { duration, name } from "../scalars.js";
+import { scenarioSchema } from "./scenario.js";
+import { workload } from "./workload.js";
+
+export const CHECK_OBJECTIVE_DEFAULTS = { of: "service/*", severity: "critical" } as const;
+
+const SERVICE_EXPECTED = 'expected "service/namespace/name", in which * matches any characters';
+const REASON_EXPECTED = "expected the reason why the finding is accepted";
+
+const objective = z.strictObject({
+  metric: z
+    .literal("rto", { error: "expected rto, the only metric that a check evaluates" })
+    .describe("The time for which requests to a Service fail."),
+  of: optional(
+    z.string({ error: SERVICE_EXPECTED }).regex(/^service\/./, { error: SERVICE_EXPECTED }),
+    "The Services, as `service/<namespace>/<name>`. `*` matches any characters.",
+    CHECK_OBJECTIVE_DEFAULTS.of,
+  ),
+  atMost: duration.describe("The objective is missed if requests fail for longer than this in any trial."),
+  over: optional(
+    z.literal("worst", { error: "expected worst, because every trial must meet the objective" }),
+    "Every trial must stay within the bound.",
+    "worst",
+  ),
+  severity: optional(
+    oneOf(SEVERITIES),
+    "The severity of the finding if the objective is missed.",
+    CHECK_OBJECTIVE_DEFAULTS.severity,
+  ),
+});
+
+const accepted = withExactlyOneOf(
+  z.strictObject({
+    rule: z
+      .enum(Object.keys(RULES) as RuleName[], {
+        error: "expected the name of a rule, such as single-replica",
+      })
+      .meta({ title: "rule", description: "The rule of the finding." }),
+    subject: optional(
+      z.string().min(1),
+      "The subject of the finding, such as `service/shop/cart` or `cluster`. `*` matches any characters.",
+    ),
+    workload: optional(
+      z.string().min(1),
+      "A workload of the finding, such as `deployment/shop/cart`. `*` matches any characters.",
+    ),
+    reason: z
+      .string({ error: REASON_EXPECTED })
+      .regex(/\S/, { error: REASON_EXPECTED })
+      .describe("Why the finding is accepted. The output shows it."),
+  }),
+  ["subject", "workload"],
+);
+
+const { apiVersion, spec: scenarioSpec } = scenarioSchema.shape;
+const { kubernetesVersion, topology, controlPlane, applications } = scenarioSpec.shape;
+
+/** The fields that have the same syntax and meaning as in a Scenario. */
+export const CLUSTER_FIELDS = {
+  kubernetesVersion,
+  topology,
+  controlPlane,
+  applications,
+  workload: optional(
+    workload.pick({ timings: true, calls: true }),
+    "The start and stop times of pods, and the calls between Services.",
+  ),
+};
+
+export const checkSchema = z
+  .strictObject({
+    apiVersion,
+    kind: z.literal("Check", { error: "expected Check" }).describe("The kind of file."),
+    metadata: optional(
+      z.strictObject({
+        name: name.describe("The name in the report. Default: the name of the checked folder."),
+      }),
+      "The metadata of the check.",
+    ),
+    spec: optional(
+      z.strictObject({
+        ...CLUSTER_FIELDS,
+        objectives: optional(z.array(objective), "Bounds on the time for which requests may fail.", []),
+        accepted: optional(
+          z.array(accepted),
+          "Findings that do not fail the check and get no fix. Each entry needs `subject` or `workload`.",
+          [],
+        ),
+      }),
+      "The cluster, the objectives and the accepted findings.",
+    ),
+  })
+  .describe("The settings of seatrial check.");

@@ -1,0 +1,251 @@
+import { readFileSync } from "node:fs";
+import draft04 from "ajv-draft-04";
+import formats from "ajv-formats";
+import { marked } from "marked";
+import { SaxesParser } from "saxes";
+import { describe, expect, it } from "vitest";
+import { reviewCheck } from "../../../src/analysis/check/review.js";
+import type { Finding } from "../../../src/base/check/result.js";
+import type { CheckReview } from "../../../src/base/check/review.js";
+import { RULE_HELP } from "../../../src/base/check/rule-help.js";
+import { checkJunit } from "../../../src/report/check/junit.js";
+import { checkMarkdown } from "../../../src/report/check/markdown.js";
+import { checkSarif } from "../../../src/report/check/sarif.js";
+import { checkReport } from "../../../src/report/data/check.js";
+import { checkLines } from "../../../src/report/terminal/check.js";
+import { plainText } from "../../../src/report/terminal/styles.js";
+import { NO_CONFIG } from "../../../src/scenario/check/config.js";
+import { FIX, figures, finding, result } from "./results.js";
+
+const ODD_TEXT = '<img src=x> [a](b) *c* `d` | {0} & "e" \u0007 @team #12 https://example.com\n# f';
+
+const config = {
+  ...NO_CONFIG,
+  accepted: [
+    {
+      rule: "single-volume",
+      field: "subject",
+      pattern: "*",
+      reason: ODD_TEXT,
+      file: "seatrial.yaml",
+      line: 5,
+    },
+  ],
+} as const;
+
+const FINDINGS: readonly Finding[] = [
+  finding("cart", {
+    fix: FIX,
+    affected: ["service/shop/cart", "service/shop/frontend"],
+    file: "k8s/my cart#1.yaml",
+  }),
+  finding("wiki", { rule: "single-volume", noFix: "Its volume is in one zone." }),
+  finding("db", {
+    rule: "drain-blocked",
+    severity: "warning",
+    title: "draining node-7 never finishes",
+    why: ODD_TEXT,
+    affected: [],
+    file: "-",
+    trial: { kind: "drain", target: "node-7" },
+    figures: figures({ downSeconds: 0, neverEnds: true }),
+  }),
+  finding("cart", {
+    rule: "missing-prestop",
+    severity: "info",
+    title: "shop/cart drops requests in a rollout",
+  }),
+];
+const unchecked = [{ service: "service/shop/mail", reason: "its selector matches no workload" }];
+const REVIEW = reviewCheck(result(FINDINGS, { unchecked }), { config });
+const NOTHING_CHECKED = reviewCheck(result([], { services: [], unchecked }));
+const LARGE = reviewCheck(
+  result(
+    Array.from({ length: 300 }, (_, index) => [
+      finding(`service-${index}`, { fix: FIX }),
+      finding(`service-${index}`, { rule: "missing-prestop", severity: "info" }),
+    ]).flat(),
+  ),
+);
+
+const textOf = (review: CheckReview, details = false): string[] =>
+  checkLines(review, { width: 80, details }).map(plainText);
+
+describe("the text output", () => {
+  it("gives the answer first, and a finding with its cause, fix and result", () => {
+    expect(textOf(reviewCheck(result(FINDINGS.slice(0, 1)))).join("\n")).toMatchInlineSnapshot(`
+      "FAIL  1 critical finding affects 2 of 3 Services.
+            Checked 3 Services against 3 zone outages, 3 zone partitions, 6 node
+            failures, 6 drains and 2 rollouts.
+
+      CRITICAL  shop/cart is down for 6m 27s if zone-b fails
+        Rule    single-replica, at k8s/my cart#1.yaml:7
+        Why     Its only replica runs there.
+        Affects shop/frontend.
+        Fix     k8s/cart.yaml:7: replicas 1 -> 2, spread over zones
+        Result  50 % of requests fail for 52s (simulated). Needs 250m CPU and 256Mi of
+                memory.
+
+      Assumed (seatrial.yaml can change this):
+        3 zones
+
+      Add --details to print every finding, with the command that replays it."
+    `);
+  });
+
+  it("groups the findings of 300 Services into one screen, and prints all with --details", () => {
+    const lines = textOf(LARGE);
+    expect(lines.length).toBeLessThan(40);
+    expect(lines.join("\n")).toContain("and 294 more");
+    const all = textOf(LARGE, true);
+    expect(all.filter((line) => /^(CRITICAL|INFO)/.test(line))).toHaveLength(600);
+    expect([...lines, ...all].filter((line) => line.length > 80)).toEqual([]);
+  });
+
+  it("says PASS only if every Service was checked and none has a critical finding or warning", () => {
+    const firstWords = (review: CheckReview) => textOf(review)[0]?.split("  ")[0];
+    expect(firstWords(reviewCheck(result([])))).toBe("PASS");
+    expect(firstWords(reviewCheck(result([], { unchecked })))).toBe("WARN");
+    expect(firstWords(reviewCheck(result([finding("cart")]), { failOn: "never" }))).toBe("WARN");
+    expect(firstWords(reviewCheck(result([], { services: [] }), { failOn: "never" }))).toBe("NOT CHECKED");
+    expect(textOf(NOTHING_CHECKED)).toContain("  shop/mail: its selector matches no workload.");
+  });
+
+  it("shows what is new in full, and what the baseline has in brief", () => {
+    const baseline = {
+      file: "before.json",
+      findings: [finding("cart"), finding("web", { rule: "quorum-size" })],
+    };
+    const text = textOf(reviewCheck(result([finding("cart"), finding("new")]), { baseline })).join("\n");
+    expect(text).toMatch(/^FAIL {2}1 critical finding is new or worse than in the baseline\./);
+    expect(text).toContain("CRITICAL  (new) shop/new is down");
+    expect(text).toMatch(
+      /Already in the baseline:\nCRITICAL .*: shop\/cart\n\nFixed since the baseline:\n {2}shop\/web/,
+    );
+  });
+});
+
+describe("SARIF", () => {
+  const sarifOf = (review: CheckReview) =>
+    JSON.parse(JSON.stringify(checkSarif(review, "1.2.3", (file) => file)));
+
+  it("validates against the published schema", () => {
+    // One pattern of the schema is valid only without the Unicode flag.
+    const ajv = new draft04.default({ strict: false, unicodeRegExp: false });
+    formats.default(ajv);
+    const accepts = ajv.compile(
+      JSON.parse(readFileSync(new URL("fixtures/sarif-schema-2.1.0.json", import.meta.url), "utf8")),
+    );
+    const compared = reviewCheck(result(FINDINGS), {
+      baseline: { file: "b.json", findings: FINDINGS.slice(1) },
+    });
+    for (const review of [REVIEW, NOTHING_CHECKED, compared]) {
+      accepts(sarifOf(review));
+      expect(accepts.errors).toBeNull();
+    }
+    expect(accepts(JSON.parse(JSON.stringify(sarifOf(REVIEW)).replaceAll("%20", " ")))).toBe(false);
+  });
+
+  it("has the locations, fingerprints, suppressions and rule help that GitHub uses", () => {
+    const [{ results, tool }] = sarifOf(REVIEW).runs;
+    expect(results).toMatchObject([
+      {
+        level: "error",
+        locations: [
+          {
+            physicalLocation: {
+              artifactLocation: { uri: "k8s/my%20cart%231.yaml" },
+              region: { startLine: 7 },
+            },
+          },
+        ],
+        partialFingerprints: { "seatrialFinding/v1": "single-replica:deployment/shop/cart" },
+        suppressions: [],
+      },
+      { level: "warning", message: { text: expect.stringContaining("\\[a\\](b) *c* `d` | {{0}}") } },
+      { level: "note" },
+      { ruleId: "single-volume", suppressions: [{ kind: "external", justification: ODD_TEXT }] },
+    ]);
+    for (const { ruleId, ruleIndex } of results)
+      expect(tool.driver.rules[ruleIndex]).toMatchObject({
+        id: ruleId,
+        help: { text: expect.stringMatching(/\S/) },
+      });
+    expect(Object.values(RULE_HELP).filter(({ description }) => description.length > 1_000)).toEqual([]);
+  });
+});
+
+describe("JUnit", () => {
+  /** Parses strictly, and returns each test case with its child element and that element's text. */
+  function casesOf(review: CheckReview) {
+    const cases: Record<string, string>[] = [];
+    const parser = new SaxesParser();
+    let open = "";
+    parser.on("opentag", ({ name, attributes }) => {
+      open = ["failure", "skipped"].includes(name) ? name : "";
+      if (name === "testcase") cases.push({ ...attributes });
+    });
+    parser.on("text", (text) => void (open && Object.assign(cases.at(-1) ?? {}, { [open]: text })));
+    parser.on("closetag", () => {
+      open = "";
+    });
+    parser.write(checkJunit(review, (file) => file)).close();
+    return cases;
+  }
+
+  it("fails the cases that fail the check, and skips the other findings and unchecked Services", () => {
+    expect(casesOf(REVIEW)).toMatchObject([
+      {
+        classname: "service/shop/cart",
+        file: "k8s/my cart#1.yaml",
+        failure: expect.stringContaining("replicas 1 -> 2"),
+      },
+      { skipped: expect.stringContaining(ODD_TEXT.replace("\u0007", "\uFFFD")) },
+      {
+        name: "missing-prestop:deployment/shop/cart",
+        skipped: expect.stringContaining("--fail-on critical"),
+      },
+      { skipped: expect.stringMatching(/^Accepted: <img/) },
+      { classname: "service/shop/web", name: "no findings" },
+      { skipped: "Not checked: its selector matches no workload" },
+    ]);
+  });
+
+  it("has a failure if no Service was checked", () => {
+    expect(casesOf(NOTHING_CHECKED)[0]?.failure).toContain("No Service could be checked");
+  });
+});
+
+describe("Markdown", () => {
+  it("renders the user's text literally, without links, mentions or markup", () => {
+    const fix = { ...FIX, patch: "note: |\n```\n<img src=y>\n" };
+    const review = {
+      ...reviewCheck(result([finding("web", { fix }), ...FINDINGS]), { config }),
+      warnings: ["1. a", "> b"],
+    };
+    const html = marked.parse(checkMarkdown(review), { async: false });
+    expect(html).not.toMatch(/<(img|a|em|h1|ol|blockquote|table)\b/);
+    expect(html).toContain("&lt;img src=x&gt; [a](b) *c* `d` | {0}");
+    expect(html).toContain("<code>@team</code> <code>#12</code>");
+  });
+
+  it("fits into a comment on GitHub however many findings there are", () => {
+    const long = finding("cart", { fix: { ...FIX, patch: "# line\n".repeat(20_000) } });
+    for (const review of [LARGE, reviewCheck(result([long]))])
+      expect(checkMarkdown(review).length).toBeLessThan(65_536);
+  });
+});
+
+describe("the data of the report", () => {
+  it("leads with the worst finding, and shows in which trial each Service fails", () => {
+    const { verdict, matrix } = checkReport(REVIEW);
+    expect(verdict.headline).toBe("shop/cart is down for 6m 27s if zone-b fails.");
+    expect(verdict.numbers.map(({ value }) => value)).toEqual(["1", "1", "3 of 4", "6m 27s"]);
+    expect(matrix.rows.map(({ service, cells }) => [service, cells[0]?.text, cells[1]?.text])).toEqual([
+      ["service/shop/cart", "down for 6m 27s", undefined],
+      ["service/shop/frontend", "fails with shop/cart", undefined],
+      ["service/shop/wiki", "down for 6m 27s", undefined],
+      ["service/shop/web", undefined, undefined],
+    ]);
+  });
+});

@@ -1,0 +1,31 @@
+/** Generates the list of the rules of `seatrial check`, and the page of each rule. */
+import { RULE_HELP } from "../../src/base/check/rule-help.js";
+import { RULES, type RuleName } from "../../src/base/check/rules.js";
+import { codeBlock } from "../../src/report/check/markdown.js";
+import { wrapped } from "../../src/report/terminal/wrap.js";
+import { code, markdownTable } from "./markdown.js";
+
+const PAGE_WIDTH = 120;
+
+export function ruleTable(): string {
+  return markdownTable(
+    ["Rule", "What it finds"],
+    Object.entries(RULES).map(([rule, { summary }]) => [`[${code(rule)}](../rules/${rule}.md)`, summary]),
+  );
+}
+
+export function rulePage(rule: RuleName): string {
+  const { description, remedy, example } = RULE_HELP[rule];
+  const paragraph = (text: string): string => wrapped(text, PAGE_WIDTH).join("\n");
+  const blocks = [
+    `# ${rule}`,
+    "<!-- Generated from src/base/check/rule-help.ts by npm run docs. -->",
+    `${RULES[rule].summary}.`,
+    paragraph(description),
+    "## What to change",
+    paragraph(remedy),
+    ...(example === undefined ? [] : [codeBlock(example, "yaml")]),
+    "See also [all rules](../reference/check.md#rules), and how to [accept a finding](../reference/check.md#specaccepted).",
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}
