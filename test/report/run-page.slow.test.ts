@@ -98,6 +98,20 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
     expect(await accessibilityProblems(page)).toEqual([]);
   });
 
+  it("opens during the failure, inspects what is clicked, and follows the time", async () => {
+    const page = await open(REPORT);
+    const panel = page.getByRole("region", { name: "Inspector", exact: true });
+    expect(await panel.textContent()).toContain("Slowest recovery: web");
+    await panel.getByRole("button", { name: "web", exact: true }).click();
+    expect(await panel.getByRole("button", { name: "Inspector" }).getAttribute("aria-pressed")).toBe("true");
+    const during = await panel.textContent();
+    expect(during).not.toContain("Slowest recovery");
+    await page.getByRole("slider").press("End");
+    await expect.poll(() => panel.textContent()).not.toBe(during);
+    await panel.getByRole("button", { name: "Result" }).click();
+    expect(await panel.textContent()).toContain("Slowest recovery: web");
+  });
+
   it("fits a phone, and is accessible in dark mode", async () => {
     const page = await open(REPORT, { width: 390, height: 844, colorScheme: "dark" });
     expect(await scrollsSideways(page)).toBe(false);

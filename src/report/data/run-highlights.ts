@@ -3,6 +3,7 @@
  * it answers the scenario's question, so the blocks that the scenario is about come first.
  */
 import type { CompactRun } from "../../base/metrics/replication.js";
+import type { Selection } from "../playback/selection.js";
 import { isHarmed } from "../summary/services.js";
 import { amountText, type PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Summary } from "../summary/types.js";
@@ -18,11 +19,6 @@ import {
   serviceState,
 } from "./run-facts.js";
 import type { StageGroup } from "./timeline-types.js";
-
-export interface Selection {
-  readonly kind: "service";
-  readonly name: string;
-}
 
 export interface Highlight {
   readonly title: string;

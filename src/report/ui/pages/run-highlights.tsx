@@ -1,5 +1,6 @@
 import "./run-highlights.css";
-import type { Highlight, HighlightRow, Selection } from "../../data/run-highlights.js";
+import type { Highlight, HighlightRow } from "../../data/run-highlights.js";
+import type { Selection } from "../../playback/selection.js";
 import { HealthIcon } from "../common/badge.js";
 
 interface Selectable {

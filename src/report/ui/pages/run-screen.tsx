@@ -1,22 +1,109 @@
-import type { ComponentChildren } from "preact";
-import type { RunScreenData } from "../../data/run-screen.js";
+/**
+ * The first screen of a run: the verdict, the cluster at one time, a side panel, and the timeline that sets the
+ * time. The report and the web page both use it.
+ */
+import "./run-screen.css";
+import type { ComponentChildren, ComponentProps } from "preact";
+import { useState } from "preact/hooks";
+import type { RunScreenData, ShownRun } from "../../data/run-screen.js";
+import type { Selection } from "../../playback/selection.js";
+import { Card } from "../common/page.js";
 import { Screen } from "../common/screen.js";
+import { Inspector } from "../inspector/inspector.js";
 import { Timeline } from "../timeline/timeline.js";
+import { Topology } from "../topology/topology.js";
 import { Highlights } from "./run-highlights.js";
 
-export function RunScreen({
-  verdict,
-  data,
-}: {
+/** What the reader looks at. */
+export interface RunView {
+  /** The default is the run's opening time. */
+  readonly seconds?: number | undefined;
+  readonly selection?: Selection | undefined;
+}
+
+interface RunScreenProps {
   readonly verdict: ComponentChildren;
   readonly data: RunScreenData;
-}) {
+  /** The default is the first of `data.runs`. */
+  readonly run?: ShownRun | undefined;
+  /** Pass both to control the time and the selection. Otherwise the screen keeps them itself. */
+  readonly view?: RunView;
+  readonly onView?: (view: RunView) => void;
+  /** Further props, such as the actions that only the web page offers. */
+  readonly inspector?: Partial<ComponentProps<typeof Inspector>>;
+  readonly timeline?: Partial<ComponentProps<typeof Timeline>>;
+}
+
+export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunScreenProps) {
+  const [ownView, setOwnView] = useState<RunView>({});
+  const { view = ownView, onView = setOwnView } = props;
+  if (run === undefined) {
+    return (
+      <>
+        {verdict}
+        <Card title="Timeline">
+          <Timeline data={data.timeline} />
+        </Card>
+      </>
+    );
+  }
+  const { playback } = run;
+  const { seconds = run.openingSeconds, selection } = view;
+  const onTime = (time: number): void => onView({ ...view, seconds: time });
+  const onSelect = (chosen: Selection | undefined): void => onView({ ...view, selection: chosen });
+  const state = { playback, seconds, selection, onSelect };
   return (
     <Screen
       verdict={verdict}
-      topology={null}
-      inspector={<Highlights highlights={data.highlights} onSelect={() => undefined} />}
-      timeline={<Timeline data={data.timeline} />}
+      topology={<Topology {...state} />}
+      inspector={
+        <SidePanel
+          selection={selection}
+          onSelect={onSelect}
+          result={<Highlights highlights={data.highlights} onSelect={onSelect} />}
+          inspector={<Inspector {...state} onTime={onTime} {...props.inspector} />}
+        />
+      }
+      timeline={
+        <Timeline
+          data={data.timeline}
+          shown={playback}
+          run={run.timeline}
+          time={seconds}
+          onTime={onTime}
+          {...props.timeline}
+        />
+      }
     />
+  );
+}
+
+interface SidePanelProps {
+  readonly selection: Selection | undefined;
+  readonly onSelect: (selection: undefined) => void;
+  readonly result: ComponentChildren;
+  readonly inspector: ComponentChildren;
+}
+
+/** Shows the result of all runs, until the reader selects something or opens the inspector. */
+function SidePanel({ selection, onSelect, result, inspector }: SidePanelProps) {
+  const [isOpened, setOpened] = useState(false);
+  const showsInspector = isOpened || selection !== undefined;
+  const showResult = (): void => {
+    setOpened(false);
+    onSelect(undefined);
+  };
+  return (
+    <>
+      <div class="run-tabs no-print">
+        <button type="button" aria-pressed={!showsInspector} onClick={showResult}>
+          Result
+        </button>
+        <button type="button" aria-pressed={showsInspector} onClick={() => setOpened(true)}>
+          Inspector
+        </button>
+      </div>
+      {showsInspector ? inspector : result}
+    </>
   );
 }

@@ -1,15 +1,22 @@
 /** The report of `seatrial run`. */
+import { useState } from "preact/hooks";
 import type { RunReport } from "../../data/run.js";
-import { Button } from "../common/controls.js";
+import { Button, Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
 import { RunScreen } from "./run-screen.js";
 import { RunSections } from "./run-sections.js";
 
 export function RunPage({ data: { name, verdict, screen, sections } }: { readonly data: RunReport }) {
+  const [run, setRun] = useState(screen.runs[0]);
+  const options = screen.runs.map((value) => ({ value, label: value.label }));
   return (
-    <Page name={name} actions={<Button onClick={() => print()}>Print</Button>}>
-      <RunScreen verdict={<Verdict {...verdict} />} data={screen} />
+    <Page
+      name={name}
+      controls={options.length > 1 && <Select label="Run" value={run} options={options} onChange={setRun} />}
+      actions={<Button onClick={() => print()}>Print</Button>}
+    >
+      <RunScreen verdict={<Verdict {...verdict} />} data={screen} run={run} />
       <RunSections data={sections} />
     </Page>
   );
