@@ -1,9 +1,7 @@
 /** Exports what the timeline shows as CSV. */
-import { asTextCell } from "../../base/csv-text.js";
+import { csvText } from "./csv.js";
 import { entryAt } from "./timeline-lines.js";
 import type { Lane, Line, Mark, Series, TimeRange } from "./timeline-types.js";
-
-type Cell = string | number;
 
 /**
  * Returns the rows of timeseries.csv for one column, for the intervals that overlap `range`. A downsampled run
@@ -51,14 +49,4 @@ function knownIntervals({ starts, isDownsampled }: Line, first: number, end: num
 
 function microsecondExact(seconds: number): number {
   return Number(seconds.toFixed(6));
-}
-
-function csvText(rows: readonly (readonly Cell[])[]): string {
-  return rows.map((row) => `${row.map(cellText).join()}\n`).join("");
-}
-
-function cellText(cell: Cell): string {
-  if (typeof cell === "number") return String(cell);
-  const text = asTextCell(cell);
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

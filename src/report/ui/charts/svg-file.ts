@@ -39,7 +39,7 @@ export function svgFileText(chart: SVGSVGElement, title: string): string {
   return `${new XMLSerializer().serializeToString(file)}\n`;
 }
 
-function styledCopy(source: Element): Element {
+export function styledCopy(source: Element): Element {
   const copy = source.cloneNode(false) as Element;
   for (const name of copy.getAttributeNames()) {
     if (/^(?:class|style|role|tabindex|aria-|data-)/.test(name)) copy.removeAttribute(name);
@@ -53,7 +53,7 @@ function styledCopy(source: Element): Element {
   return copy;
 }
 
-function svgElement(tag: string, attributes: Readonly<Record<string, string | number>>): Element {
+export function svgElement(tag: string, attributes: Readonly<Record<string, string | number>>): Element {
   const element = document.createElementNS(SVG, tag);
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
   return element;

@@ -10,6 +10,7 @@ import type { Selection } from "../../playback/selection.js";
 import { Card } from "../common/page.js";
 import { Screen } from "../common/screen.js";
 import { Inspector } from "../inspector/inspector.js";
+import { ReplayTimeline } from "../timeline/replay-timeline.js";
 import { Timeline } from "../timeline/timeline.js";
 import { Topology } from "../topology/topology.js";
 import { Highlights } from "./run-highlights.js";
@@ -31,7 +32,7 @@ interface RunScreenProps {
   readonly onView?: (view: RunView) => void;
   /** Further props, such as the actions that only the web page offers. */
   readonly inspector?: Partial<ComponentProps<typeof Inspector>>;
-  readonly timeline?: Partial<ComponentProps<typeof Timeline>>;
+  readonly timeline?: Partial<ComponentProps<typeof ReplayTimeline>>;
 }
 
 export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunScreenProps) {
@@ -65,9 +66,10 @@ export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunSc
         />
       }
       timeline={
-        <Timeline
+        <ReplayTimeline
           data={data.timeline}
-          shown={playback}
+          playback={playback}
+          selection={selection}
           run={run.timeline}
           time={seconds}
           onTime={onTime}

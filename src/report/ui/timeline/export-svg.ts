@@ -1,16 +1,6 @@
 /** Makes a standalone SVG file of the timeline, which looks the same without the page's stylesheets. */
+import { styledCopy, svgElement } from "../charts/svg-file.js";
 
-const SVG = "http://www.w3.org/2000/svg";
-const PAINT = [
-  "fill",
-  "stroke",
-  "fill-opacity",
-  "stroke-opacity",
-  "stroke-width",
-  "stroke-dasharray",
-  "stroke-linecap",
-];
-const FONT = ["font-family", "font-size", "font-weight", "text-anchor"];
 const MARGIN = 12;
 const LINE_HEIGHT = 20;
 const KEY_WIDTH = 26;
@@ -24,9 +14,7 @@ export function standaloneSvg(root: Element, title: string): string {
   };
   const { color, fontFamily, backgroundColor } = getComputedStyle(root);
   const text = (content: string, x: number, y: number, attributes = {}): Element =>
-    create("text", { x, y, fill: color, "font-family": fontFamily, "font-size": 12, ...attributes }, [
-      content,
-    ]);
+    create("text", { x, y, fill: color, "font-size": 12, ...attributes }, [content]);
 
   const pictureTop = MARGIN + LINE_HEIGHT + 4;
   let [x, y] = [MARGIN, pictureTop + height + 6];
@@ -45,47 +33,31 @@ export function standaloneSvg(root: Element, title: string): string {
     width: Math.ceil(width + 2 * MARGIN),
     height: y + (legend.length > 0 ? LINE_HEIGHT : 0) + MARGIN,
   };
-  const svg = create("svg", { ...size, viewBox: `0 0 ${size.width} ${size.height}`, role: "img" }, [
-    create("title", {}, [title]),
-    create("rect", { ...size, fill: backgroundColor }, []),
-    text(title, MARGIN, MARGIN + 12, { "font-size": 14, "font-weight": 600 }),
-    placed(picture, MARGIN, pictureTop),
-    ...legend,
-  ]);
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${new XMLSerializer().serializeToString(svg)}\n`;
+  const svg = create(
+    "svg",
+    { ...size, viewBox: `0 0 ${size.width} ${size.height}`, role: "img", "font-family": fontFamily },
+    [
+      create("title", {}, [title]),
+      create("rect", { ...size, fill: backgroundColor }, []),
+      text(title, MARGIN, MARGIN + 12, { "font-size": 14, "font-weight": 600 }),
+      placed(picture, MARGIN, pictureTop),
+      ...legend,
+    ],
+  );
+  // XML cannot hold control characters, which a name in a scenario file may have.
+  return `${new XMLSerializer().serializeToString(svg).replace(/\p{Cc}/gu, " ")}\n`;
 }
 
 function placed(source: Element | null, x: number, y: number): Element {
   return create("g", { transform: `translate(${x} ${y})` }, source === null ? [] : [styledCopy(source)]);
 }
 
-/** Copies an element, with its computed style as attributes in place of its classes. */
-function styledCopy(source: Element): Element {
-  const own = [...source.attributes].filter(({ name }) => name !== "class" && !name.startsWith("data-"));
-  const style = getComputedStyle(source);
-  const properties =
-    source.tagName === "text" ? ["fill", ...FONT] : /^(?:g|title)$/.test(source.tagName) ? [] : PAINT;
-  return create(
-    source.tagName,
-    Object.fromEntries([
-      ...own.map(({ name, value }) => [name, value]),
-      ...properties.map((name) => [name, style.getPropertyValue(name)]),
-    ]),
-    [...source.childNodes].map((child) =>
-      child instanceof Element ? styledCopy(child) : (child.textContent ?? ""),
-    ),
-  );
-}
-
 function create(
   tag: string,
-  attributes: Readonly<Record<string, string | number>>,
+  attributes: Parameters<typeof svgElement>[1],
   children: readonly (Element | string)[],
 ): Element {
-  const element = document.createElementNS(SVG, tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
-  // XML cannot hold control characters, which a name in a scenario file may have.
-  for (const child of children)
-    element.append(typeof child === "string" ? child.replace(/\p{Cc}/gu, " ") : child);
+  const element = svgElement(tag, attributes);
+  element.append(...children);
   return element;
 }

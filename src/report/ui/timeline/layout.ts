@@ -1,7 +1,7 @@
 /** Divides the timeline's picture into its rows. All values are in pixels. */
 import type { Lane, TimeRange } from "../../data/timeline-types.js";
 import { clamp, type TimeScale } from "./axis.js";
-import { CHARACTER_WIDTH } from "./shapes.js";
+import { labelWidth } from "./labels.js";
 
 export interface Layout {
   readonly width: number;
@@ -29,8 +29,8 @@ const CHART_HEIGHT_MIN = 60;
 
 export function layoutOf(width: number, range: TimeRange, hasChart: boolean, lanes: readonly Lane[]): Layout {
   const isNarrow = width < NARROW_WIDTH;
-  const longestLabel = lanes.reduce((max, { label }) => Math.max(max, label.length), 0);
-  const labelsWidth = clamp(longestLabel * CHARACTER_WIDTH + 12, hasChart ? 176 : 80, 230);
+  const longestLabel = lanes.reduce((max, { label }) => Math.max(max, labelWidth(label)), 0);
+  const labelsWidth = clamp(Math.ceil(longestLabel) + 12, hasChart ? 176 : 80, 230);
   const left = isNarrow ? (hasChart ? 44 : 2) : labelsWidth;
   const lanePitch = SEGMENT_HEIGHT + (isNarrow ? 19 : 3);
   const chartHeight = isNarrow

@@ -3,8 +3,9 @@ import type { Lane, Mark, Series } from "../../data/timeline-types.js";
 import { HEALTH_PATHS } from "../common/badge.js";
 import { clamp, contains, seriesValueText, timeText, timeTicks, valueTicks, xOf } from "./axis.js";
 import type { Curve } from "./curves.js";
+import { BOLD, fittedName, fittedPhrase, labelWidth } from "./labels.js";
 import { type Layout, MARKS_HEIGHT, SEGMENT_HEIGHT } from "./layout.js";
-import { type Box, boxesOf, CHARACTER_WIDTH, cornersOf, fitted, pathOf } from "./shapes.js";
+import { type Box, boxesOf, cornersOf, pathOf } from "./shapes.js";
 
 /** What the timeline shows at the moment. */
 export interface View {
@@ -46,7 +47,7 @@ function TimeAxis({ layout, warmUpSeconds }: Pick<View, "layout" | "warmUpSecond
         <g>
           <rect class="timeline-warm-up" x={scale.left} y={0} width={warmUpWidth} height={axisTop} />
           <text class="timeline-note" x={scale.left + 4} y={11}>
-            {fitted("warm-up", warmUpWidth - 4)}
+            {fittedPhrase("warm-up", warmUpWidth - 4)}
           </text>
         </g>
       )}
@@ -60,7 +61,7 @@ function TimeAxis({ layout, warmUpSeconds }: Pick<View, "layout" | "warmUpSecond
       />
       {timeTicks(scale, Math.floor((scale.right - scale.left) / TICK_SPACING)).map((seconds) => {
         const [x, text] = [xOf(scale, seconds), timeText(seconds, scale)];
-        const half = (text.length * CHARACTER_WIDTH) / 2;
+        const half = labelWidth(text) / 2;
         return (
           <g key={seconds}>
             <line class="timeline-grid" x1={x} x2={x} y1={MARKS_HEIGHT} y2={axisTop + 2} />
@@ -100,7 +101,7 @@ function Marks({ layout: { scale, axisTop }, marks }: Pick<View, "layout" | "mar
       )}
       {labelled.map(({ x, text, kind }, index) => (
         <text key={`${kind} ${x}`} class="timeline-mark" data-kind={kind} x={x + 4} y={11}>
-          {fitted(text, (labelled[index + 1]?.x ?? scale.right) - x - 6)}
+          {fittedPhrase(text, (labelled[index + 1]?.x ?? scale.right) - x - 6, BOLD)}
         </text>
       ))}
     </g>
@@ -143,10 +144,10 @@ function Chart({ layout, series, curves }: Pick<View, "layout" | "curves"> & { r
       {!isNarrow && (
         <g>
           <text class="timeline-note" x={0} y={chartTop + 4}>
-            {fitted(series.label, scale.left - 46)}
+            {fittedPhrase(series.label, scale.left - 46)}
           </text>
           <text class="timeline-subject" x={0} y={chartTop + 20}>
-            {fitted(series.subject, scale.left - 52)}
+            {fittedName(series.subject, scale.left - 46, BOLD)}
           </text>
         </g>
       )}
@@ -167,8 +168,7 @@ function LaneRow({
   return (
     <g class="timeline-lane">
       <text class="timeline-note" x={isNarrow ? scale.left : 0} y={isNarrow ? top - 4 : top + 13}>
-        <title>{lane.label}</title>
-        {fitted(lane.label, isNarrow ? scale.right - scale.left : scale.left - 6)}
+        {fittedName(lane.label, isNarrow ? scale.right - scale.left : scale.left - 6)}
       </text>
       {boxesOf(lane.segments, scale).map((box) => (
         <SegmentBox key={box.segment.from} {...box} top={top} />
@@ -183,9 +183,15 @@ function SegmentBox({ x, width, segment, top }: Box & { readonly top: number }) 
   const { health, stage, isSolid = false, text } = segment;
   const hasIcon = (health === "down" || health === "degraded") && width >= ICON_WIDTH + 3;
   const indent = hasIcon ? ICON_WIDTH + 4 : 5;
-  const label = fitted(text, width - indent);
+  const label = fittedPhrase(text, width - indent - 2, isSolid ? BOLD : undefined);
   return (
-    <g class="timeline-segment" data-health={health} data-stage={stage} data-solid={isSolid || width < 8}>
+    <g
+      class="timeline-segment"
+      data-health={health}
+      data-stage={stage}
+      data-solid={isSolid}
+      data-narrow={width < 8}
+    >
       <rect
         x={x + 0.5}
         y={top + 0.5}

@@ -4,9 +4,9 @@ import { SECOND } from "../../../base/units/time.js";
 import type { Lane, Mark, Segment } from "../../data/timeline-types.js";
 import { clamp, timeText, xOf } from "./axis.js";
 import { curveValueText } from "./curves.js";
+import { BOLD, labelWidth } from "./labels.js";
 import { MARKS_HEIGHT } from "./layout.js";
 import type { View } from "./picture.js";
-import { CHARACTER_WIDTH } from "./shapes.js";
 
 interface MomentProps {
   readonly view: View;
@@ -16,7 +16,7 @@ interface MomentProps {
 export function Cursor({ view, seconds }: MomentProps) {
   const { scale, axisTop, width, chartTop, isNarrow } = view.layout;
   const [x, text] = [xOf(scale, seconds), timeText(seconds, scale)];
-  const half = (text.length * CHARACTER_WIDTH) / 2 + 8;
+  const half = labelWidth(text, BOLD) / 2 + 8;
   const middle = clamp(x, half, width - half);
   const shown = view.curves.find(({ kind }) => kind === "shown");
   return (

@@ -68,13 +68,3 @@ export function boxesOf(segments: readonly Segment[], scale: TimeScale): Box[] {
   }
   return [...wide, ...[...narrow.values()].sort((a, b) => severity(a.segment) - severity(b.segment))];
 }
-
-/** An upper estimate for most fonts at the timeline's font size, in pixels. */
-export const CHARACTER_WIDTH = 6.5;
-
-/** Shortens a text to a width in pixels. The result is empty if too little of it would remain. */
-export function fitted(text: string, width: number): string {
-  const count = Math.floor(width / CHARACTER_WIDTH);
-  if (text.length <= count) return text;
-  return count < 5 ? "" : `${text.slice(0, count - 1).trimEnd()}…`;
-}

@@ -1,6 +1,8 @@
 /** One zoomable time axis with a chart, lanes and event marks. It is also the scrubber of a replay. */
 import "./timeline.css";
 import { useMemo, useState } from "preact/hooks";
+import { durationText } from "../../../base/units/duration-text.js";
+import { SECOND } from "../../../base/units/time.js";
 import { lanesCsv, seriesCsv } from "../../data/timeline-csv.js";
 import type { Lane, RunId, RunTimeline, Series, TimelineData } from "../../data/timeline-types.js";
 import { Button, Select, Tooltip } from "../common/controls.js";
@@ -83,6 +85,9 @@ export function Timeline(props: TimelineProps) {
           onToggle={(curve) => setToggled({ ...toggled, [curve.key]: !view.curves.includes(curve) })}
         />
         <span class="muted">
+          {series &&
+            series.stepSeconds > 1 &&
+            `Each step is a mean over ${durationText(series.stepSeconds * SECOND)}. `}
           {curves.some(({ lines }) => lines.some((line) => line.isDownsampled)) &&
             "Downsampled, with all extremes. "}
           {data.omittedSeries && `${data.omittedSeries} more series are in timeseries.csv. `}

@@ -1,0 +1,22 @@
+import { useMemo } from "preact/hooks";
+import { withReplay } from "../../data/timeline-replay.js";
+import { lanesOf } from "../../playback/lanes.js";
+import type { Playback } from "../../playback/playback.js";
+import type { Selection } from "../../playback/selection.js";
+import { Timeline, type TimelineProps } from "./timeline.js";
+
+interface ReplayTimelineProps extends Omit<TimelineProps, "shown"> {
+  readonly playback: Playback;
+  readonly selection?: Selection | undefined;
+}
+
+/** The timeline of a run that is replayed, with lanes for etcd and for whatever the reader has selected. */
+export function ReplayTimeline({ playback, selection, run, lanes, ...props }: ReplayTimelineProps) {
+  const base = run ?? props.data;
+  const replayed = useMemo(() => withReplay(base, playback), [base, playback]);
+  const allLanes = useMemo(
+    () => [...(selection ? lanesOf(playback, selection) : []), ...(lanes ?? [])],
+    [playback, selection?.kind, selection?.name, lanes],
+  );
+  return <Timeline {...props} shown={playback} run={replayed} lanes={allLanes} />;
+}
