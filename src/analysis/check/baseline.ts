@@ -74,7 +74,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
 }
 
 /** Says how `after` is worse than `before`. Returns undefined if it is not. */
-function worsening(before: BaselineFinding, after: BaselineFinding): string | undefined {
+export function worsening(before: BaselineFinding, after: BaselineFinding): string | undefined {
   if (SEVERITIES.indexOf(after.severity) < SEVERITIES.indexOf(before.severity))
     return `its severity was ${before.severity}`;
   if (after.affected.length > before.affected.length)
