@@ -47,9 +47,9 @@ const COMMANDS = new Map<string, () => Promise<AddCommand>>([
 
 const HELP_FOOTER = `
 Examples:
-  seatrial run node-failure-defaults   run a shipped scenario
-  seatrial init k8s/                   create a scenario from your manifests
-  seatrial run --help                  show a command's options and examples
+  npx seatrial run node-failure-defaults   run a shipped scenario
+  npx seatrial init k8s/                   create a scenario from manifests
+  npx seatrial run --help                  show a command's options
 
 Exit codes:
   0  success

@@ -11,24 +11,24 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Compare the policies that the scenario lists
-  seatrial compare scenario.yaml
+  npx seatrial compare scenario.yaml
 
   # Compare a built-in policy with the default scheduler
-  seatrial compare scenario.yaml --policy default --policy BestFit
+  npx seatrial compare scenario.yaml --policy default --policy BestFit
 
   # Compare your own policy file with a KubeSchedulerConfiguration
-  seatrial compare scenario.yaml --policy ./mine.ts --policy ./scheduler.yaml
+  npx seatrial compare scenario.yaml --policy ./mine.ts --policy ./kube.yaml
 
   # Find the first pod that two policies place differently
-  seatrial compare scenario.yaml --policy default --policy BestFit \\
+  npx seatrial compare scenario.yaml --policy default --policy BestFit \\
     --first-difference
 
   # Continue a comparison that was stopped or killed
-  seatrial compare scenario.yaml --replications 500 --resume
+  npx seatrial compare scenario.yaml --replications 500 --resume
 
   # Compare layouts under each of their failures: the shipped ones, or yours
-  seatrial compare layouts
-  seatrial compare one-zone.yaml three-zones.yaml`;
+  npx seatrial compare layouts
+  npx seatrial compare one-zone.yaml three-zones.yaml`;
 
 interface Options extends RunOptions {
   /** The index of the replication in which to find the first pod that two policies place differently. */

@@ -16,16 +16,16 @@ import type { Run } from "../program.js";
 const EXAMPLES = `
 Examples:
   # Run a shipped study
-  seatrial etcd etcd-layouts
+  npx seatrial etcd etcd-layouts
 
   # Use more replications, and choose the results folder
-  seatrial etcd study.yaml --replications 100 --out results/hundred
+  npx seatrial etcd study.yaml --replications 100 --out results/hundred
 
   # Run the first of four shards
-  seatrial etcd study.yaml --replications 100 --shard 1/4 --resume
+  npx seatrial etcd study.yaml --replications 100 --shard 1/4 --resume
 
   # Repeat one run of one variant
-  seatrial etcd study.yaml --variant "preVote=false" --replication 3`;
+  npx seatrial etcd study.yaml --variant "preVote=false" --replication 3`;
 
 export function addEtcdCommand(program: Command, run: Run): void {
   const command = program

@@ -17,8 +17,8 @@ import { type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial import snapshot cluster.yaml --out my-cluster
-  seatrial import alibaba-2018 batch_task.csv --span 6h --out batch`;
+  npx seatrial import snapshot cluster.yaml --out my-cluster
+  npx seatrial import alibaba-2018 batch_task.csv --span 6h --out batch`;
 
 const SNAPSHOT_EXAMPLES = `
 To take a snapshot, run seatrial snapshot, or:
@@ -26,14 +26,15 @@ ${kindLines().join("\n")}
   kubectl get $kinds -A -o json > cluster.json
 
 Examples:
-  seatrial import snapshot cluster.yaml --out my-cluster
-  seatrial import snapshot nodes.json workloads.yaml --out my-cluster`;
+  npx seatrial import snapshot cluster.yaml --out my-cluster
+  npx seatrial import snapshot nodes.json workloads.yaml --out my-cluster`;
 
 const OPENB_EXAMPLES = `
 Examples:
-  seatrial import openb --nodes openb_node_list_all_node.csv \\
+  npx seatrial import openb --nodes openb_node_list_all_node.csv \\
     --pods openb_pod_list_default.csv --out gpu
-  seatrial import openb --nodes nodes.csv --pods pods.csv --lifetimes --out gpu`;
+  npx seatrial import openb --nodes nodes.csv --pods pods.csv --lifetimes \\
+    --out gpu`;
 
 export function addImportCommand(program: Command, run: Run): void {
   const command = program

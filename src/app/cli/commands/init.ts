@@ -11,18 +11,18 @@ import { type Terminal, warningsTo } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Use the manifests in this folder, or a sample shop if there are none
-  seatrial init
+  npx seatrial init
 
   # Use the given files and folders
-  seatrial init k8s/ redis.yaml
+  npx seatrial init k8s/ redis.yaml
 
   # Use a snapshot of a running cluster
-  seatrial snapshot --out cluster.json
-  seatrial init cluster.json --out studies/first
+  npx seatrial snapshot --out cluster.json
+  npx seatrial init cluster.json --out studies/first
 
   # Use rendered manifests
-  helm template shop charts/shop | seatrial init -
-  kubectl kustomize overlays/production | seatrial init -`;
+  helm template shop charts/shop | npx seatrial init -
+  kubectl kustomize overlays/production | npx seatrial init -`;
 
 interface Options {
   readonly out: string;

@@ -13,28 +13,28 @@ import { type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  seatrial isolation check --snapshot cluster.yaml
-  seatrial isolation export scenario.yaml`;
+  npx seatrial isolation check --snapshot cluster.yaml
+  npx seatrial isolation export scenario.yaml`;
 
 const EXPORT_EXAMPLES = `
 Examples:
   # Print patches as a kustomize component
-  seatrial isolation export scenario.yaml
+  npx seatrial isolation export scenario.yaml
 
   # Write the component to a folder
-  seatrial isolation export scenario.yaml --out isolation
+  npx seatrial isolation export scenario.yaml --out isolation
 
   # Print the scenario's manifests with the patches applied
-  seatrial isolation export scenario.yaml --manifests`;
+  npx seatrial isolation export scenario.yaml --manifests`;
 
 const CHECK_EXAMPLES = `
 Examples:
   # Check a running cluster against its own manifests
   kubectl get nodes,namespaces,pods,replicasets,deployments,statefulsets \\
-    -A -o json | seatrial isolation check --snapshot -
+    -A -o json | npx seatrial isolation check --snapshot -
 
   # Also check the rules of a scenario
-  seatrial isolation check --snapshot cluster.yaml --rules scenario.yaml`;
+  npx seatrial isolation check --snapshot cluster.yaml --rules scenario.yaml`;
 
 export function addIsolationCommand(program: Command, run: Run): void {
   const command = program

@@ -30,21 +30,21 @@ results of each count are written to the results folder.
 
 Examples:
   # Search as the scenario's spec.plan describes
-  seatrial plan scenario.yaml
+  npx seatrial plan scenario.yaml
 
   # Size one pool
-  seatrial plan scenario.yaml --pool production/web --min 4 --max 20
+  npx seatrial plan scenario.yaml --pool production/web --min 4 --max 20
 
   # Size all pools to survive the loss of any zone, verified by simulation
-  seatrial plan scenario.yaml --survive anyZone
+  npx seatrial plan scenario.yaml --survive anyZone
 
   # Choose among machine types for a snapshot, at peak load
-  seatrial plan cluster.yaml --survive anyZone --hpa-max \\
+  npx seatrial plan cluster.yaml --survive anyZone --hpa-max \\
     --types 'm6i.*' 'c6i.*' --prices prices.csv
 
   # Estimate growth and headroom from placement only
-  seatrial plan scenario.yaml --survive anyZone --growth 4% --fit shop/web \\
-    --no-simulate`;
+  npx seatrial plan scenario.yaml --survive anyZone --growth 4% \\
+    --fit shop/web --no-simulate`;
 
 interface Flags extends Omit<PlanOptions & StudyOptions, "policy"> {
   readonly policy?: string;

@@ -12,24 +12,24 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Run a shipped scenario
-  seatrial run node-failure-defaults
+  npx seatrial run node-failure-defaults
 
   # Run your own scenario with another policy, or with another node count
-  seatrial run scenario.yaml --policy BestFit
-  seatrial run scenario.yaml --nodes production/web=12
+  npx seatrial run scenario.yaml --policy BestFit
+  npx seatrial run scenario.yaml --nodes production/web=12
 
   # Write the timeline of one replication to events.csv
-  seatrial run scenario.yaml --replication 3 --events
+  npx seatrial run scenario.yaml --replication 3 --events
 
   # Run every variant of a study, and continue after it was stopped or killed
-  seatrial run study.yaml
-  seatrial run study.yaml --resume
+  npx seatrial run study.yaml
+  npx seatrial run study.yaml --resume
 
   # Run the second of eight shards; seatrial merge combines them
-  seatrial run study.yaml --shard 2/8
+  npx seatrial run study.yaml --shard 2/8
 
   # Run one variant, with the full results of a scenario
-  seatrial run study.yaml --variant 3`;
+  npx seatrial run study.yaml --variant 3`;
 
 type Options = Omit<RunOptions, "policy"> & { readonly policy?: string };
 

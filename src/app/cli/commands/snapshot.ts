@@ -12,11 +12,11 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Save the cluster of the current context, and simulate it
-  seatrial snapshot
-  seatrial init cluster.json
+  npx seatrial snapshot
+  npx seatrial init cluster.json
 
   # Save one namespace of another cluster
-  seatrial snapshot --context staging --namespace shop --out shop.json
+  npx seatrial snapshot --context staging --namespace shop --out shop.json
 
   # The same command as a kubectl plugin
   kubectl seatrial snapshot`;

@@ -13,10 +13,10 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Open the page
-  seatrial ui
+  npx seatrial ui
 
   # Save the page as one file that needs neither Node.js nor a network
-  seatrial ui --out seatrial.html`;
+  npx seatrial ui --out seatrial.html`;
 
 interface Options {
   readonly out?: string;

@@ -18,13 +18,13 @@ interface Options extends StudyOptions {
 const EXAMPLES = `
 Examples:
   # Try 40 single failures, 40 pairs and 40 sets of three
-  seatrial worst scenario.yaml
+  npx seatrial worst scenario.yaml
 
   # Search more widely
-  seatrial worst scenario.yaml --tries 200 --max-failures 4
+  npx seatrial worst scenario.yaml --tries 200 --max-failures 4
 
   # Simulate the failures that were found
-  seatrial run results/worst.yaml --variant 0`;
+  npx seatrial run results/worst.yaml --variant 0`;
 
 export function addWorstCommand(program: Command, run: Run): void {
   const command = program
