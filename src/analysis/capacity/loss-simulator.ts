@@ -18,6 +18,7 @@ import { writeFiles } from "../input/files.js";
 import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
 import type { Verdict } from "../runner/objectives.js";
 import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
+import { objectivesText, strandedText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PendingPod } from "./plan-cluster.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
@@ -119,12 +120,12 @@ export class LossSimulator {
       .map(({ pod, message, reasons }) => ({ pod, message, reasons }));
     const hopeless = loss === undefined ? undefined : hopelessText(runs);
     const failures = [
-      ...missed.map(({ detail }) => detail),
+      ...(missed.length > 0 ? [objectivesText(missed)] : []),
       ...(left.length > 0 && missed.length === 0
         ? [`${counted(left.length, "pod")} still Pending at the end`]
         : []),
       ...(hopeless === undefined ? [] : [hopeless]),
-      ...stranded.map(([workload, count]) => `${counted(count, "lost pod")} of ${workload} never replaced`),
+      ...(stranded.length > 0 ? [strandedText(stranded)] : []),
     ];
     const proof: Proof = {
       counts,
@@ -132,7 +133,7 @@ export class LossSimulator {
       met: failures.length === 0 && result.complete,
       expected: true,
       replications: result.study.replications,
-      detail: (failures.length > 0 ? failures : verdicts.map(({ detail }) => detail)).join("; "),
+      detail: failures.length > 0 ? failures.join("; ") : objectivesText(verdicts),
       left,
     };
     if (proof.met) return proof;

@@ -22,6 +22,7 @@ import type { BindingConstraint } from "../snapshot/binding.js";
 import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { Undecided } from "./certainty.js";
+import { objectivesText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 
@@ -148,7 +149,7 @@ async function evaluateCount(
   const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];
   return {
     met: missed.length === 0,
-    detail: (missed.length > 0 ? missed : verdicts).map(({ detail }) => detail).join("; "),
+    detail: objectivesText(missed.length > 0 ? missed : verdicts),
     ...(undecided.length === 0 ? {} : { undecided }),
     ...(isExtended ? { replications } : {}),
     ...(binding === undefined ? {} : { binding }),

@@ -10,7 +10,7 @@ import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { capitalised } from "../words.js";
+import { capitalised, listText } from "../words.js";
 import { questionBlocks } from "./plan-questions.js";
 import { inTerms, type Money, moneyOf, rounded, sentences, shortfallText, type Terms } from "./plan-words.js";
 
@@ -251,7 +251,7 @@ function proofLines(report: MultiPoolReport, terms: Terms): string[] {
     ...(unreachable.length === 0
       ? []
       : sentences(
-          `Objectives missed even with twice the nodes, so not a matter of capacity: ${unreachable.join(", ")}. Use seatrial run to see why.`,
+          `Objectives missed even with twice the nodes, so not a matter of capacity: ${listText(unreachable)}. Use seatrial run to see why.`,
         )),
     ...proofs
       .filter(({ met }) => !met)
