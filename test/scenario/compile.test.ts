@@ -155,16 +155,6 @@ describe("a compiled scenario", () => {
     expect(traffic).toEqual([{ namespace: "default", service: "web", ratePerSecond: [5, 7] }]);
   });
 
-  it("warns that publishNotReadyAddresses is not simulated", () => {
-    const headless = WEB_MANIFEST.replace(
-      /(kind: Service[\s\S]*?spec:\n)/,
-      "$1  clusterIP: None\n  publishNotReadyAddresses: true\n",
-    );
-    expect(messages(edited(...UNCHANGED, { "web.yaml": headless }))).toEqual([
-      expect.stringContaining("warning: spec.workload.traffic[0].service: publishNotReadyAddresses"),
-    ]);
-  });
-
   it.each([
     [1, ["etcd-a-0", "etcd-a-1", "etcd-a-2"]],
     [2, ["etcd-a-0", "etcd-a-1", "etcd-b-0"]],

@@ -452,6 +452,14 @@ export const CAUSE_KINDS = {
     setting: "",
     remedy: () => "",
   },
+  notReadyPublished: {
+    description: "A Service with `publishNotReadyAddresses` kept pods as endpoints that were not Ready.",
+    sentence: ({ object }) =>
+      `${object} has publishNotReadyAddresses, so requests kept going to pods that were not Ready`,
+    setting: "publishNotReadyAddresses",
+    remedy: () => "give clients a Service without publishNotReadyAddresses, and keep this one for the peers",
+    isIndependent: true,
+  },
   networkPolicy: {
     description: "A NetworkPolicy dropped the requests.",
     sentence: ({ object }) => `a NetworkPolicy blocked requests to ${object}`,

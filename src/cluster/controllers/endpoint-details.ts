@@ -13,7 +13,7 @@ const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-rol
 /** `pods` are the endpoints that are about to be published. `terminatingPods` lists those that still serve. */
 export function endpointDetails(
   core: ClusterCore,
-  { routing }: ServiceRecord,
+  { routing, publishNotReadyAddresses }: ServiceRecord,
   pods: readonly number[],
   terminatingPods: () => readonly number[],
 ): EndpointDetails | undefined {
@@ -24,7 +24,8 @@ export function endpointDetails(
   if (routing === undefined && skipsTerminating !== true) return undefined;
   const [first] = pods;
   if (first === undefined) return undefined;
-  if (store.pod(first).deletingUs >= 0) return { terminating: [...pods], hints: [] };
+  if (store.pod(first).deletingUs >= 0 && !publishNotReadyAddresses)
+    return { terminating: [...pods], hints: [] };
   const terminating = routing?.externalLocal || routing?.internalLocal ? terminatingPods() : [];
   const centreOf = (pod: number): number => model.topology.nodes[store.pod(pod).node]?.centre ?? -1;
   const hints = routing?.autoHints ? zoneHints(pods.map(centreOf), cpuByCentre(core)) : [];

@@ -14,7 +14,8 @@ const NOT_READY = 2;
 const TERMINATING = 3;
 
 interface Endpoints {
-  /** The ids of the ready pods, in ascending order. */
+  readonly publishesNotReady: boolean;
+  /** The ids of the ready endpoints, in ascending order. */
   readonly ready: number[];
   /** The ids of the pods that are terminating but still Ready. */
   readonly serving: Set<number>;
@@ -27,12 +28,14 @@ interface Endpoints {
 }
 
 export class EndpointIndex {
+  readonly #store: ClusterStore;
   readonly #services: Endpoints[] = [];
   /** The condition of each pod, by pod id. */
   readonly #conditions: number[] = [];
 
   /** The index follows the latest state of the store, which stands in for the controller's informer cache. */
   constructor(store: ClusterStore) {
+    this.#store = store;
     for (const pod of store.livePods) this.#update(pod);
     store.listen((change) => {
       if ("pod" in change) this.#update(change.pod);
@@ -66,8 +69,8 @@ export class EndpointIndex {
     const after = conditionOf(pod);
     if (after === TERMINATING || before === TERMINATING) {
       for (const service of pod.services) {
-        const { serving } = this.#endpoints(service);
-        if (after === TERMINATING && pod.ready) serving.add(pod.id);
+        const { serving, publishesNotReady } = this.#endpoints(service);
+        if (after === TERMINATING && pod.ready && !publishesNotReady) serving.add(pod.id);
         else serving.delete(pod.id);
       }
     }
@@ -77,15 +80,16 @@ export class EndpointIndex {
       const endpoints = this.#endpoints(service);
       count(endpoints, pod.id, before, -1);
       count(endpoints, pod.id, after, 1);
-      if (before === READY) endpoints.ready.splice(countBelow(endpoints.ready, pod.id), 1);
-      if (after === READY) endpoints.ready.splice(countBelow(endpoints.ready, pod.id), 0, pod.id);
+      if (isReadyIn(endpoints, before)) endpoints.ready.splice(countBelow(endpoints.ready, pod.id), 1);
+      if (isReadyIn(endpoints, after)) endpoints.ready.splice(countBelow(endpoints.ready, pod.id), 0, pod.id);
     }
   }
 
   #endpoints(service: number): Endpoints {
     let endpoints = this.#services[service];
     if (endpoints === undefined) {
-      endpoints = { ready: [], serving: new Set(), low: 0, high: 0 };
+      const publishesNotReady = this.#store.service(service).publishNotReadyAddresses === true;
+      endpoints = { publishesNotReady, ready: [], serving: new Set(), low: 0, high: 0 };
       this.#services[service] = endpoints;
     }
     return endpoints;
@@ -96,6 +100,11 @@ function conditionOf(pod: PodRecord): number {
   if (pod.removed || pod.node < 0 || isTerminal(pod) || pod.phase === "Pending") return ABSENT;
   if (isTerminating(pod)) return TERMINATING;
   return pod.ready ? READY : NOT_READY;
+}
+
+/** The `ready` condition of an endpoint (podToEndpoint in k8s.io/endpointslice). */
+function isReadyIn({ publishesNotReady }: Endpoints, condition: number): boolean {
+  return publishesNotReady ? condition !== ABSENT : condition === READY;
 }
 
 function count(endpoints: Endpoints, pod: number, condition: number, sign: 1 | -1): void {

@@ -38,7 +38,7 @@ export class IngressEntryPoint implements EntryPoint {
     const { store, network, model } = this.#context.core;
     if (!network.isCentrePowered(centre)) return [];
     const sums = new Map<number, number>();
-    for (const { pods, fraction } of this.#context.selection.groups(this.service, centre, true, -1)) {
+    for (const { pods, fraction } of this.#outcomes.routedGroups(this.service, centre, true, -1)) {
       const reachable = pods.map((id) => store.pod(id)).filter((pod) => this.#outcomes.reaches(centre, pod));
       const centres = reachable.map(({ node }) => model.topology.nodes[node]?.centre ?? -1);
       for (const to of fractionsByCentre(centres, pods.length))

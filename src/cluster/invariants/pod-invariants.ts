@@ -126,6 +126,7 @@ export class PodInvariants {
         this.#recordTaints(change.node, store.node(change.node).taints, this.#cluster.now());
         break;
       case "endpoints": {
+        if (store.service(change.service).publishNotReadyAddresses) break;
         const pods = change.pods.map((id) => store.pod(id));
         // If a Service has only terminating pods left, proxies route to those that are still serving.
         const isLastResort = pods.every(({ ready, deletingUs }) => ready && deletingUs >= 0);

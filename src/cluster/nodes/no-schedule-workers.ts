@@ -62,13 +62,13 @@ export class NoScheduleWorkers {
   }
 
   /**
-   * Queues a node with stale taints if its kubelet's status report has just succeeded. Handles the
-   * `node-reported` event.
+   * Queues a node with stale taints if its kubelet's status report has succeeded. Handles the
+   * `node-reported` event, which arrives late if the process was paused at that time.
    */
   reported(node: number, generation: number): void {
-    const { now } = this.#core.sim;
-    if (generation !== this.#generation || this.#stale.get(node) !== now) return;
-    if (this.#leases.reports(node).lastUs === now) this.add(node);
+    const dueUs = this.#stale.get(node) ?? Number.POSITIVE_INFINITY;
+    if (generation !== this.#generation || dueUs > this.#core.sim.now) return;
+    if (this.#leases.reports(node).lastUs >= dueUs) this.add(node);
     else this.#markStale(node);
   }
 

@@ -183,7 +183,7 @@ export class PathDiagnosis {
             detail: model.topology.centres[centre]?.name,
             failure: failures.blameFor("partitionsNetwork"),
           }
-        : this.#losses.whyDead(pod, service);
+        : this.#whyListed(service, pod);
       blame.add(cause, this.#outcomes.isRetried(retryPolicy, centre, pod) ? weight * RETRIED_WEIGHT : weight);
       return;
     }
@@ -194,6 +194,24 @@ export class PathDiagnosis {
     }
     const failing = 1 - this.#outcomes.callSuccessRate(pod, podCentre);
     if (failing > 0) blame.addAll(this.ofCalls(pod, podCentre), weight * (1 - loss) * failing);
+  }
+
+  /** Explains why a pod that cannot answer is still an endpoint. */
+  #whyListed(service: number, pod: PodRecord): Cause {
+    const { store } = this.#core;
+    const cause = this.#losses.whyDead(pod, service);
+    const { publishNotReadyAddresses, endpoints } = store.service(service);
+    if (!publishNotReadyAddresses || pod.ready || cause.kind === "noQuorum" || cause.kind === "noPrimary")
+      return cause;
+    if (endpoints.some((id) => store.pod(id).ready))
+      return {
+        kind: "notReadyPublished",
+        object: this.#nameOf(service),
+        effect: "direct",
+        failure: cause.failure,
+      };
+    // Without a Ready pod, the requests would fail with or without the setting.
+    return cause.kind === "noReadinessProbe" ? { ...cause, kind: "starting", effect: "noReadyPod" } : cause;
   }
 
   /** Explains the failures of a pod's calls. */

@@ -136,7 +136,8 @@ export class RecoveryTracker {
     this.#longestGraceUs = Math.max(...gracePeriodsOf(model));
     this.#model = model;
     this.#trafficWorkloads = trafficWorkloads;
-    // A Service that follows a role, such as the primary, leaves out pods that work as they should.
+    // A Service that follows a role, such as the primary, leaves out pods that work as they should. One with
+    // publishNotReadyAddresses lists a pod before it is Ready.
     const byRole = new Set(
       (model.applications ?? [])
         .flatMap(({ services }) => services)
@@ -144,8 +145,8 @@ export class RecoveryTracker {
     );
     this.#becomesEndpoint = ({ services }) =>
       services.some((id) => {
-        const { namespace, name } = store.service(id);
-        return byRole.size === 0 || !byRole.has(`${namespace}/${name}`);
+        const { namespace, name, publishNotReadyAddresses } = store.service(id);
+        return !publishNotReadyAddresses && (byRole.size === 0 || !byRole.has(`${namespace}/${name}`));
       });
   }
 
@@ -263,6 +264,7 @@ export class RecoveryTracker {
    * ascending order.
    */
   proxies(service: number, pods: readonly number[], now: Micros): void {
+    if (this.#store.service(service).publishNotReadyAddresses) return;
     for (const open of this.#open) {
       for (const loss of open.byService.get(service) ?? []) {
         const added = loss.podsAwaitingProxies.filter((pod) => containsSorted(pod, pods));

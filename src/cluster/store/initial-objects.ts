@@ -118,7 +118,8 @@ class InitialObjects {
     }
   }
 
-  #service({ metadata, selector, type, routing, headless, invalidBackend }: Service): void {
+  #service(service: Service): void {
+    const { metadata, selector, type, routing, headless, publishNotReadyAddresses, invalidBackend } = service;
     // A Service without a selector has manually managed endpoints, and an ExternalName Service has none.
     const selects = selector !== undefined && Object.keys(selector).length > 0 && type !== "ExternalName";
     this.#tables.services.push({
@@ -129,6 +130,7 @@ class InitialObjects {
       endpoints: [],
       routing,
       headless,
+      publishNotReadyAddresses,
       invalidBackend,
     });
   }
@@ -381,8 +383,12 @@ class InitialObjects {
   #adoptEndpoints(): void {
     const ready = new Map<number, number[]>();
     for (const pod of this.#store.livePods) {
-      if (!pod.ready || pod.node < 0 || pod.deletingUs >= 0) continue;
+      if (pod.node < 0) continue;
       for (const service of pod.services) {
+        const isListed = this.#store.service(service).publishNotReadyAddresses
+          ? pod.phase === "Running"
+          : pod.ready && pod.deletingUs < 0;
+        if (!isListed) continue;
         const pods = ready.get(service);
         if (pods === undefined) ready.set(service, [pod.id]);
         else pods.push(pod.id);

@@ -117,6 +117,8 @@ export interface ServiceRecord {
   readonly routing: ServiceRouting | undefined;
   /** A headless Service has no cluster IP, so clients connect to its pods directly. */
   readonly headless: boolean;
+  /** If set, every pod with an address is a ready endpoint, even if it is not Ready or is terminating. */
+  readonly publishNotReadyAddresses?: boolean;
   /** Set on the stand-in for an invalid backend of a route. It says what is wrong with the backend. */
   readonly invalidBackend?: string | undefined;
 }

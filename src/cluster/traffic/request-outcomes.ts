@@ -264,7 +264,7 @@ export class RequestOutcomes {
   ): readonly EndpointGroup[] {
     const cached = this.headless.cachedEndpoints(service, entry);
     if (cached !== undefined) return this.shifts.groups(cached, []);
-    const groups = this.#groups(service, entry, isExternal, node);
+    const groups = this.routedGroups(service, entry, isExternal, node);
     if (activePods === undefined) return groups;
     const active = new Set(activePods(service, entry, podsOf(groups)));
     return groups.map((group) => ({ ...group, pods: group.pods.filter((pod) => active.has(pod)) }));
@@ -272,10 +272,11 @@ export class RequestOutcomes {
 
   /** Returns every pod that gets some of those requests, without regard to DNS caches and ejection. */
   endpointsFor(service: number, entry: number, isExternal: boolean, node = -1): readonly number[] {
-    return podsOf(this.#groups(service, entry, isExternal, node));
+    return podsOf(this.routedGroups(service, entry, isExternal, node));
   }
 
-  #groups(service: number, entry: number, isExternal: boolean, node: number): readonly EndpointGroup[] {
+  /** Like {@link endpointGroups}, but without regard to DNS caches and ejection. */
+  routedGroups(service: number, entry: number, isExternal: boolean, node: number): readonly EndpointGroup[] {
     const groups = this.selection.groups(service, entry, isExternal, node);
     if (!this.shifts.isActive) return groups;
     const { routing } = this.#core.store.service(service);

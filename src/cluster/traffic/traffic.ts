@@ -5,6 +5,7 @@
  * is recomputed only when an input changes, and is integrated over time exactly.
  */
 import { assert } from "../../base/assert.js";
+import type { Cause } from "../../base/metrics/causes.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { PodRoutes } from "../container-network/pod-routes.js";
 import type { ClusterCore } from "../core.js";
@@ -98,10 +99,13 @@ export class Traffic {
   readonly #patienceUs = new Map<number, Micros>();
   /** Whether no proxy is in the way, so that the connections of external users end at the pods. */
   readonly #isDirect: boolean;
+  /** Whether any Service has publishNotReadyAddresses. */
+  readonly #publishesNotReady: boolean;
 
   /** Must be called after the initial objects are in the store. */
   constructor(core: ClusterCore, serving: ServingPods & StartedPods, proxies: ObservedEndpoints) {
     this.#core = core;
+    this.#publishesNotReady = core.store.services.some((service) => service.publishNotReadyAddresses);
     this.outcomes = new RequestOutcomes(core, serving, proxies);
     this.requests = new Requests(core, this.outcomes, serving, () => {
       for (const service of this.#lackingPods) this.#requestDiagnosis(service);
@@ -367,15 +371,16 @@ export class Traffic {
       const flow = this.#flow(service);
       this.endSpan(service, this.#core.sim.now);
       flow.blame = this.#blameOf(service, flow, diagnosis);
-      if (
-        flow.blame.some(
-          ({ effect, kind }) => effect === "noReadyPod" || kind === "noQuorum" || kind === "noPrimary",
-        )
-      )
-        this.#lackingPods.add(service);
+      if (flow.blame.some((cause) => this.#dependsOnPodStatus(cause))) this.#lackingPods.add(service);
       else this.#lackingPods.delete(service);
     }
     this.#undiagnosed.clear();
+  }
+
+  /** Whether a change of a pod's status can replace the cause, without a change of the success rate. */
+  #dependsOnPodStatus({ effect, kind }: Cause): boolean {
+    if (effect === "noReadyPod" || kind === "noQuorum" || kind === "noPrimary") return true;
+    return this.#publishesNotReady && (effect === "deadEndpoint" || kind === "notReadyPublished");
   }
 
   #blameOf(

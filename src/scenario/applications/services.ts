@@ -30,6 +30,7 @@ export function resolveServices(
   if (found.length === 0) return { objects, services: new Map() };
   const all = objects.filter((object) => object.kind === "Service");
   const changed = new Map<KubernetesObject, Service>();
+  const unpublished = new Map<KubernetesObject, Service>();
   const services = new Map<FoundApplication, ApplicationService[]>();
   for (const application of found) {
     const selections = selectionsOf(
@@ -42,12 +43,19 @@ export function resolveServices(
       const use = useOf(selection);
       // Clients that ask the application for its members do not wait for DNS caches to expire.
       const headless = service.headless && use.endpoints !== "direct";
-      if (use.endpoints !== "all") changed.set(service, { ...service, selector, headless });
+      // A driver that resolves a headless Service connects to a member that answers.
+      const publishNotReadyAddresses = service.publishNotReadyAddresses && !service.headless;
+      if (use.endpoints !== "all")
+        changed.set(service, { ...service, selector, headless, publishNotReadyAddresses });
+      else if (service.headless) unpublished.set(service, { ...service, publishNotReadyAddresses });
       return { namespace: service.metadata.namespace, name: service.metadata.name, ...use };
     });
     services.set(application, uses);
   }
-  return { objects: objects.map((object) => changed.get(object) ?? object), services };
+  return {
+    objects: objects.map((object) => changed.get(object) ?? unpublished.get(object) ?? object),
+    services,
+  };
 }
 
 function selectionsOf(application: FoundApplication, services: readonly Service[]): Selection[] {

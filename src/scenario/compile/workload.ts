@@ -5,7 +5,7 @@
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ArrivalModel, RolloutModel, TrafficModel } from "../../cluster/model.js";
-import type { KubernetesObject, Node, Service } from "../../kube/api/objects.js";
+import type { KubernetesObject, Node } from "../../kube/api/objects.js";
 import { GPU_MILLI_PER_GPU } from "../../kube/api/well-known.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { readTextParts } from "../../kube/read/text-parts.js";
@@ -252,7 +252,6 @@ export function compileTraffic(
       const message = "this Service has no selector, so all requests to it fail";
       addProblem(at, ["service"], { message, severity: "warning" }, problems);
     }
-    if (found.kind === "Service") warnOfIgnoredSettings(found, placeBelow(at, "service"), problems);
     if (input.inCluster === true && found.kind === "Service" && found.routing?.internalLocal === true) {
       const message =
         "expected workload.calls instead: with internalTrafficPolicy Local, the result depends on the client's node";
@@ -288,16 +287,6 @@ function canMerge(one: ServiceUsers, other: ServiceUsers): boolean {
     !hasLoadSettings(one) &&
     !hasLoadSettings(other)
   );
-}
-
-/** Warns about Service settings that the simulation ignores. */
-function warnOfIgnoredSettings(service: Service, place: Place, problems: Problems): void {
-  const warn = (message: string) => addProblem(place, [], { message, severity: "warning" }, problems);
-  if (service.publishNotReadyAddresses) {
-    warn(
-      "publishNotReadyAddresses is not simulated: in Kubernetes, clients would also reach pods that are not Ready",
-    );
-  }
 }
 
 /**

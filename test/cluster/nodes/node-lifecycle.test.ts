@@ -1,5 +1,6 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
+import { NoScheduleWorkers } from "../../../src/cluster/nodes/no-schedule-workers.js";
 import { constant, NodeHarness, tolerations } from "../node-harness.js";
 
 const UNREACHABLE_SCHEDULE = "node.kubernetes.io/unreachable:NoSchedule";
@@ -102,8 +103,17 @@ describe("a single node", () => {
     expect(pod.ready).toBe(true);
   });
 
-  it("keeps a NoSchedule taint whose removal failed until its kubelet's next status report, although it is Ready", () => {
+  it.each([
+    0, 20,
+  ])("keeps a NoSchedule taint whose removal failed until its kubelet's next status report, handled %i s late", (pause) => {
     const harness = new NodeHarness({ zones: [3, 3] });
+    // A paused controller manager handles its events when it resumes.
+    const { reported } = NoScheduleWorkers.prototype;
+    const spy = vi.spyOn(NoScheduleWorkers.prototype, "reported");
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(function (this: NoScheduleWorkers, node, generation) {
+      harness.at(harness.sim.now / SECOND + pause, () => reported.call(this, node, generation));
+    });
     const zone = [3, 4, 5];
     harness.lead();
     harness.at(60, () => {
@@ -131,8 +141,8 @@ describe("a single node", () => {
     });
     expect(waits).toHaveLength(1);
     for (const wait of waits) {
-      expect(wait).toBeGreaterThan(300);
-      expect(wait).toBeLessThan(310.1);
+      expect(wait).toBeGreaterThan(300 + pause);
+      expect(wait).toBeLessThan(310.1 + pause);
     }
   });
 

@@ -12,6 +12,7 @@ const SLOW_START = "kubelet: { readiness: 40s }";
 const MANAGED = "controlPlane: { managed: true }";
 const ROLLOUT = "rollouts: [{ at: 2m, deployment: default/web, change: template }]";
 const CALLS_DB = "calls: [{ from: deployment/default/web, to: default/db }]";
+const PUBLISHING = "publishNotReadyAddresses: true";
 const ONE = app("web", { replicas: 1 });
 const fail = (kind: string, scope: string, rest = "at: 2m"): string =>
   `failures: [{ kind: ${kind}, scope: { ${scope} }, ${rest} }]`;
@@ -350,6 +351,78 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
     { spec: ["network: { doors: [{ name: lb, kind: nginx }] }", fail("crash", "door: lb-a-0")] },
   ],
   [
+    "a Service that publishes pods which are not Ready",
+    "notReadyPublished",
+    /^Service web has publishNotReadyAddresses.*from 2m \d+s to the end of the run/,
+    { objects: app("web", { service: PUBLISHING }), spec: [MANAGED, fail("power", WEB_NODE)] },
+  ],
+  [
+    "a registry that is down",
+    "imagePull",
+    /could not pull their image.*Mirror the registry/,
+    {
+      objects: app("web", { deployment: "strategy: { type: Recreate }" }),
+      nodes: [3, 0],
+      workload: ['rollouts: [{ at: 2m, deployment: default/web, change: { image: "c:2" } }]'],
+      spec: [MANAGED, "kubelet: { registry: b }", fail("power", "centre: b", "at: 90s")],
+    },
+  ],
+  [
+    "a proxy that ejects all its backends",
+    "ejected",
+    /kept the working backends of Service web out of rotation.*fail_timeout/,
+    {
+      spec: [
+        "network: { doors: [{ name: lb, kind: nginx, ejection: { for: 2m } }] }",
+        fail("crash", "containersOf: deployment/default/web"),
+      ],
+    },
+  ],
+  [
+    "a volume that a lost node still holds",
+    "volume",
+    /waited for their volumes.*out-of-service/,
+    {
+      objects: [
+        ...app("web", {
+          replicas: 1,
+          pod: "volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }], tolerations: [{ key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 5 }]",
+        }),
+        "{ apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: { name: disk }, provisioner: ebs.csi.aws.com, volumeBindingMode: WaitForFirstConsumer }",
+        "{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: data }, spec: { storageClassName: disk, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }",
+      ],
+      spec: [MANAGED, fail("power", WEB_NODE)],
+      horizon: "8m",
+    },
+  ],
+  [
+    "a node that is short of memory",
+    "memoryEviction",
+    /evicted pods of Deployment web under memory pressure.*memory request/,
+    {
+      objects: app("web", { replicas: 1, resources: "requests: { memory: 1Gi }" }),
+      nodes: [12],
+      horizon: "100s",
+      workload: ["load: [{ of: deployment/default/web, cpu: 1ms, memory: 8250Mi }]"],
+    },
+  ],
+  [
+    "the descheduler",
+    "descheduled",
+    /descheduler evicted pods of Deployment web.*PodDisruptionBudget/,
+    {
+      objects: [
+        ...app("web", { replicas: 1, resources: "requests: { cpu: 100m }" }),
+        ...app("filler", { replicas: 1 }),
+      ],
+      nodes: [2],
+      spec: [
+        SLOW_START,
+        "descheduler: { every: 2m, policy: { apiVersion: descheduler/v1alpha2, kind: DeschedulerPolicy, profiles: [{ name: pack, pluginConfig: [{ name: HighNodeUtilization, args: { thresholds: { cpu: 20 } } }], plugins: { balance: { enabled: [HighNodeUtilization] } } }] } }",
+      ],
+    },
+  ],
+  [
     "preemption",
     "preempted",
     /preempted.*Pending \(Insufficient cpu\).*priorityClassName/,
@@ -409,6 +482,25 @@ describe("the main cause of failed requests", () => {
     });
     expect(causes).not.toEqual([]);
     expect(Math.max(...causes.map(({ untilUs }) => untilUs))).toBeLessThan(190_000_000);
+  });
+
+  it.each([0, 1])("is not an ingress pod in a zone that traffic was shifted from (%i)", (zone) => {
+    const { causes } = run({
+      objects: [
+        ...app("web", { replicas: 4, resources: "" }),
+        ...app("edge", { resources: 'requests: { cpu: "2" }' }),
+      ],
+      nodes: [1, 1],
+      traffic: "from: { a: 50/s, b: 50/s }",
+      spec: [
+        MANAGED,
+        "network: { doors: [{ name: in, kind: ingress, workload: deployment/default/edge }] }",
+        `actors: [{ name: shift, at: 90s, do: [{ shiftTrafficFrom: ${"ab"[zone]} }] }]`,
+        fail("power", `node: ${"ab"[zone]}-w-0`),
+      ],
+      horizon: "4m",
+    });
+    expect(causes).toEqual([]);
   });
 
   it("is imagePullPolicy: Always if a cached image needs a registry that is down", () => {

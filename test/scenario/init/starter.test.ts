@@ -136,18 +136,6 @@ describe("the scenario of manifests", () => {
     }
   });
 
-  it("warns of a cluster IP that publishes pods which are not Ready", () => {
-    const messagesWith = (spec: object) =>
-      load(
-        init([
-          workload("Deployment", "web", 2),
-          service("web", "web", { publishNotReadyAddresses: true, ...spec }),
-        ]),
-      ).messages;
-    expect(messagesWith({})).toEqual([expect.stringContaining("publishNotReadyAddresses of default/web")]);
-    expect(messagesWith({ clusterIP: "None" })).toEqual([]);
-  });
-
   it("covers a Service that is added later", () => {
     const added = `"items":[${JSON.stringify(service("later", "web"))},`;
     expect(trafficOf(edited(init(WEB), "input.json", '"items":[', added))).toEqual(["later", "web"]);

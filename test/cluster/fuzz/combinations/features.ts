@@ -334,6 +334,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
       ),
   },
 
+  publishNotReady: {
+    chance: 0.08,
+    apply: (d) => Object.assign(d.web.service, { publishNotReadyAddresses: true }),
+  },
+
   topologyHints: {
     chance: 0.15,
     apply(d) {
