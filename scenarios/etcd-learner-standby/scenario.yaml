@@ -4,7 +4,7 @@
 # A learner has the log but no vote. Without the other members it only answers serializable reads, and it
 # cannot be promoted, because that needs a quorum. The remedy is --force-new-cluster on its data, here after 5
 # s, exactly as for a voter. A learner and a voter both lose the writes that were still in transit (about 15
-# ms of writes). A remote voter adds no latency here, because the metro members form a majority without it.
+# ms of writes). Writes do not wait for a remote voter, because the metro members form a majority without it.
 # Restoring the last backup loses seconds of writes.
 apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
@@ -16,8 +16,8 @@ spec:
   replications: 6
   warmUp: 5s
   horizon: 35s
-  primary: { metric: timeToWrite, of: event/way-out }
-  also: [{ metric: lostWrites }]
+  primary: { metric: lostWrites }
+  also: [{ metric: timeToWrite, of: event/way-out }]
   rankBy: way-out
 
   network:

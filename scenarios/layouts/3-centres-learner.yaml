@@ -1,5 +1,8 @@
 # Question: two metro centres and a remote one have 1 + 1 + 1 etcd members and a learner. What does the spare
 # member gain?
+#
+# The answer is the difference from 3-centres-1-1-1:
+#   seatrial compare scenarios/layouts/3-centres-1-1-1.yaml scenarios/layouts/3-centres-learner.yaml
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: 3-centres-learner }

@@ -7,6 +7,7 @@ spec:
   replications: 4
   warmUp: 2m
   horizon: 20m
+  primary: { metric: etcdWriteLatency }
   topology:
     sites:
       - name: first-city

@@ -13,6 +13,8 @@ spec:
   replications: 4
   warmUp: 5m
   horizon: 60m
+  primary: { metric: availability, of: service/shop/web }
+  also: [{ metric: cost }]
   topology:
     sites:
       - name: metro

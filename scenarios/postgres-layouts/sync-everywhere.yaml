@@ -6,6 +6,7 @@ spec:
   replications: 4
   warmUp: 2m
   horizon: 14m
+  primary: { metric: writeLatency, of: statefulset/shop/db }
   topology:
     sites:
       - name: metro

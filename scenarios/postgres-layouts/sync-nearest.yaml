@@ -6,6 +6,8 @@ spec:
   replications: 4
   warmUp: 2m
   horizon: 14m
+  primary: { metric: writesLost, of: statefulset/shop/db }
+  also: [{ metric: writeLatency, of: statefulset/shop/db }]
   topology:
     sites:
       - name: metro

@@ -564,6 +564,8 @@ export interface MetricsModel {
   readonly recoveryHoldUs: Micros;
   /** Set to measure the network latency that users experience. */
   readonly latency?: true;
+  /** Set to measure the latency of etcd writes, in a simulation of its own. */
+  readonly etcdWriteLatency?: true;
 }
 
 /** The options of one run that are not part of the model. */

@@ -4,6 +4,7 @@ import type { Replication } from "../base/metrics/replication.js";
 import type { PluginFactory } from "../policies/framework/types.js";
 import { registryWith } from "../policies/registry.js";
 import { Cluster } from "./cluster.js";
+import { withEtcdWriteLatency } from "./etcd/commit-latency.js";
 import { Invariants } from "./invariants/invariants.js";
 import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model.js";
@@ -40,5 +41,8 @@ export function simulate(
   cluster.sim.reportProgress(onProgress);
   cluster.start();
   cluster.sim.run(model.horizonUs);
-  return withInconsistencyWarnings(cluster.results(replication), model.horizonUs);
+  return withInconsistencyWarnings(
+    withEtcdWriteLatency(cluster.results(replication), model),
+    model.horizonUs,
+  );
 }

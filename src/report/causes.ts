@@ -96,7 +96,7 @@ function rank(rows: readonly RunRow[], total: number, runCount: number): RankedC
   const kind = causeKind(main.kind);
   const differsBetweenRuns = byRun.some((ofRun) => {
     const own = ofRun.filter(({ object }) => object === main.object);
-    return own.length > 0 && mainRow(own).detail !== main.detail;
+    return mainRow(own.length > 0 ? own : ofRun).detail !== main.detail;
   });
   const clause = (differsBetweenRuns && kind.anywhere) || kind.sentence;
   const words = {

@@ -36,6 +36,28 @@ describe("rankCauses", () => {
     ]);
   });
 
+  it("names a place only if it is the same in every run", () => {
+    const sentenceOf = (...zones: string[]) =>
+      rankCauses(
+        zones.map((detail, replication) => ({
+          replication,
+          causes: [
+            row(0, 60, 100, { kind: "entryFailover", object: `centre/${detail}`, effect: "direct", detail }),
+          ],
+        })),
+      )[0]?.sentence;
+    expect(sentenceOf("zone-a", "zone-a")).toContain("zone-a");
+    expect(sentenceOf("zone-a", "zone-b")).toBe("Users kept entering the cluster where it was down.");
+  });
+
+  it("counts the failed requests on each side of a partition", () => {
+    const side = (detail: string, count: number) =>
+      row(0, 60, count, { kind: "partition", effect: "direct", detail });
+    expect(rankCauses([{ replication: 0, causes: [side("a", 120), side("b", 3000)] }])[0]?.sentence).toMatch(
+      /^Proxies in b \(3,000 failed requests\) and a \(120\) sent/,
+    );
+  });
+
   it("reports separate periods, and ignores a trickle of failures", () => {
     const causes = [row(0, 600, 1), row(60, 90, 500), row(540, 600, 500, { ongoing: true })];
     expect(rankCauses([{ replication: 0, causes }])[0]?.when).toBe(

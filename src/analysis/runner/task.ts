@@ -4,10 +4,10 @@
  */
 import { assert, present } from "../../base/assert.js";
 import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
 import type { Model, ScenarioModel } from "../../cluster/model.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { CommitLatency } from "./commit-latency.js";
 import type { RunIndex } from "./runs.js";
 import { type JobContext, PLAIN_CONTEXT } from "./worker-messages.js";
 
@@ -59,7 +59,7 @@ export async function runJob(
       );
     }
     case "commitLatency": {
-      const { commitLatencies } = await import("./commit-latency.js");
+      const { commitLatencies } = await import("../../cluster/etcd/commit-latency.js");
       return { latencies: commitLatencies(simulation.model) };
     }
   }

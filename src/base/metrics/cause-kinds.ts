@@ -121,7 +121,15 @@ export const CAUSE_KINDS = {
     anywhere: () => "users kept entering the cluster where it was down",
     setting: "network.entryFailover",
     remedy: () =>
-      "move clients sooner, with faster health checks or a shorter DNS TTL, and set network.entryFailover to that time",
+      "move clients sooner, with faster health checks or a shorter DNS TTL; without entry points, the delay is network.entryFailover",
+  },
+  noCentreLeft: {
+    description:
+      "Every centre that the clients could use was without power (detail: the one that they used).",
+    sentence: ({ detail }) => `${detail} was down, and clients had nowhere else to go`,
+    anywhere: () => "every location that clients could use was down",
+    setting: "",
+    remedy: () => "run the application in one more location, which does not fail together with these",
   },
   entryPoint: {
     description: "An entry point had no working host or backend, or still used one that was down.",

@@ -62,7 +62,7 @@ export const ETCD_METRICS = {
   writeOutageLongest: {
     unit: "s",
     subjects: ["clients"],
-    label: "Longest write outage",
+    label: "Write outage (longest)",
     description:
       "The longest period during which no client completed a write. If an outage lasts until the end of the run, the value is only a lower bound (censored).",
     better: "lower",

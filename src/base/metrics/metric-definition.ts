@@ -59,7 +59,7 @@ export type ShowCondition = "always" | "withTraffic" | "withoutTraffic" | "ifNon
  * A measurement that slows down the simulation. It is off unless the scenario or one of its objectives (SLOs)
  * asks for it.
  */
-export type OptionalMeasurement = "latency" | "isolationAudit";
+export type OptionalMeasurement = "latency" | "isolationAudit" | "etcdWriteLatency";
 
 export interface MetricDefinition {
   readonly unit: MetricUnit;

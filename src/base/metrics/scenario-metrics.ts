@@ -152,6 +152,15 @@ export const SCENARIO_METRICS = {
       "The mean time for which an application's primary waits for its replicas to confirm a write, until the first failure. It counts only the round trips between centres, and is 0 for asynchronous replication.",
     better: "lower",
   },
+  etcdWriteLatency: {
+    unit: "ms",
+    subjects: ["cluster"],
+    label: "etcd write latency (median)",
+    description:
+      "The median time of an etcd write while nothing has failed, for a client beside the first member, which is the leader. It takes a simulation of its own, so it is measured only if an objective, `primary` or `also` names it.",
+    better: "lower",
+    needs: "etcdWriteLatency",
+  },
 
   // Pods and scheduling
   podsCreated: {

@@ -81,18 +81,15 @@ export class PathDiagnosis {
   }
 
   /** Explains requests that fail before they enter the cluster. */
-  ofEntry(loss: EntryLoss): Blame {
+  ofEntry(loss: EntryLoss, canFailOver = true): Blame {
     const failure = this.#losses.failures.blameFor("stopsNodes", "partitionsNetwork");
     switch (loss.kind) {
       case "centre": {
-        const detail = this.#core.model.topology.centres[loss.centre]?.name;
-        return Blame.of({
-          kind: "entryFailover",
-          object: `centre/${detail}`,
-          effect: "direct",
-          detail,
-          failure,
-        });
+        const { model, network } = this.#core;
+        const detail = model.topology.centres[loss.centre]?.name;
+        const canMove = canFailOver && model.topology.centres.some(({ id }) => network.isCentrePowered(id));
+        const kind = canMove ? "entryFailover" : "noCentreLeft";
+        return Blame.of({ kind, object: `centre/${detail}`, effect: "direct", detail, failure });
       }
       case "ingress": {
         const blame = new Blame();

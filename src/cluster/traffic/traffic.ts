@@ -405,7 +405,10 @@ export class Traffic {
     }
     // Clients inside the cluster have no entry losses, but none of them is left if all their centres are down.
     if (blame.total === 0 && this.#inCluster.has(service))
-      return diagnosis.ofEntry({ kind: "centre", centre: rates.findIndex((rate) => rate > 0), fraction: 1 });
+      return diagnosis.ofEntry(
+        { kind: "centre", centre: rates.findIndex((rate) => rate > 0), fraction: 1 },
+        false,
+      );
     return blame;
   }
 

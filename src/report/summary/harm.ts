@@ -27,7 +27,7 @@ export function harmSentences(results: PolicyResults, services: readonly Service
 
 /** Whether the cause only restates the injected failure. */
 function isObvious({ kind }: RankedCause): boolean {
-  return kind === "nodeFailure" || kind === "entryFailover";
+  return kind === "nodeFailure" || kind === "entryFailover" || kind === "noCentreLeft";
 }
 
 /** A success rate is mentioned if it is at least this far below that of the headline. */

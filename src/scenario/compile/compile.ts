@@ -324,6 +324,7 @@ function compileModel(
     metrics: {
       ...compileMetrics(spec.metrics ?? {}),
       ...(measuresLatency(spec) ? { latency: true } : {}),
+      ...(needsMeasurement(namedMetrics(spec), "etcdWriteLatency") ? { etcdWriteLatency: true } : {}),
     },
     ...compileDescheduler(spec.descheduler, written.deschedulerPolicies, objects, context),
     ...(cronJobs.length === 0 ? {} : { cronJobs }),

@@ -246,8 +246,14 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the loss of the centre at which users enter",
     "entryFailover",
-    /entered at b, which was down/,
+    /entered at b, which was down.*network\.entryFailover/,
     { nodes: [3, 0], traffic: "from: { b: 50/s }", spec: [MANAGED, fail("power", "centre: b")] },
+  ],
+  [
+    "the loss of the only centre",
+    "noCentreLeft",
+    /clients had nowhere else to go.*one more location/,
+    { spec: [MANAGED, fail("power", "centre: a")] },
   ],
   [
     "a lossy link",

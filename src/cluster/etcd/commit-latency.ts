@@ -4,16 +4,18 @@
  * detailed etcd model, which is validated against a real etcd.
  */
 
+import { measurement } from "../../base/metrics/metric-table.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
+import type { Replication } from "../../base/metrics/replication.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
-import type { Model } from "../../cluster/model.js";
-import { centreAt } from "../../cluster/network/rules/locations.js";
 import { targetOf } from "../../etcd/clients/client-record.js";
 import { LatencyProbe } from "../../etcd/clients/workloads.js";
 import { MEASURED_COSTS } from "../../etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../etcd/model.js";
 import { EtcdSimulation } from "../../etcd/simulation.js";
 import { linkBetween } from "../../topology/topology.js";
+import type { Model } from "../model.js";
+import { centreAt } from "../network/rules/locations.js";
 
 const WRITES = 200;
 const PAUSE_US = 10 * MILLISECOND;
@@ -24,6 +26,15 @@ const SETTLED_US = 10 * SECOND;
 export interface CommitLatency {
   readonly centre: string;
   readonly medianUs: Micros;
+}
+
+/** Adds the metric `etcdWriteLatency` to a run, if the scenario asks for it and has etcd members of its own. */
+export function withEtcdWriteLatency(run: Replication, model: Model): Replication {
+  if (model.metrics.etcdWriteLatency !== true) return run;
+  const latency = commitLatencies({ ...model, seed: run.seed })
+    .slice(0, 1)
+    .map(({ medianUs }) => measurement("etcdWriteLatency", "cluster", medianUs / MILLISECOND));
+  return { ...run, metrics: [...run.metrics, ...latency] };
 }
 
 /**
