@@ -11,7 +11,6 @@ export const ETCD: ApplicationProfile = {
   workloads: [
     {
       image: "(^|/)etcd$",
-      when: ["initial[-_]cluster|^port 2380$"],
       unless: ["^container .* (grpc-proxy|gateway) start"],
     },
   ],

@@ -9,7 +9,8 @@ export const ZOOKEEPER: ApplicationProfile = {
   title: "ZooKeeper",
   sources: ["https://zookeeper.apache.org/doc/current/zookeeperAdmin.html"],
   workloads: [
-    { image: "zookeeper$", when: ["^ZOO(KEEPER)?_SERVERS=.|server\\.\\S+=|--servers=|^port [23]888$"] },
+    // Several replicas are an ensemble even if their configuration is not in the manifests.
+    { image: "zookeeper$" },
     { image: "kafka$", when: ["^label strimzi.io/component-type=zookeeper"] },
   ],
   rule: {
