@@ -54,6 +54,8 @@ export interface Model {
    * The objects that are applied at time 0, in order, as by kubectl apply. Nodes are in the topology instead.
    */
   readonly objects: readonly KubernetesObject[];
+  /** The node ids on which the scheduler first tries the first pods of a workload, by the workload's name. */
+  readonly placement?: ReadonlyMap<string, readonly number[]>;
   readonly arrivals: readonly ArrivalModel[];
   readonly rollouts: readonly RolloutModel[];
   readonly traffic: readonly TrafficModel[];

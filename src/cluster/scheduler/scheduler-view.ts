@@ -23,6 +23,7 @@ import type { PolicyModel } from "../model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import { ClusterDevices } from "./cluster-devices.js";
+import type { InitialPlacement } from "./initial-placement.js";
 import { ShapesByTemplate } from "./pod-shapes.js";
 import { SchedulingQueue } from "./scheduling-queue.js";
 
@@ -42,6 +43,7 @@ export interface SchedulerSetup {
   readonly warnings: Set<string>;
   /** Returns a pod's CPU usage in millicores, as reported by metrics-server. */
   readonly cpuMilliOf: (podId: number) => number | undefined;
+  readonly placement: InitialPlacement | undefined;
 }
 
 export class SchedulerView {
@@ -172,7 +174,8 @@ export class SchedulerView {
       );
       return;
     }
-    if (pod.nominatedNode >= 0) this.nominator.nominate(info, pod.nominatedNode);
+    const nominatedNode = pod.nominatedNode >= 0 ? pod.nominatedNode : this.#setup.placement?.takeNode(pod);
+    if (nominatedNode !== undefined) this.nominator.nominate(info, nominatedNode);
     this.queue.add(pod, info, this.#core.sim.now, framework.preEnqueue(info) !== undefined);
   }
 

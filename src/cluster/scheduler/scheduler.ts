@@ -28,6 +28,7 @@ import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import { ClusterDevices } from "./cluster-devices.js";
 import { DeviceUsage } from "./device-usage.js";
+import { InitialPlacement } from "./initial-placement.js";
 import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.js";
 import { type SchedulerSetup, SchedulerView } from "./scheduler-view.js";
 import { attemptCostUs } from "./scheduling-cost.js";
@@ -88,7 +89,9 @@ export class Scheduler {
     const volumes = VolumeTable.of(core.model.objects);
     bindImmediateClaims(volumes);
     this.#deviceUsage = new DeviceUsage(core.model.warmUpUs);
-    this.#setup = { policy, registry, budgets, volumes, referenceScan, warnings: this.warnings, cpuMilliOf };
+    const { warnings } = this;
+    const placement = InitialPlacement.of(core.model);
+    this.#setup = { policy, registry, budgets, volumes, referenceScan, warnings, cpuMilliOf, placement };
     const { clientQps, clientBurst } = core.model.controlPlane.scheduler;
     this.#client = core.api.client("kube-scheduler", () => this.#centre, clientQps, clientBurst);
     core.api.onDispatch((centre, change) => {

@@ -63,6 +63,7 @@ import { compileKarpenter } from "./karpenter.js";
 import { compileLoad } from "./load.js";
 import { withMachineTypes } from "./machines.js";
 import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjects } from "./objects.js";
+import { compilePlacement } from "./placement.js";
 import {
   compilePolicies,
   DEFAULT_POLICY,
@@ -309,6 +310,7 @@ function compileModel(
     warmUpUs: Math.min(overrides.warmUpUs ?? durationUs(spec.warmUp ?? SCENARIO_DEFAULTS.warmUp), horizonUs),
     horizonUs,
     ...isolated,
+    ...compilePlacement(workload.placement ?? [], loaded, topology, context),
     ...compileDownNodes(nodes, topology, controlPlane.mode, context),
     controlPlane,
     kubelet: {

@@ -219,6 +219,11 @@ const defaultTraffic = z.strictObject({
   ),
 });
 
+const placement = z.strictObject({
+  of: z.string().min(1).describe("The workload, as `kind/namespace/name`, such as `deployment/shop/web`."),
+  nodes: z.array(z.string().min(1)).min(1).describe("The node of each pod, in the order of their creation."),
+});
+
 export const workload = z.strictObject({
   manifests: optional(
     z.array(path),
@@ -228,6 +233,11 @@ export const workload = z.strictObject({
   objects: optional(
     z.array(z.record(z.string(), z.unknown())),
     "Kubernetes objects that are written inline in the scenario.",
+    [],
+  ),
+  placement: optional(
+    z.array(placement),
+    "Where the first pods of individual workloads start. The scheduler tries each pod on its node first, and places it as usual if a filter rejects that node.",
     [],
   ),
   arrivals: optional(z.array(arrival), "Streams of pods that arrive during the run.", []),

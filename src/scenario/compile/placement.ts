@@ -1,0 +1,42 @@
+/** Compiles `workload.placement`, which names the nodes on which the first pods of a workload start. */
+import type { Model } from "../../cluster/model.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { Topology } from "../../topology/topology.js";
+import { fullReference } from "../scalars.js";
+import type { WorkloadInput } from "../schema/workload.js";
+import { addProblem, addUnknown, placeBelow } from "../shape.js";
+import type { ObjectContext, ScenarioObjects } from "./objects.js";
+
+export function compilePlacement(
+  input: NonNullable<WorkloadInput["placement"]>,
+  { objects, complete }: ScenarioObjects,
+  topology: Topology,
+  { place, problems }: ObjectContext,
+): Pick<Model, "placement"> {
+  if (input.length === 0) return {};
+  const workloads = new Set(objects.filter((object) => podSpecOf(object) !== undefined).map(subjectOf));
+  const nodeIds = new Map(topology.nodes.map(({ name, id }) => [name, id]));
+  const placement = new Map<string, number[]>();
+  for (const [index, { of, nodes }] of input.entries()) {
+    const at = placeBelow(place, "workload", "placement", index);
+    const workload = fullReference(of);
+    if (!workloads.has(workload) && complete)
+      addUnknown(
+        at,
+        ["of"],
+        { what: "a workload in the manifests", value: of, known: [...workloads] },
+        problems,
+      );
+    if (placement.has(workload))
+      addProblem(at, ["of"], { message: "expected only one entry for each workload", value: of }, problems);
+    for (const [nth, value] of nodes.entries()) {
+      if (!nodeIds.has(value))
+        addUnknown(at, ["nodes", nth], { what: "a node", value, known: [...nodeIds.keys()] }, problems);
+    }
+    placement.set(
+      workload,
+      nodes.flatMap((name) => nodeIds.get(name) ?? []),
+    );
+  }
+  return { placement };
+}
