@@ -23,6 +23,22 @@ export function simulate(
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
   onProgress?: (fraction: number) => void,
 ): Replication {
+  const cluster = runCluster(model, policy, replication, options, registry, onProgress);
+  return withInconsistencyWarnings(
+    withEtcdWriteLatency(cluster.results(replication), model),
+    model.horizonUs,
+  );
+}
+
+/** Like {@link simulate}, but returns the cluster in its final state, for callers that need more than its tables. */
+export function runCluster(
+  model: Model,
+  policy: PolicyModel,
+  replication: number,
+  options: RunOptions = {},
+  registry: ReadonlyMap<string, PluginFactory> = registryWith(),
+  onProgress?: (fraction: number) => void,
+): Cluster {
   // The seed leaves out the policy, so that all policies of a replication see the same arrivals and failures.
   const streams = streamsForRun(model, replication);
   const cluster = new Cluster(modelForRun(model, policy, replication), policy, registry, streams, options);
@@ -41,8 +57,5 @@ export function simulate(
   cluster.sim.reportProgress(onProgress);
   cluster.start();
   cluster.sim.run(model.horizonUs);
-  return withInconsistencyWarnings(
-    withEtcdWriteLatency(cluster.results(replication), model),
-    model.horizonUs,
-  );
+  return cluster;
 }

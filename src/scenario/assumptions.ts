@@ -40,7 +40,7 @@ function locationOf({ document, at, writtenAt }: Place, below: YamlPath): { file
 }
 
 /** Splits a path such as `workload.traffic[0].rate`. */
-function stepsOf(field: string): YamlPath {
+export function stepsOf(field: string): YamlPath {
   return [...field.matchAll(/\[([0-9]+)\]|[^.[\]]+/g)].map(([name, index]) =>
     index === undefined ? name : Number(index),
   );

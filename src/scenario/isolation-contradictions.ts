@@ -112,7 +112,7 @@ function nodesFor({ spec }: Workload, nodes: readonly TopologyNode[]): readonly 
   const allows = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
   return nodes.filter(
     (node) =>
-      (allows === undefined || allows({ ...node, images: [] })) &&
+      (allows === undefined || allows(node)) &&
       node.taints.every(
         (taint) => taint.effect === "PreferNoSchedule" || isTolerated(spec.tolerations, taint),
       ),

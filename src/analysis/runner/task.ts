@@ -8,6 +8,7 @@ import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
 import type { Model, ScenarioModel } from "../../cluster/model.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import type { TrialJob, TrialResults } from "../check/trials/types.js";
 import type { RunIndex } from "./runs.js";
 import { type JobContext, PLAIN_CONTEXT } from "./worker-messages.js";
 
@@ -17,7 +18,8 @@ type AnySimulation =
   | ({ readonly kind: "clusterSummary"; readonly seriesColumn?: string } & ScenarioModel)
   /** `study` holds only the variant to run. */
   | { readonly kind: "etcd"; readonly study: EtcdStudyModel }
-  | { readonly kind: "commitLatency"; readonly model: Model };
+  | { readonly kind: "commitLatency"; readonly model: Model }
+  | ({ readonly kind: "trials" } & TrialJob);
 
 export type SimulationKind = AnySimulation["kind"];
 export type Simulation<Kind extends SimulationKind = SimulationKind> = AnySimulation & {
@@ -29,6 +31,7 @@ export interface SimulationOutputs {
   readonly clusterSummary: RunSummary;
   readonly etcd: EtcdReplication;
   readonly commitLatency: { readonly latencies: readonly CommitLatency[] };
+  readonly trials: TrialResults;
 }
 
 /**
@@ -61,6 +64,10 @@ export async function runJob(
     case "commitLatency": {
       const { commitLatencies } = await import("../../cluster/etcd/commit-latency.js");
       return { latencies: commitLatencies(simulation.model) };
+    }
+    case "trials": {
+      const { runTrials } = await import("../check/trials/run-trials.js");
+      return context.blocking(() => runTrials(simulation, run.replication));
     }
   }
 }

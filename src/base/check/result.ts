@@ -30,11 +30,11 @@ export interface Figures {
   /** From 0 to 1. */
   readonly lowestSuccessRate: number;
   readonly failedRequests: number;
-  /** True if the harm lasted until the trial repaired the failure, so a longer failure does more harm. */
+  /** True if the Service was still down at the end of the trial. It then stays down until the failure is repaired. */
   readonly untilRepair: boolean;
   /** True if a drain or rollout had stopped making progress when the trial ended. */
   readonly neverEnds: boolean;
-  /** The pods that were missing just before the repair, or when a drain or rollout had stopped. */
+  /** The pods that were missing at the end of the trial. */
   readonly missingPods: number;
 }
 

@@ -156,6 +156,12 @@ spec:
     remedy:
       "Add spare nodes, or give the important workloads a PriorityClass so that they preempt the others. `seatrial plan --survive anyZone` finds the number of nodes that is enough.",
   },
+  "control-plane-lost": {
+    description:
+      "The loss of one zone or node leaves etcd without a quorum, or takes every instance of kube-controller-manager or kube-scheduler. Running pods keep serving, but lost pods stay in the endpoints of their Services, and nothing replaces them until the repair.",
+    remedy:
+      "Run three control plane nodes, each with an etcd member, in three zones. With only two zones, put the third etcd member in a third location. `seatrial compare layouts` compares such layouts.",
+  },
   "pods-pending": {
     description:
       "Some pods cannot be scheduled even when all nodes are healthy. The workload runs with fewer replicas than its manifest asks for, and a Service without any pod is down from the start.",

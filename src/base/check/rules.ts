@@ -23,6 +23,7 @@ export const RULES = {
   "missing-prestop": { summary: "Terminating pods that exit while they still get requests" },
   "replacement-blocked": { summary: "Lost pods that are not replaced while a zone is down" },
   "insufficient-capacity": { summary: "Nodes that cannot hold the pods of a lost zone or node" },
+  "control-plane-lost": { summary: "A control plane that stops when one zone or node fails" },
   "pods-pending": { summary: "Pods that stay Pending without any failure" },
   "objective-missed": { summary: "A recovery that takes longer than an objective in seatrial.yaml" },
 } as const satisfies Record<string, Rule>;

@@ -74,7 +74,10 @@ export function readWithRaw(
   const objects = readManifests(documents, problems, {
     configuration,
     ...options,
-    onObject: (_, field) => raw.push(field.value as Readonly<Record<string, unknown>>),
+    onObject: (object, field) => {
+      raw.push(field.value as Readonly<Record<string, unknown>>);
+      options.onObject?.(object, field);
+    },
   });
   return { objects, raw, configuration };
 }

@@ -12,7 +12,7 @@ import type {
 import { compileMatchLabels, labelOf } from "../../kube/api/selectors.js";
 import type { NodeInfo } from "./types.js";
 
-export type NodePredicate = (node: NodeInfo) => boolean;
+export type NodePredicate = (node: Pick<NodeInfo, "name" | "labels">) => boolean;
 
 export interface WeightedNodeTerm {
   readonly weight: number;

@@ -2,6 +2,7 @@
 import { relative } from "node:path";
 import { expandPaths, type FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
+import type { ReadOptions } from "../../kube/read/manifests.js";
 import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
@@ -13,10 +14,12 @@ export interface FoundManifests extends Snapshot {
    * sorted by name, in byte order.
    */
   readonly files: readonly string[];
+  /** The documents of `files`, as parsed. */
+  readonly documents: readonly YamlDocument[];
   readonly nodeGroups: readonly NodeGroup[];
   /** The first error of each file that is invalid or conflicts with another file. */
   readonly rejected: readonly string[];
-  /** All errors of those files. */
+  /** All errors of those files, and of paths that match no file. */
   readonly errors: readonly string[];
   /** Messages about Helm charts, kustomizations and objects that are not simulated. */
   readonly notes: readonly string[];
@@ -39,8 +42,9 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
   const found = (snapshot: ReturnType<typeof readWithGroups>, problems: Problems): FoundManifests => ({
     ...snapshot,
     files: [...documents.keys()],
+    documents: [...documents.values()].flat(),
     rejected: [...rejected.values()].flatMap((errors) => errors.slice(0, 1)),
-    errors: [...rejected.values()].flat(),
+    errors: [...errorsOf(notes), ...[...rejected.values()].flat()],
     notes: [...notes.list(), ...problems.list()].map(formatProblem),
     unmodelled: problems
       .list()
@@ -66,12 +70,13 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
   }
 }
 
-function readWithGroups(
+export function readWithGroups(
   documents: readonly YamlDocument[],
   problems: Problems,
+  options: ReadOptions = {},
 ): Snapshot & Pick<FoundManifests, "nodeGroups"> {
   const nodeGroups = new NodeGroupReader();
-  return { ...readWithRaw(documents, problems, { nodeGroups }), nodeGroups: nodeGroups.finish() };
+  return { ...readWithRaw(documents, problems, { ...options, nodeGroups }), nodeGroups: nodeGroups.finish() };
 }
 
 function errorsOf(problems: Problems): string[] {

@@ -103,7 +103,7 @@ export class Enforcement {
   }
 
   node(node: TopologyNode): TopologyNode {
-    const added = this.#taints.filter(({ on }) => on({ ...node, images: [] })).map(({ taint }) => taint);
+    const added = this.#taints.filter(({ on }) => on(node)).map(({ taint }) => taint);
     return added.length === 0 ? node : { ...node, taints: [...node.taints, ...added] };
   }
 

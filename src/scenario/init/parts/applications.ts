@@ -1,7 +1,9 @@
 /** Switches on the recognition of applications that need a quorum or a primary. */
 import { formatDuration, MILLISECOND, type Micros } from "../../../base/units/time.js";
 import { scaled } from "../../../engine/variates.js";
+import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
+import type { PodConfiguration } from "../../../kube/read/pod-configuration.js";
 import { detectApplications, type FoundApplication, settingsOf } from "../../applications/detect.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
 import { workloadsOf } from "../../applications/workloads.js";
@@ -11,20 +13,25 @@ import type { ClusterFacts, Contribution, Fields } from "../part.js";
 export function applicationsPart({ objects, nodes, configuration }: ClusterFacts): Contribution {
   // A snapshot's ConfigMaps and Secrets are not copied next to the scenario, so what they say is written down.
   const losesFiles = nodes.length > 0 && configuration?.hasSources === true;
-  const services = objects.filter((object) => object.kind === "Service");
-  const detected = losesFiles
-    ? detectApplications(workloadsOf(objects, configuration), services, BUILT_IN_PROFILES)
-    : [];
-  // A rule would override the annotation, which knows more.
-  const rules = detected
-    .filter(({ members }) =>
-      members.every(({ workload }) => !(ANNOTATION_APPLICATION in workload.object.metadata.annotations)),
-    )
-    .map(ruleFor);
+  const rules = losesFiles ? detectedRules(objects, configuration) : [];
   return {
     spec: { applications: { detect: true, ...(rules.length === 0 ? {} : { rules }) } },
     comments: { applications: "recognises databases and brokers that need a quorum or a primary" },
   };
+}
+
+/** Returns a rule for each application that is recognised, which gives the same result without the configuration. */
+export function detectedRules(
+  objects: readonly KubernetesObject[],
+  configuration: PodConfiguration,
+): Fields[] {
+  const services = objects.filter((object) => object.kind === "Service");
+  // A rule would override the annotation, which knows more.
+  return detectApplications(workloadsOf(objects, configuration), services, BUILT_IN_PROFILES)
+    .filter(({ members }) =>
+      members.every(({ workload }) => !(ANNOTATION_APPLICATION in workload.object.metadata.annotations)),
+    )
+    .map(ruleFor);
 }
 
 function ruleFor(application: Omit<FoundApplication, "place">): Fields {

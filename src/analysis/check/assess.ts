@@ -1,0 +1,193 @@
+/** Runs the trials of a check on the workers, and turns their results into findings. */
+import { fail } from "../../base/assert.js";
+import type { Assumption } from "../../base/assumption.js";
+import type { Finding, UncheckedService } from "../../base/check/result.js";
+import { quoted } from "../../base/shell-word.js";
+import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import type { TextFile } from "../../kube/read/texts.js";
+import { serviceClients } from "../../kube/rules/service-clients.js";
+import { combined, type Fields } from "../../scenario/init/part.js";
+import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
+import { QUESTION, scenarioText } from "../../scenario/init/text.js";
+import { type RunnerOptions, runPlan } from "../runner/runner.js";
+import { type CheckedCluster, describeCluster, fieldsAt, SETTINGS_FILE } from "./cluster.js";
+import { mergeSymptoms, missedObjectives, worstOfEachKind } from "./findings.js";
+import { groupsOf } from "./groups.js";
+import { jobsOf, type PendingJob } from "./jobs.js";
+import type { Observation, TrialResults } from "./trials/types.js";
+import type { Assess, Assessment, CheckInput } from "./types.js";
+
+export interface AssessorOptions {
+  /** The results folder, for the commands that replay trials. */
+  readonly out: string;
+  readonly runner: RunnerOptions;
+  readonly onProgress?: ((finished: number, total: number) => void) | undefined;
+  /** Runs every trial by itself instead of the pruned set. It is the reference for tests. */
+  readonly exhaustive?: boolean;
+}
+
+export function createAssessor(options: AssessorOptions): Assess {
+  const known = new Map<string, readonly TrialResults[]>();
+  return async (input, changed = []) => {
+    const cluster = describeCluster(input, changed);
+    const grouping = groupsOf(cluster.model);
+    const jobs = jobsOf(cluster, grouping.groups, options.exhaustive === true);
+    const missing = jobs.filter(({ key }) => !known.has(key));
+    for (const [key, results] of await runJobs(missing, options)) known.set(key, results);
+    const jobByReplay = new Map<Observation["replay"], PendingJob>();
+    const results = jobs.flatMap((job) =>
+      (known.get(job.key) ?? []).map((part) => {
+        for (const { replay } of [...part.symptoms, ...part.observations]) jobByReplay.set(replay, job);
+        return part;
+      }),
+    );
+    const observations = results.flatMap((part) => part.observations);
+    const symptoms = results.flatMap((part) => part.symptoms);
+    const missed = missedObjectives(observations, symptoms, input.settings.objectives);
+    const merged = mergeSymptoms([...symptoms, ...missed], cluster, grouping, input);
+    const replays = merged.map(({ finding, main }) => {
+      const job = jobByReplay.get(main.replay) ?? fail("every symptom comes from a job");
+      const scenario = `trials/${folderOf(job, finding.id)}/${fileNameOf(finding.id, job)}.yaml`;
+      const replay = `npx seatrial run ${quoted(`${options.out.replace(/\/$/, "")}/${scenario}`)}`;
+      return { finding: { ...finding, scenario, replay }, job, fields: main.replay };
+    });
+    return {
+      ...coverageOf(input, cluster, results),
+      findings: replays.map(({ finding }) => finding),
+      outcomes: outcomesOf(observations),
+      replayFiles: () => replayFiles(replays),
+    };
+  };
+}
+
+async function runJobs(
+  jobs: readonly PendingJob[],
+  { runner, onProgress }: AssessorOptions,
+): Promise<Map<string, TrialResults[]>> {
+  if (jobs.length === 0) return new Map();
+  const jobAt = (index: number): PendingJob => jobs[index] ?? fail("every variant is a job");
+  const outcomes = await runPlan<"trials", TrialResults>(
+    {
+      variantCount: jobs.length,
+      simulation: (variant) => ({ kind: "trials", ...jobAt(variant).job() }),
+      runs: (variant) =>
+        Array.from({ length: jobAt(variant).parts }, (_, replication) => ({ policyIndex: 0, replication })),
+      keep: (output) => output,
+    },
+    { ...runner, onProgress: ({ finished, total }) => onProgress?.(finished, total) },
+  );
+  const results = outcomes.map((outcome) => {
+    if (outcome.status === "skipped") throw new Error("the check was interrupted");
+    if (outcome.status === "failed")
+      return fail(`the trials of ${jobAt(outcome.variant).job().name} failed: ${outcome.error}`);
+    return { key: jobAt(outcome.variant).key, result: outcome.read() };
+  });
+  return new Map(
+    [...groupedBy(results, ({ key }) => key)].map(([key, parts]) => [key, parts.map(({ result }) => result)]),
+  );
+}
+
+function coverageOf(
+  { name, settings }: CheckInput,
+  cluster: CheckedCluster,
+  results: readonly TrialResults[],
+): Omit<Assessment, "findings" | "outcomes" | "replayFiles"> {
+  const { model, facts, knowsNodes } = cluster;
+  const zones = facts.zones.length > 1 ? facts.zones.length : 0;
+  const nodes =
+    model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length -
+    (model.downNodes?.length ?? 0);
+  const sum = (count: (part: TrialResults) => number): number =>
+    results.reduce((total, part) => total + count(part), 0);
+  const file = settings.document?.file ?? SETTINGS_FILE;
+  return {
+    name,
+    services: sortTexts(results.flatMap(({ checked }) => checked)),
+    unchecked: [...results.flatMap(({ unchecked }) => unchecked), ...servicesWithoutPods(cluster)],
+    trials: {
+      zoneOutage: zones,
+      zonePartition: zones,
+      nodeFailure: nodes,
+      drain: nodes,
+      rollout: sum(({ rolledOut }) => rolledOut),
+    },
+    runs: sum(({ runs }) => runs),
+    assumptions: [
+      ...ownAssumptions(cluster).map((text): Assumption => ({ text, file, isKey: true })),
+      ...cluster.assumptions,
+    ],
+    zones: facts.zones,
+    knowsNodes,
+    nodeGroups: facts.nodeGroups ?? [],
+  };
+}
+
+function ownAssumptions({ facts, knowsNodes, isSnapshot, own }: CheckedCluster): string[] {
+  const { zones } = facts;
+  return [
+    ...(knowsNodes ? [] : [`${zones.length} zones with enough nodes for all pods`]),
+    ...(zones.length > 1 ? [] : [`the only zone, ${zones[0]}, does not fail`]),
+    ...(isSnapshot ? [] : ["other pods fill the nodes unevenly, which decides where replicas go"]),
+    ...("timings" in fieldsAt(own, "workload") ? [] : ["containers exit at once on SIGTERM"]),
+  ];
+}
+
+function servicesWithoutPods({ model }: CheckedCluster): UncheckedService[] {
+  const clients = serviceClients(model.objects);
+  return model.objects.flatMap((object): UncheckedService[] => {
+    const name = `${object.metadata.namespace}/${object.metadata.name}`;
+    if (object.kind !== "Service" || clients.get(name) !== "noPods") return [];
+    // Without a selector, a Service points to something outside the cluster.
+    if (object.type === "ExternalName" || Object.keys(object.selector ?? {}).length === 0) return [];
+    return [{ service: `service/${name}`, reason: "its selector matches no running workload in the input" }];
+  });
+}
+
+function outcomesOf(observations: readonly Observation[]): Assessment["outcomes"] {
+  const pairs = observations.flatMap((outcome) =>
+    outcome.involved.map((workload) => ({ workload, outcome })),
+  );
+  return new Map(
+    [...groupedBy(pairs, ({ workload }) => workload)].map(([workload, own]) => [
+      workload,
+      worstOfEachKind(own.map(({ outcome }) => outcome)),
+    ]),
+  );
+}
+
+/** The scenarios of a whole cluster share one folder, because their manifests are large. */
+function folderOf(job: PendingJob, id: string): string {
+  return job.parts > 1 ? "cluster" : pathName(id);
+}
+
+function fileNameOf(id: string, job: PendingJob): string {
+  return job.parts > 1 ? pathName(id) : "scenario";
+}
+
+/** Kubernetes names have no underscore, so different ids give different names. */
+function pathName(id: string): string {
+  return id.replace(/[^a-z0-9.-]/g, "_");
+}
+
+function replayFiles(
+  replays: readonly { readonly finding: Finding; readonly job: PendingJob; readonly fields: Fields }[],
+): TextFile[] {
+  return [...groupedBy(replays, ({ job }) => job)].flatMap(([pending, own]) => {
+    const job = pending.job();
+    const folders = new Set(own.map(({ finding }) => finding.scenario.replace(/\/[^/]+$/, "")));
+    const scenarios = own.map(({ finding, fields }) => {
+      const comments = {
+        [QUESTION]: `is it true that ${finding.title}?`,
+        "workload.manifests": `a copy of the objects that matter, in ${MANIFESTS_FOLDER}/`,
+      };
+      const draft = combined([{ spec: { replications: 1 }, comments }, { spec: job.spec }, { spec: fields }]);
+      return { path: finding.scenario, text: scenarioText({ name: job.name, ...draft }) };
+    });
+    return [
+      ...scenarios,
+      ...[...folders].flatMap((folder) =>
+        job.files.map(({ path, text }) => ({ path: `${folder}/${path}`, text })),
+      ),
+    ];
+  });
+}

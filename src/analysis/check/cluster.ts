@@ -1,0 +1,179 @@
+/** Reads and compiles the whole input once, to learn what the trials must know about it. */
+import type { Assumption } from "../../base/assumption.js";
+import type { Model } from "../../cluster/model.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Field } from "../../kube/read/field.js";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
+import { topologyOf } from "../../kube/read/snapshot.js";
+import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
+import { topLevelObjects, withoutPodsOf } from "../../kube/rules/snapshot/workloads.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { stepsOf } from "../../scenario/assumptions.js";
+import { readWithGroups } from "../../scenario/init/manifests.js";
+import { type ClusterFacts, combined, type Fields, isFields } from "../../scenario/init/part.js";
+import { applicationsPart, detectedRules } from "../../scenario/init/parts/applications.js";
+import { entryPointsPart } from "../../scenario/init/parts/entry-points.js";
+import { zonesOfGroups } from "../../scenario/init/parts/node-groups.js";
+import { trafficPart } from "../../scenario/init/parts/traffic.js";
+import { CLUSTER_PARTS, compileStarter } from "../../scenario/init/starter.js";
+import { BadInput, stopOnErrors } from "../input/bad-input.js";
+import { estimatedNodes, spareNodeDocuments, withSpareNodes } from "./nodes.js";
+import type { CheckInput, CheckSettings } from "./types.js";
+
+export const SETTINGS_FILE = "seatrial.yaml";
+
+export interface CheckedCluster {
+  readonly facts: ClusterFacts;
+  /** The manifest of each given object. */
+  readonly fields: ReadonlyMap<KubernetesObject, Field>;
+  /** The fields of `spec` that the user has set. */
+  readonly own: Fields;
+  readonly model: Model;
+  /** A rule for each recognised application, so that a group does not need its ConfigMaps and Secrets. */
+  readonly applicationRules: readonly Fields[];
+  readonly isSnapshot: boolean;
+  readonly knowsNodes: boolean;
+  readonly assumptions: readonly Assumption[];
+}
+
+export function describeCluster(input: CheckInput, changed: readonly string[]): CheckedCluster {
+  const { settings } = input;
+  const { spareNodesPerZone: spares = 0 } = settings;
+  let read = readObjects(input.documents);
+  const spareNodes = spareNodeDocuments(read.fields, spares);
+  if (spareNodes.length > 0) read = readObjects([...input.documents, ...spareNodes]);
+  const { fields, configuration } = read;
+  const given = withoutPodsOf(read.objects, (workload) => changed.includes(subjectOf(workload)));
+  const { objects } = completeSnapshot(given);
+  const nodes = objects.filter((object) => object.kind === "Node");
+  const own = withSpareNodes(settings.cluster, spareNodes.length > 0 ? 0 : spares);
+  const hasGroups = nodes.length === 0 && own.topology === undefined && read.nodeGroups.length > 0;
+  const knowsNodes = nodes.length > 0 || own.topology !== undefined || hasGroups;
+  const nodeGroups = read.nodeGroups.map((group, index) =>
+    index === 0
+      ? { ...group, count: group.count + spares * (group.zones.length || zonesOfGroups([group]).length) }
+      : group,
+  );
+  const layout = knowsNodes ? undefined : estimatedNodes(topLevelObjects(objects));
+  const facts: ClusterFacts = {
+    objects,
+    given,
+    configuration,
+    nodes,
+    ...(hasGroups && { nodeGroups }),
+    ...(layout && { layout }),
+    zones:
+      layout?.zones ??
+      (hasGroups ? zonesOfGroups(nodeGroups) : topologyOf(nodes).regions.flatMap(({ zones }) => zones)),
+    warmUpUs: 0,
+  };
+  const { model, assumptions } = compileWhole(input, facts, own);
+  return {
+    facts: {
+      ...facts,
+      zones: [
+        ...new Set(model.topology.nodes.flatMap(({ centre }) => model.topology.centres[centre]?.name ?? [])),
+      ],
+    },
+    fields,
+    own,
+    model,
+    applicationRules: rulesInUse(model, objects, configuration),
+    isSnapshot:
+      nodes.length > 0 && read.objects.some((pod) => pod.kind === "Pod" && pod.status.phase === "Running"),
+    knowsNodes,
+    assumptions,
+  };
+}
+
+function readObjects(documents: CheckInput["documents"]) {
+  const problems = new Problems();
+  const fields = new Map<KubernetesObject, Field>();
+  const read = readWithGroups(documents, problems, {
+    onObject: (object, field) => fields.set(object, field),
+  });
+  stopOnErrors(problems);
+  return { ...read, fields };
+}
+
+/** Merges the user's fields into the guessed ones. The user's calls replace the inferred ones. */
+export function withOwnFields(guessed: Fields, own: Fields): Fields {
+  const [before, added] = [fieldsAt(guessed, "workload"), fieldsAt(own, "workload")];
+  const timings = [...listAt(before, "timings"), ...listAt(added, "timings")];
+  const applications = { ...fieldsAt(guessed, "applications"), ...fieldsAt(own, "applications") };
+  return { ...guessed, ...own, applications, workload: { ...before, ...added, timings } };
+}
+
+export function fieldsAt(fields: Fields, key: string): Fields {
+  const value = fields[key];
+  return isFields(value) ? value : {};
+}
+
+export function listAt(fields: Fields, key: string): Fields[] {
+  const value = fields[key];
+  return Array.isArray(value) ? value.filter(isFields) : [];
+}
+
+function compileWhole(
+  { name, settings }: CheckInput,
+  facts: ClusterFacts,
+  own: Fields,
+): Pick<CheckedCluster, "model" | "assumptions"> {
+  // The zones of the user's topology are not known yet, and the trials choose their own entry points anyway.
+  const parts = [
+    ...CLUSTER_PARTS.filter((part) => part !== entryPointsPart && part !== applicationsPart),
+    trafficPart,
+  ];
+  const guessed = combined([
+    { spec: { horizon: "1m", applications: { detect: true } } },
+    ...parts.map((part) => part(facts)),
+  ]);
+  const isOwn = (field = ""): boolean =>
+    field in own || field.replace(/^workload\./, "") in fieldsAt(own, "workload");
+  const declared = guessed.assumptions.filter(({ field }) => !isOwn(field) && field !== "topology");
+  const spec = withOwnFields(guessed.spec, own);
+  const starter = { name: "check", facts, warnings: [], spec, comments: {}, assumptions: declared };
+  const { study, problems } = compileStarter(starter, {}, SETTINGS_FILE);
+  if (study === undefined) {
+    const guessedTimings = listAt(fieldsAt(guessed.spec, "workload"), "timings").length;
+    const errors = problems.list().filter(({ severity }) => severity === "error");
+    throw new BadInput(
+      errors.map((problem) => formatProblem(located(problem, name, settings, guessedTimings))),
+    );
+  }
+  const file = settings.document?.file ?? SETTINGS_FILE;
+  return {
+    model: study.model,
+    assumptions: (study.assumptions ?? []).map(({ line: _, ...one }) => ({ ...one, file })),
+  };
+}
+
+/** The compiled scenario is no file, so a message points into the user's settings, or names the input. */
+function located(
+  problem: Problem,
+  name: string,
+  { document }: CheckSettings,
+  guessedTimings: number,
+): Problem {
+  if (problem.file !== SETTINGS_FILE) return problem;
+  const { line: _, column: __, ...rest } = problem;
+  if (document === undefined || problem.path === "") return { ...rest, file: name };
+  const path = problem.path.replace(/(?<=^spec\.workload\.timings\[)\d+/, (index) =>
+    String(Number(index) - guessedTimings),
+  );
+  return { ...rest, path, file: document.file, ...document.positionOf(stepsOf(path)) };
+}
+
+/** Leaves out the applications that the user's settings have switched off. */
+function rulesInUse(
+  { applications = [] }: Model,
+  objects: readonly KubernetesObject[],
+  configuration: PodConfiguration | undefined,
+): Fields[] {
+  const members = new Set<unknown>(
+    applications.flatMap((one) => one.members.map(({ workload }) => workload)),
+  );
+  const rules = configuration === undefined ? [] : detectedRules(objects, configuration);
+  return rules.filter(({ of }) => [of].flat().some((workload) => members.has(workload)));
+}

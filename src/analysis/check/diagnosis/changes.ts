@@ -1,0 +1,177 @@
+/** Explains what goes wrong in a drain or a rollout. */
+import { counted } from "../../../base/text-table.js";
+import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
+import type { IntOrPercent, PodDisruptionBudget } from "../../../kube/api/objects.js";
+import { compileLabelSelector } from "../../../kube/api/selectors.js";
+import { isWorkload, managedBy, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { capitalised, listText, nameText, subjectText } from "../../../report/words.js";
+import { causeSentence, causesBetween } from "../trials/causes.js";
+import { undrained } from "../trials/measure.js";
+import type { Setting } from "../trials/setting.js";
+import type { Explanation, Outcome } from "./diagnose.js";
+import { allPodsLost, lostQuorum, missingFailover, singlePoint } from "./outages.js";
+import { pendingPods, reasonText } from "./replacements.js";
+import { eligibleNodes, exclusiveClaims, initialPods, podField, podsOf, specOf } from "./workload-facts.js";
+
+const STRATEGY = ["spec", "strategy"];
+
+/** Explains a complete outage. One that any failure would also cause gets the same rule as there. */
+export function outageInChange(outcome: Outcome): Explanation {
+  const { setting, run, timed, target } = outcome;
+  const { application, backends, service = "" } = target;
+  const inherent = application && (lostQuorum(outcome, application) ?? missingFailover(outcome, application));
+  if (inherent !== undefined) return inherent;
+  const cause = `${capitalised(causeSentence(run.result, service, timed.fromUs, timed.untilUs))}.`;
+  if (timed.trial.kind === "drain") {
+    const [workload = ""] = backends;
+    const hasOneNode = eligibleNodes(setting, workload).length === 1;
+    const lost = (hasOneNode ? allPodsLost(outcome, backends) : undefined) ?? singlePoint(outcome, backends);
+    if (lost !== undefined) return lost;
+    const [budget] = budgetsOf(setting, workload);
+    if (budget === undefined) {
+      const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.`;
+      return { rule: "drain-outage", workloads: backends, why, field: [] };
+    }
+    const why = `${budgetText(budget)} does not keep enough pods Ready. ${cause}`;
+    return {
+      rule: "drain-outage",
+      workloads: backends,
+      why,
+      object: subjectOf(budget),
+      field: limitField(budget),
+    };
+  }
+  const workload = timed.trial.target;
+  const object = setting.workloads.get(workload);
+  const deployment = object && isWorkload(object) ? managedBy("Deployment", object) : undefined;
+  const single = singlePoint(outcome, backends);
+  // A Deployment without a volume can start its new pod first, so its number of replicas is not the cause.
+  if (single !== undefined && (deployment === undefined || single.rule === "single-volume")) return single;
+  const base = { rule: "rollout-outage", workloads: [workload] } as const;
+  if (deployment?.strategy.type === "Recreate") {
+    const why = `${subjectText(workload)} has the strategy Recreate, which stops all old pods before it starts new ones.`;
+    return { ...base, why, field: STRATEGY };
+  }
+  const replicas = initialPods(setting, workload).length;
+  if (
+    deployment !== undefined &&
+    resolveIntOrPercent(deployment.strategy.maxUnavailable, replicas, "down") >= replicas
+  ) {
+    const why = `${subjectText(workload)} has maxUnavailable: ${limitText(deployment.strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout may stop all of them at once.`;
+    return { ...base, why, field: [...STRATEGY, "rollingUpdate", "maxUnavailable"] };
+  }
+  const unprobed = droppedRequests(outcome).find(({ rule }) => rule === "missing-readiness-probe");
+  return unprobed ?? { ...base, why: cause, field: deployment ? STRATEGY : ["spec", "updateStrategy"] };
+}
+
+/** Explains the few requests that fail in a rollout. The clients of a database or broker reconnect by themselves. */
+export function droppedRequests({ setting, run, timed, target }: Outcome): Explanation[] {
+  const { service, application } = target;
+  if (service === undefined || application !== undefined) return [];
+  const workload = timed.trial.target;
+  const name = subjectText(workload);
+  const kinds = new Set(
+    causesBetween(run.result, service, timed.fromUs, timed.untilUs).map(({ kind }) => kind),
+  );
+  const base = { workloads: [workload], field: podField(workload, "containers", 0) };
+  const hasHook = specOf(setting, workload).containers.some(({ preStop }) => preStop !== undefined);
+  const hook = hasHook ? `The preStop hook of ${name} is too short` : `${name} has no preStop hook`;
+  const found: Explanation[] = [];
+  if (kinds.has("noReadinessProbe")) {
+    const why = `${name} has no readiness probe, so its new pods get requests before they listen.`;
+    found.push({ ...base, rule: "missing-readiness-probe", why });
+  }
+  if (kinds.has("exitedEarly") || kinds.has("lateDeregistration")) {
+    const sender = kinds.has("lateDeregistration") ? "the load balancer has" : "the proxies have";
+    const why = `${hook}. A pod that exits on SIGTERM is gone before ${sender} stopped sending to it.`;
+    found.push({ ...base, rule: "missing-prestop", why });
+  }
+  return found;
+}
+
+export function stuckChange(outcome: Outcome): Explanation[] {
+  const { run, timed, target } = outcome;
+  if (timed.trial.kind === "rollout") return [stuckRollout(outcome, timed.trial.target)];
+  return undrained(run, timed, target).flatMap((workload) => blockedDrain(outcome, workload));
+}
+
+function blockedDrain(outcome: Outcome, workload: string): Explanation[] {
+  const budgets = budgetsOf(outcome.setting, workload);
+  const [first] = budgets;
+  if (first === undefined) return [];
+  const explain = (budget: PodDisruptionBudget, why: string): Explanation[] => [
+    {
+      rule: "drain-blocked",
+      workloads: [workload],
+      why,
+      object: subjectOf(budget),
+      field: limitField(budget),
+    },
+  ];
+  const name = subjectText(workload);
+  if (budgets.length > 1) {
+    const names = listText(budgets.map((budget) => nameText(subjectOf(budget))));
+    return explain(
+      first,
+      `The PodDisruptionBudgets ${names} select the same pods of ${name}. The API server refuses to evict a pod with several budgets.`,
+    );
+  }
+  const [pending] = pendingPods(outcome, workload);
+  if (pending !== undefined)
+    return explain(
+      first,
+      `${budgetText(first)} waits for a pod of ${name} that stays Pending: ${reasonText(pending)}.`,
+    );
+  const { length } = podsOf(outcome, [workload]).all;
+  return explain(
+    first,
+    `${budgetText(first)} allows no disruption of ${name}, which has ${counted(length, "Ready replica")}.`,
+  );
+}
+
+function stuckRollout(outcome: Outcome, workload: string): Explanation {
+  const { setting, run } = outcome;
+  const base = { rule: "rollout-stuck", workloads: [workload], field: STRATEGY } as const;
+  const waits = `The rollout of ${subjectText(workload)} keeps the old pods until a new one is Ready`;
+  const [pending] = pendingPods(outcome, workload);
+  if (pending !== undefined)
+    return { ...base, why: `${waits}, but the new pod stays Pending: ${reasonText(pending)}.` };
+  const rejection = run.result.conditions?.find(
+    ({ condition, of }) => condition === "overQuota" && of === workload,
+  );
+  if (rejection !== undefined)
+    return { ...base, why: `${waits}, but a ResourceQuota rejects the new pod: ${rejection.detail}.` };
+  const claim = exclusiveClaims(setting, workload).find(({ shared }) => shared !== undefined)?.shared;
+  if (claim !== undefined)
+    return {
+      ...base,
+      why: `${waits}. On another node, the new pod cannot attach the ReadWriteOnce claim ${nameText(claim)} while an old pod uses it.`,
+    };
+  return { ...base, why: `${waits}, which never happens.` };
+}
+
+function budgetsOf({ model, workloads }: Setting, workload: string): PodDisruptionBudget[] {
+  const object = workloads.get(workload);
+  if (object === undefined) return [];
+  const labels = isWorkload(object) ? object.template.labels : object.metadata.labels;
+  return model.objects
+    .filter((one) => one.kind === "PodDisruptionBudget")
+    .filter(
+      ({ metadata, selector }) =>
+        metadata.namespace === object.metadata.namespace && compileLabelSelector(selector)(labels),
+    );
+}
+
+function limitField({ minAvailable }: PodDisruptionBudget): [string, "minAvailable" | "maxUnavailable"] {
+  return ["spec", minAvailable === undefined ? "maxUnavailable" : "minAvailable"];
+}
+
+function budgetText(budget: PodDisruptionBudget): string {
+  const [, key] = limitField(budget);
+  const limit = budget[key];
+  return `PodDisruptionBudget ${nameText(subjectOf(budget))}${limit ? ` (${key}: ${limitText(limit)})` : ""}`;
+}
+
+function limitText(limit: IntOrPercent): string {
+  return "absolute" in limit ? String(limit.absolute) : `${limit.percent}%`;
+}

@@ -1,0 +1,89 @@
+/** Decides whether the outcome of a trial is a finding, how severe it is, and which rule explains it. */
+import type { Figures, Severity } from "../../../base/check/result.js";
+import { type Micros, SECOND } from "../../../base/units/time.js";
+import { ROLES } from "../../../cluster/applications/rules/model.js";
+import { quantile } from "../../../engine/variates.js";
+import type { TimedTrial } from "../trials/plans.js";
+import type { Setting, Target } from "../trials/setting.js";
+import type { TrialRun } from "../trials/simulator.js";
+import type { Diagnosis } from "../trials/types.js";
+import { droppedRequests, outageInChange, stuckChange } from "./changes.js";
+import { outageInFailure } from "./outages.js";
+import { blockedReplacements } from "./replacements.js";
+
+/** What one trial did to one target. */
+export interface Outcome {
+  readonly setting: Setting;
+  readonly run: TrialRun;
+  readonly timed: TimedTrial;
+  readonly target: Target;
+  readonly figures: Figures;
+}
+
+export type Explanation = Omit<Diagnosis, "severity">;
+
+/** A shorter outage is the time that endpoints need to reach the proxies. */
+const OUTAGE_MIN_US = SECOND;
+/** The time for a changed label or endpoint to reach every client after a failover. */
+const PROPAGATION_US = 10 * SECOND;
+/** An application's own failover time is the one that it stays below in 999 of 1,000 failovers. */
+const FAILOVER_QUANTILE = 0.999;
+
+export function diagnose(outcome: Outcome): Diagnosis[] {
+  const { kind } = outcome.timed.trial;
+  const isChange = kind === "drain" || kind === "rollout";
+  const severity = outageSeverity(outcome, isChange);
+  if (!isChange) {
+    if (severity !== undefined) return [{ severity, ...outageInFailure(outcome) }];
+    return kind === "zoneOutage"
+      ? blockedReplacements(outcome).map((one) => ({ severity: "info", ...one }))
+      : [];
+  }
+  const stuck = outcome.figures.neverEnds ? stuckChange(outcome) : [];
+  return [
+    ...stuck.map((one): Diagnosis => ({ severity: "warning", ...one })),
+    ...(severity === undefined ? [] : [{ severity, ...outageInChange(outcome) }]),
+    ...(severity === undefined && kind === "rollout" ? droppedRequests(outcome) : []).map(
+      (one): Diagnosis => ({ severity: "info", ...one }),
+    ),
+  ];
+}
+
+/**
+ * An outage is critical if it is longer than failure detection plus the application's own failover. A shorter one is
+ * a warning, unless it is that failover, which the application cannot avoid.
+ */
+function outageSeverity({ setting, target, figures }: Outcome, isChange: boolean): Severity | undefined {
+  const downUs = figures.downSeconds * SECOND;
+  const failoverUs = failoverTimeUs(setting, target);
+  const detectionUs = detectionTimeUs(setting);
+  if (downUs > detectionUs + failoverUs) return "critical";
+  if (failoverUs > 0 && (!isChange || downUs <= failoverUs)) return undefined;
+  return downUs >= OUTAGE_MIN_US ? "warning" : undefined;
+}
+
+/** The longest time until a lost node is marked NotReady, if the failure also took the control plane's leaders. */
+function detectionTimeUs({ model }: Setting): Micros {
+  const { controllerManager, apiServers, etcd } = model.controlPlane;
+  const { nodeMonitorGracePeriodUs, nodeMonitorPeriodUs, leaderElection } = controllerManager;
+  const electionUs = leaderElection.leaseDurationUs + quantile(apiServers.failoverUs, FAILOVER_QUANTILE);
+  return nodeMonitorGracePeriodUs + nodeMonitorPeriodUs + (etcd.members.length > 0 ? electionUs : 0);
+}
+
+/** It is 0 for a target that has no other member to fail over to. */
+function failoverTimeUs({ model }: Setting, { application }: Target): Micros {
+  if (application === undefined) return 0;
+  const { members, serves, election, detectionUs, promotionUs } = application;
+  const candidates = members.reduce(
+    (sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0),
+    0,
+  );
+  if (candidates < 2 || (election === "none" && serves !== "quorum")) return 0;
+  const cacheUs = model.discovery?.dns.cacheUs ?? 0;
+  return (
+    quantile(detectionUs, FAILOVER_QUANTILE) +
+    quantile(promotionUs, FAILOVER_QUANTILE) +
+    cacheUs +
+    PROPAGATION_US
+  );
+}

@@ -1,0 +1,214 @@
+/** Explains why the loss of a zone or node took a Service completely down. */
+import { counted } from "../../../base/text-table.js";
+import { type ApplicationModel, ROLES } from "../../../cluster/applications/rules/model.js";
+import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
+import { capitalised, nameText, subjectText } from "../../../report/words.js";
+import { LABEL_ZONE } from "../../../topology/topology.js";
+import { causeSentence } from "../trials/causes.js";
+import { zoneOf } from "../trials/setting.js";
+import type { Explanation, Outcome } from "./diagnose.js";
+import { replacementText } from "./replacements.js";
+import {
+  eligibleNodes,
+  exclusiveClaims,
+  initialPods,
+  podField,
+  podsOf,
+  REPLICAS,
+  specOf,
+} from "./workload-facts.js";
+
+export function outageInFailure(outcome: Outcome): Explanation {
+  const { run, timed, target } = outcome;
+  const { application, backends, service = "" } = target;
+  const leaders = application ? membersWith(application, "canLead") : [];
+  const explanation =
+    (application && (lostQuorum(outcome, application) ?? missingFailover(outcome, application))) ??
+    allPodsLost(outcome, backends) ??
+    allPodsLost(outcome, leaders) ??
+    (application && lostOperator(outcome, application));
+  if (explanation !== undefined) return explanation;
+  const why = `${capitalised(causeSentence(run.result, service, timed.fromUs, timed.untilUs))}.`;
+  return { rule: "service-down", workloads: backends, why, field: [] };
+}
+
+/** Explains an outage by the loss of all pods of these workloads, if that is what happened. */
+export function allPodsLost(outcome: Outcome, workloads: readonly string[]): Explanation | undefined {
+  const { all, hit } = podsOf(outcome, workloads);
+  const [first] = hit;
+  if (first === undefined || hit.length < all.length) return undefined;
+  const ordered = [first.workload, ...workloads.filter((one) => one !== first.workload)];
+  const single = singlePoint(outcome, ordered);
+  if (single !== undefined) return single;
+  const pods = `${all.length === 2 ? "Both" : `All ${all.length}`} replicas of ${subjectText(first.workload)}`;
+  const wait = replacementText(outcome, first.workload);
+  const pin = pinOf(outcome, first.workload);
+  if (pin !== undefined)
+    return {
+      rule: "pinned-placement",
+      workloads: ordered,
+      why: `${pods} run there, because ${pin.text}.`,
+      field: pin.field,
+    };
+  const { text, field } = spreadOf(outcome, first.workload);
+  return {
+    rule: "replicas-not-spread",
+    workloads: ordered,
+    why: `${pods} ${runThere(outcome)}, ${text}. ${wait}`,
+    field,
+  };
+}
+
+/** Explains an outage by the workload's only pod or only volume, which no placement can protect. */
+export function singlePoint(outcome: Outcome, workloads: readonly string[]): Explanation | undefined {
+  const all = workloads.flatMap((one) => initialPods(outcome.setting, one));
+  const workload = all[0]?.workload;
+  if (workload === undefined || all.some((pod) => pod.workload !== workload)) return undefined;
+  const name = subjectText(workload);
+  const claims = exclusiveClaims(outcome.setting, workload);
+  const shared = claims.find((claim) => claim.shared !== undefined)?.shared;
+  const wait = replacementText(outcome, workload);
+  if (all.length > 1) {
+    if (shared === undefined) return undefined;
+    const why = `All replicas of ${name} share the ReadWriteOnce claim ${nameText(shared)}, which attaches to one node at a time. ${wait}`;
+    return { rule: "single-volume", workloads: [workload], why, field: podField(workload, "volumes") };
+  }
+  if (claims.length > 0) {
+    const why = `${name} has one replica, and its data is on one ReadWriteOnce volume. ${wait}`;
+    return { rule: "single-volume", workloads: [workload], why, field: REPLICAS };
+  }
+  const isBare = workload.startsWith("pod/");
+  const why = `${isBare ? `It depends on the ${name}` : `${name} has one replica`}. ${wait}`;
+  return { rule: "single-replica", workloads: [workload], why, field: isBare ? [] : REPLICAS };
+}
+
+export function lostQuorum(outcome: Outcome, application: ApplicationModel): Explanation | undefined {
+  if (application.serves === "primary" && application.election !== "members") return undefined;
+  const { setting, timed } = outcome;
+  const workloads = membersWith(application, "votes");
+  const { all, hit } = podsOf(outcome, workloads);
+  const voters = application.members.reduce(
+    (sum, { role, replicas }) => sum + (ROLES[role].votes ? replicas : 0),
+    0,
+  );
+  const quorum = application.quorum ?? majorityOf(voters);
+  // A drain or a rollout can wait for each member to return, so only the number of members makes it unsafe.
+  const isChange = timed.trial.kind === "rollout" || timed.trial.kind === "drain";
+  if (voters < 2 || (isChange ? voters - 1 : all.length - hit.length) >= quorum) return undefined;
+  const [main = application.name] = workloads;
+  const needs = `${subjectText(main)} needs ${quorum} of its ${voters} members`;
+  if (voters - 1 < quorum)
+    return {
+      rule: "quorum-size",
+      workloads,
+      why: `${needs}, so it cannot lose any of them.`,
+      field: REPLICAS,
+    };
+  if (hit.length === 0) return undefined;
+  const pin = pinOf(outcome, main);
+  const there = `${hit.length} of them`;
+  if (pin !== undefined)
+    return {
+      rule: "pinned-placement",
+      workloads,
+      why: `${needs}, and ${there} run there, because ${pin.text}.`,
+      field: pin.field,
+    };
+  const isZone = timed.trial.kind === "zoneOutage" || timed.trial.kind === "zonePartition";
+  const eligible = eligibleNodes(setting, main);
+  const domains = isZone
+    ? new Set(eligible.map((node) => zoneOf(setting.model, node))).size
+    : eligible.length;
+  const fewest = Math.ceil(voters / domains);
+  if (voters - fewest < quorum) {
+    const why = `${needs}. However they are spread over ${counted(domains, isZone ? "zone" : "node")}, one has ${fewest} of them.`;
+    return { rule: "quorum-size", workloads, why, field: REPLICAS };
+  }
+  const { text, field } = spreadOf(outcome, main);
+  return {
+    rule: "quorum-not-spread",
+    workloads,
+    why: `${needs}, and ${there} ${runThere(outcome)}, ${text}.`,
+    field,
+  };
+}
+
+export function missingFailover(outcome: Outcome, application: ApplicationModel): Explanation | undefined {
+  const { election, serves, name } = application;
+  const holders = membersWith(application, "holdsData");
+  if (election !== "none" || serves !== "primary" || podsOf(outcome, holders).all.length < 2)
+    return undefined;
+  const why = `${subjectText(name)} has replicas of its data, but nothing promotes one when the primary is lost. ${replacementText(outcome, name)}`;
+  return { rule: "no-failover", workloads: [name], why, field: [] };
+}
+
+function lostOperator(outcome: Outcome, { operators, name }: ApplicationModel): Explanation | undefined {
+  const { all, hit } = podsOf(outcome, operators);
+  const [operator] = operators;
+  if (operator === undefined || hit.length === 0 || hit.length < all.length) return undefined;
+  const pods = all.length === 1 ? "its only replica" : "all its replicas";
+  const why = `Only the operator, ${subjectText(operator)}, promotes a replica of ${nameText(name)}, and ${pods} can fail together with the primary. ${replacementText(outcome, operator)}`;
+  return { rule: "operator-unavailable", workloads: [...operators, name], why, field: REPLICAS };
+}
+
+function membersWith({ members }: ApplicationModel, trait: "votes" | "holdsData" | "canLead"): string[] {
+  return members.filter(({ role }) => ROLES[role][trait]).map(({ workload }) => workload);
+}
+
+function runThere({ setting }: Outcome): string {
+  return setting.job.scope === "snapshot" ? "run there" : "can end up there";
+}
+
+type Reason = Pick<Explanation, "field"> & { readonly text: string };
+
+/** Names the setting that keeps the workload in the failed zone or on the failed node, if one does. */
+function pinOf({ setting, timed }: Outcome, workload: string): Reason | undefined {
+  const { kind, target } = timed.trial;
+  const isZone = kind === "zoneOutage" || kind === "zonePartition";
+  const eligible = eligibleNodes(setting, workload);
+  if (eligible.some((node) => (isZone ? zoneOf(setting.model, node) : node.name) !== target))
+    return undefined;
+  const { nodeName, nodeSelector, affinity } = specOf(setting, workload);
+  const only = eligible.length === 1 ? `allows only the node ${eligible[0]?.name}` : "allows no other zone";
+  if (nodeName !== undefined) return { text: `its nodeName ${only}`, field: podField(workload, "nodeName") };
+  if (affinity?.nodeAffinity?.required !== undefined)
+    return { text: `its node affinity ${only}`, field: podField(workload, "affinity", "nodeAffinity") };
+  if (Object.keys(nodeSelector).length > 0)
+    return { text: `its nodeSelector ${only}`, field: podField(workload, "nodeSelector") };
+  if (exclusiveClaims(setting, workload).length > 0 && setting.nodes.length > 1)
+    return { text: `the StorageClass of its volumes ${only}`, field: ["spec", "volumeClaimTemplates"] };
+  return {
+    text: `no ${isZone ? "node in another zone" : "other node"} accepts its pods`,
+    field: podField(workload),
+  };
+}
+
+/** Says why the workload's own rules do not keep its pods apart, as a clause that starts with a conjunction. */
+function spreadOf({ setting }: Outcome, workload: string): Reason {
+  const { affinity, topologySpreadConstraints } = specOf(setting, workload);
+  const { podAffinity, podAntiAffinity } = affinity ?? {};
+  if ((podAffinity?.required.length ?? 0) + (podAffinity?.preferred.length ?? 0) > 0)
+    return {
+      text: "because its pod affinity draws them together",
+      field: podField(workload, "affinity", "podAffinity"),
+    };
+  const domain = setting.zones.length > 1 ? "zones" : "nodes";
+  const isRelevant = ({ topologyKey }: { readonly topologyKey: string }): boolean =>
+    domain === "nodes" || topologyKey === LABEL_ZONE;
+  const constraints = podField(workload, "topologySpreadConstraints");
+  if (topologySpreadConstraints.some(isRelevant))
+    return { text: "because its topologySpreadConstraints did not keep them apart", field: constraints };
+  const terms = [
+    ...(podAntiAffinity?.required ?? []),
+    ...(podAntiAffinity?.preferred ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
+  ];
+  const antiAffinity = podField(workload, "affinity", "podAntiAffinity");
+  if (terms.some(isRelevant))
+    return { text: "because its pod anti-affinity did not keep them apart", field: antiAffinity };
+  if (terms.length + topologySpreadConstraints.length > 0)
+    return {
+      text: "because they are spread over nodes, but not over zones",
+      field: terms.length > 0 ? antiAffinity : constraints,
+    };
+  return { text: `because no rule spreads them over ${domain}`, field: podField(workload) };
+}

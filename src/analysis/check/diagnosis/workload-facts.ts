@@ -1,0 +1,86 @@
+/** Facts about a workload that explain why a trial harmed it. */
+import type { PodRow } from "../../../base/metrics/replication.js";
+import type { ClaimSpec, PodSpec } from "../../../kube/api/objects.js";
+import { emptyPodSpec } from "../../../kube/api/pods.js";
+import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { daemonEligibility } from "../../../kube/rules/daemon-pods.js";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
+import { compileRequiredNodeAffinity } from "../../../policies/framework/node-selector.js";
+import type { TopologyNode } from "../../../topology/topology.js";
+import { isHit } from "../trials/measure.js";
+import { type Setting, startedAt } from "../trials/setting.js";
+import type { Outcome } from "./diagnose.js";
+
+export const REPLICAS: YamlPath = ["spec", "replicas"];
+
+/** Returns the path of a field of the workload's pod spec. */
+export function podField(workload: string, ...below: readonly (string | number)[]): YamlPath {
+  return [...(workload.startsWith("pod/") ? [] : ["spec", "template"]), "spec", ...below];
+}
+
+export function specOf({ workloads }: Setting, workload: string): PodSpec {
+  const object = workloads.get(workload);
+  return (object && podSpecOf(object)) ?? emptyPodSpec();
+}
+
+/** The pods that are Ready without any failure. */
+export function initialPods({ start }: Setting, workload: string): PodRow[] {
+  return (start.pods.get(workload) ?? []).filter(({ outcome }) => outcome === "Ready");
+}
+
+/** The pods that served when the trial began, and those among them that it took away. */
+export function podsOf(
+  { run, timed }: Outcome,
+  workloads: readonly string[],
+): { all: PodRow[]; hit: PodRow[] } {
+  const all = workloads.flatMap((workload) => startedAt(run.pods.get(workload), timed.fromUs));
+  return { all, hit: all.filter((pod) => isHit(timed, pod)) };
+}
+
+/** The nodes whose labels and taints admit the workload's pods. */
+export function eligibleNodes(setting: Setting, workload: string): TopologyNode[] {
+  const spec = specOf(setting, workload);
+  const matches = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
+  const allowed = claimsOf(setting, workload).flatMap(({ spec: { storageClassName } }) => {
+    const storageClass = setting.model.objects
+      .filter((object) => object.kind === "StorageClass")
+      .find((one) =>
+        storageClassName === undefined ? one.isDefault : one.metadata.name === storageClassName,
+      );
+    return storageClass?.allowedTopologies.length ? [storageClass.allowedTopologies] : [];
+  });
+  const hasStorage = ({ labels }: TopologyNode): boolean =>
+    allowed.every((terms) =>
+      terms.some((term) => term.every(({ key, values }) => values.includes(labels[key] ?? ""))),
+    );
+  return setting.nodes.filter(
+    (node) => daemonEligibility(spec, node, matches?.(node) ?? true).run && hasStorage(node),
+  );
+}
+
+export interface Claim {
+  /** `persistentvolumeclaim/NAMESPACE/NAME`, or undefined if each pod has its own. */
+  readonly shared?: string;
+  readonly spec: ClaimSpec;
+}
+
+/** The persistent volumes of the workload's pods that attach to one node at a time. */
+export function exclusiveClaims(setting: Setting, workload: string): Claim[] {
+  return claimsOf(setting, workload).filter(({ spec }) =>
+    spec.accessModes.every((mode) => mode.startsWith("ReadWriteOnce")),
+  );
+}
+
+function claimsOf(setting: Setting, workload: string): Claim[] {
+  const namespace = setting.workloads.get(workload)?.metadata.namespace;
+  return specOf(setting, workload).volumes.flatMap(({ claimName, volumeClaimTemplate }): Claim[] => {
+    if (volumeClaimTemplate !== undefined) return [{ spec: volumeClaimTemplate.spec }];
+    if (claimName === undefined) return [];
+    const claim = setting.model.objects.find(
+      ({ kind, metadata }) =>
+        kind === "PersistentVolumeClaim" && metadata.namespace === namespace && metadata.name === claimName,
+    );
+    const shared = `persistentvolumeclaim/${namespace}/${claimName}`;
+    return claim?.kind === "PersistentVolumeClaim" ? [{ shared, spec: claim.spec }] : [];
+  });
+}

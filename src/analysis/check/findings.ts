@@ -1,0 +1,206 @@
+/** Merges the symptoms of all trials into one finding for each root cause, and ranks the findings. */
+import {
+  type Finding,
+  type Location,
+  SEVERITIES,
+  TRIAL_KINDS,
+  type TrialOutcome,
+} from "../../base/check/result.js";
+import { namePattern } from "../../base/name-pattern.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { SECOND } from "../../base/units/time.js";
+import type { Field } from "../../kube/read/field.js";
+import { topControllers } from "../../kube/rules/snapshot/workloads.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { listText, nameText } from "../../report/words.js";
+import type { CheckedCluster } from "./cluster.js";
+import { dependentFinder } from "./dependents.js";
+import type { Grouping } from "./groups.js";
+import { titleOf } from "./titles.js";
+import { findingId, type Observation, type Symptom } from "./trials/types.js";
+import type { CheckInput, CheckObjective } from "./types.js";
+
+/** A finding, before its scenario has a path. */
+export interface Merged {
+  readonly finding: Omit<Finding, "scenario" | "replay">;
+  readonly main: Symptom;
+}
+
+export function mergeSymptoms(
+  symptoms: readonly Symptom[],
+  cluster: CheckedCluster,
+  grouping: Grouping,
+  input: CheckInput,
+): Merged[] {
+  const withDependents = dependentFinder(cluster, grouping);
+  const locate = locator(cluster, input);
+  const outside = new Set(
+    cluster.model.traffic.flatMap((one) => (one.inCluster ? [] : `service/${one.namespace}/${one.service}`)),
+  );
+  const merged = [...groupedBy(symptoms, findingId)].flatMap(([id, same]): Merged[] => {
+    const ranked = same.toSorted(
+      (a, b) => severityRank(a) - severityRank(b) || compareHarm(a, b) || compareServices(a, b, outside),
+    );
+    const [main] = ranked;
+    if (main === undefined) return [];
+    const { rule, severity, workloads, trial, figures, object, likelihood } = main;
+    const subject = main.service ?? workloads[0] ?? "cluster";
+    const harmed = ranked.flatMap((one) => one.alsoDown ?? (isHarmed(one) ? (one.service ?? []) : []));
+    // The requests that a rollout drops also fail in the callers, but that does not take them down.
+    const affected = severity === "info" ? [...new Set(harmed)] : withDependents(harmed);
+    const callers = affected.filter((service) => !harmed.includes(service)).map(nameText);
+    const needs =
+      callers.length === 0
+        ? ""
+        : ` ${listText(callers)} ${callers.length === 1 ? "depends" : "depend"} on it.`;
+    const isAnywhere = !cluster.isSnapshot && workloads.length > 0 && rule !== "pinned-placement";
+    const finding = {
+      id,
+      severity,
+      rule,
+      subject,
+      workloads,
+      ...(object !== undefined && { object }),
+      affected,
+      ...locate(main),
+      title: titleOf(rule, subject, main, isAnywhere),
+      why: `${main.why}${needs}`,
+      trial,
+      figures,
+      otherTrials: worstOfEachKind(ranked).filter((one) => one.trial.kind !== trial.kind),
+      ...(likelihood && { likelihood }),
+    };
+    return [{ finding, main }];
+  });
+  const weight = ({ finding }: Merged): number => {
+    const { figures, affected, likelihood } = finding;
+    const users = affected.length + affected.filter((service) => outside.has(service)).length;
+    return (
+      users *
+      (figures.untilRepair ? OPEN_ENDED_SECONDS : figures.downSeconds) *
+      (likelihood ? likelihood.placements / likelihood.of : 1)
+    );
+  };
+  return merged.sort(
+    (a, b) =>
+      severityRank(a.main) - severityRank(b.main) ||
+      weight(b) - weight(a) ||
+      (a.finding.id < b.finding.id ? -1 : 1),
+  );
+}
+
+/** For the ranking, an outage that lasts until the repair counts as an hour. */
+const OPEN_ENDED_SECONDS = 3600;
+
+/** Returns the worst outcome of each kind of trial. */
+export function worstOfEachKind(outcomes: readonly TrialOutcome[]): TrialOutcome[] {
+  return TRIAL_KINDS.flatMap((kind) =>
+    outcomes
+      .filter(({ trial }) => trial.kind === kind)
+      .sort(compareHarm)
+      .slice(0, 1)
+      .map(({ trial, figures }) => ({ trial, figures })),
+  );
+}
+
+/** Finds the Services that recover too slowly, unless a finding of at least that severity already explains it. */
+export function missedObjectives(
+  observations: readonly Observation[],
+  symptoms: readonly Symptom[],
+  objectives: readonly CheckObjective[],
+): Symptom[] {
+  const known = groupedBy(symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
+  return objectives.flatMap(({ of, atMostUs, severity }) => {
+    const pattern = namePattern(of);
+    return observations.flatMap((one): Symptom[] => {
+      if (
+        one.service === undefined ||
+        !pattern.test(one.service) ||
+        one.figures.degradedSeconds * SECOND <= atMostUs
+      )
+        return [];
+      if (
+        known
+          .get(`${one.service} ${one.trial.kind}`)
+          ?.some((other) => severityRank(other) <= SEVERITIES.indexOf(severity))
+      )
+        return [];
+      const why = `The objective allows ${durationText(atMostUs)}.`;
+      return [{ ...one, workloads: one.involved, rule: "objective-missed", severity, why, field: [] }];
+    });
+  });
+}
+
+function isHarmed({ figures, rule }: Symptom): boolean {
+  return (
+    rule !== "drain-blocked" &&
+    rule !== "rollout-stuck" &&
+    rule !== "replacement-blocked" &&
+    figures.lowestSuccessRate < 1
+  );
+}
+
+function severityRank({ severity }: Symptom): number {
+  return SEVERITIES.indexOf(severity);
+}
+
+/** Outages of about the same length tie, so that chance does not choose between a zone and one of its nodes. */
+const SAME_OUTAGE_FACTOR = 1.25;
+
+function compareHarm(
+  { figures: a, trial: first }: TrialOutcome,
+  { figures: b, trial: second }: TrialOutcome,
+): number {
+  const open = Number(b.untilRepair || b.neverEnds) - Number(a.untilRepair || a.neverEnds);
+  if (open !== 0) return open;
+  const order: readonly string[] = TRIAL_KINDS;
+  const kinds = order.indexOf(first.kind) - order.indexOf(second.kind);
+  const isClose =
+    Math.max(a.downSeconds, b.downSeconds) <= SAME_OUTAGE_FACTOR * Math.min(a.downSeconds, b.downSeconds);
+  if (kinds !== 0 && (isClose || a.untilRepair)) return kinds;
+  return (
+    b.downSeconds - a.downSeconds || b.missingPods - a.missingPods || b.degradedSeconds - a.degradedSeconds
+  );
+}
+
+/** Of Services that suffer alike, the main one has users outside the cluster, or else the shortest name. */
+function compareServices(
+  { service: a = "" }: Symptom,
+  { service: b = "" }: Symptom,
+  outside: ReadonlySet<string>,
+): number {
+  return Number(outside.has(b)) - Number(outside.has(a)) || a.length - b.length;
+}
+
+/** Returns a function that finds the place in the user's files that a symptom points to. */
+function locator(
+  { fields, facts }: CheckedCluster,
+  { documents, settings }: CheckInput,
+): (symptom: Symptom) => Location {
+  const manifests = new Map<string, Field>([...fields].map(([object, field]) => [subjectOf(object), field]));
+  const controllerAbove = topControllers(facts.objects);
+  // A snapshot can lack a controller. Its first pod then stands for it.
+  const firstPodOf = (workload: string | undefined): Field | undefined => {
+    const pod = facts.objects.find(
+      (one) => one.kind === "Pod" && subjectOf(controllerAbove(one) ?? one) === workload,
+    );
+    return pod && manifests.get(subjectOf(pod));
+  };
+  return ({ object, workloads: [workload], field: path }) => {
+    const [node] = facts.nodes;
+    const manifest = workload === undefined ? node && fields.get(node) : manifests.get(object ?? workload);
+    let field = manifest ?? firstPodOf(workload);
+    if (field === undefined) {
+      const { document } = settings;
+      if (document === undefined) return { file: documents[0]?.file ?? "", line: 1 };
+      return { file: document.file, line: document.positionOf(["spec", "topology"]).line ?? 1 };
+    }
+    for (const step of manifest && path.length > 0 ? path : ["metadata", "name"]) {
+      const below: Field | undefined = typeof step === "string" ? field.at(step) : field.list()[step];
+      if (below?.present !== true) break;
+      field = below;
+    }
+    return { file: field.file, line: field.line() };
+  };
+}

@@ -1,0 +1,34 @@
+/** Reads the manifests or the snapshot that `seatrial check` is given. */
+import type { FileSource } from "../../kube/read/file-source.js";
+import { isWorkload } from "../../kube/rules/workload-kinds.js";
+import { findManifests } from "../../scenario/init/manifests.js";
+import { BadInput, type Warn } from "../input/bad-input.js";
+import type { CheckInput, CheckSettings } from "./types.js";
+
+export interface CheckInputOptions {
+  readonly name: string;
+  readonly settings: CheckSettings;
+  /** Fails instead of warning if a file has something that is not simulated. */
+  readonly strict?: boolean;
+  readonly warn: Warn;
+}
+
+/**
+ * `paths` are files, folders, globs or `-`, and an empty list means the current folder. Unlike `seatrial init`, this
+ * refuses an invalid manifest, because a gate that left it out would pass a change that it has not checked.
+ */
+export function readCheckInput(
+  paths: readonly string[],
+  from: FileSource,
+  { name, settings, strict = false, warn }: CheckInputOptions,
+): CheckInput {
+  const found = findManifests(paths.length === 0 ? [""] : paths, from);
+  const errors = [...found.errors, ...(strict ? found.unmodelled : [])];
+  if (errors.length > 0) throw new BadInput(errors);
+  if (!found.objects.some((object) => object.kind === "Pod" || isWorkload(object))) {
+    const message = `${paths.join(" ") || "."}: expected Kubernetes manifests with at least one workload, found none`;
+    throw new BadInput([...found.notes, message]);
+  }
+  for (const line of found.notes) warn(line);
+  return { name, documents: found.documents, settings };
+}

@@ -1,0 +1,166 @@
+/** Turns each group of workloads, or the whole cluster, into a self-contained scenario for a worker. */
+import { namePattern } from "../../base/name-pattern.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { scenarioName } from "../../scenario/init/name.js";
+import { type ClusterFacts, combined, type Fields, isFields, type Part } from "../../scenario/init/part.js";
+import { controlPlanePart } from "../../scenario/init/parts/control-plane.js";
+import { controlPlaneFlagsPart } from "../../scenario/init/parts/control-plane-flags.js";
+import { entryPointsPart } from "../../scenario/init/parts/entry-points.js";
+import { placeholdersPart } from "../../scenario/init/parts/placeholders.js";
+import { timingsPart } from "../../scenario/init/parts/timings.js";
+import { topologyPart } from "../../scenario/init/parts/topology.js";
+import { trafficPart } from "../../scenario/init/parts/traffic.js";
+import { versionPart } from "../../scenario/init/parts/version.js";
+import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.js";
+import { fullReference } from "../../scenario/scalars.js";
+import { type CheckedCluster, fieldsAt, listAt, withOwnFields } from "./cluster.js";
+import { GROUPED_KINDS, type Group } from "./groups.js";
+import { estimatedNodes, namedNodes } from "./nodes.js";
+import type { TrialJob, TrialScope } from "./trials/types.js";
+
+export interface PendingJob {
+  /** Equal for jobs with equal results. */
+  readonly key: string;
+  readonly parts: number;
+  /** Writing the manifests takes time, which a job whose results are known does not need. */
+  job(): TrialJob;
+}
+
+/** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
+const PARTS: readonly Part[] = [
+  versionPart,
+  topologyPart,
+  controlPlanePart,
+  controlPlaneFlagsPart,
+  placeholdersPart,
+  // A pod that exits at once is the worst case for a rollout, and it makes the finding independent of chance.
+  () => ({ spec: { workload: { manifests: [MANIFESTS_FOLDER], timings: [{ of: "*/*/*", stop: "0s" }] } } }),
+  timingsPart,
+  (facts) => {
+    const entryPoints = listAt(fieldsAt(entryPointsPart(facts).spec ?? {}, "network"), "entryPoints");
+    const outer = entryPoints.filter(({ kind }) => kind !== "ingress");
+    return outer.length === 0 ? {} : { spec: { network: { entryPoints: outer } } };
+  },
+  trafficPart,
+];
+
+export function jobsOf(cluster: CheckedCluster, groups: readonly Group[], exhaustive: boolean): PendingJob[] {
+  const { facts, isSnapshot, knowsNodes } = cluster;
+  const unused = unusedServices(cluster);
+  const everything = facts.given.filter(({ kind }) => kind !== "CronJob" && kind !== "NetworkPolicy");
+  const whole = (scope: TrialScope) =>
+    jobFor(cluster, everything, { name: "cluster", scope, supporting: [], unused, exhaustive });
+  if (isSnapshot) return [whole("snapshot")];
+  const objectsOf = objectFinder(facts.given);
+  const jobs = groups.flatMap(({ own, supporting }) => {
+    const objects = objectsOf([...own, ...supporting]);
+    const main = objects.find((object) => podSpecOf(object) !== undefined);
+    if (main === undefined) return [];
+    const name = scenarioName(main.metadata.name, "group");
+    return jobFor(cluster, objects, {
+      name,
+      scope: "sampled",
+      supporting,
+      unused: unused.filter((one) => own.includes(one)),
+      exhaustive,
+    });
+  });
+  return knowsNodes ? [whole("capacity"), ...jobs] : jobs;
+}
+
+/** Returns a function that lists the named objects, and those that any workload of their namespaces may need. */
+function objectFinder(given: readonly KubernetesObject[]): (names: readonly string[]) => KubernetesObject[] {
+  const controllerAbove = topControllers(given);
+  const isGrouped = (object: KubernetesObject) =>
+    GROUPED_KINDS.has(object.kind) || podSpecOf(object) !== undefined;
+  const byName = groupedBy(given.filter(isGrouped), (object) => subjectOf(controllerAbove(object) ?? object));
+  const common = groupedBy(
+    given.filter((object) => !isGrouped(object)),
+    ({ kind, metadata }) => (kind === "Namespace" ? metadata.name : metadata.namespace),
+  );
+  return (names) => {
+    const own = names.flatMap((name) => byName.get(name) ?? []);
+    const namespaces = new Set(["", ...own.map(({ metadata }) => metadata.namespace)]);
+    const hasClaims = own.some((object) =>
+      podSpecOf(object)?.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate ?? one.ephemeral),
+    );
+    const shared = [...namespaces].flatMap((namespace) => common.get(namespace) ?? []);
+    return [
+      ...shared.filter(({ kind }) => hasClaims || (kind !== "PersistentVolume" && kind !== "StorageClass")),
+      ...own,
+    ];
+  };
+}
+
+function jobFor(
+  cluster: CheckedCluster,
+  objects: readonly KubernetesObject[],
+  settings: Pick<TrialJob, "name" | "scope" | "supporting" | "unused" | "exhaustive">,
+): PendingJob {
+  const { fields, knowsNodes } = cluster;
+  const { scope } = settings;
+  const facts = scope === "sampled" ? groupFacts(cluster, objects) : cluster.facts;
+  const nodes = facts.layout === undefined ? [] : namedNodes(objects, facts.layout);
+  const guessed = combined([
+    ...PARTS.map((part) => part(facts)),
+    nodes.length === 0 ? {} : { spec: { workload: { objects: nodes } } },
+  ]);
+  const spec = withOwnFields(
+    guessed.spec,
+    ownFieldsFor(cluster, topLevelObjects(facts.objects).map(subjectOf)),
+  );
+  const raw = objects.map((object) => fields.get(object)?.value).filter(isFields);
+  const parts = scope === "sampled" ? 1 : 2 + facts.zones.length;
+  const rest = { ...settings, spec, knowsNodes, parts };
+  return {
+    key: JSON.stringify([rest, raw], (_, value: unknown) =>
+      typeof value === "bigint" ? String(value) : value,
+    ),
+    parts,
+    job: () => ({ ...rest, files: snapshotFiles({ objects, raw }, scope === "snapshot") }),
+  };
+}
+
+function groupFacts({ facts }: CheckedCluster, objects: readonly KubernetesObject[]): ClusterFacts {
+  const own = { ...facts, objects, given: objects };
+  if (facts.layout === undefined) return own;
+  return {
+    ...own,
+    layout: { ...estimatedNodes(objects), region: facts.layout.region, zones: facts.layout.zones },
+  };
+}
+
+/** Returns the user's fields and the applications' rules, without the items that concern other workloads. */
+function ownFieldsFor({ own, applicationRules }: CheckedCluster, workloads: readonly string[]): Fields {
+  const names = new Set(workloads);
+  const isPresent = (reference: unknown): boolean =>
+    typeof reference === "string" &&
+    (reference.includes("*")
+      ? workloads.some((one) => namePattern(reference).test(one))
+      : names.has(fullReference(reference)));
+  const isRelevant = ({ of }: Fields): boolean => [of].flat().some(isPresent);
+  const applications = fieldsAt(own, "applications");
+  const rules = [...applicationRules, ...listAt(applications, "rules")].filter(isRelevant);
+  return {
+    ...own,
+    applications: { ...applications, detect: false, rules },
+    workload: { timings: listAt(fieldsAt(own, "workload"), "timings").filter(isRelevant) },
+  };
+}
+
+function unusedServices({ model }: CheckedCluster): string[] {
+  const called = new Set(model.discovery?.calls.map(({ namespace, service }) => `${namespace}/${service}`));
+  const exposed = new Set(
+    model.traffic.flatMap(({ namespace, service, inCluster }) =>
+      inCluster ? [] : `${namespace}/${service}`,
+    ),
+  );
+  return (model.applications ?? [])
+    .flatMap(({ services }) => services.filter(({ endpoints }) => endpoints === "replicaLabel"))
+    .map(({ namespace, name }) => `${namespace}/${name}`)
+    .filter((name) => !called.has(name) && !exposed.has(name))
+    .map((name) => `service/${name}`);
+}

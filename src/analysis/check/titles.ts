@@ -1,0 +1,70 @@
+/** The first line of a finding. */
+import type { Figures, Trial, TrialOutcome } from "../../base/check/result.js";
+import type { RuleName } from "../../base/check/rules.js";
+import { counted } from "../../base/text-table.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
+import { nameText } from "../../report/words.js";
+
+/** `isSampled` tells that the target of the trial stands for whichever zone or node the pods happen to be on. */
+export function titleOf(
+  rule: RuleName,
+  subject: string,
+  { trial, figures }: TrialOutcome,
+  isSampled: boolean,
+): string {
+  const name = nameText(subject);
+  const when = conditionText(trial, isSampled);
+  const pods = counted(figures.missingPods, "pod");
+  switch (rule) {
+    case "drain-blocked":
+      return `draining ${isSampled ? "a node" : trial.target} never finishes because of ${name}`;
+    case "rollout-stuck":
+      return `a rollout of ${name} never finishes`;
+    case "pods-pending":
+      return `${name} has ${counted(figures.missingPods, "Pending pod")} without any failure`;
+    case "replacement-blocked":
+      return `${name} stays ${pods} short while a zone is down`;
+    case "insufficient-capacity":
+      return `the cluster has no capacity for ${pods} ${when}`;
+    case "control-plane-lost":
+      return `the control plane stops ${when}`;
+    case "objective-missed":
+      return `${name} loses requests for ${secondsText(figures.degradedSeconds)} ${when}`;
+    default:
+      if (figures.untilRepair) return `${name} is down for as long as ${lastingText(trial, isSampled)}`;
+      return `${name} ${harmText(figures)} ${when}`;
+  }
+}
+
+function lastingText({ kind, target }: Trial, isSampled: boolean): string {
+  const place = !isSampled ? target : kind === "nodeFailure" ? "one node" : "one zone";
+  return `${place} is ${kind === "zonePartition" ? "cut off" : "down"}`;
+}
+
+function harmText({ downSeconds, failedRequests }: Figures): string {
+  if (downSeconds >= 1) return `is down for ${secondsText(downSeconds)}`;
+  return failedRequests > 1 ? `drops ${counted(failedRequests, "request")}` : "drops requests";
+}
+
+function conditionText({ kind, target }: Trial, isSampled: boolean): string {
+  const [zone, node] = isSampled ? ["one zone", "one node"] : [target, target];
+  switch (kind) {
+    case "zoneOutage":
+      return `if ${zone} fails`;
+    case "zonePartition":
+      return `if ${zone} is cut off from the others`;
+    case "nodeFailure":
+      return `if ${node} fails`;
+    case "drain":
+      return `when ${node} is drained`;
+    case "rollout":
+      return "in a rollout";
+    case "start":
+      return "without any failure";
+  }
+}
+
+function secondsText(seconds: number): string {
+  return durationText(Math.round(seconds) * SECOND);
+}

@@ -1,0 +1,85 @@
+/** Measures what one trial of a run did to one target. */
+import type { Figures } from "../../../base/check/result.js";
+import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
+import { intervalsOf } from "../../../cluster/requests/success-history.js";
+import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
+import type { TimedTrial } from "./plans.js";
+import { podsAt, startedAt, type Target } from "./setting.js";
+import type { TrialRun } from "./simulator.js";
+
+/** Below this success rate a Service is completely down. */
+const DOWN_RATE = 0.005;
+const FULL_RATE = 0.9995;
+
+export function measure(run: TrialRun, timed: TimedTrial, target: Target): Figures {
+  const { trial, fromUs, untilUs } = timed;
+  const isFailure = trial.kind !== "drain" && trial.kind !== "rollout";
+  const history = target.service === undefined ? undefined : run.histories.get(target.service);
+  let [downUs, degradedUs, lowest, failed, last] = [0, 0, 1, 0, 1];
+  for (const interval of history ? intervalsOf(history, fromUs, untilUs, run.model.horizonUs) : []) {
+    const lengthUs = interval.toUs - interval.fromUs;
+    last = interval.successRate;
+    if (last < DOWN_RATE) downUs += lengthUs;
+    if (last < FULL_RATE) degradedUs += lengthUs;
+    lowest = Math.min(lowest, last);
+    failed += interval.failed;
+  }
+  const neverEnds = !isFailure && isStuck(run, timed, target);
+  return {
+    downSeconds: inSeconds(downUs),
+    degradedSeconds: inSeconds(degradedUs),
+    lowestSuccessRate: Math.round(lowest * 1000) / 1000,
+    failedRequests: Math.round(failed),
+    untilRepair: isFailure && last < DOWN_RATE,
+    neverEnds,
+    missingPods: target.backends.reduce((sum, workload) => sum + missingPods(run, timed, workload), 0),
+  };
+}
+
+/** Whether the trial took this pod's node away. */
+export function isHit(
+  { trial }: Pick<TimedTrial, "trial">,
+  pod: { readonly node: string; readonly zone: string },
+): boolean {
+  if (trial.kind === "zoneOutage" || trial.kind === "zonePartition") return pod.zone === trial.target;
+  return trial.kind !== "rollout" && pod.node === trial.target;
+}
+
+/** A DaemonSet lacks no pod, because it wants none for a node that is gone. */
+export function missingPods({ pods }: TrialRun, timed: TimedTrial, workload: string): number {
+  if (timed.trial.kind === "drain" || workloadKindOfSubject(workload)?.size === "nodes") return 0;
+  const before = startedAt(pods.get(workload), timed.fromUs);
+  const after = startedAt(pods.get(workload), timed.untilUs - 1).filter((pod) => !isHit(timed, pod));
+  return Math.max(0, before.length - after.length);
+}
+
+/** Returns the target's workloads that have a pod which a drain could not evict. */
+export function undrained(run: TrialRun, timed: TimedTrial, { backends }: Target): string[] {
+  const { trial, untilUs } = timed;
+  const isBlocked = (run.result.conditions ?? []).some(
+    (row) =>
+      row.condition === "drain" &&
+      row.of === `node/${trial.target}` &&
+      row.fromUs < untilUs - MINUTE &&
+      (row.untilUs ?? untilUs) >= untilUs,
+  );
+  if (!isBlocked) return [];
+  return backends.filter(
+    (workload) =>
+      workloadKindOfSubject(workload)?.size !== "nodes" &&
+      podsAt(run.pods.get(workload), untilUs - 1).some(
+        (pod) => pod.node === trial.target && pod.outcome !== "Terminating",
+      ),
+  );
+}
+
+function isStuck(run: TrialRun, timed: TimedTrial, target: Target): boolean {
+  if (timed.trial.kind === "drain") return undrained(run, timed, target).length > 0;
+  return (run.result.conditions ?? []).some(
+    ({ condition, of, untilUs }) => condition === "rollOut" && of === timed.trial.target && untilUs === null,
+  );
+}
+
+function inSeconds(us: Micros): number {
+  return Math.round((10 * us) / SECOND) / 10;
+}

@@ -1,0 +1,204 @@
+/** Writes trials as the fields of a scenario. Several trials share a run by taking turns. */
+import type { Trial } from "../../../base/check/result.js";
+import { DAY, formatDuration, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
+import { quantile } from "../../../engine/variates.js";
+import { toleratesTaint } from "../../../kube/api/tolerations.js";
+import { ANNOTATION_OPERATOR, TAINT_UNREACHABLE } from "../../../kube/api/well-known.js";
+import { isWorkload, managedBy, podSpecOf } from "../../../kube/rules/workload-kinds.js";
+import { combined, type Fields } from "../../../scenario/init/part.js";
+import type { Placement } from "./placement.js";
+import { type Setting, type Target, zoneOf } from "./setting.js";
+
+/** The default toleration and the forced detach of a volume take 11 minutes together. */
+const OUTAGE_BASE_US = 15 * MINUTE;
+const DEFAULT_TOLERATION_US = 5 * MINUTE;
+/** The time between two trials of a run, in which the cluster returns to its former state. */
+const PAUSE_US = 10 * MINUTE;
+/** How long a node is off in an upgrade. It then needs time to boot. */
+const REBOOT_US = MINUTE;
+
+/** A trial, and the targets whose outcome it shows. */
+export interface PlannedTrial {
+  readonly trial: Trial;
+  readonly targets: readonly Target[];
+}
+
+export interface TimedTrial extends PlannedTrial {
+  readonly fromUs: Micros;
+  readonly untilUs: Micros;
+  readonly replay: Fields;
+}
+
+export interface RunPlan {
+  readonly fields: Fields;
+  readonly trials: readonly TimedTrial[];
+}
+
+/** Plans one run in which the trials follow each other. The replay of each has only that trial. */
+export function inTurn(setting: Setting, placement: Placement, trials: readonly PlannedTrial[]): RunPlan {
+  const { warmUpUs } = setting;
+  const parts: Fields[] = [];
+  let nextUs = warmUpUs + MINUTE;
+  const timed = trials.map((planned): TimedTrial => {
+    const [fromUs, lengthUs, firstUs] = [nextUs, lengthOf(setting, placement, planned), warmUpUs + MINUTE];
+    nextUs += lengthUs + PAUSE_US + warmUpUs;
+    const isLast = planned === trials.at(-1);
+    parts.push(fieldsOf(setting, planned.trial, fromUs, isLast ? undefined : lengthUs));
+    const alone = fieldsOf(setting, planned.trial, firstUs, undefined);
+    const replay = runFields(setting, placement, [alone], firstUs + lengthUs);
+    return { ...planned, fromUs, untilUs: fromUs + lengthUs, replay };
+  });
+  return { fields: runFields(setting, placement, parts, timed.at(-1)?.untilUs ?? nextUs), trials: timed };
+}
+
+/** The fields of a run that upgrades these nodes, each as soon as the one before it is back. */
+export function rollingUpgrade(setting: Setting, placement: Placement, nodes: readonly string[]): Fields {
+  const atUs = setting.warmUpUs + MINUTE;
+  const steps = nodes.map((node) => ({ upgrade: { nodes: { node }, takes: formatDuration(REBOOT_US) } }));
+  const actors = [{ name: "upgrade", at: formatDuration(atUs), do: steps }];
+  const lengthUs = nodes.length * (5 * MINUTE) + upgradeWaitUs(setting, placement, nodes);
+  return runFields(setting, placement, [{ actors }], atUs + lengthUs);
+}
+
+/** Whether a change to the workload's template replaces its pods, without a person or an operator. */
+export function rollsOut({ workloads }: Setting, name: string): boolean {
+  const object = workloads.get(name);
+  if (object === undefined || !isWorkload(object)) return false;
+  const deployment = managedBy("Deployment", object);
+  if (deployment !== undefined) return !deployment.paused;
+  if (ANNOTATION_OPERATOR in object.metadata.annotations) return false;
+  const set = managedBy("StatefulSet", object);
+  if (set !== undefined)
+    return set.updateStrategy === "RollingUpdate" && set.members === undefined && (set.partition ?? 0) === 0;
+  return managedBy("DaemonSet", object)?.updateStrategy === "RollingUpdate";
+}
+
+function runFields(
+  setting: Setting,
+  placement: Placement,
+  parts: readonly Fields[],
+  horizonUs: Micros,
+): Fields {
+  const times = { warmUp: formatDuration(setting.warmUpUs), horizon: formatDuration(horizonUs) };
+  return combined([times, placement.fields, ...parts].map((spec) => ({ spec }))).spec;
+}
+
+const ROLLOUT_KEYS: Readonly<Record<string, string>> = { statefulset: "statefulSet", daemonset: "daemonSet" };
+
+/** Without `lengthUs`, the trial lasts until the end of the run. */
+function fieldsOf(
+  setting: Setting,
+  { kind, target }: Trial,
+  atUs: Micros,
+  lengthUs: Micros | undefined,
+): Fields {
+  const at = formatDuration(atUs);
+  const when = { at, ...(lengthUs !== undefined && { for: formatDuration(lengthUs) }) };
+  switch (kind) {
+    case "start":
+      return {};
+    case "zoneOutage":
+      return { failures: [{ kind: "power", scope: { zone: target }, ...when }] };
+    case "zonePartition":
+      return {
+        failures: [{ kind: "isolate", scope: { zone: target }, ...when }],
+        workload: { traffic: trafficOutside(setting, target) },
+      };
+    case "nodeFailure":
+      return { failures: [{ kind: "power", scope: { node: target }, ...when }] };
+    case "drain": {
+      const name = `drain-${atUs / SECOND}`;
+      const end = (afterUs: Micros) => ({
+        name: `un${name}`,
+        at: formatDuration(atUs + afterUs),
+        do: [{ uncordon: { node: target } }],
+      });
+      const start = { name, at, do: [{ drain: { node: target } }] };
+      return { actors: lengthUs === undefined ? [start] : [start, end(lengthUs)] };
+    }
+    case "rollout": {
+      const [prefix = "", ...name] = target.split("/");
+      const key = ROLLOUT_KEYS[prefix] ?? "deployment";
+      return { workload: { rollouts: [{ at, [key]: name.join("/"), change: "template" }] } };
+    }
+  }
+}
+
+/**
+ * The clients inside a partitioned zone lose most requests whatever the manifests say. A partition is therefore
+ * judged by the clients outside it.
+ */
+function trafficOutside({ model, zones }: Setting, cut: string): Fields[] {
+  const others = zones.filter((zone) => zone !== cut);
+  return model.traffic.map(({ namespace, service, ratePerSecond, inCluster }) => {
+    const rate = ratePerSecond.reduce((sum, one) => sum + one, 0) / others.length;
+    const from = Object.fromEntries(others.map((zone) => [zone, `${Number(rate.toFixed(3))}/s`]));
+    return { service: `${namespace}/${service}`, from, ...(inCluster && { inCluster }) };
+  });
+}
+
+/** Long enough for everything that Kubernetes does by itself. What is still missing then stays missing. */
+function lengthOf(setting: Setting, placement: Placement, { trial, targets }: PlannedTrial): Micros {
+  const { model, nodes, warmUpUs } = setting;
+  const involved = [...new Set(targets.flatMap((target) => target.involved))];
+  if (trial.kind === "drain") return upgradeWaitUs(setting, placement, [trial.target]);
+  if (trial.kind === "rollout") {
+    const pods = placement.pods.get(trial.target)?.length ?? 0;
+    return PAUSE_US + pods * replacementUs(setting, trial.target);
+  }
+  const lost =
+    trial.kind === "nodeFailure" ? 1 : nodes.filter((node) => zoneOf(model, node) === trial.target).length;
+  const evictionsUs = (lost / Math.max(0.01, model.controlPlane.controllerManager.nodeEvictionRate)) * SECOND;
+  // Pods that stay for more than a day count as never evicted.
+  const toleratedUs = involved
+    .map((name) => tolerationSeconds(setting, name) * SECOND)
+    .reduce((longest, us) => (us <= DAY ? Math.max(longest, us) : longest), 0);
+  const extraUs = Math.max(0, toleratedUs - DEFAULT_TOLERATION_US);
+  return Math.ceil((OUTAGE_BASE_US + warmUpUs + evictionsUs + extraUs) / MINUTE) * MINUTE;
+}
+
+/** An upper bound on how long the drains of these nodes wait for budgets that allow one disruption at a time. */
+function upgradeWaitUs(setting: Setting, { pods }: Placement, nodes: readonly string[]): Micros {
+  const longestUs = new Map(nodes.map((node) => [node, 0]));
+  for (const [workload, locations] of pods) {
+    const stepUs = replacementUs(setting, workload);
+    const counts = new Map<string, number>();
+    for (const { node } of locations) counts.set(node, (counts.get(node) ?? 0) + 1);
+    for (const [node, count] of counts) {
+      const before = longestUs.get(node);
+      // Pods from nodes that were drained earlier may have joined them.
+      if (before !== undefined) longestUs.set(node, Math.max(before, (2 * count + 1) * stepUs));
+    }
+  }
+  return [...longestUs.values()].reduce((sum, one) => sum + one, PAUSE_US);
+}
+
+/** An upper bound on the time to replace one pod, in whole minutes. */
+function replacementUs({ workloads, start }: Setting, name: string): Micros {
+  const object = workloads.get(name);
+  const graceSeconds = (object && podSpecOf(object)?.terminationGracePeriodSeconds) ?? 0;
+  const minReadySeconds = object !== undefined && "minReadySeconds" in object ? object.minReadySeconds : 0;
+  const startUs = (start.pods.get(name) ?? []).reduce(
+    (longest, { createdUs, readyUs }) => Math.max(longest, (readyUs ?? 0) - createdUs),
+    0,
+  );
+  // The pods of a snapshot did not start in the run, so their probes stand in for the measured time.
+  const probeSeconds = ((object && podSpecOf(object)?.containers) ?? [])
+    .flatMap(({ startupProbe, readinessProbe }) => [startupProbe, readinessProbe])
+    .reduce((sum, probe) => sum + (probe ? probe.initialDelaySeconds + probe.periodSeconds : 0), 0);
+  const measured = start.model.kubelet.timings?.get(name);
+  const measuredUs = measured
+    ? quantile(measured.start.sandboxUs, 0.99) + (measured.readyUs ? quantile(measured.readyUs, 0.99) : 0)
+    : 0;
+  const readyUs = Math.max(startUs, measuredUs + probeSeconds * SECOND);
+  return Math.ceil((readyUs + (graceSeconds + minReadySeconds) * SECOND) / MINUTE + 1) * MINUTE;
+}
+
+/** How long the pods stay on an unreachable node. It is Infinity if they are never evicted. */
+export function tolerationSeconds({ workloads }: Setting, name: string): number {
+  const object = workloads.get(name);
+  const taint = { key: TAINT_UNREACHABLE, value: "", effect: "NoExecute" } as const;
+  // The taint manager uses the first toleration that matches.
+  const toleration = (object && podSpecOf(object))?.tolerations.find((one) => toleratesTaint(one, taint));
+  return toleration === undefined ? 0 : (toleration.tolerationSeconds ?? Number.POSITIVE_INFINITY);
+}

@@ -1,0 +1,114 @@
+/** What the trials of one job know about its cluster after the pods have started without any failure. */
+import type { UncheckedService } from "../../../base/check/result.js";
+import type { PodRow } from "../../../base/metrics/replication.js";
+import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
+import type { Model } from "../../../cluster/model.js";
+import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { topLevelObjects } from "../../../kube/rules/snapshot/workloads.js";
+import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import type { TopologyNode } from "../../../topology/topology.js";
+import { causeSentence } from "./causes.js";
+import type { Simulator, TrialRun } from "./simulator.js";
+import type { TrialJob } from "./types.js";
+
+/** Pods get this long to become Ready. It is idle for most of the time, which costs nothing. */
+export const START_HORIZON = "3h";
+/** A Service with a lower success rate than this without any failure cannot be checked. */
+const HEALTHY_SUCCESS_RATE = 0.99;
+
+export interface Target {
+  /** `service/NAMESPACE/NAME`, or undefined for a workload that no checked Service selects. */
+  readonly service?: string;
+  /** The workloads that the Service selects. */
+  readonly backends: readonly string[];
+  readonly application?: ApplicationModel;
+  /** Every workload whose pods decide the outcome: the backends, the other members and the operator. */
+  readonly involved: readonly string[];
+}
+
+export interface Setting {
+  readonly job: TrialJob;
+  readonly model: Model;
+  readonly start: TrialRun;
+  /** The workloads and bare pods, by name. */
+  readonly workloads: ReadonlyMap<string, KubernetesObject>;
+  readonly targets: readonly Target[];
+  readonly unchecked: readonly UncheckedService[];
+  /** The nodes that are up, and the names of their zones. */
+  readonly nodes: readonly TopologyNode[];
+  readonly zones: readonly string[];
+  /** When the trials begin. */
+  readonly warmUpUs: Micros;
+}
+
+export function settingOf(job: TrialJob, simulator: Simulator): Setting {
+  const model = simulator.compile({ horizon: START_HORIZON });
+  const start = simulator.run(model);
+  const owners = topLevelObjects(model.objects).filter((object) => podSpecOf(object) !== undefined);
+  const workloads = new Map(owners.map((object) => [subjectOf(object), object]));
+  const down = new Set(model.downNodes);
+  const nodes = model.topology.nodes.filter(({ id, joinsAtUs }) => !down.has(id) && joinsAtUs === undefined);
+  const zones = [...new Set(nodes.map((node) => zoneOf(model, node)))];
+  const readyUs = start.result.pods.reduce((latest, pod) => Math.max(latest, pod.readyUs ?? 0), 0);
+  const servingUs = [...start.histories.values()].reduce(
+    (latest, { atUs }) => Math.max(latest, atUs.at(-1) ?? 0),
+    0,
+  );
+  // Other placements start with other random delays, so they get a margin.
+  const warmUpUs = Math.ceil((1.25 * Math.max(readyUs, servingUs) + 90 * SECOND) / MINUTE) * MINUTE;
+  return { job, model, start, workloads, nodes, zones, warmUpUs, ...targetsOf(job, start, workloads) };
+}
+
+export function zoneOf({ topology }: Model, { centre }: TopologyNode): string {
+  return topology.centres[centre]?.name ?? "";
+}
+
+/** Returns the pods that existed at a time. */
+export function podsAt(pods: readonly PodRow[] | undefined, atUs: Micros): PodRow[] {
+  return (pods ?? []).filter(
+    ({ createdUs, endedUs }) => createdUs <= atUs && (endedUs === null || endedUs > atUs),
+  );
+}
+
+/** Returns the pods that had become Ready by a time, and still existed. */
+export function startedAt(pods: readonly PodRow[] | undefined, atUs: Micros): PodRow[] {
+  return podsAt(pods, atUs).filter(({ readyUs }) => readyUs !== null && readyUs <= atUs);
+}
+
+function targetsOf(
+  { supporting, unused }: TrialJob,
+  start: TrialRun,
+  workloads: Setting["workloads"],
+): Pick<Setting, "targets" | "unchecked"> {
+  const { model, result, histories } = start;
+  const applications = new Map(
+    model.applications?.flatMap((one) => one.members.map(({ workload }) => [workload, one] as const)),
+  );
+  const targetFor = (backends: readonly string[]): Target => {
+    const application = backends.map((one) => applications.get(one)).find((one) => one !== undefined);
+    if (application === undefined) return { backends, involved: backends };
+    const members = application.members.map(({ workload }) => workload);
+    return {
+      backends,
+      application,
+      involved: [...new Set([...backends, ...members, ...application.operators])],
+    };
+  };
+  const targets: Target[] = [];
+  const unchecked: UncheckedService[] = [];
+  for (const [service, { successRates }] of histories) {
+    if (unused.includes(service)) continue;
+    if ((successRates.at(-1) ?? 0) >= HEALTHY_SUCCESS_RATE) {
+      targets.push({ service, ...targetFor(result.backends?.[service] ?? []) });
+    } else {
+      const cause = causeSentence(result, service, model.horizonUs - SECOND, model.horizonUs);
+      unchecked.push({ service, reason: `it does not serve even without a failure: ${cause}` });
+    }
+  }
+  const covered = new Set([...supporting, ...targets.flatMap(({ backends }) => backends)]);
+  const others = [...workloads.keys()].filter(
+    (name) => !covered.has(name) && start.pods.get(name)?.some(({ outcome }) => outcome === "Ready"),
+  );
+  return { targets: [...targets, ...others.map((name) => targetFor([name]))], unchecked };
+}

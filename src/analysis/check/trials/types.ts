@@ -1,0 +1,62 @@
+/** What a worker needs to run the trials of one group of workloads, and what it returns. */
+import type { Finding, TrialOutcome, UncheckedService } from "../../../base/check/result.js";
+import type { TextFile } from "../../../kube/read/texts.js";
+import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import type { Fields } from "../../../scenario/init/part.js";
+
+/**
+ * - `sampled`: a group of workloads by itself, on the placements that the scheduler can produce.
+ * - `snapshot`: a whole cluster, on its real placement.
+ * - `capacity`: a whole cluster on one placement, only to see whether the nodes and the control plane suffice.
+ */
+export type TrialScope = "sampled" | "snapshot" | "capacity";
+
+export interface TrialJob {
+  readonly name: string;
+  readonly scope: TrialScope;
+  /** The `spec` of a scenario without trials, and its manifests. */
+  readonly spec: Fields;
+  readonly files: readonly TextFile[];
+  /** The workloads that belong to another group, and are only present because these workloads need them. */
+  readonly supporting: readonly string[];
+  /** Read-only Services that nothing is known to use. They have no pod after a failover between two members. */
+  readonly unused: readonly string[];
+  readonly knowsNodes: boolean;
+  /** The number of jobs among which the trials are divided. */
+  readonly parts: number;
+  /** Runs every trial, each by itself. Tests compare this with the pruned set. */
+  readonly exhaustive: boolean;
+}
+
+/** What a trial did to one Service, or to a workload that has none. */
+export interface Observation extends TrialOutcome {
+  readonly service?: string;
+  /** The workloads whose pods decide the outcome. */
+  readonly involved: readonly string[];
+  /** The fields that repeat the trial when they are added to the job's `spec`. */
+  readonly replay: Fields;
+}
+
+/** A root cause, as far as one trial shows it. */
+export interface Diagnosis extends Pick<Finding, "rule" | "severity" | "workloads" | "why" | "object"> {
+  /** The field to look at, in `object` if that is set and otherwise in the first workload. */
+  readonly field: YamlPath;
+}
+
+export interface Symptom extends Observation, Diagnosis, Pick<Finding, "likelihood"> {
+  /** Other Services that lose requests, for a cause that concerns the whole cluster. */
+  readonly alsoDown?: readonly string[];
+}
+
+export interface TrialResults {
+  readonly symptoms: readonly Symptom[];
+  readonly observations: readonly Observation[];
+  readonly checked: readonly string[];
+  readonly unchecked: readonly UncheckedService[];
+  readonly rolledOut: number;
+  readonly runs: number;
+}
+
+export function findingId({ rule, workloads }: Pick<Diagnosis, "rule" | "workloads">): string {
+  return `${rule}:${workloads[0] ?? "cluster"}`;
+}

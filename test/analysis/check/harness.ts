@@ -1,0 +1,28 @@
+/** Checks manifests in memory, in the test's own thread. */
+import { createAssessor } from "../../../src/analysis/check/assess.js";
+import { readCheckInput } from "../../../src/analysis/check/input.js";
+import type { Assessment, CheckSettings } from "../../../src/analysis/check/types.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { manifestText } from "../../../tools/generators/applications.js";
+
+type Manifest = Record<string, unknown>;
+
+export interface AssessOptions extends Partial<CheckSettings> {
+  readonly exhaustive?: boolean;
+}
+
+export function assessed(
+  manifests: readonly Manifest[] | string,
+  { exhaustive = false, ...own }: AssessOptions = {},
+): Promise<Assessment> {
+  const text = typeof manifests === "string" ? manifests : manifestText(manifests);
+  const files = withTexts(NO_FILES, "", [{ path: "app.yaml", text }]);
+  const settings = { cluster: {}, objectives: [], ...own };
+  const input = readCheckInput(["app.yaml"], files, { name: "test", settings, warn: () => {} });
+  return createAssessor({ out: "out", runner: { workers: 0 }, exhaustive })(input);
+}
+
+/** Returns `SEVERITY ID` for each finding, sorted. */
+export function verdicts({ findings }: Assessment): string[] {
+  return findings.map(({ severity, id }) => `${severity} ${id}`).sort();
+}
