@@ -2,7 +2,7 @@
  * Renders a report as one self-contained HTML file. The file holds the verdict and the summary as static text,
  * and a script that replaces this text with the interactive page. All text from the user's files is escaped.
  */
-import type { ReportBase, ReportData } from "./data/report.js";
+import type { LargeNumber, ReportBase, ReportData } from "./data/report.js";
 import { STATUS_LABELS } from "./summary/prose.js";
 
 /** Blocks all network requests, whatever text the page contains. */
@@ -41,10 +41,14 @@ function staticText({ name, verdict, text }: ReportBase): string {
     elements("p", [name, question]),
     elements("h1", [label === "" ? headline : `${label}: ${headline}`]),
     elements("p", [detail]),
-    list(numbers.map(({ label: title, value, notes }) => [`${title}: ${value}`, ...notes].join("; "))),
+    list(numbers.map(numberText)),
     elements("p", text),
     list(assumptions.map((assumption) => `Assumed: ${assumption}`)),
   ].join("");
+}
+
+function numberText({ label, subject, value, notes }: LargeNumber): string {
+  return [`${label}${subject === undefined ? "" : `, ${subject}`}: ${value}`, ...notes].join("; ");
 }
 
 /** Escapes text for use in element content or in a double-quoted attribute. */

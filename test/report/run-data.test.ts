@@ -3,17 +3,17 @@ import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { SECOND } from "../../src/base/units/time.js";
+import { runVerdict } from "../../src/report/data/run.js";
 import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
 import { isolationResults, pendingGroups } from "../../src/report/data/run-facts.js";
 import { resultTables } from "../../src/report/data/run-tables.js";
-import { scenarioVerdict } from "../../src/report/data/verdict.js";
 import type { ReportInput } from "../../src/report/report-input.js";
 import { PolicyResults } from "../../src/report/summary/spread.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
 
 function numbersOf(input: ReportInput) {
-  return scenarioVerdict(summaryOf(input), input).numbers;
+  return runVerdict({ input, summary: summaryOf(input) }).numbers;
 }
 
 function tableOf(input: ReportInput, title: string) {
@@ -27,16 +27,18 @@ describe("an outage in two of five runs", () => {
   it("gives the large numbers of the worst run, and no green for an objective that is met only on average", () => {
     expect(numbersOf(input).slice(0, 2)).toEqual([
       {
-        label: "Lowest success rate of shop/cart",
+        label: "Recovery time (RTO)",
+        subject: "shop/cart",
+        value: "6m 27s",
+        notes: ["worst of 5, median 1m", "objective ≤ 4m", "missed in 2 of 5 runs"],
+        health: "degraded",
+      },
+      {
+        label: "Lowest success rate",
+        subject: "shop/cart",
         value: "0 %",
         notes: ["worst of 5, median 67 %"],
         health: "down",
-      },
-      {
-        label: "Recovery time (RTO) of shop/cart",
-        value: "6m 27s",
-        notes: ["worst of 5, median 1m", "objective at most 4m, missed in 2 of 5"],
-        health: "degraded",
       },
     ]);
     expect(tableOf(input, "Objectives")?.rows[0]).toContainEqual({
@@ -63,15 +65,40 @@ describe("an objective that every run meets", () => {
   const runs = [0, 1].map((replication) => runOf(replication, [{ name: "cart", seconds: 60, low: 0.5 }]));
 
   it("is green only if the user chose it", () => {
-    expect(numbersOf(inputOf(runs, [RTO]))[1]?.health).toBe("ok");
+    expect(numbersOf(inputOf(runs, [RTO]))[0]?.health).toBe("ok");
     const assumptions = [
       { text: "recovery within 4m", file: "/home/shop/s.yaml", line: 9, field: "objectives" },
     ];
     const input = inputOf(runs, [RTO], { assumptions });
-    const verdict = scenarioVerdict(summaryOf(input), input);
+    const verdict = runVerdict({ input, summary: summaryOf(input) });
     expect(verdict).toMatchObject({ status: "none", assumptions: ["recovery within 4m (s.yaml:9)"] });
     expect(verdict.numbers.filter(({ health }) => health !== undefined)).toEqual([]);
     expect(tableOf(input, "Objectives")?.rows[0]).toContainEqual({ text: "met", health: "unknown" });
+  });
+});
+
+describe("the verdict", () => {
+  it("shows a long time without an etcd leader, as a lower bound if the run ended first", () => {
+    const row = {
+      of: "etcd",
+      condition: "noLeader",
+      cause: "quorumLost",
+      amount: 1,
+      unit: "times",
+      detail: "",
+    } as const;
+    const numbersWith = (untilUs: number | null) =>
+      numbersOf(inputOf([runOf(0, [], { conditions: [{ ...row, fromUs: 60 * SECOND, untilUs }] })]));
+    expect(numbersWith(null)).toEqual([
+      { label: "etcd without a leader", value: "> 19m", notes: [], health: "down" },
+    ]);
+    expect(numbersWith(62 * SECOND)).toEqual([]);
+  });
+
+  it("says so if the scenario has policies that were not simulated", () => {
+    const input = inputOf(SOMETIMES_DOWN);
+    const { detail } = runVerdict({ input, summary: summaryOf(input), skippedPolicies: 2 });
+    expect(detail).toContain("This is policy default only; seatrial compare runs all 3.");
   });
 });
 
@@ -113,17 +140,17 @@ describe("Pending pods", () => {
     detail: `0/9 nodes are available: ${reason}.`,
   });
 
-  it("are counted by reason, in the run that has the most", () => {
+  it("are counted by their reasons in any order, in the run that has the most", () => {
     const conditions = [
       pending("a", 4, "9 Insufficient memory"),
-      pending("b", 2, "9 Insufficient cpu"),
-      pending("c", 3, "9 Insufficient cpu"),
+      pending("b", 2, "3 Insufficient cpu, 6 Insufficient pods"),
+      pending("c", 3, "1 Insufficient pods, 8 Insufficient cpu"),
     ];
     const runs = [runOf(0, [], { conditions: conditions.slice(1) }), runOf(1, [], { conditions })];
     expect(pendingGroups(runs)).toMatchObject({
       replication: 1,
       groups: [
-        { reason: "Insufficient cpu", pods: 5, workloads: ["c", "b"] },
+        { reason: "Insufficient cpu, pods", pods: 5, workloads: ["c", "b"] },
         { reason: "Insufficient memory", pods: 4, workloads: ["a"] },
       ],
     });

@@ -25,7 +25,7 @@ import type { ExperimentInputOptions } from "../input/options.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../input/provenance.js";
 import { type ExperimentInputs, writeResult } from "../results/csv.js";
 import { unmeasuredWarnings } from "../results/rankings.js";
-import { runRenderer } from "../results/rendered-runs.js";
+import { renderRun } from "../results/rendered-runs.js";
 import { reportInputOf } from "../results/report-input.js";
 import { reportFile } from "../results/report-page.js";
 import type { RenderedRun } from "../results/scenario-tables.js";
@@ -53,6 +53,7 @@ export interface ScenarioDetails {
   readonly inputs: ExperimentInputs;
   /** Warnings about the input files. */
   readonly warnings: readonly string[];
+  readonly skippedPolicies: number;
 }
 
 interface Setup {
@@ -64,10 +65,15 @@ interface Setup {
   readonly warnings: readonly string[];
   readonly repeat: RepeatOptions;
   readonly nodes: readonly NodePoolCount[];
+  /** The number of the scenario's policies that `run` left out by default. Older shards lack it. */
+  readonly skippedPolicies?: number;
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
-  evaluate({ scenario, question, objectives, inputs, warnings, repeat, nodes }, outcomes) {
+  evaluate(
+    { scenario, question, objectives, inputs, warnings, repeat, nodes, skippedPolicies = 0 },
+    outcomes,
+  ) {
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
       repeatCommand(repeat, run, nodes),
     );
@@ -78,7 +84,16 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     );
     const { model, eventsOf } = scenario;
     const runWarnings = result.replications.flatMap((run) => run.warnings);
-    const details: ScenarioDetails = { kind: "Scenario", result, model, answer, report, inputs, warnings };
+    const details: ScenarioDetails = {
+      kind: "Scenario",
+      result,
+      model,
+      answer,
+      report,
+      inputs,
+      warnings,
+      skippedPolicies,
+    };
     return {
       details,
       verdicts,
@@ -99,13 +114,22 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
 
-export function runReport({ result, model, answer, report, inputs, warnings }: ScenarioDetails): RunReport {
+export function runReport({
+  result,
+  model,
+  answer,
+  report,
+  inputs,
+  warnings,
+  skippedPolicies,
+}: ScenarioDetails): RunReport {
   const pools = model.autoscaling?.nodes?.groups ?? [];
   return runReportOf({
     input: report,
     summary: answer,
     runs: result.replications,
     warnings,
+    skippedPolicies,
     files: inputs.files,
     command: (replication) =>
       replication === undefined ? inputs.command : replicationCommand(inputs, replication),
@@ -135,6 +159,8 @@ export async function openScenarioExperiment(
       ? planRuns(scenario.policies.length, scenario.replications)
       : scenario.policies.map((_, policyIndex) => ({ policyIndex, replication }));
   checkSeriesMemory(file, scenario.model, runs.length);
+  const isDefaultChoice = options.policy === undefined && variant === undefined;
+  const ownPolicies = isDefaultChoice ? (opened.parsed.scenario.spec.policies?.length ?? 0) : 0;
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
   return {
     kind: SCENARIO,
@@ -147,8 +173,9 @@ export async function openScenarioExperiment(
       warnings,
       repeat: repeatOptions(opened),
       nodes,
+      skippedPolicies: Math.max(0, ownPolicies - opened.policies.length),
     },
-    plan: scenarioPlan(withPlayback(scenario), runs, runRenderer()),
+    plan: scenarioPlan(withPlayback(scenario), runs, renderRun),
     source: {
       command: "compare",
       entryFiles: [opened.parsed.file],

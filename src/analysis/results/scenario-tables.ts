@@ -1,6 +1,6 @@
 /** The result tables of a scenario. docs/reference/output-files.md explains every column. */
 import type { StageSpan } from "../../base/metrics/recovery-breakdown.js";
-import type { CompactRun, PodRow, Replication } from "../../base/metrics/replication.js";
+import type { CompactRun, Replication } from "../../base/metrics/replication.js";
 import { STAGES } from "../../base/metrics/replication.js";
 import type { CompactResult, ExperimentResult } from "../runner/experiment.js";
 import {
@@ -24,8 +24,6 @@ export const QUEUES_FILE = "queues.csv";
 export interface RenderedRun extends CompactRun {
   /** The chunks of CSV for each file. */
   readonly csv: ReadonlyMap<string, readonly string[]>;
-  /** The run's pods as objects. They are kept only if the HTML report may draw this run's placement chart. */
-  readonly pods?: readonly PodRow[];
 }
 
 export type WritableRun = Replication | RenderedRun;

@@ -36,6 +36,8 @@ export interface VerdictData {
 
 export interface LargeNumber {
   readonly label: string;
+  /** What the number is about, such as a Service. */
+  readonly subject?: string;
   /** Formatted, with its unit. */
   readonly value: string;
   /** Short lines below the value, such as `median 1m 00s`. */

@@ -1,9 +1,9 @@
 /** Results of one policy that both the first screen and the tables of the report show. */
-import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
+import { shortReason } from "../playback/map-data.js";
 import type { ReportInput } from "../report-input.js";
 import { isHarmed, isUnrecovered } from "../summary/services.js";
 import { type PolicyResults, runValueText } from "../summary/spread.js";
@@ -16,9 +16,15 @@ export function serviceState(service: ServiceRow): { health: Health; text: strin
   if (service.successRate === null) return { health: "unknown", text: "no requests" };
   if (!isHarmed(service)) return { health: "ok", text: "available" };
   if (isUnrecovered(service)) return { health: "down", text: "not recovered" };
-  return service.outageRuns > 0
-    ? { health: "down", text: "outage" }
-    : { health: "degraded", text: "degraded" };
+  return hadOutage(service) ? { health: "down", text: "outage" } : { health: "degraded", text: "degraded" };
+}
+
+/** An overloaded Service can answer a vanishing fraction of its requests, which is shown as 0 %. */
+const OUTAGE_RATE_MAX = 5e-6;
+
+/** Whether a Service answered no requests at some time in some run. */
+export function hadOutage({ lowestSuccess }: ServiceRow): boolean {
+  return lowestSuccess !== null && lowestSuccess.worst.value < OUTAGE_RATE_MAX;
 }
 
 export interface RuleResult {
@@ -68,15 +74,21 @@ export function pendingGroups(runs: ReportInput["runs"]): { replication: number;
     .sort((a, b) => total(b.rows) - total(a.rows));
   const byReason = groupedBy(
     rows.toSorted((a, b) => b.amount - a.amount),
-    ({ facts, detail }) => pendingReasonText(facts?.filterMessage ?? detail),
+    ({ facts, detail }) => reasonsOf(facts?.filterMessage ?? detail),
   );
   const groups = [...byReason].map(([reason, same]) => ({
-    reason: reason || "no scheduling attempt was made",
+    reason: shortReason(reason) || "no scheduling attempt was made",
     pods: total(same),
     workloads: [...new Set(same.map(({ of }) => nameText(of)))],
     message: same[0]?.detail ?? "",
   }));
   return { replication, groups: groups.sort((a, b) => b.pods - a.pods) };
+}
+
+/** The scheduler orders the reasons by their node counts, so the same set of reasons comes in many orders. */
+function reasonsOf(message: string): string {
+  const [, ...reasons] = message.replace(/\.$/, "").split(/(?: nodes are available:|,) \d+ /);
+  return reasons.length === 0 ? message : sortTexts(reasons).join("; ");
 }
 
 export interface QueueResult {

@@ -2,6 +2,7 @@
  * Chooses what the panel beside the topology shows until the reader selects something. Together with the verdict
  * it answers the scenario's question, so the blocks that the scenario is about come first.
  */
+import { METRICS } from "../../base/metrics/metric-table.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import type { Selection } from "../playback/selection.js";
 import { isHarmed } from "../summary/services.js";
@@ -59,15 +60,17 @@ export function highlightsOf({ summary, results, runs, causes, breakdowns }: Sou
   const hasHarm = summary.services.some(isHarmed);
   const services = block(`Services${worst}`, summary.services.map(serviceRow));
   const failures = block(
-    "Most affected Service by failure",
+    "Failures, most affected Service",
     summary.failures.map((harm) => ({ ...serviceRow(harm), label: harm.failure })),
   );
+  const replicas = block(`Replicas${median}`, replicaRows(results));
   const findings = sentences("Findings", summary.findings.slice(0, FINDINGS_MAX));
   const stages = breakdowns.flatMap(stageBlock);
   const capacity = [
     ...block(`Mean wait for admission${worst}`, queueRows(results, runs)),
+    ...(summary.services.length > 0 ? [] : block(`Waiting${worst}`, waitRows(results))),
     ...block(`Node pools${median}`, poolRows(results)),
-    ...block(`Requested at the peak${median}`, allocationRows(results)),
+    ...block(`Allocation${median}`, allocationRows(results)),
     ...block(`Pending at the end${worst}`, pendingRows(results)),
   ];
   const rules = isolationResults(results).map(({ rule, text, health }) => ({
@@ -77,8 +80,10 @@ export function highlightsOf({ summary, results, runs, causes, breakdowns }: Sou
   }));
   return [
     ...block(`Isolation rules${worst}`, rules, RULES_MAX),
-    ...(hasHarm ? [...services, ...causeBlock(causes), ...failures, ...stages, ...findings] : []),
-    ...(!hasHarm && summary.services.length > 0 ? [...findings, ...stages, ...services] : []),
+    ...(hasHarm
+      ? [...services, ...causeBlocks(summary, causes), ...failures, ...replicas, ...stages, ...findings]
+      : []),
+    ...(!hasHarm && summary.services.length > 0 ? [...findings, ...replicas, ...stages, ...services] : []),
     ...capacity,
     ...(summary.services.length === 0 ? [...stages, ...findings] : []),
   ];
@@ -88,7 +93,7 @@ function block(title: string, rows: readonly HighlightRow[], max = ROWS_MAX): Hi
   if (rows.length === 0) return [];
   const shown = rows.length > max + 1 ? rows.slice(0, max) : rows;
   const more = rows.length - shown.length;
-  return [{ title, rows: shown, sentences: more === 0 ? [] : [`${more} more are in the table below.`] }];
+  return [{ title, rows: shown, sentences: more === 0 ? [] : [`${more} more below`] }];
 }
 
 function sentences(title: string, texts: readonly string[]): Highlight[] {
@@ -99,7 +104,7 @@ function serviceRow(service: ServiceRow): HighlightRow {
   const { name, of, lowestSuccess, recovery } = service;
   const { health, text } = serviceState(service);
   const parts = [
-    ...(lowestSuccess ? [`low of ${runValueText(lowestSuccess.worst, "share")}`] : []),
+    ...(lowestSuccess ? [`fell to ${runValueText(lowestSuccess.worst, "share")}`] : []),
     ...(recovery?.worst.censored ? [text] : []),
     ...(recovery?.worst.censored === false && recovery.worst.value > 0
       ? [`back in ${runValueText(recovery.worst, "s")}`]
@@ -109,11 +114,15 @@ function serviceRow(service: ServiceRow): HighlightRow {
   return { label: name, value, health, selection: { kind: "service", name: of } };
 }
 
-function causeBlock([cause]: readonly Cause[]): Highlight[] {
+/** Leaves out the sentence of a cause that the verdict already has. */
+function causeBlocks({ verdict }: Summary, causes: readonly Cause[]): Highlight[] {
+  const [cause] = causes;
   if (cause === undefined) return [];
-  return sentences(`Cause of ${amountText(cause.fraction, "share")} of the failed requests`, [
+  const fix = cause.remedy === "" ? [] : [cause.remedy];
+  if (verdict.text.includes(cause.sentence.split(". ")[0] ?? "")) return sentences("What to change", fix);
+  return sentences(`Cause of ${Math.round(100 * cause.fraction)} % of the failed requests`, [
     cause.sentence,
-    ...(cause.remedy === "" ? [] : [`Fix: ${cause.remedy}`]),
+    ...fix.map((remedy) => `Fix: ${remedy}`),
   ]);
 }
 
@@ -159,11 +168,43 @@ function poolRows(results: PolicyResults): HighlightRow[] {
   });
 }
 
+/** The workloads whose number of replicas changed. */
+function replicaRows(results: PolicyResults): HighlightRow[] {
+  return results.subjects("replicasMin").flatMap((of) => {
+    const [lowest, peak] = ["replicasMin", "replicasMax"].map(
+      (metric) => results.spread({ metric, of })?.median.value,
+    );
+    return lowest === peak ? [] : { label: nameText(of), value: `between ${lowest} and ${peak}` };
+  });
+}
+
+/** Jobs wait for their quota and their nodes, and other pods only for the scheduler. */
+function waitRows(results: PolicyResults): HighlightRow[] {
+  const rowsOf = (names: readonly string[]): HighlightRow[] =>
+    names.flatMap((metric) => {
+      const worst = results.spread({ metric, of: "cluster" })?.worst;
+      const label = METRICS.Scenario.find(metric)?.label ?? metric;
+      // A shorter wait is the scheduler's own work.
+      return worst === undefined || worst.value < 1 ? [] : { label, value: runValueText(worst, "s") };
+    });
+  const ofJobs = rowsOf(["jobWaitMean", "jobWaitMax"]);
+  return ofJobs.length > 0 ? ofJobs : rowsOf(["schedulingWaitMean", "schedulingWaitMax"]);
+}
+
 function allocationRows(results: PolicyResults): HighlightRow[] {
-  return requestedResources(results)
-    .map((of) => ({ of, fraction: results.spread({ metric: "utilisationMax", of })?.median.value ?? 0 }))
-    .sort((a, b) => b.fraction - a.fraction)
-    .map(({ of, fraction }) => ({ label: nameText(of), value: amountText(fraction, "share"), fraction }));
+  const rowsOf = (metric: string, subjects: readonly string[], statistic: string) =>
+    subjects.map((of) => {
+      const fraction = results.spread({ metric, of })?.median.value ?? 0;
+      return {
+        label: `${of.replace(/^.*\//, "")}, ${statistic}`,
+        value: amountText(fraction, "share"),
+        fraction,
+      };
+    });
+  return [
+    ...rowsOf("deviceAllocationMean", results.subjects("deviceAllocationMean"), "mean"),
+    ...rowsOf("utilisationMax", requestedResources(results), "peak").sort((a, b) => b.fraction - a.fraction),
+  ];
 }
 
 function pendingRows({ runs }: PolicyResults): HighlightRow[] {

@@ -18,7 +18,7 @@ export interface RunScreenData {
 }
 
 export interface ShownRun {
-  /** For example `Replication 3 (worst)`. */
+  /** For example `Run 3 (worst)`. */
   readonly label: string;
   readonly playback: Playback;
   readonly timeline: RunTimeline;
@@ -33,13 +33,13 @@ export function runScreenOf(
   const { name, warmUpUs, horizonUs, policies, replications } = input;
   const playbacks = reportPlaybacks(runs, summary);
   const shown = playbacks[0]?.playback ?? summary.worstRun ?? undefined;
-  const firstSeries = openingSeries(summary);
+  const firstSeries = openingSeries(summary, runs);
   const timeline = timelineOf({ name, warmUpUs, horizonUs, runs, shown, prices, firstSeries });
   const shownRuns = playbacks.flatMap(({ label, playback }): ShownRun[] => {
     const { policy, replication } = playback;
     const run = runs.find((one) => one.policy === policy && one.replication === replication);
     if (run === undefined) return [];
-    const title = policies.length > 1 ? `${policy}, replication` : "Replication";
+    const title = policies.length > 1 ? `${policy}, run` : "Run";
     return [
       {
         label: `${title} ${replication}${label === "first" || replications === 1 ? "" : ` (${label})`}`,
@@ -53,8 +53,12 @@ export function runScreenOf(
 }
 
 /** Returns the column of timeseries.csv that the verdict is about, if there is one. */
-function openingSeries({ keyNumbers: [first], services: [service] }: Summary): string | undefined {
+function openingSeries(
+  { keyNumbers: [first], services: [service] }: Summary,
+  runs: RunReportInput["runs"],
+): string | undefined {
   if (first?.of.startsWith("resource/")) return first.of.replace("resource/", "utilisation/");
   if (service !== undefined && isHarmed(service)) return service.of.replace("service/", "availability/");
-  return undefined;
+  // Kueue keeps Jobs suspended while they wait, so their pods are never Pending.
+  return service === undefined && runs.some(({ queues }) => queues !== undefined) ? "podsReady" : undefined;
 }

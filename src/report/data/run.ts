@@ -6,13 +6,14 @@ import { proseOf } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
 import { countText } from "../words.js";
-import type { ReportBase } from "./report.js";
+import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { type Cause, causesOf } from "./run-causes.js";
 import { highlightsOf } from "./run-highlights.js";
+import { largeNumbersOf } from "./run-numbers.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
 import { type ResultTable, resultTables } from "./run-tables.js";
-import { scenarioVerdict } from "./verdict.js";
+import { verdictOf } from "./verdict.js";
 
 export interface RunReport extends ReportBase {
   readonly kind: "run";
@@ -46,6 +47,8 @@ export interface RunReportInput {
   readonly runs: readonly CompactRun[];
   /** The warnings about the input files. */
   readonly warnings: readonly string[];
+  /** The number of the scenario's other policies, if only its first was simulated. */
+  readonly skippedPolicies?: number;
   readonly files: Provenance["files"];
   /** Returns the command that repeats one replication, or by default all of them. */
   readonly command: (replication?: number) => string;
@@ -63,7 +66,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
   return {
     kind: "run",
     name: input.name,
-    verdict: scenarioVerdict(summary, input),
+    verdict: runVerdict(parts),
     text: [...paragraphs.slice(1), ...items, ...summary.objectives.map(({ text }) => `Objective ${text}`)],
     screen: runScreenOf(parts, highlightsOf({ summary, results, runs: ofPolicy, causes, breakdowns })),
     sections: {
@@ -76,6 +79,16 @@ export function runReportOf(parts: RunReportInput): RunReport {
       provenance: provenanceOf(parts),
     },
   };
+}
+
+export function runVerdict(
+  parts: Pick<RunReportInput, "input" | "summary" | "skippedPolicies">,
+): VerdictData {
+  const { input, summary, skippedPolicies = 0 } = parts;
+  const verdict = verdictOf(summary, largeNumbersOf(summary, input), summary.assumptions);
+  if (skippedPolicies === 0) return verdict;
+  const note = `This is policy ${summary.policy} only; seatrial compare runs all ${skippedPolicies + 1}.`;
+  return { ...verdict, detail: `${verdict.detail} ${note}`.trimStart() };
 }
 
 function provenanceOf({ input, summary: { worstRun }, runs, files, command }: RunReportInput): Provenance {

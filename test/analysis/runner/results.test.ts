@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { derived } from "../../../src/analysis/results/columns.js";
 import { csvChunks, writeResult } from "../../../src/analysis/results/csv.js";
-import { runRenderer } from "../../../src/analysis/results/rendered-runs.js";
+import { renderRun } from "../../../src/analysis/results/rendered-runs.js";
 import type { WritableRun } from "../../../src/analysis/results/scenario-tables.js";
 import type { ScenarioOutcome } from "../../../src/analysis/runner/experiment.js";
 import { type ExperimentResult, resultOf, runExperiment } from "../../../src/analysis/runner/experiment.js";
@@ -438,24 +438,10 @@ default,0,0.000042,bind,shop/web-1,web-7
           }
           return write(resultOf(scenarioOf(["default", "spread"], 2), outcomes), events);
         };
-        expect(filesOf(runRenderer())).toEqual(filesOf((run) => run));
+        expect(filesOf(renderRun)).toEqual(filesOf((run) => run));
       }),
       { seed: 3, numRuns: 60 },
     );
-  });
-
-  it("keep pods as objects only for a run that the report may draw", () => {
-    const [run] = runs() as [Replication];
-    const render = runRenderer();
-    const keepsPods = (policyIndex: number, replication: number): boolean =>
-      render(run, { policyIndex, replication }).pods !== undefined;
-    expect([keepsPods(1, 0), keepsPods(0, 1), keepsPods(0, 2), keepsPods(0, 0), keepsPods(0, 3)]).toEqual([
-      false,
-      true,
-      false,
-      true,
-      false,
-    ]);
   });
 
   it("are written in chunks that join into one valid table", () => {

@@ -2,6 +2,7 @@ import "./run-highlights.css";
 import type { Highlight, HighlightRow } from "../../data/run-highlights.js";
 import type { Selection } from "../../playback/selection.js";
 import { HealthIcon } from "../common/badge.js";
+import { Prose } from "../common/prose.js";
 
 interface Selectable {
   readonly onSelect: (selection: Selection) => void;
@@ -21,7 +22,7 @@ export function Highlights({
           ))}
           {sentences.map((sentence) => (
             <p key={sentence} class={rows.length > 0 ? "muted" : undefined}>
-              {sentence}
+              <Prose text={sentence} />
             </p>
           ))}
         </div>

@@ -9,6 +9,7 @@ import { Badge } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
 import { Details } from "../common/controls.js";
 import { Card, Columns } from "../common/page.js";
+import { Prose } from "../common/prose.js";
 import { DataTable } from "../common/table.js";
 import { BreakdownCard } from "./run-breakdown.js";
 
@@ -74,7 +75,9 @@ function CausesCard({ causes }: { readonly causes: readonly Cause[] }) {
               {percentText(fraction)}
             </b>
             <div>
-              <p>{text}</p>
+              <p>
+                <Prose text={text} />
+              </p>
               {setting && <p class="muted">Setting: {setting}</p>}
               {remedy && (
                 <p class="run-remedy">
@@ -95,7 +98,9 @@ function ListCard({ title, items }: { readonly title: string; readonly items: re
     <Card title={title}>
       <ul class="run-list">
         {items.map((item) => (
-          <li key={item}>{item}</li>
+          <li key={item}>
+            <Prose text={item} />
+          </li>
         ))}
       </ul>
     </Card>

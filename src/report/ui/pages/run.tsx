@@ -13,8 +13,19 @@ export function RunPage({ data: { name, verdict, screen, sections } }: { readonl
   return (
     <Page
       name={name}
-      controls={options.length > 1 && <Select label="Run" value={run} options={options} onChange={setRun} />}
-      actions={<Button onClick={() => print()}>Print</Button>}
+      controls={
+        options.length > 1 && (
+          <Select label="Shown run" hideLabel value={run} options={options} onChange={setRun} />
+        )
+      }
+      actions={
+        <>
+          <Button onClick={() => document.querySelector(".screen ~ :not(:empty)")?.scrollIntoView()}>
+            Details ↓
+          </Button>
+          <Button onClick={() => print()}>Print</Button>
+        </>
+      }
     >
       <RunScreen verdict={<Verdict {...verdict} />} data={screen} run={run} />
       <RunSections data={sections} />

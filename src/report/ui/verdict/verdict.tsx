@@ -5,10 +5,11 @@ import type { LargeNumber, VerdictData } from "../../data/report.js";
 import { STATUS_LABELS } from "../../summary/prose.js";
 import { countText } from "../../words.js";
 import { Badge, HealthIcon, STATUS_HEALTH } from "../common/badge.js";
+import { Prose } from "../common/prose.js";
 
 /** Longer texts get a smaller font, so that the verdict keeps its height. */
-const LONG_HEADLINE = 110;
-const LONG_VALUE = 9;
+const LONG_HEADLINE = 96;
+const LONG_VALUE = 10;
 
 /** `children` are placed below the sentences. */
 export function Verdict(props: VerdictData & { readonly children?: ComponentChildren }) {
@@ -25,16 +26,20 @@ export function Verdict(props: VerdictData & { readonly children?: ComponentChil
               </Badge>{" "}
             </>
           )}
-          {unbroken(headline)}
+          <Prose text={headline} />
         </h1>
-        {detail && <p class="verdict-detail">{unbroken(detail)}</p>}
+        {detail && (
+          <p class="verdict-detail">
+            <Prose text={detail} />
+          </p>
+        )}
         {assumptions.length > 0 && <Assumptions assumptions={assumptions} />}
         {props.children}
       </div>
       {numbers.length > 0 && (
         <dl class="verdict-numbers">
           {numbers.map((number) => (
-            <KeyFigure key={number.label} {...number} />
+            <KeyFigure key={`${number.label} ${number.subject}`} {...number} />
           ))}
         </dl>
       )}
@@ -42,17 +47,23 @@ export function Verdict(props: VerdictData & { readonly children?: ComponentChil
   );
 }
 
-function KeyFigure({ label, value, notes, health }: LargeNumber) {
+function KeyFigure({ label, subject, value, notes, health }: LargeNumber) {
   return (
     <div data-health={health}>
-      <dt>{label}</dt>
-      <dd class="verdict-value" data-long={value.length > LONG_VALUE}>
-        <span>{unbroken(value)}</span>
+      <dt>
+        {label} {subject && <span title={subject}>{subject}</span>}
+      </dt>
+      <dd class="verdict-value" data-long={value.length + (health ? 2 : 0) > LONG_VALUE}>
+        <span>
+          <Prose text={value} />
+        </span>
         {health && health !== "unknown" && <HealthIcon health={health} />}
       </dd>
       <dd class="verdict-notes">
         {notes.map((note) => (
-          <p key={note}>{unbroken(note)}</p>
+          <p key={note}>
+            <Prose text={note} />
+          </p>
         ))}
       </dd>
     </div>
@@ -71,18 +82,5 @@ function Assumptions({ assumptions }: Pick<VerdictData, "assumptions">) {
         ))}
       </ul>
     </details>
-  );
-}
-
-/** Keeps `6m 27s` and `99.5 %` on one line. */
-function unbroken(text: string): ComponentChildren {
-  return text.split(/(\d+[dhm](?: \d+[hms])+|[\d.]+ %)/).map((part, index) =>
-    index % 2 === 0 ? (
-      part
-    ) : (
-      <span key={index} class="verdict-quantity">
-        {part}
-      </span>
-    ),
   );
 }
