@@ -15,6 +15,11 @@ export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-p
 export { type CapacityPlan, planCapacity } from "./analysis/capacity/plan-capacity.js";
 export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
+export {
+  type CheckExecution,
+  type CheckManifestsOptions,
+  checkManifests,
+} from "./analysis/experiments/check.js";
 export { type ClusterJobOptions, clusterJob } from "./analysis/experiments/cluster-job.js";
 export type { EtcdExperimentOptions } from "./analysis/experiments/etcd.js";
 export { runEtcdExperiment } from "./analysis/experiments/etcd.js";
@@ -41,6 +46,7 @@ export {
   exportIsolation,
   type IsolationExportOptions,
 } from "./analysis/isolation/export.js";
+export { type CheckFormat, formatCheck } from "./analysis/results/check-folder.js";
 export type { WriteOptions } from "./analysis/results/csv.js";
 export { writeResult } from "./analysis/results/csv.js";
 export type { EtcdExperimentResult } from "./analysis/results/etcd-result.js";
@@ -105,6 +111,8 @@ export type {
 } from "./analysis/statistics/statistics.js";
 export type { ComparisonRow, Summary, SummaryRow } from "./analysis/statistics/summary.js";
 export { summarise } from "./analysis/statistics/summary.js";
+export type { Finding, Fix } from "./base/check/result.js";
+export type { CheckReview } from "./base/check/review.js";
 export type {
   EventRow,
   FailureRow,
@@ -140,7 +148,12 @@ export {
   type StarterScenario,
   starterScenario,
 } from "./scenario/init/starter.js";
-export { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "./scenario/json-schema.js";
+export {
+  checkJsonSchema,
+  etcdStudyJsonSchema,
+  scenarioJsonSchema,
+  studyJsonSchema,
+} from "./scenario/json-schema.js";
 export type { Objective } from "./scenario/objectives.js";
 export type { ParsedScenario, ScenarioFile } from "./scenario/scenario.js";
 export { parseScenario } from "./scenario/scenario.js";

@@ -28,6 +28,7 @@ function loadedWith(name: string): string[] {
 describe("the start-up of a command", () => {
   it.each([
     "app/cli/main",
+    "app/cli/commands/check",
     "app/cli/commands/run",
     "app/cli/commands/compare",
   ])("%s does not load the scenario reader, so that a worker can start first", (name) => {

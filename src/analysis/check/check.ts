@@ -1,14 +1,19 @@
 /** `seatrial check`: finds what would take a Service down. */
-import type { CheckResult } from "../../base/check/result.js";
+import type { CheckResult, Finding } from "../../base/check/result.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { RunnerOptions } from "../runner/runner.js";
 import { createAssessor } from "./assess.js";
+import type { Edit } from "./fixes/edits.js";
 import type { CheckInput } from "./types.js";
 
 export interface CheckOptions {
   /** The results folder, for the commands that replay trials. Nothing is written. */
   readonly out: string;
   readonly runner: RunnerOptions;
+  /** If false, no fixes are searched for. */
+  readonly fixes?: boolean;
+  /** Selects the findings that need no fix. */
+  readonly skip?: (finding: Finding) => boolean;
   readonly onProgress?: (stage: "trials" | "fixes", finished: number, total: number) => void;
 }
 
@@ -16,6 +21,7 @@ export interface CheckOutput {
   readonly result: CheckResult;
   /** The files to write, with paths relative to the results folder. */
   readonly files: readonly TextFile[];
+  readonly edits: readonly Edit[];
 }
 
 export async function runCheck(
@@ -32,5 +38,6 @@ export async function runCheck(
   return {
     result: { name, findings, services, unchecked, trials, runs, assumptions },
     files: assessment.replayFiles(),
+    edits: [],
   };
 }

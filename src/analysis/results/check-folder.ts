@@ -27,7 +27,7 @@ export const CHECK_FILES = {
 
 export type CheckFormat = keyof typeof CHECK_FILES;
 
-export interface CheckOutput {
+export interface SavedCheck {
   readonly review: CheckReview;
   readonly folder: string;
   /** The files in `folder` that belong to this check. */
@@ -36,7 +36,7 @@ export interface CheckOutput {
 
 /** Returns the text of one of the machine-readable formats. `details` makes the Markdown show every finding. */
 export function formatCheck(
-  { review, folder, files }: CheckOutput,
+  { review, folder, files }: SavedCheck,
   format: CheckFormat,
   details = false,
 ): string {

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 type Groups = readonly (readonly [heading: string, names: readonly string[]])[];
 
 const COMMAND_GROUPS: Groups = [
-  ["Get started:", ["init", "snapshot", "ui"]],
+  ["Get started:", ["check", "init", "snapshot", "ui"]],
   ["Simulate:", ["run", "compare", "plan", "worst", "etcd", "views"]],
   ["Analyse a cluster snapshot:", ["explain", "schedule", "isolation", "addresses"]],
   ["Run on many machines:", ["job", "merge"]],
@@ -13,7 +13,10 @@ const COMMAND_GROUPS: Groups = [
 
 const OPTION_GROUPS: Groups = [
   ["Execution options:", ["--workers", "--heap", "--resume", "--shard", "--check", "--reference-scan"]],
-  ["Output options:", ["--out", "--output", "--json", "--quiet", "--details", "--events", "--force"]],
+  [
+    "Output options:",
+    ["--out", "--output", "--format", "--json", "--quiet", "--details", "--events", "--force"],
+  ],
 ];
 
 /** A shorter list of options is easier to read without headings. */

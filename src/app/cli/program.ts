@@ -23,6 +23,7 @@ type AddCommand = (program: Command, run: Run) => void;
  * most of Seatrial and slow down every start.
  */
 const COMMANDS = new Map<string, () => Promise<AddCommand>>([
+  ["check", async () => (await import("./commands/check.js")).addCheckCommand],
   ["init", async () => (await import("./commands/init.js")).addInitCommand],
   ["snapshot", async () => (await import("./commands/snapshot.js")).addSnapshotCommand],
   ["ui", async () => (await import("./commands/ui.js")).addUiCommand],
@@ -47,13 +48,14 @@ const COMMANDS = new Map<string, () => Promise<AddCommand>>([
 
 const HELP_FOOTER = `
 Examples:
+  npx seatrial check k8s/                  find what would take a Service down
   npx seatrial run node-failure-defaults   run a shipped scenario
   npx seatrial init k8s/                   create a scenario from manifests
   npx seatrial run --help                  show a command's options
 
 Exit codes:
   0  success
-  1  an objective was missed
+  1  an objective was missed, or a check failed
   2  invalid input, or a result file could not be written
   3  internal error`;
 

@@ -14,6 +14,7 @@ import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Status } from "../summary/types.js";
 import { capitalised, listText, nameText } from "../words.js";
@@ -27,7 +28,7 @@ export const TRIAL_NOUNS: Readonly<Record<Trial["kind"], string>> = {
   start: "normal start",
 };
 
-export const SEVERITY_NOUNS: Readonly<Record<Severity, string>> = {
+const SEVERITY_NOUNS: Readonly<Record<Severity, string>> = {
   critical: "critical finding",
   warning: "warning",
   info: "info finding",
@@ -87,7 +88,7 @@ export function affectedServices(findings: readonly Finding[], services: readonl
 }
 
 /** For example `1 critical finding and 2 warnings`. */
-export function severityCounts(findings: readonly Pick<Finding, "severity">[]): string {
+function severityCounts(findings: readonly Pick<Finding, "severity">[]): string {
   return listText(
     SEVERITIES.flatMap((severity) => {
       const { length } = findings.filter((finding) => finding.severity === severity);
@@ -114,26 +115,35 @@ export interface Fact {
 export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, listMax: number): Fact[] {
   const { why, subject, affected, otherTrials, baseline, fix, noFix } = finding;
   const others = affected.filter((service) => service !== subject).map(nameText);
+  const named = new Set(why.split(/[.,]?(?: |$)/));
   const facts: readonly (readonly [string, string | false | undefined])[] = [
     ["Worse", baseline?.state === "worse" && `${capitalised(baseline.change)}.`],
     ["Why", why],
     ["Chance", likelihoodText(finding)],
-    ["Affects", others.length > 0 && `${listText(others, listMax)}.`],
-    ["Also", otherTrials.length > 0 && `${capitalised(otherTrials.map(outcomeText).join("; "))}.`],
+    ["Affects", others.some((name) => !named.has(name)) && `${listText(others, listMax)}.`],
+    ["Also", otherTrials.length > 0 && outcomesText(otherTrials)],
     ["Fix", fix && `${locationText(fix)}: ${fix.summary}`],
     ["Result", fix && resultText(fix)],
     ["Note", fix?.caveat],
+    ["Or", fix?.alternative],
     ["No fix", noFix],
   ];
   return facts.flatMap(([label, text]) => (text ? [{ label, text }] : []));
 }
 
-export function likelihoodText({ likelihood }: Finding): string | undefined {
+function likelihoodText({ likelihood }: Finding): string | undefined {
   return likelihood && `${likelihood.placements} of ${likelihood.of} sampled placements have this weakness.`;
 }
 
-export function outcomeText({ trial, figures }: TrialOutcome): string {
-  return `${TRIAL_NOUNS[trial.kind]}: ${harmText(figures)}`;
+function outcomesText(outcomes: readonly TrialOutcome[]): string {
+  const parts = [...groupedBy(outcomes, ({ figures }) => harmText(figures))].map(
+    ([harm, alike]) =>
+      `${harm} in ${listText(
+        alike.map(({ trial }) => `a ${TRIAL_NOUNS[trial.kind]}`),
+        alike.length,
+      )}`,
+  );
+  return `${capitalised(parts.join("; "))}.`;
 }
 
 /** The main harm in a few words, such as `down for 6m 27s`. */

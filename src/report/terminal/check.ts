@@ -1,5 +1,5 @@
 /** The text output of `seatrial check`. */
-import type { Severity } from "../../base/check/result.js";
+import type { Finding, Severity } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { RULES } from "../../base/check/rules.js";
 import {
@@ -19,7 +19,8 @@ import {
   locationText,
 } from "../check/words.js";
 import type { Status } from "../summary/types.js";
-import { joinedSections, type Line, labelledLines, type Style } from "./styles.js";
+import { listText } from "../words.js";
+import { joinedSections, type Line, labelledLines, type Style, styledLines } from "./styles.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
 const SEVERITY_STYLES: Readonly<Record<Severity, Style>> = {
@@ -77,6 +78,14 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
   ]);
 }
 
+/** Says what `--fix` has changed. The result of the second check follows these lines. */
+export function editedLines(files: readonly string[], findings: readonly Finding[], width: number): Line[] {
+  const changes = findings.flatMap(({ fix }) =>
+    fix === undefined ? [] : [`${locationText(fix)}: ${fix.summary}. ${fix.caveat ?? ""}`],
+  );
+  return [...listLines(`Edited ${listText(files)}:`, [...new Set(changes)], proseWidth(width)), ""];
+}
+
 function verdictLines(review: CheckReview, { width }: Layout): Line[] {
   const { status, label, headline } = checkVerdict(review);
   const badge = { text: `${label}  `, style: STATUS_STYLES[status] };
@@ -121,17 +130,14 @@ function briefLines(groups: readonly FindingGroup[], hasBaseline: boolean, { wid
     const text = `${RULES[rule].summary} (${rule}): ${subjectsText(group, max)}`;
     return labelledLines(severityLabel(severity), { text }, width);
   });
-  return hasBaseline && lines.length > 0 ? [heading("Already in the baseline:"), ...lines] : lines;
+  return hasBaseline && lines.length > 0
+    ? [...styledLines(["Already in the baseline:"], "bold"), ...lines]
+    : lines;
 }
 
 function otherSections(review: CheckReview, { width, max }: Layout): Line[][] {
-  const list = (title: string, texts: readonly string[], style?: Style): Line[] =>
-    texts.length === 0
-      ? []
-      : [
-          heading(title, style),
-          ...texts.flatMap((text) => wrapped(text, width - 2, "  ").map((line) => `  ${line}`)),
-        ];
+  const list = (title: string, texts: readonly string[], style?: Style) =>
+    listLines(title, texts, width, style);
   const { fixed = [], notRechecked = [] } = review.baseline ?? {};
   const titles = (findings: typeof fixed) =>
     shortened(
@@ -150,6 +156,8 @@ function otherSections(review: CheckReview, { width, max }: Layout): Line[][] {
   ];
 }
 
-function heading(text: string, style: Style = "bold"): Line {
-  return [{ text, style }];
+function listLines(title: string, texts: readonly string[], width: number, style: Style = "bold"): Line[] {
+  if (texts.length === 0) return [];
+  const items = texts.flatMap((text) => wrapped(text, width - 2, "  ").map((line) => `  ${line}`));
+  return [...styledLines(wrapped(title, width), style), ...items];
 }

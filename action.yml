@@ -1,0 +1,82 @@
+name: Seatrial check
+description: Finds what would take a Kubernetes Service down, by simulating outages, drains and rollouts.
+branding: { icon: activity, color: blue }
+
+inputs:
+  paths:
+    description: Files, folders or glob patterns with manifests, one on each line.
+    default: "."
+  fail-on:
+    description: The lowest severity that fails the step (critical, warning, info or never).
+    default: critical
+  baseline:
+    description: The findings.json of an earlier check. Only findings that are new or worse then fail the step.
+  config:
+    description: The settings file. By default, seatrial.yaml in a checked folder or in the workspace.
+  out:
+    description: The folder for the results.
+    default: results/check
+  fixes:
+    description: Whether to search for fixes.
+    default: "true"
+  strict:
+    description: Whether an object or field that is not simulated is an error.
+    default: "false"
+  summary:
+    description: Whether to add the findings to the job summary.
+    default: "true"
+  upload-sarif:
+    description: Whether to upload the findings to code scanning. It needs write permission for security-events.
+    default: "false"
+  category:
+    description: The category in code scanning. Give each check of a repository its own.
+    default: seatrial
+
+outputs:
+  exit-code:
+    description: 0 if the check passed, 1 if it failed, and 2 or more if it could not run.
+    value: ${{ steps.check.outputs.exit-code }}
+  json:
+    description: The path of findings.json.
+    value: ${{ steps.check.outputs.json }}
+  sarif:
+    description: The path of a SARIF file for code scanning, without the accepted findings.
+    value: ${{ steps.check.outputs.sarif }}
+  markdown:
+    description: The path of the summary.
+    value: ${{ steps.check.outputs.markdown }}
+  report:
+    description: The path of the HTML report.
+    value: ${{ steps.check.outputs.report }}
+
+runs:
+  using: composite
+  steps:
+    # The package is not on the npm registry, so it is built from the action's own checkout, once per job.
+    - name: Build Seatrial
+      shell: bash
+      run: |
+        cd "$GITHUB_ACTION_PATH"
+        [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --no-audit --no-fund
+
+    - name: Check the manifests
+      id: check
+      shell: bash
+      env:
+        SEATRIAL_INPUT_PATHS: ${{ inputs.paths }}
+        SEATRIAL_INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        SEATRIAL_INPUT_BASELINE: ${{ inputs.baseline }}
+        SEATRIAL_INPUT_CONFIG: ${{ inputs.config }}
+        SEATRIAL_INPUT_OUT: ${{ inputs.out }}
+        SEATRIAL_INPUT_FIXES: ${{ inputs.fixes }}
+        SEATRIAL_INPUT_STRICT: ${{ inputs.strict }}
+        SEATRIAL_INPUT_SUMMARY: ${{ inputs.summary }}
+        SEATRIAL_INPUT_UPLOAD_SARIF: ${{ inputs.upload-sarif }}
+      run: node "$GITHUB_ACTION_PATH/tools/action/main.mjs"
+
+    - name: Upload the findings to code scanning
+      if: ${{ !cancelled() && inputs.upload-sarif == 'true' && steps.check.outputs.sarif != '' }}
+      uses: github/codeql-action/upload-sarif@v4
+      with:
+        sarif_file: ${{ steps.check.outputs.sarif }}
+        category: ${{ inputs.category }}

@@ -1,0 +1,80 @@
+/** Runs a check, shows its progress, prints its result and chooses the exit code. */
+import { join } from "node:path";
+import {
+  type CheckExecution,
+  type CheckManifestsOptions,
+  checkManifests,
+} from "../../analysis/experiments/check.js";
+import { formatCheck } from "../../analysis/results/check-folder.js";
+import { REPORT_FILE } from "../../report/html.js";
+import { checkLines, editedLines } from "../../report/terminal/check.js";
+import { plainText } from "../../report/terminal/styles.js";
+import type { Options } from "./commands/check.js";
+import { EXIT } from "./exit.js";
+import { interruptible } from "./interrupt.js";
+import { openReport } from "./open-page.js";
+import { poolOf } from "./options.js";
+import { progressLine } from "./progress.js";
+import { type Terminal, warningsTo } from "./terminal.js";
+
+export function checkAndShow(
+  paths: readonly string[],
+  options: Options,
+  terminal: Terminal,
+): Promise<number> {
+  return interruptible(async ({ signal, exitCode }) => {
+    try {
+      const execution = await checkManifests(paths, {
+        ...options,
+        ...poolOf(options),
+        signal,
+        onWarning: warningsTo(terminal, options),
+        ...(options.quiet !== true && observers(options, terminal)),
+      });
+      terminal.status("");
+      return await show(execution, options, terminal);
+    } catch (error) {
+      const code = exitCode();
+      if (code === undefined) throw error;
+      terminal.err("The check was stopped; no results were written.");
+      return code;
+    }
+  });
+}
+
+const STAGE_LABELS = { trials: "trials", fixes: "trying fixes" } as const;
+
+function observers(
+  { format }: Options,
+  terminal: Terminal,
+): Pick<CheckManifestsOptions, "onProgress" | "onEdited"> {
+  terminal.status("check: reading the manifests …");
+  let current: { readonly stage: string; readonly show: ReturnType<typeof progressLine> } | undefined;
+  return {
+    onProgress: (stage, finished, total) => {
+      if (current?.stage !== stage) current = { stage, show: progressLine(terminal, STAGE_LABELS[stage]) };
+      if (finished > 0) current.show({ finished, total });
+    },
+    onEdited: (files, findings) => {
+      current = undefined;
+      const lines = editedLines(files, findings, terminal.width);
+      if (format === "text") terminal.styled(lines);
+      else terminal.err(lines.map(plainText).join("\n"));
+    },
+  };
+}
+
+async function show(execution: CheckExecution, options: Options, terminal: Terminal): Promise<number> {
+  const { review, folder, files, writeErrors } = execution;
+  const { format, details = false, quiet } = options;
+  const report = files.includes(REPORT_FILE) ? join(folder, REPORT_FILE) : undefined;
+  if (format !== "text") terminal.out(formatCheck(execution, format, details).trimEnd());
+  else if (quiet !== true) {
+    const patches = files.some((file) => file.startsWith("fixes/")) ? join(folder, "fixes/") : undefined;
+    terminal.styled(checkLines(review, { width: terminal.width, details, report, patches }));
+  }
+  for (const line of writeErrors) terminal.err(line);
+  await openReport(options, report, terminal);
+  if (writeErrors.length > 0) return EXIT.badInput;
+  return review.passed ? EXIT.success : EXIT.missed;
+}

@@ -1,0 +1,94 @@
+/** `seatrial check`: finds what would take a Service down, and fails a pipeline if there is such a weakness. */
+import { type Command, Option } from "commander";
+import type { CheckManifestsOptions } from "../../../analysis/experiments/check.js";
+import type { CheckFormat } from "../../../analysis/results/check-folder.js";
+import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
+import { FAIL_ON, type FailOn } from "../../../base/check/review.js";
+import {
+  addWorkerOptions,
+  type OutputOptions,
+  openOption,
+  poolOf,
+  strictOption,
+  type WorkerOptions,
+} from "../options.js";
+import type { Run } from "../program.js";
+import type { Terminal } from "../terminal.js";
+
+const EXAMPLES = `
+Examples:
+  # Check the manifests in a folder, a chart, or a running cluster
+  npx seatrial check k8s/
+  helm template shop charts/shop | npx seatrial check -
+  npx seatrial snapshot --out cluster.json
+  npx seatrial check cluster.json
+
+  # Apply the fixes to your files, and check them again
+  npx seatrial check k8s/ --fix
+
+  # Fail only on findings that are new or worse
+  npx seatrial check k8s/ --format json --fail-on never > baseline.json
+  npx seatrial check k8s/ --baseline baseline.json`;
+
+const FORMATS: readonly ("text" | CheckFormat)[] = ["text", "json", "sarif", "junit", "markdown"];
+
+export interface Options
+  extends WorkerOptions,
+    OutputOptions,
+    Pick<CheckManifestsOptions, "config" | "baseline" | "fix" | "fixes" | "strict"> {
+  readonly failOn: FailOn;
+  readonly format: (typeof FORMATS)[number];
+}
+
+export function addCheckCommand(program: Command, run: Run): void {
+  const command = program
+    .command("check")
+    .summary("find what would take a Service down, and fix it")
+    .description(
+      "Simulates zone outages, zone partitions, node failures, drains and rollouts. Reports which Services go down, for how long and why, with a simulated fix for each cause. Exits with code 1 if a finding is critical, or if no Service could be checked.",
+    )
+    .argument(
+      "[path...]",
+      "manifests or a snapshot (files, folders, glob patterns, or - for standard input); default: the current folder",
+    )
+    .option(
+      "--config <file>",
+      "topology, objectives and accepted findings (default: seatrial.yaml in a checked folder or the current one)",
+    )
+    .addOption(
+      new Option("--fail-on <severity>", "lowest severity that fails the check")
+        .choices(FAIL_ON)
+        .default("critical"),
+    )
+    .option(
+      "--baseline <file>",
+      "JSON output of an earlier check; fail only on findings that are new or worse",
+    )
+    .addOption(new Option("--fix", "apply the fixes to your YAML files, then check again").conflicts("fixes"))
+    .option("--no-fixes", "skip the search for fixes, which is faster")
+    .addOption(strictOption())
+    .addOption(
+      new Option("--format <format>", "what to print; the results folder gets all formats")
+        .choices(FORMATS)
+        .default("text"),
+    )
+    .addOption(new Option("--json", "same as --format json").conflicts("format"))
+    .option("--details", "print every finding in full, with the command that replays it")
+    .option("--quiet", "print no text summary, warnings or progress")
+    .option("--out <dir>", "folder for the results (default: results/check)")
+    .addOption(openOption());
+  addWorkerOptions(command)
+    .addHelpText("after", EXAMPLES)
+    .action((paths: readonly string[], options: Options) =>
+      run((terminal) => start(paths, options.json ? { ...options, format: "json" } : options, terminal)),
+    );
+}
+
+/** The modules of the check are imported dynamically, so that they load while the worker threads are starting. */
+function start(paths: readonly string[], options: Options, terminal: Terminal): Promise<number> {
+  return withEarlyWorkers(poolOf(options), async (expectRuns) => {
+    expectRuns(1);
+    const { checkAndShow } = await import("../check.js");
+    return checkAndShow(paths, options, terminal);
+  });
+}

@@ -1,0 +1,90 @@
+/** Runs the shell steps of action.yml as GitHub's runner would. */
+import { spawnSync } from "node:child_process";
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { ROOT, Workspace } from "../app/cli/harness.js";
+import { configText } from "../report/check/results.js";
+
+interface Action {
+  readonly inputs: Record<string, { readonly default?: string }>;
+  readonly outputs: Record<string, unknown>;
+  readonly runs: {
+    readonly steps: readonly { readonly run?: string; readonly env?: Record<string, string> }[];
+  };
+}
+
+const ACTION = parse(readFileSync(join(ROOT, "action.yml"), "utf8")) as Action;
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+function runAction(inputs: Record<string, string>) {
+  const file = (name: string): string => join(workspace.folder, workspace.write(name, ""));
+  const runner = {
+    GITHUB_ACTION_PATH: ROOT,
+    GITHUB_OUTPUT: file("output"),
+    GITHUB_STEP_SUMMARY: file("summary"),
+    RUNNER_TEMP: workspace.folder,
+  };
+  const expand = (text: string): string =>
+    text.replace(
+      /\$\{\{ inputs\.([\w-]+) \}\}/,
+      (_, name) => inputs[name] ?? ACTION.inputs[name]?.default ?? "",
+    );
+  const steps = ACTION.runs.steps.flatMap(({ run, env = {} }) => {
+    if (run === undefined) return [];
+    const own = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, expand(value)]));
+    const options = {
+      cwd: workspace.folder,
+      env: { ...process.env, ...runner, ...own },
+      encoding: "utf8",
+    } as const;
+    return [spawnSync("bash", ["--noprofile", "--norc", "-eo", "pipefail", "-c", run], options)];
+  });
+  const outputs = workspace.read("output").matchAll(/^([\w-]+)<<(.+)\n([\s\S]*?)\n\2$/gm);
+  return {
+    codes: steps.map(({ status }) => status),
+    log: steps.map(({ stdout, stderr }) => stdout + stderr).join(""),
+    outputs: Object.fromEntries([...outputs].map(([, name, , value]) => [name, value])) as Record<
+      string,
+      string
+    >,
+    summary: workspace.read("summary"),
+  };
+}
+
+describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
+  it("has no expression in a script", () => {
+    expect(ACTION.runs.steps.filter(({ run }) => run?.includes("${{"))).toEqual([]);
+  });
+
+  it("fails on a finding, with a job summary and SARIF without the accepted findings", () => {
+    const folder = "-my $HOME; shop";
+    cpSync(join(ROOT, "docs/examples/webshop"), join(workspace.folder, folder), { recursive: true });
+    workspace.write(
+      "seatrial.yaml",
+      configText("  accepted: [{ rule: drain-blocked, subject: '*', reason: No drains. }]"),
+    );
+    const { codes, log, outputs, summary } = runAction({ paths: `${folder}\n`, fixes: "false" });
+    expect(codes, log).toEqual([0, 1]);
+    expect(Object.keys(outputs).sort()).toEqual(Object.keys(ACTION.outputs).sort());
+    expect(summary).toMatch(/^## Seatrial check of .*: FAIL\n[\s\S]*### Accepted/);
+    const { results } = JSON.parse(readFileSync(outputs.sarif ?? "", "utf8")).runs[0];
+    expect(results).toMatchObject([{ ruleId: "single-replica" }]);
+    expect(results[0].locations[0].physicalLocation.artifactLocation.uri).toBe(
+      `${encodeURIComponent(folder)}/cart.yaml`,
+    );
+  });
+
+  it.each([
+    [{ paths: "missing" }, "missing: expected a file or folder"],
+    [{ strict: "yes" }, 'strict: expected true or false, got "yes"'],
+  ])("does not publish earlier results after the invalid input %j", (inputs, message) => {
+    const { codes, log, outputs, summary } = runAction(inputs);
+    expect(codes).toEqual([0, 2]);
+    expect(log).toContain(message);
+    expect(outputs).toEqual({ "exit-code": "2" });
+    expect(summary).toContain("The check could not run");
+  });
+});
