@@ -1,19 +1,18 @@
-/** `seatrial check`: finds what would take a Service down. */
-import type { CheckResult, Finding } from "../../base/check/result.js";
+/** `seatrial check`: finds what would take a Service down, and what would prevent it. */
+import type { CheckResult } from "../../base/check/result.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { RunnerOptions } from "../runner/runner.js";
 import { createAssessor } from "./assess.js";
 import type { Edit } from "./fixes/edits.js";
+import { type FixOptions, findFixes } from "./fixes/find.js";
 import type { CheckInput } from "./types.js";
 
-export interface CheckOptions {
+export interface CheckOptions extends Pick<FixOptions, "skip"> {
   /** The results folder, for the commands that replay trials. Nothing is written. */
   readonly out: string;
   readonly runner: RunnerOptions;
-  /** If false, no fixes are searched for. */
-  readonly fixes?: boolean;
-  /** Selects the findings that need no fix. */
-  readonly skip?: (finding: Finding) => boolean;
+  /** False skips the search for fixes. */
+  readonly fixes?: boolean | undefined;
   readonly onProgress?: (stage: "trials" | "fixes", finished: number, total: number) => void;
 }
 
@@ -21,23 +20,32 @@ export interface CheckOutput {
   readonly result: CheckResult;
   /** The files to write, with paths relative to the results folder. */
   readonly files: readonly TextFile[];
+  /** The edits of all fixes, for `editInPlace` or `applyEdits`. */
   readonly edits: readonly Edit[];
 }
 
 export async function runCheck(
   input: CheckInput,
-  { out, runner, onProgress }: CheckOptions,
+  { out, runner, fixes = true, skip, onProgress }: CheckOptions,
 ): Promise<CheckOutput> {
+  let hasFindings = false;
   const assess = createAssessor({
     out,
     runner,
-    onProgress: (finished, total) => onProgress?.("trials", finished, total),
+    // The search for fixes reports its own progress.
+    onProgress: (finished, total) => (hasFindings ? undefined : onProgress?.("trials", finished, total)),
   });
   const assessment = await assess(input);
-  const { name, findings, services, unchecked, trials, runs, assumptions } = assessment;
+  hasFindings = true;
+  const { findings, files, edits } = await findFixes(input, assessment, assess, {
+    out,
+    skip: fixes ? skip : () => true,
+    onProgress: (finished, total) => onProgress?.("fixes", finished, total),
+  });
+  const { name, services, unchecked, trials, runs, assumptions } = assessment;
   return {
     result: { name, findings, services, unchecked, trials, runs, assumptions },
-    files: assessment.replayFiles(),
-    edits: [],
+    files: [...assessment.replayFiles(), ...files],
+    edits,
   };
 }

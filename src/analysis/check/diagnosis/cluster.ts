@@ -13,7 +13,7 @@ import type { Symptom } from "../trials/types.js";
 import { isBlockedByOwnRules, reasonText } from "./replacements.js";
 import { podField } from "./workload-facts.js";
 
-const NO_HARM: Figures = {
+export const NO_HARM: Figures = {
   downSeconds: 0,
   degradedSeconds: 0,
   lowestSuccessRate: 1,

@@ -1,0 +1,51 @@
+/**
+ * Checks the fixes of all lanes together. A lane sees only the findings of its own workloads, but its fix can harm
+ * others, for example by using up the spare capacity or a quota.
+ */
+import type { Finding } from "../../../base/check/result.js";
+import type { Evaluate, Evaluation } from "./rounds.js";
+import { type Outcome, regressions } from "./search.js";
+
+/** After this many assessments, a group that does harm is dropped as a whole instead of being halved again. */
+const ASSESSMENTS_MAX = 32;
+
+export interface Combination {
+  /** The input with the changes of all outcomes that were kept. */
+  readonly evaluation: Evaluation;
+  /** The outcomes that were dropped, each with the finding that it caused, made worse or no longer removed. */
+  readonly dropped: ReadonlyMap<Outcome, Finding>;
+}
+
+/** Keeps as many outcomes as possible, and prefers the earlier ones. It finds the harmful ones by bisection. */
+export async function combine(
+  original: Evaluation,
+  outcomes: readonly Outcome[],
+  evaluate: Evaluate,
+): Promise<Combination> {
+  let evaluation = original;
+  let kept: readonly Outcome[] = [];
+  const dropped = new Map<Outcome, Finding>();
+  const groups = [outcomes.filter(({ solutions }) => solutions.size > 0)];
+  let assessments = 0;
+  for (let group = groups.shift(); group !== undefined && group.length > 0; group = groups.shift()) {
+    const all = [...kept, ...group];
+    const next = await evaluate(all.flatMap(({ state }) => state.changes));
+    assessments += 1;
+    const harm = regressions(original.findings, next.findings)[0] ?? returnedFinding(all, next);
+    if (harm === undefined) [evaluation, kept] = [next, all];
+    else if (group.length === 1 || assessments >= ASSESSMENTS_MAX)
+      for (const one of group) dropped.set(one, harm);
+    else groups.unshift(group.slice(0, group.length >> 1), group.slice(group.length >> 1));
+  }
+  return { evaluation, dropped };
+}
+
+/** Returns a finding that was gone in its own lane, but is present when all changes are applied. */
+function returnedFinding(outcomes: readonly Outcome[], { findings }: Evaluation): Finding | undefined {
+  const removed = new Set(
+    outcomes.flatMap(({ solutions, state }) =>
+      [...solutions.keys()].filter((id) => !state.findings.some((finding) => finding.id === id)),
+    ),
+  );
+  return findings.find(({ id }) => removed.has(id));
+}

@@ -1,0 +1,159 @@
+/** Puts the results of the search into words and figures. */
+import type { Figures, Finding, Fix } from "../../../base/check/result.js";
+import { percentText } from "../../../base/metrics/metric-text.js";
+import { counted } from "../../../base/text-table.js";
+import { workloadSize } from "../../../kube/rules/workload-kinds.js";
+import { podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.js";
+import { secondsText } from "../../../report/check/words.js";
+import { listText, nameText } from "../../../report/words.js";
+import { NO_HARM } from "../diagnosis/cluster.js";
+import { worstOfEachKind } from "../findings.js";
+import type { Assessment } from "../types.js";
+import { patchText } from "./kustomize.js";
+import { TREATMENTS } from "./remedies/table.js";
+import { editsOf } from "./rounds.js";
+import type { Change, Failure, Mitigation, Solution, State } from "./search.js";
+import type { SpareNodes } from "./spare-nodes.js";
+import type { Manifests } from "./targets.js";
+
+/** `fixed` is the assessment with all fixes applied, and `original` is the input without any. */
+export function describeFix(
+  finding: Finding,
+  solution: Solution,
+  fixed: Assessment,
+  original: Manifests,
+): Fix {
+  const { before, after, alternative } = solution;
+  const changes = after.changes.slice(before.changes.length);
+  const edits = editsOf(changes);
+  const { file, line } = edits.map((edit) => original.written.locate(edit)).find(Boolean) ?? finding;
+  const caveat = caveatOf(changes);
+  return {
+    file,
+    line,
+    summary: summaryOf(changes, finding),
+    ...effectOn(finding, fixed),
+    cost: costOf(changes, before, after),
+    patch: patchText(original.written.changes(edits, editsOf(before.changes))),
+    ...(caveat !== "" && { caveat }),
+    ...(alternative && { alternative: mitigationText(alternative, finding) }),
+  };
+}
+
+export function describeSpareNodes(finding: Finding, { perZone, evaluation }: SpareNodes): Fix {
+  const { zones } = evaluation.assessment;
+  const where = zones.length > 1 ? " in each zone" : "";
+  return {
+    file: finding.file,
+    line: finding.line,
+    summary: `${counted(perZone, "more node")}${where}, of the largest size there`,
+    ...effectOn(finding, evaluation.assessment),
+    cost: { cpuCores: 0, memoryBytes: 0, nodes: perZone * zones.length },
+    patch: "",
+  };
+}
+
+/** Says why there is no fix, and what would help. */
+export function describeFailure(finding: Finding, failure: Failure, original: Manifests): string {
+  const { obstacles, ineffective, harmful, advice } = failure;
+  const [rejected] = harmful;
+  const [obstacle] = obstacles;
+  const tried = [...new Set(ineffective.map((changes) => `"${summaryOf(changes, finding)}"`))];
+  const target = original.target(finding.workloads[0] ?? "");
+  const isFailure = ["zoneOutage", "zonePartition", "nodeFailure"].includes(finding.trial.kind);
+  const sentences = [
+    rejected &&
+      `"${summaryOf(rejected.changes, finding)}" is not offered, because then ${rejected.harm.title}.`,
+    obstacle === undefined &&
+      rejected === undefined &&
+      tried.length > 0 &&
+      `${listText(tried, 2)} did not help.`,
+    obstacle ?? TREATMENTS[finding.rule].advice,
+    target?.manager !== undefined && `Make the change in the ${target.manager}, which manages these pods.`,
+    target === undefined &&
+      finding.workloads.length > 0 &&
+      "The input has no controller of these pods to change.",
+    advice && `${mitigationText(advice, finding)} ${caveatOf(advice.changes)}`,
+    finding.figures.untilRepair && finding.figures.downSeconds > 0 && isFailure && repairText(finding),
+  ];
+  return sentences.filter(Boolean).join(" ");
+}
+
+/** Names the workload of a change unless it is the finding's own. */
+export function summaryOf(changes: readonly Change[], { workloads }: Finding): string {
+  const names = new Map<string, string[]>();
+  for (const { summary, workload } of withoutSuperseded(changes))
+    names.set(summary, [...(names.get(summary) ?? []), workload]);
+  const parts = [...names].map(([summary, changed]) =>
+    changed.every((one) => one === workloads[0])
+      ? summary
+      : `${summary} for ${listText(changed.map(nameText))}`,
+  );
+  return parts.join(", ");
+}
+
+function withoutSuperseded(changes: readonly Change[]): Change[] {
+  return changes.filter(
+    ({ topic, workload }, index) =>
+      topic === undefined ||
+      !changes.slice(index + 1).some((later) => later.topic === topic && later.workload === workload),
+  );
+}
+
+function caveatOf(changes: readonly Change[]): string {
+  return [...new Set(withoutSuperseded(changes).flatMap(({ caveat }) => caveat ?? []))].join(" ");
+}
+
+function mitigationText({ changes, remaining }: Mitigation, finding: Finding): string {
+  const effect = remaining === undefined ? "the finding is gone" : resultText(finding, remaining.figures);
+  return `With only ${summaryOf(changes, finding)}, ${effect}.`;
+}
+
+function repairText({ trial }: Finding): string {
+  const failed = trial.kind === "nodeFailure" ? "node" : trial.kind === "zonePartition" ? "network" : "zone";
+  return `As it is, it comes back only when the ${failed} is repaired, however long that takes.`;
+}
+
+function effectOn(
+  finding: Finding,
+  { findings, outcomes }: Assessment,
+): Pick<Fix, "resolves" | "figures" | "result"> {
+  const remaining = findings.find(({ id }) => id === finding.id);
+  const own = worstOfEachKind(finding.workloads.flatMap((workload) => outcomes.get(workload) ?? []));
+  const outcome = own.find(({ trial }) => trial.kind === finding.trial.kind);
+  const figures = (remaining ?? outcome)?.figures;
+  return {
+    resolves: remaining === undefined,
+    figures: figures ?? NO_HARM,
+    result: figures === undefined ? "every pod gets a node" : resultText(finding, figures),
+  };
+}
+
+function resultText({ figures: before, trial, rule }: Finding, figures: Figures): string {
+  const { downSeconds, degradedSeconds, lowestSuccessRate, untilRepair, missingPods } = figures;
+  const lasting = (seconds: number): string =>
+    untilRepair ? "until the repair" : `for ${secondsText(seconds)}`;
+  const requests =
+    downSeconds > 0
+      ? `it is down ${lasting(downSeconds)}`
+      : degradedSeconds > 0
+        ? `up to ${percentText(1 - lowestSuccessRate)} of requests fail ${lasting(degradedSeconds)}`
+        : "no requests fail";
+  if (before.neverEnds && !figures.neverEnds) return `the ${trial.kind} finishes, and ${requests}`;
+  if (rule === "replacement-blocked" && missingPods === 0) return `all pods are replaced, and ${requests}`;
+  return rule === "insufficient-capacity"
+    ? `${requests}, with ${counted(missingPods, "pod")} Pending`
+    : requests;
+}
+
+function costOf(changes: readonly Change[], before: State, after: State): Fix["cost"] {
+  const requested = ({ manifests }: State, resource: string): number =>
+    [...new Set(changes.map(({ workload }) => workload))].reduce((sum, subject) => {
+      const workload = manifests().target(subject)?.workload;
+      if (workload === undefined) return sum;
+      const perPod = roundedAmount(podRequestsOf(workload.template.spec).effective, resource);
+      return sum + perPod * (workloadSize(workload) ?? 0);
+    }, 0);
+  const added = (resource: string): number => requested(after, resource) - requested(before, resource);
+  return { cpuCores: added("cpu") / 1000, memoryBytes: added("memory"), nodes: 0 };
+}

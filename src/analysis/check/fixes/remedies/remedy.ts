@@ -1,0 +1,71 @@
+/** What all remedies have in common. A remedy is a pure function from a workload to the edits that might help it. */
+import { isDeepEqual, valueAt } from "../../../../base/units/plain-data.js";
+import type { LabelSelector } from "../../../../kube/api/objects.js";
+import type { Mapping } from "../../../../kube/read/operators/manifest.js";
+import type { YamlPath } from "../../../../kube/read/yaml-document.js";
+import type { Assessment } from "../../types.js";
+import type { Edit, WrittenObject } from "../edits.js";
+import type { Target } from "../targets.js";
+
+export interface Step {
+  /** A phrase such as "replicas 1 -> 2". */
+  readonly summary: string;
+  readonly edits: readonly Edit[];
+  /** What the simulation cannot tell, in full sentences. */
+  readonly caveat?: string | undefined;
+  /** In the description of a fix, a step replaces an earlier one with the same topic. */
+  readonly topic?: string;
+  /** Set if the change is only described, because it needs a decision that the check cannot make. */
+  readonly isAdvice?: boolean;
+}
+
+/** Why a remedy would not be sound in a real cluster, in full sentences. */
+export interface Obstacle {
+  readonly obstacle: string;
+}
+
+export type ClusterTraits = Pick<Assessment, "zones" | "knowsNodes">;
+
+/** Returns undefined if the remedy does not apply, or if the workload already has it. */
+export type Remedy = (target: Target, cluster: ClusterTraits) => Step | Obstacle | undefined;
+
+/** Returns the edits that give a mapping these members. A member that is undefined is removed. */
+export function setMembers({ key, manifest }: WrittenObject, mapping: YamlPath, members: Mapping): Edit[] {
+  return Object.entries(members).flatMap(([name, value]): Edit[] => {
+    const path = [...mapping, name];
+    if (isDeepEqual(valueAt(manifest, path) ?? undefined, value)) return [];
+    return [
+      value === undefined ? { op: "remove", object: key, path } : { op: "set", object: key, path, value },
+    ];
+  });
+}
+
+/** Returns the step, unless it changes nothing. */
+export function ifChanged(step: Step): Step | undefined {
+  return step.edits.length > 0 ? step : undefined;
+}
+
+/** Returns a list of the manifest as it is written, or an empty one. */
+export function itemsAt(data: unknown, path: YamlPath): Mapping[] {
+  const items = valueAt(data, path);
+  return Array.isArray(items) ? items : [];
+}
+
+export function orNothing<Item>(items: readonly Item[]): readonly Item[] | undefined {
+  return items.length > 0 ? items : undefined;
+}
+
+/** Returns the selector of the workload's pods, in the form of a manifest. */
+export function selectorOf({ workload }: Target): Mapping {
+  const { matchLabels, matchExpressions }: LabelSelector =
+    "selector" in workload
+      ? workload.selector
+      : { matchLabels: workload.template.labels, matchExpressions: [] };
+  const expressions = matchExpressions.map(({ key, operator, values }) =>
+    values.length > 0 ? { key, operator, values } : { key, operator },
+  );
+  return {
+    ...(Object.keys(matchLabels).length > 0 && { matchLabels }),
+    ...(expressions.length > 0 && { matchExpressions: expressions }),
+  };
+}

@@ -1,0 +1,157 @@
+/**
+ * Decides whether a workload can really run more pods. The simulation treats the pods of an unknown workload as
+ * interchangeable, so it would "prove" that two unrelated copies of a database are highly available.
+ */
+import { valueAt } from "../../../base/units/plain-data.js";
+import { ROLES } from "../../../cluster/applications/rules/model.js";
+import type { AccessMode } from "../../../kube/api/objects.js";
+import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
+import { workloadSize } from "../../../kube/rules/workload-kinds.js";
+import { detectApplications } from "../../../scenario/applications/detect.js";
+import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.js";
+import { workloadsOf } from "../../../scenario/applications/workloads.js";
+import type { Target } from "./targets.js";
+
+/** Images, by their last path segment, whose copies each keep their own data unless they are set up as a cluster. */
+const DATA_STORES = new RegExp(
+  `(^|[-_])(${[
+    "postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|percona|mssql|oracle|cockroach(db)?|db|database",
+    "mongo(db)?|cassandra|scylla|couchdb|couchbase|neo4j|clickhouse|influxdb|elasticsearch|opensearch|solr",
+    "meilisearch|typesense|qdrant|weaviate|milvus|chroma|redis|valkey|keydb|dragonfly|memcached|etcd|zookeeper",
+    "consul|vault|minio|rabbitmq|kafka|redpanda|nats|activemq|artemis|mosquitto|emqx|pulsar|nfs|jenkins|gitea",
+    "prometheus|alertmanager|loki|tempo|grafana|jaeger|all-in-one|zipkin|mailhog|mailpit|localstack",
+  ].join("|")})($|[-_\\d])`,
+);
+/** Stateless companions that are named after a data store. */
+const COMPANIONS =
+  /exporter|operator|proxy|bouncer|router|client|[-_](ui|api|admin|express|commander|dashboards?|adapter|reloader|injector|k8s)$/;
+/** The default ports of PostgreSQL, MySQL, SQL Server, MongoDB, Redis, AMQP, Kafka, ZooKeeper, Cassandra and memcached. */
+const DATA_PORTS: ReadonlySet<number> = new Set([
+  5432, 3306, 1433, 27_017, 6379, 5672, 9092, 2181, 9042, 11_211,
+]);
+/** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
+const SINGLE_INSTANCE = /^(dex|external-dns)$/;
+
+const DECLARE = `If its pods are interchangeable, annotate it with "${ANNOTATION_APPLICATION}: any".`;
+
+/** Returns why more replicas would not be sound, in full sentences, or undefined if they would be. */
+export function whyNotScalable(target: Target): string | undefined {
+  const { workload, name, manager } = target;
+  // An operator sets up the replication itself. A Rollout is only a Deployment by another name.
+  if (manager !== undefined && target.paths.pod === undefined) return undefined;
+  const volume = whyVolumeIsExclusive(target);
+  if (volume !== undefined) return volume;
+  if (isDeclaredInterchangeable(target) || votersOf(target) !== undefined) return undefined;
+  const singleton = whySingleton(target);
+  if (singleton !== undefined || workload.kind !== "StatefulSet") return singleton;
+  const bound = hasClaimTemplate(target) ? "Its volume is bound to one zone, and a" : "A";
+  return `${bound} second pod of ${name} would not have the data of the first. Only a second copy that the application itself replicates helps. ${DECLARE}`;
+}
+
+/** Returns why an old and a new pod must not run at the same time during a rollout, or undefined if they can. */
+export function whyNoOverlap(target: Target): string | undefined {
+  const isSingle = workloadSize(target.workload) === 1 && !isDeclaredInterchangeable(target);
+  return whyVolumeIsExclusive(target) ?? (isSingle ? whySingleton(target) : undefined);
+}
+
+/** Returns why the pods depend on a volume that only one node can use, or undefined if they do not. */
+export function whyVolumeIsExclusive(target: Target): string | undefined {
+  const remedy =
+    "Only a second copy of the data helps: replicate it, or keep it in a managed service or on a ReadWriteMany volume.";
+  for (const { name, claimName, disk } of target.workload.template.spec.volumes) {
+    if (disk !== undefined)
+      return `The disk ${name} is bound to one zone and attaches to one node. ${remedy}`;
+    if (claimName === undefined || isShared(accessModesOf(target, claimName))) continue;
+    return `The volume of the claim ${claimName} is bound to one zone and attaches to one node, so more pods cannot share it. ${remedy}`;
+  }
+  const hostPath = writtenHostPath(target);
+  return hostPath === undefined ? undefined : `The pods keep data in ${hostPath} on their node. ${remedy}`;
+}
+
+/** Whether a replacement pod would start without data that the old one had. */
+export function holdsData(target: Target): boolean {
+  return dataStoreOf(target) !== undefined || target.workload.kind === "StatefulSet";
+}
+
+export function hasClaimTemplate({ workload }: Target): boolean {
+  return workload.template.spec.volumes.some(({ volumeClaimTemplate }) => volumeClaimTemplate !== undefined);
+}
+
+/** Returns the number of voting members if the workload belongs to a replicated application. */
+export function votersOf({ workload, neighbours, manifests }: Target): number | undefined {
+  const size = workloadSize(workload) ?? 0;
+  const workloads = workloadsOf(neighbours, manifests.configuration);
+  const services = neighbours.filter((object) => object.kind === "Service");
+  const members = detectApplications(workloads, services, BUILT_IN_PROFILES)
+    .map((application) => application.members)
+    .find((all) => all.some((member) => member.workload.object === workload));
+  if (members === undefined)
+    return size > 1 && ANNOTATION_APPLICATION in workload.metadata.annotations ? size : undefined;
+  // A primary that has its replicas in another workload would become two primaries.
+  if (size === 1 && members.some(({ role }) => role === "replica")) return undefined;
+  return members.reduce((sum, one) => sum + (ROLES[one.role].votes ? one.workload.replicas : 0), 0);
+}
+
+/** Whether the configuration lists the members by name, and lacks the last one of `replicas`. */
+export function listsMembers({ workload, manifests }: Target, replicas: number): boolean {
+  const text = manifests.configuration.settingsOf(workload).map((setting) => setting.text);
+  const names = (ordinal: number): boolean => {
+    const pattern = new RegExp(`${workload.metadata.name.replaceAll(".", "\\.")}-${ordinal}(?!\\d)`);
+    return text.some((one) => pattern.test(one));
+  };
+  return names(1) && !names(replicas - 1);
+}
+
+function isDeclaredInterchangeable({ workload }: Target): boolean {
+  return workload.metadata.annotations[ANNOTATION_APPLICATION]?.trim() === "any";
+}
+
+function whySingleton(target: Target): string | undefined {
+  const store = dataStoreOf(target);
+  if (store !== undefined)
+    return `${target.name} looks like a data store without replication (${store}), so a second pod would have different data. Run it with replication and failover, for example through an operator, or use a managed service.${hasClaimTemplate(target) ? "" : ` ${DECLARE}`}`;
+  const names = target.workload.template.spec.containers.flatMap(({ name, image }) => [
+    name,
+    imageName(image),
+  ]);
+  const program = names.find((name) => SINGLE_INSTANCE.test(name));
+  return (
+    program && `${target.name} runs ${program}, whose instances do not coordinate by default. ${DECLARE}`
+  );
+}
+
+/** Returns the evidence that a container is a data store. */
+function dataStoreOf({ workload }: Target): string | undefined {
+  for (const { image, ports } of workload.template.spec.containers) {
+    const name = imageName(image);
+    if (COMPANIONS.test(name)) continue;
+    if (DATA_STORES.test(name)) return `image ${name}`;
+    const port = ports.find(({ containerPort }) => DATA_PORTS.has(containerPort));
+    if (port !== undefined) return `port ${port.containerPort}`;
+  }
+  return undefined;
+}
+
+function imageName(image: string): string {
+  return image.replace(/(:[^:/@]*)?(@.*)?$/, "").replace(/^.*\//, "");
+}
+
+/** A claim that is not in the input has no known modes, and is taken to be exclusive. */
+function accessModesOf({ neighbours }: Target, claimName: string): readonly AccessMode[] {
+  const claims = neighbours.filter((object) => object.kind === "PersistentVolumeClaim");
+  return claims.find(({ metadata }) => metadata.name === claimName)?.spec.accessModes ?? [];
+}
+
+function isShared(modes: readonly AccessMode[]): boolean {
+  return modes.includes("ReadWriteMany") || modes.includes("ReadOnlyMany");
+}
+
+/** The node's own files, which a pod reads or logs to on any node. */
+const SYSTEM_PATHS = /^\/($|(etc|proc|sys|dev|run|lib|usr|tmp|var\/(run|log|lib\/(docker|kubelet)))(\/|$))/;
+
+function writtenHostPath({ source, paths }: Target): string | undefined {
+  const volumes = paths.pod && valueAt(source?.manifest, [...paths.pod, "volumes"]);
+  return (Array.isArray(volumes) ? volumes : [])
+    .map((volume) => valueAt(volume, ["hostPath", "path"]))
+    .find((path): path is string => typeof path === "string" && !SYSTEM_PATHS.test(path));
+}

@@ -1,0 +1,228 @@
+/**
+ * Searches for the smallest change that removes each of a set of related findings.
+ *
+ * The search is a generator: it yields the changes that it wants simulated, and is resumed with the result. The caller
+ * can therefore run many searches side by side, and answer all of them with one assessment.
+ */
+import { type Finding, SEVERITIES } from "../../../base/check/result.js";
+import { worsening } from "../baseline.js";
+import type { ClusterTraits, Step } from "./remedies/remedy.js";
+import { type Candidate, TREATMENTS } from "./remedies/table.js";
+import type { Manifests } from "./targets.js";
+
+/**
+ * How often a change may be extended to remove a finding that it brings itself. A second replica can need a stricter
+ * spread, a budget, a probe and a hook.
+ */
+const EXTENSIONS_MAX = 4;
+/** Extensions branch, so the search for one finding stops extending after this many simulations. */
+const SIMULATIONS_MAX = 24;
+/** A change that leaves a finding in place must cut its harm to this fraction. */
+const HARM_FRACTION_MAX = 0.6;
+
+/** A step, with the workload that it was made for. */
+export interface Change extends Step {
+  readonly workload: string;
+}
+
+/** The input with some changes applied, and the findings that the search is responsible for. */
+export interface State {
+  readonly changes: readonly Change[];
+  readonly findings: readonly Finding[];
+  readonly manifests: () => Manifests;
+}
+
+export type Search<Result> = Generator<readonly Change[], Result, State>;
+
+/** A change that was simulated, and the finding as it remains after it. */
+export interface Mitigation {
+  readonly changes: readonly Change[];
+  readonly remaining: Finding | undefined;
+}
+
+export interface Solution {
+  readonly before: State;
+  readonly after: State;
+  readonly alternative?: Mitigation | undefined;
+}
+
+/** What the search learned about a finding that it could not fix. */
+export interface Failure {
+  readonly obstacles: Set<string>;
+  /** The candidates that left the finding in place. */
+  readonly ineffective: (readonly Change[])[];
+  /** The candidates that removed it, with the finding that each of them caused or made worse. */
+  readonly harmful: { readonly changes: readonly Change[]; readonly harm: Finding }[];
+  advice?: Mitigation;
+}
+
+export interface Outcome {
+  readonly state: State;
+  /** By the finding's id. Findings that one change removes have the same solution. */
+  readonly solutions: ReadonlyMap<string, Solution>;
+  readonly failures: ReadonlyMap<string, Failure>;
+}
+
+/** Fixes the findings in their order. Each fix builds on the earlier ones, so that their edits are compatible. */
+export function* fixInTurn(
+  start: State,
+  wanted: readonly Finding[],
+  cluster: ClusterTraits,
+): Search<Outcome> {
+  const solutions = new Map<string, Solution>();
+  const failures = new Map<string, Failure>();
+  const triedOn = new Map<string, State>();
+  let state = start;
+  // A finding without a fix is tried again after other fixes, which may have removed what stood in its way.
+  const isOpen = ({ id }: Finding): boolean =>
+    !solutions.has(id) && triedOn.get(id) !== state && findingIn(state, id) !== undefined;
+  const nextOpen = (): Finding | undefined =>
+    wanted.find((one) => isOpen(one) && !triedOn.has(one.id)) ?? wanted.find(isOpen);
+  for (let next = nextOpen(); next !== undefined; next = nextOpen()) {
+    const failure = noFailure();
+    triedOn.set(next.id, state);
+    const solution = yield* fixOne(state, findingIn(state, next.id) ?? next, cluster, failure);
+    if (solution === undefined) {
+      failures.set(next.id, failure);
+      continue;
+    }
+    solutions.set(next.id, solution);
+    for (const { id } of wanted) {
+      const isRemoved = findingIn(state, id) !== undefined && findingIn(solution.after, id) === undefined;
+      if (isRemoved && !solutions.has(id)) solutions.set(id, { before: state, after: solution.after });
+    }
+    state = solution.after;
+  }
+  return { state, solutions, failures };
+}
+
+export function noFailure(): Failure {
+  return { obstacles: new Set(), ineffective: [], harmful: [] };
+}
+
+/** Returns the findings that are new or worse. */
+export function regressions(before: readonly Finding[], after: readonly Finding[]): Finding[] {
+  const earlier = new Map(before.map((finding) => [finding.id, finding]));
+  return after.filter((finding) => {
+    const old = earlier.get(finding.id);
+    return old === undefined || worsening(old, finding) !== undefined;
+  });
+}
+
+export function isClearlyLower(before: Finding, after: Finding | undefined): boolean {
+  if (after === undefined) return true;
+  if (SEVERITIES.indexOf(after.severity) > SEVERITIES.indexOf(before.severity)) return true;
+  if (after.figures.untilRepair || after.figures.neverEnds) return false;
+  const measure = before.figures.downSeconds > 0 ? "downSeconds" : "failedRequests";
+  return after.figures[measure] < HARM_FRACTION_MAX * before.figures[measure];
+}
+
+function* fixOne(
+  before: State,
+  finding: Finding,
+  cluster: ClusterTraits,
+  failure: Failure,
+): Search<Solution | undefined> {
+  const resolved = yield* resolve(before, before, finding, {
+    cluster,
+    failure,
+    extensions: EXTENSIONS_MAX,
+    tried: new Set(),
+  });
+  const { mitigation } = TREATMENTS[finding.rule];
+  // Next to a fix, the mitigation is only worth its simulation if the fix costs resources.
+  const isWanted = mitigation !== undefined && (resolved === undefined || finding.rule === "single-replica");
+  const [changes] = isWanted ? changesFor([mitigation], before, finding, cluster, noFailure()) : [];
+  if (changes === undefined) return resolved && { before, after: resolved };
+  const after = yield [...before.changes, ...changes];
+  const remaining = findingIn(after, finding.id);
+  const helps =
+    isClearlyLower(finding, remaining) && regressions(before.findings, after.findings).length === 0;
+  const alternative = helps ? { changes, remaining } : undefined;
+  if (resolved !== undefined) return { before, after: resolved, alternative };
+  if (alternative === undefined) return undefined;
+  if (!changes.some(({ isAdvice }) => isAdvice)) return { before, after };
+  failure.advice = alternative;
+  return undefined;
+}
+
+interface Attempt {
+  readonly cluster: ClusterTraits;
+  readonly failure: Failure;
+  readonly extensions: number;
+  /** The sets of edits that have been simulated for the finding. */
+  readonly tried: Set<string>;
+}
+
+/** Returns a state that builds on `from`, lacks the finding, and has nothing that is worse than in `reference`. */
+function* resolve(
+  reference: State,
+  from: State,
+  finding: Finding,
+  attempt: Attempt,
+): Search<State | undefined> {
+  const { cluster, failure, extensions, tried } = attempt;
+  for (const candidate of TREATMENTS[finding.rule].candidates) {
+    for (const changes of changesFor(candidate, from, finding, cluster, failure)) {
+      const identity = JSON.stringify(
+        [...from.changes.slice(reference.changes.length), ...changes].map(({ edits }) => edits),
+      );
+      if (tried.has(identity) || changes.some(({ isAdvice }) => isAdvice)) continue;
+      tried.add(identity);
+      const state = yield [...from.changes, ...changes];
+      if (findingIn(state, finding.id) !== undefined) {
+        failure.ineffective.push(changes);
+        continue;
+      }
+      const [harm] = regressions(reference.findings, state.findings);
+      if (harm === undefined) return state;
+      const inner = { ...attempt, failure: noFailure(), extensions: extensions - 1 };
+      const mayExtend = extensions > 0 && tried.size < SIMULATIONS_MAX;
+      const extended = mayExtend ? yield* resolve(reference, state, harm, inner) : undefined;
+      if (extended !== undefined && findingIn(extended, finding.id) === undefined) return extended;
+      failure.harmful.push({ changes, harm });
+    }
+  }
+  return undefined;
+}
+
+/** Returns the ways to apply a candidate to the finding's workloads. */
+function changesFor(
+  [first, ...others]: Candidate,
+  state: State,
+  finding: Finding,
+  cluster: ClusterTraits,
+  { obstacles }: Failure,
+): Change[][] {
+  const { changes: scope } = TREATMENTS[finding.rule];
+  const workloads = scope === "affected" ? state.manifests().backendsOf(finding.affected) : finding.workloads;
+  const perWorkload = workloads.flatMap((workload) => {
+    const target = state.manifests().target(workload);
+    if (target === undefined) return [];
+    if (scope === "operator" && target.workload.kind !== "Deployment") return [];
+    const main = first(target, cluster);
+    if (main !== undefined && "obstacle" in main) obstacles.add(main.obstacle);
+    if (main === undefined || "obstacle" in main) return [];
+    const steps = [main, ...others.map((remedy) => remedy(target, cluster))];
+    return [
+      steps.flatMap((step) => (step === undefined || "obstacle" in step ? [] : [{ ...step, workload }])),
+    ];
+  });
+  if (perWorkload.length <= 1) return perWorkload;
+  const together = withSingleCreations(perWorkload.flat());
+  return scope === "affected" ? [together] : [...perWorkload.slice(0, 1), together];
+}
+
+/** Several workloads can ask for the same new object, such as a PriorityClass. */
+function withSingleCreations(changes: readonly Change[]): Change[] {
+  const created = new Set<string>();
+  return changes.map((change) => {
+    const edits = change.edits.filter(({ op, object }) => op !== "create" || !created.has(object));
+    for (const { op, object } of edits) if (op === "create") created.add(object);
+    return { ...change, edits };
+  });
+}
+
+function findingIn({ findings }: State, id: string): Finding | undefined {
+  return findings.find((finding) => finding.id === id);
+}

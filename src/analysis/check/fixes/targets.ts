@@ -1,0 +1,109 @@
+/** Connects a simulated workload with the objects that the user wrote for it, so that a remedy can edit them. */
+import { groupedBy } from "../../../base/units/lists.js";
+import type {
+  KubernetesObject,
+  PodDisruptionBudget,
+  Service,
+  WorkloadObject,
+} from "../../../kube/api/objects.js";
+import { compileLabelSelector, compileMatchLabels } from "../../../kube/api/selectors.js";
+import { ANNOTATION_OPERATOR } from "../../../kube/api/well-known.js";
+import { readManifests } from "../../../kube/read/manifests.js";
+import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
+import { Problems } from "../../../kube/read/problems.js";
+import { groupOf } from "../../../kube/read/unmodelled.js";
+import type { YamlDocument } from "../../../kube/read/yaml-document.js";
+import { controllerOf } from "../../../kube/rules/snapshot/controllers.js";
+import { isWorkload, subjectOf, WORKLOAD_KINDS } from "../../../kube/rules/workload-kinds.js";
+import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
+import { type FieldPaths, OPERATOR_PATHS, WORKLOAD_PATHS } from "./operator-fields.js";
+
+export interface Target {
+  readonly workload: WorkloadObject;
+  /** `namespace/name`, for messages. */
+  readonly name: string;
+  /** The workload's manifest or its operator's custom resource. It is undefined if neither can be edited. */
+  readonly source: WrittenObject | undefined;
+  readonly paths: FieldPaths;
+  /** The kind and name of the custom resource that the workload belongs to. */
+  readonly manager: string | undefined;
+  /** The budgets that select its pods. */
+  readonly budgets: readonly PodDisruptionBudget[];
+  /** All objects of its namespace. */
+  readonly neighbours: readonly KubernetesObject[];
+  readonly manifests: Manifests;
+}
+
+/** One version of the input, as written and as read. */
+export class Manifests {
+  readonly written: WrittenObjects;
+  readonly configuration = new PodConfiguration();
+  readonly #namespaces: ReadonlyMap<string, readonly KubernetesObject[]>;
+  readonly #workloads: ReadonlyMap<string, WorkloadObject>;
+
+  constructor(documents: readonly YamlDocument[]) {
+    this.written = new WrittenObjects(documents);
+    // The check has already reported the problems of these documents, and finding their lines is slow.
+    const unplaced = documents.map((one) => ({ ...one, positionOf: () => ({ line: 1, column: 1 }) }));
+    const objects = readManifests(unplaced, new Problems(), { configuration: this.configuration });
+    this.#namespaces = groupedBy(objects, ({ metadata }) => metadata.namespace);
+    this.#workloads = new Map(objects.filter(isWorkload).map((one) => [subjectOf(one), one]));
+  }
+
+  /** Returns undefined for a bare pod, and for a controller that a snapshot lacks. */
+  target(subject: string): Target | undefined {
+    const workload = this.#workloads.get(subject);
+    if (workload === undefined) return undefined;
+    const { namespace, name } = workload.metadata;
+    const neighbours = this.#namespaces.get(namespace) ?? [];
+    const budgets = neighbours
+      .filter((object) => object.kind === "PodDisruptionBudget")
+      .filter(({ selector }) => selector && compileLabelSelector(selector)(workload.template.labels));
+    const common = { workload, name: `${namespace}/${name}`, budgets, neighbours, manifests: this };
+    return { ...common, ...this.#sourceOf(workload) };
+  }
+
+  /** Returns the workloads that these Services select. */
+  backendsOf(services: readonly string[]): string[] {
+    return [...this.#workloads].flatMap(([subject, workload]) => {
+      const own = servicesOf(workload, this.#namespaces.get(workload.metadata.namespace) ?? []);
+      return own.some((service) => services.includes(subjectOf(service))) ? [subject] : [];
+    });
+  }
+
+  /** Returns the object as the user wrote it, unless a controller would undo an edit. */
+  editable(group: string, { kind, metadata }: KubernetesObject): WrittenObject | undefined {
+    return controllerOf(metadata) === undefined
+      ? this.written.get(manifestKey(group, kind, metadata.namespace, metadata.name))
+      : undefined;
+  }
+
+  #sourceOf(workload: WorkloadObject): Pick<Target, "source" | "paths" | "manager"> {
+    const { namespace, name, annotations } = workload.metadata;
+    const owner = controllerOf(workload.metadata);
+    if (owner !== undefined) return { source: undefined, paths: {}, manager: `${owner.kind} ${owner.name}` };
+    const operator = annotations[ANNOTATION_OPERATOR];
+    if (operator === undefined) {
+      const source = this.editable(groupOf(WORKLOAD_KINDS[workload.kind].apiVersion), workload);
+      return { source, paths: source === undefined ? {} : WORKLOAD_PATHS, manager: undefined };
+    }
+    // Every operator names its workloads after the resource.
+    const prefix = `${operator}/${namespace}/`;
+    const [source] = this.written
+      .all()
+      .filter(({ key }) => key.startsWith(prefix) && name.includes(key.slice(prefix.length)))
+      .sort((a, b) => b.key.length - a.key.length);
+    const resourceName = source?.key.slice(prefix.length) ?? name;
+    const paths = source && OPERATOR_PATHS[operator]?.(name, resourceName, source.manifest);
+    return { source, paths: paths ?? {}, manager: `${operator.split(".")[0]} ${resourceName}` };
+  }
+}
+
+export function servicesOf({ template }: WorkloadObject, neighbours: readonly KubernetesObject[]): Service[] {
+  return neighbours
+    .filter((object) => object.kind === "Service")
+    .filter(
+      ({ selector = {} }) =>
+        Object.keys(selector).length > 0 && compileMatchLabels(selector)(template.labels),
+    );
+}

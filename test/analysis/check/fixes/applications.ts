@@ -1,0 +1,70 @@
+/** Small applications for the tests of fixes. */
+import type { Mapping } from "../../../../src/kube/read/operators/manifest.js";
+import { writeYaml } from "../../../../src/kube/read/yaml.js";
+
+export const ZONE = "topology.kubernetes.io/zone";
+export const HOSTNAME = "kubernetes.io/hostname";
+
+export interface Parts {
+  readonly kind?: "Deployment" | "StatefulSet";
+  readonly annotations?: Mapping;
+  readonly spec?: Mapping;
+  readonly pod?: Mapping;
+  readonly container?: Mapping;
+}
+
+/** Returns a workload with one replica, a readiness probe and a preStop hook, and its Service. */
+export function application(name: string, parts: Parts = {}): string {
+  const { kind = "Deployment", annotations, spec, pod } = parts;
+  const labels = { app: name };
+  const container = {
+    name: "main",
+    image: "registry.example/server:1",
+    ports: [{ containerPort: 8080 }],
+    resources: { requests: { cpu: "250m", memory: "256Mi" } },
+    readinessProbe: { httpGet: { path: "/", port: 8080 } },
+    lifecycle: { preStop: { sleep: { seconds: 5 } } },
+    ...parts.container,
+  };
+  const template = { metadata: { labels }, spec: { containers: [container], ...pod } };
+  return (
+    document(
+      "apps/v1",
+      kind,
+      name,
+      { replicas: 1, selector: { matchLabels: labels }, template, ...spec },
+      annotations,
+    ) + document("v1", "Service", name, { selector: labels, ports: [{ port: 80, targetPort: 8080 }] })
+  );
+}
+
+export function document(
+  apiVersion: string,
+  kind: string,
+  name: string,
+  spec: Mapping,
+  annotations?: Mapping,
+): string {
+  return `---\n${writeYaml({ apiVersion, kind, metadata: { name, annotations }, spec })}`;
+}
+
+export function budget(name: string, limit: Mapping): string {
+  return document("policy/v1", "PodDisruptionBudget", name, {
+    ...limit,
+    selector: { matchLabels: { app: name } },
+  });
+}
+
+export function claimSpec(mode = "ReadWriteOnce"): Mapping {
+  return { accessModes: [mode], resources: { requests: { storage: "1Gi" } } };
+}
+
+export function zoneSpread(name: string, more: Mapping = {}): Mapping {
+  const labelSelector = { matchLabels: { app: name } };
+  return { maxSkew: 1, topologyKey: ZONE, whenUnsatisfiable: "DoNotSchedule", labelSelector, ...more };
+}
+
+export function ownTerms(name: string, topologyKey: string): Mapping {
+  const term = { topologyKey, labelSelector: { matchLabels: { app: name } } };
+  return { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+}

@@ -1,0 +1,109 @@
+/** Tests the search against a scripted assessment, whose rules are simple enough to know the right answer. */
+import { describe, expect, it } from "vitest";
+import { type FixOptions, findFixes } from "../../../../src/analysis/check/fixes/find.js";
+import type { Assess } from "../../../../src/analysis/check/types.js";
+import type { Finding } from "../../../../src/base/check/result.js";
+import type { RuleName } from "../../../../src/base/check/rules.js";
+import type { Deployment } from "../../../../src/kube/api/objects.js";
+import { readManifests } from "../../../../src/kube/read/manifests.js";
+import { Problems } from "../../../../src/kube/read/problems.js";
+import { readYaml } from "../../../../src/kube/read/yaml-reader.js";
+import { application } from "./applications.js";
+
+const ZONES = ["a", "b", "c"];
+
+function finding(rule: RuleName, name?: string): Finding {
+  const workloads = name === undefined ? [] : [`deployment/default/${name}`];
+  const subject = workloads[0] ?? "cluster";
+  const harm = { downSeconds: 300, degradedSeconds: 300, lowestSuccessRate: 0, failedRequests: 3000 };
+  return {
+    ...{
+      id: `${rule}:${subject}`,
+      rule,
+      subject,
+      workloads,
+      affected: [],
+      severity: "critical",
+      otherTrials: [],
+    },
+    ...{ title: `${subject} has ${rule}`, why: "", file: "app.yaml", line: 1, scenario: "", replay: "" },
+    trial: { kind: "zoneOutage", target: "a" },
+    figures: { ...harm, untilRepair: false, neverEnds: false, missingPods: 0 },
+  };
+}
+
+/** Two replicas need a strict spread, and the nodes hold `podsMax` pods, plus one for each spare node. */
+function scriptedFindings(deployments: readonly Deployment[], podsMax: number): Finding[] {
+  const own = deployments.flatMap(({ metadata, replicas, template }) => {
+    const isSpread = template.spec.topologySpreadConstraints.some(
+      (one) => one.whenUnsatisfiable === "DoNotSchedule",
+    );
+    if (replicas === 1) return [finding("single-replica", metadata.name)];
+    return isSpread ? [] : [finding("replicas-not-spread", metadata.name)];
+  });
+  const pods = deployments.reduce((sum, { replicas }) => sum + replicas, 0);
+  return pods > podsMax ? [...own, finding("insufficient-capacity")] : own;
+}
+
+async function search(text: string, podsMax = Number.POSITIVE_INFINITY, skip?: FixOptions["skip"]) {
+  let assessments = -1;
+  const assess: Assess = async ({ documents, settings }) => {
+    assessments += 1;
+    const deployments = readManifests(documents, new Problems()).filter(
+      (object) => object.kind === "Deployment",
+    );
+    return {
+      findings: scriptedFindings(deployments, podsMax + ZONES.length * (settings.spareNodesPerZone ?? 0)),
+      trials: { zoneOutage: 3, zonePartition: 0, nodeFailure: 0, drain: 0, rollout: 0 },
+      ...{ name: "app", services: [], unchecked: [], runs: 0, assumptions: [], outcomes: new Map() },
+      ...{ zones: ZONES, knowsNodes: true, nodeGroups: [], replayFiles: () => [] },
+    };
+  };
+  const documents = readYaml(text, "app.yaml", new Problems());
+  const input = { name: "app", documents, settings: { cluster: {}, objectives: [] } };
+  const found = await findFixes(input, await assess(input), assess, { out: "out", skip });
+  return { ...found, assessments };
+}
+
+function applications(count: number): string {
+  return Array.from({ length: count }, (_, index) => application(`app${index}`)).join("");
+}
+
+describe("the search for fixes", () => {
+  it("extends a candidate that brings a new finding, and counts its cost", async () => {
+    const { findings } = await search(applications(1));
+    expect(findings[0]?.fix).toMatchObject({
+      summary: "replicas 1 -> 2, spread over zones (DoNotSchedule)",
+      resolves: true,
+      cost: { cpuCores: 0.25, memoryBytes: 256 * 2 ** 20, nodes: 0 },
+      file: "app.yaml",
+      line: 7,
+    });
+  });
+
+  it("needs no more assessments for many workloads than for one", async () => {
+    const [one, many] = [await search(applications(1)), await search(applications(12))];
+    expect(many.findings.filter(({ fix }) => fix?.resolves)).toHaveLength(12);
+    expect(many.assessments).toBe(one.assessments);
+  });
+
+  it("drops and reports the fixes that do harm only together with the others", async () => {
+    const { findings, edits } = await search(applications(4), 6);
+    expect(findings.map(({ fix }) => fix !== undefined)).toEqual([true, true, false, false]);
+    expect(findings[3]?.noFix).toMatch(
+      /"replicas 1 -> 2.*" is not offered, because then cluster has insufficient/,
+    );
+    expect(new Set(edits.map(({ object }) => object)).size).toBe(2);
+  });
+
+  it("finds the fewest spare nodes", async () => {
+    const { findings } = await search(application("big", { spec: { replicas: 20 } }), 6);
+    expect(findings.at(-1)?.fix).toMatchObject({ cost: { nodes: 15 }, patch: "", resolves: true });
+  });
+
+  it("leaves an accepted finding alone", async () => {
+    const { findings, edits } = await search(applications(2), undefined, ({ id }) => id.endsWith("app0"));
+    expect(findings[0]).toEqual(finding("single-replica", "app0"));
+    expect(new Set(edits.map(({ object }) => object))).toEqual(new Set(["Deployment.apps/default/app1"]));
+  });
+});
