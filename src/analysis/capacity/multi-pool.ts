@@ -10,7 +10,7 @@ import { hasKueue } from "../../kube/api/kueue.js";
 import { type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
 import { makeFolder } from "../results/results-folder.js";
 import { LossSimulator, type Proof } from "./loss-simulator.js";
-import { Planner, type StaticPlan } from "./plan.js";
+import { Planner, type StaticPlan, type Trial } from "./plan.js";
 import type { FitResult, PlanCluster } from "./plan-cluster.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 import type { PlanPool } from "./pools.js";
@@ -72,6 +72,8 @@ export interface MultiPoolPlan {
   readonly isFeasible: boolean;
   readonly folder: string;
   readonly report: MultiPoolReport;
+  /** They are drawn in the report, and are not part of plan.json. */
+  readonly trials: readonly Trial[];
   readonly terms: TopologyTerms | undefined;
 }
 
@@ -136,7 +138,7 @@ export async function planMultiPool(
     assumptions: assumptionsOf(setup, search),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
   };
-  return { kind: "multiPool", isFeasible: search.counts !== null, folder, report, terms: setup.model.terms };
+  return { kind: "multiPool", isFeasible: search.counts !== null, folder, report, trials: planner.trials(), terms: setup.model.terms };
 }
 
 async function verified(
@@ -275,6 +277,6 @@ function isAborted({ signal }: PlanExecution): boolean {
 }
 
 /** Control-plane nodes are not sized, so they are not counted. */
-function workersIn(pools: readonly PlanPool[], counts: Counts): number {
+export function workersIn(pools: readonly PlanPool[], counts: Counts): number {
   return pools.reduce((sum, { name, isControlPlane }) => sum + (isControlPlane ? 0 : (counts[name] ?? 0)), 0);
 }

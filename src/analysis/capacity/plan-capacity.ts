@@ -1,14 +1,16 @@
 /**
  * The entry point of capacity planning. It chooses between the single-pool and the multi-pool search, and
- * writes `plan.json`.
+ * writes `plan.json` and the report.
  */
 
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
+import { planReport } from "../../report/data/plan.js";
 import { versionOf } from "../../scenario/compile/version.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { writeFiles } from "../input/files.js";
 import { openScenario } from "../input/open-scenario.js";
+import { reportFile } from "../results/report-page.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
@@ -35,7 +37,8 @@ export async function planCapacity(
   const search = isMultiPool ? planMultiPool : planSinglePool;
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, execution));
   const plan = { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
-  writeFiles(plan.folder, [{ path: "plan.json", text: `${planJson(plan)}\n` }]);
+  const { file: page, chunks } = reportFile(planReport(plan));
+  writeFiles(plan.folder, [{ path: "plan.json", text: `${planJson(plan)}\n` }, { path: page, text: [...chunks].join("") }]);
   return plan;
 }
 

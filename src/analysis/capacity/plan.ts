@@ -40,6 +40,12 @@ export interface OneLess {
   readonly answer: FitResult;
 }
 
+/** Node counts that were checked, with the result. */
+export interface Trial {
+  readonly counts: Counts;
+  readonly answer: FitResult;
+}
+
 export interface StaticPlan {
   readonly now: FitResult;
   readonly search: SearchResult;
@@ -162,6 +168,11 @@ export class Planner {
     const total = (point: Point): number => point.reduce((sum, count) => sum + count, 0);
     const [largest] = this.#tried(false).sort((a, b) => total(b) - total(a));
     return this.answer(largest === undefined ? {} : countsOf(this.space, largest));
+  }
+
+  /** Returns every check so far, in the order in which they were made. */
+  trials(): Trial[] {
+    return [...this.#known].map(([key, answer]) => ({ counts: countsOf(this.space, key.split(",").map(Number)), answer }));
   }
 
   #tried(fits: boolean): Point[] {

@@ -18,6 +18,8 @@ import {
 import { inputsOfScenario } from "../input/provenance.js";
 import { writeResult } from "../results/csv.js";
 import { makeFolder, writeCollectingErrors } from "../results/results-folder.js";
+import type { Verdict } from "../runner/objectives.js";
+import type { SummaryRow } from "../statistics/summary.js";
 import type { BindingConstraint } from "../snapshot/binding.js";
 import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
@@ -43,6 +45,14 @@ interface CountVerdict extends CountCheck {
 
 export type CountEvaluation = Evaluation & CountVerdict;
 
+/** The numbers behind an evaluation. They are not part of plan.json, because `nodes-COUNT` holds them. */
+export interface CountResults {
+  readonly replications: number;
+  readonly verdicts: readonly Verdict[];
+  /** The rows of the metrics that have an objective. */
+  readonly summary: readonly SummaryRow[];
+}
+
 export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict> {
   readonly name: string;
   readonly policy: string | undefined;
@@ -53,6 +63,8 @@ export interface SinglePoolPlan {
   readonly isFeasible: boolean;
   readonly folder: string;
   readonly report: SinglePoolReport;
+  /** By node count. */
+  readonly results: ReadonlyMap<number, CountResults>;
   readonly scenario: OpenedScenario;
   /** The command that repeats all replications of one evaluation. */
   readonly replayCommand: (evaluation: CountEvaluation) => string;
@@ -63,6 +75,7 @@ interface Search {
   readonly pool: string;
   readonly folder: string;
   readonly execution: PlanExecution;
+  readonly results: Map<number, CountResults>;
 }
 
 /**
@@ -89,10 +102,11 @@ export async function planSinglePool(
   makeFolder(folder);
   for (const line of base.warnings) execution.onWarning?.(line);
   execution.onSearch?.(range, base.study);
+  const results = new Map<number, CountResults>();
   const found = await findCapacity({
     min,
     max,
-    evaluate: (count) => evaluateCount({ opened, pool, folder, execution }, count),
+    evaluate: (count) => evaluateCount({ opened, pool, folder, execution, results }, count),
     onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
   });
   return {
@@ -100,6 +114,7 @@ export async function planSinglePool(
     isFeasible: found.count !== null,
     folder,
     report: { name, ...range, policy: opened.policies[0]?.name, ...found },
+    results,
     scenario: opened,
     replayCommand: ({ count, replications }) => replayCommand(opened, { pool, count }, replications),
   };
@@ -124,7 +139,7 @@ function rangeOf(
 }
 
 async function evaluateCount(
-  { opened, pool, folder, execution }: Search,
+  { opened, pool, folder, execution, results }: Search,
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
@@ -145,6 +160,8 @@ async function evaluateCount(
   );
   for (const line of writeErrors) execution.onWriteError?.(line);
   if (result.failed.length > 0) throw new PlanStopped(folder);
+  const summary = result.summary.filter(({ metric }) => objectives.some((one) => one.metric === metric));
+  results.set(count, { replications, verdicts, summary });
   const missed = verdicts.filter(({ met }) => !met);
   const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];
   return {

@@ -7,6 +7,8 @@ import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model.js";
+import { studyReport } from "../../report/data/study.js";
+import { reportFile } from "../results/report-page.js";
 import type { Answer } from "../../report/summary/types.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../input/open-study.js";
@@ -55,17 +57,14 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     const { summary, runs, warnings } = summariseStudy(head, ended);
     // A shard has only some of the replications, so objectives are evaluated after the merge.
     const verdicts = head.shard === undefined ? studyVerdicts(head, summary) : [];
+    const answer = studyAnswer(head, studyRankings(head, summary), verdicts);
+    const details: StudyDetails = { kind: "Study", head, answer, summary, runs };
+    const pages = () => (head.shard === undefined ? [reportFile(studyReport(details, verdicts))] : []);
     return {
-      details: {
-        kind: "Study",
-        head,
-        answer: studyAnswer(head, studyRankings(head, summary), verdicts),
-        summary,
-        runs,
-      },
+      details,
       verdicts,
       warnings,
-      write: (folder) => writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }),
+      write: (folder) => writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }, pages()),
     };
   },
   describeFailure({ file, filesOfPolicies }, run, head) {

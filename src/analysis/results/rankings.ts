@@ -60,16 +60,7 @@ function suitableMetrics(summary: readonly SummaryRow[]): MetricRef[] {
 
 /** Ranks every combination of a variant and a policy by the study's primary metric, and by those in `also`. */
 export function studyRankings(plan: StudyPlan, { rows }: StudySummary): Ranking[] {
-  const labels = labelsOf(plan);
-  const nameOf = ({ variant, policy }: VariantRow): string => {
-    // With several parameters, a variant is named by what it changes.
-    const values = plan.axes.flatMap(({ name }, axis) => {
-      const label = labels[variant]?.[axis] ?? "";
-      return plan.axes.length > 1 && label === labels[0]?.[axis] ? [] : [valueName(name, label)];
-    });
-    if (plan.policies.length > 1 || plan.axes.length === 0) return [...values, policy].join(" + ");
-    return values.join(" + ") || "the first variant";
-  };
+  const nameOf = variantNamer(plan);
   const [primary = [], ...also] = [plan.primary, ...plan.also].map((name): Contest[] => {
     const metric = METRICS.Scenario.find(name.metric);
     const candidates = rows
@@ -78,6 +69,22 @@ export function studyRankings(plan: StudyPlan, { rows }: StudySummary): Ranking[
     return metric === undefined || candidates.length === 0 ? [] : [{ metric, of: name.of, candidates }];
   });
   return [...rankAll(primary, "signFlips"), ...rankAll(also.flat(), "signFlips")];
+}
+
+/** Returns a function that names a combination of a variant and a policy. No two combinations get the same name. */
+export function variantNamer(plan: StudyPlan): (row: Pick<VariantRow, "variant" | "policy">) => string {
+  const labels = labelsOf(plan);
+  const changed = groupedBy(plan.axes.flatMap(({ values }) => values.slice(1)), (label) => label);
+  return ({ variant, policy }) => {
+    // With several parameters, a variant is named by what it changes.
+    const values = plan.axes.flatMap(({ name }, axis) => {
+      const label = labels[variant]?.[axis] ?? "";
+      if (plan.axes.length > 1 && label === labels[0]?.[axis]) return [];
+      return (changed.get(label)?.length ?? 0) > 1 ? `${name}=${label}` : valueName(name, label);
+    });
+    if (plan.policies.length > 1 || plan.axes.length === 0) return [...values, policy].join(" + ");
+    return values.join(" + ") || "the first variant";
+  };
 }
 
 const ETCD_DEFAULT_METRIC: MetricRef = { metric: "writeOutage", of: "clients" };

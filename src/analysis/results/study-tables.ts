@@ -14,7 +14,7 @@ import {
   summaryCells,
   type Table,
 } from "./columns.js";
-import { writeTables } from "./csv.js";
+import { type ExtraFile, writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
 
@@ -43,6 +43,7 @@ export function writeStudyResults(
   folder: string,
   head: StudyHead,
   { ended, rows, summary, verdicts }: StudyResults,
+  extra: readonly ExtraFile[],
 ): string[] {
   const names = namesOf(head);
   const tables = [
@@ -63,7 +64,7 @@ export function writeStudyResults(
       ...policyFileOf(head, run),
     })),
   });
-  return writeTables(folder, tables, manifest, [], [OBJECTIVES_FILE]);
+  return writeTables(folder, tables, manifest, extra, [OBJECTIVES_FILE]);
 }
 
 /** Names the policy file that threw a run's error, relative to the study's folder. */

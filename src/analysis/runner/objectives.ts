@@ -7,7 +7,7 @@
 import { assert } from "../../base/assert.js";
 import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
+import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -98,7 +98,7 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
     const measured =
       mean === null
         ? `${censored} of ${n + censored} replications ended before it could be measured`
-        : `mean ${preciseValueText(mean, unit)}${intervalText(row)}`;
+        : meanText(mean, row, atLeast ?? atMost ?? 0);
     const missed =
       mean === null || missedRuns === 0 || runs === 1 ? "" : `; missed in ${missedRuns} of ${runs} runs`;
     const detail = `${metric} of ${of}: ${measured}, ${expected}${missed}`;
@@ -144,7 +144,10 @@ function unevaluated(objective: Objective, policy: string): Verdict {
   return { objective, policy, of: objective.of, met: false, judged: false, ...NO_VALUE, unit: "", detail };
 }
 
-function intervalText({ ci95Low, ci95High, unit }: SummaryRow): string {
-  if (ci95Low === null || ci95High === null) return "";
-  return ` (95 % interval ${preciseValueText(ci95Low, unit)} to ${preciseValueText(ci95High, unit)})`;
+/** The interval is limited to the values that the metric can have. */
+function meanText(mean: number, { ci95Low, ci95High, unit }: SummaryRow, bound: number): string {
+  const text = (value: number): string => valueNearBoundText(value, bound, unit);
+  if (ci95Low === null || ci95High === null) return `mean ${text(mean)}`;
+  const high = unit === "share" && mean <= 1 ? Math.min(1, ci95High) : ci95High;
+  return `mean ${text(mean)} (95 % interval ${text(Math.max(0, ci95Low))} to ${text(high)})`;
 }

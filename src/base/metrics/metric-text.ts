@@ -47,6 +47,13 @@ export function preciseValueText(value: number, unit: string): string {
   return unit === "bytes" ? valueText(value, unit) : String(Number(value.toPrecision(6)));
 }
 
+/** Formats a measured value with the fewest digits that tell it apart from an objective's threshold. */
+export function valueNearBoundText(value: number, bound: number, unit: string): string {
+  const rounded = (amount: number): string =>
+    unit === "share" && amount > 0.01 && amount < 0.999 ? `${Number((100 * amount).toFixed(2))} %` : valueText(amount, unit);
+  return rounded(value) === rounded(bound) ? preciseValueText(value, unit) : rounded(value);
+}
+
 /** Formats a fraction as a percentage. Values close to 0 % or 100 % get more decimals, up to three. */
 export function percentText(fraction: number): string {
   const percent = 100 * fraction;

@@ -138,3 +138,11 @@ export interface DifferenceRow extends Quantity {
   /** The outcome in words, such as "better" or "not significant". */
   readonly outcomeText: string;
 }
+
+/** Any chart, for the pages that are mostly a list of charts. */
+export type AnyChart =
+  | ({ readonly type: "ranked" } & RankedChartData)
+  | ({ readonly type: "response" } & ResponseChartData)
+  | ({ readonly type: "tornado" } & TornadoChartData)
+  | ({ readonly type: "heatMap" } & HeatMapData)
+  | ({ readonly type: "difference" } & DifferenceData);

@@ -1,4 +1,5 @@
 /** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
+import type { TextTable } from "../../base/text-table.js";
 import type { Status } from "../summary/types.js";
 import type { CheckReport } from "./check.js";
 import type { RunReport } from "./run.js";
@@ -44,4 +45,12 @@ export interface LargeNumber {
   readonly notes: readonly string[];
   /** Omitted for a number that is neither good nor bad. */
   readonly health?: Health;
+}
+
+/** A sentence in a list, optionally with a command or a table that belongs to it. */
+export interface Note {
+  readonly text: string;
+  readonly health?: Health;
+  readonly command?: string | undefined;
+  readonly table?: TextTable | undefined;
 }

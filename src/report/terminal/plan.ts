@@ -1,282 +1,64 @@
-/** Formats the output of `seatrial plan` when it sizes several node pools. */
+/** The terminal output of `seatrial plan`. */
+import type { Evaluation } from "../../analysis/capacity/bisection.js";
+import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
+import type { SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
+import { counted } from "../../base/text-table.js";
+import type { ScenarioModel } from "../../cluster/model.js";
+import type { PlanRange } from "../../scenario/compile/compile.js";
+import type { Note } from "../data/report.js";
+import { multiPoolAnswer } from "../plan/multi-pool.js";
+import { questionBlocks } from "../plan/questions.js";
+import { singlePoolAnswer } from "../plan/single-pool.js";
+import { moneyOf, type Terms } from "../plan/words.js";
+import { headedBlocks, wrapped } from "./wrap.js";
 
-import type { Alternative, MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
-import type { BestSoFar } from "../../analysis/capacity/plan-options.js";
-import type { PlanPool } from "../../analysis/capacity/pools.js";
-import type { SearchResult } from "../../analysis/capacity/search/search.js";
-import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
-import type { Survival } from "../../analysis/capacity/survivals.js";
-import { constraintsOf } from "../../analysis/snapshot/binding.js";
-import { counted, tableLines } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
-import { capitalised, listText } from "../words.js";
-import { questionBlocks } from "./plan-questions.js";
-import { inTerms, type Money, moneyOf, rounded, sentences, shortfallText, type Terms } from "./plan-words.js";
-
-const LOSSES: Readonly<Record<Survival, string>> = {
-  anyNode: "node",
-  anyRack: "rack",
-  anyCentre: "centre",
-  anySite: "site",
-};
-
-/** From this gap to the lower bound, the output explains it. */
-const GAP_EXPLAINED = 0.05;
+const WIDTH = 80;
 
 export function multiPoolText(report: MultiPoolReport, terms: Terms): string {
-  const money = moneyOf(report);
-  const { counts } = report.plan.search;
-  const answer =
-    counts === null
-      ? [noAnswerLines(report, terms).flatMap(sentences)]
-      : [
-          sentences(headline(report, counts, money, terms)),
-          poolTable(report, counts, money),
-          [...todayLines(report, terms), ...alternativeLines(report, money, terms)].flatMap(sentences),
-          certaintyLines(report, money).flatMap(sentences),
-        ];
-  const assumed =
-    report.assumptions.length === 0 ? [] : sentences(`Assumed: ${report.assumptions.join("; ")}.`);
-  return [...answer, proofLines(report, terms), ...questionBlocks(report, money, terms), assumed]
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join("\n"))
+  const { sentences, pools, context, certainty, proofs } = multiPoolAnswer(report, terms);
+  const { assumptions } = report;
+  return blocksText([
+    notesOf(pools === undefined ? sentences : [sentences.join(" ")]),
+    [{ text: "", table: pools }],
+    notesOf(context),
+    notesOf(certainty),
+    proofs,
+    ...questionBlocks(report, moneyOf(report), terms).map(({ notes }) => notes),
+    notesOf(assumptions.length === 0 ? [] : [`Assumed: ${assumptions.join("; ")}.`]),
+  ]);
+}
+
+/** `hint` is a sentence that follows the result. */
+export function singlePoolText(plan: SinglePoolPlan, hint: string | undefined): string {
+  const { headline, counts, limits, doubts, commands } = singlePoolAnswer(plan);
+  return blocksText([notesOf([headline]), counts, limits, doubts, commands, notesOf(hint === undefined ? [] : [hint])]);
+}
+
+export function searchHeading({ pool, min, max }: PlanRange, { model, policies, replications }: ScenarioModel): string {
+  return `${model.name}: searching for the fewest nodes in ${pool}, from ${min} to ${max}, policy ${policies[0]?.name}, ${counted(replications, "replication")}`;
+}
+
+export function evaluationLine({ count, met }: Evaluation): string {
+  return `  ${counted(count, "node")}: ${met ? "met" : "missed"}`;
+}
+
+function notesOf(texts: readonly string[]): Note[] {
+  return texts.map((text) => ({ text }));
+}
+
+function blocksText(blocks: readonly (readonly Note[])[]): string {
+  return blocks
+    .map((notes) => notes.flatMap(noteLines).join("\n"))
+    .filter((text) => text !== "")
     .join("\n\n");
 }
 
-export function bestSoFarLine({ nodes, cost, bound }: BestSoFar): string {
-  const gap = bound > 0 ? `, ${percent(cost / bound - 1)} above the lower bound` : "";
-  return `Best so far: ${counted(nodes, "node")}${gap}`;
-}
-
-/** The hint after the result of a single-pool plan. */
-export function allPoolsLine(survive: Survival, { counts, proven }: SearchResult, terms: Terms): string {
-  const domain = termFor(LOSSES[survive], terms);
-  const head = `Sizing all pools to survive the loss of any ${domain}`;
-  if (counts === null) return `${head}: none of the node counts tried is enough.`;
-  const quality = proven ? "cheapest" : "cheapest found";
-  return `${head}: ${countsText(counts)} (the ${quality}, by placement only; --survive any${capitalised(domain)} verifies it by simulation).`;
-}
-
-function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: Terms): string {
-  const { plan, survive, settled, stopped, drained = 0 } = report;
-  const pools = report.pools.filter(({ isControlPlane }) => isControlPlane !== true);
-  const total = nodesIn(pools, counts);
-  const groups = [...groupedBy(pools, ({ group }) => group).values()].filter(
-    (group) => nodesIn(group, counts) > 0,
-  );
-  const parts = groups.map((group) => groupText(group, counts, terms));
-  const nodes = parts.length === 0 || parts.length > 3 ? counted(total, "node") : parts.join(" and ");
-  const s = total === 1 ? "s" : "";
-  const also = drained === 0 ? "" : ` with ${counted(drained, "node")} drained`;
-  const claim =
-    survive.length === 0
-      ? `run${s} all pods`
-      : `survive${s} the loss of ${lossesText(survive, terms)}${also}`;
-  const prefix =
-    stopped === true ? "Interrupted. Best so far: " : settled ? "" : "Not confirmed by simulation: ";
-  const fewer = plan.oneLess.find(({ answer }) => !answer.fits);
-  const where = groups.length > 1 ? `one node fewer in ${fewer?.pool}` : total - 1;
-  const limit =
-    fewer === undefined || total === 1 ? "" : ` With ${where}, ${shortfallText(fewer.answer, terms)}.`;
-  return `${prefix}${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.${limit}`;
-}
-
-/** For example `15 x m6i.2xlarge (5 per zone)`. */
-function groupText(pools: readonly PlanPool[], counts: Counts, terms: Terms): string {
-  const each = pools.map(({ name }) => counts[name] ?? 0);
-  const zone = termFor("centre", terms);
-  const zones = new Set(each).size === 1 ? `${each[0]} per ${zone}` : `${each.join(" + ")} by ${zone}`;
-  return `${nodesIn(pools, counts)} x ${pools[0]?.type ?? pools[0]?.group}${pools.length === 1 ? "" : ` (${zones})`}`;
-}
-
-function costText(report: MultiPoolReport, moreNodes: number, money: Money): string {
-  const { cost } = report.plan.search;
-  const today = costToday(report);
-  if (!money.isPriced) {
-    const change = `${Math.abs(moreNodes)} ${moreNodes > 0 ? "more" : "fewer"} than today`;
-    return `: ${moreNodes === 0 ? "as many as today" : change}`;
-  }
-  const own = money.heading === "COST" ? `a cost of ${money.text(cost)}` : money.text(cost);
-  if (today === undefined) return `: ${own}`;
-  const change = `${money.amount(Math.abs(cost - today))} ${cost > today ? "more" : "less"} than today`;
-  return `: ${own}, ${cost === today ? "the same as today" : change}`;
-}
-
-/** It is undefined if a current pool has no price and was therefore replaced. */
-function costToday(report: MultiPoolReport): number | undefined {
-  const isUnknown = report.pools.some(
-    ({ name, priced, max }) => priced === "none" && max === 0 && report.now[name] !== 0,
-  );
-  return isUnknown ? undefined : costOf(report, pointOf(report, report.now));
-}
-
-function poolTable(report: MultiPoolReport, counts: Counts, money: Money): string[] {
-  const { now, plan } = report;
-  const pools = report.pools.filter(({ name }) => (now[name] ?? 0) + (counts[name] ?? 0) > 0);
-  const hasTypes = pools.some(({ type }) => type !== undefined);
-  const hasAlone = pools.length > 1 && Object.keys(plan.alone).length > 0;
-  const row = (name: string, type: string, today: string, planned: string, alone = ""): string[] => [
-    name,
-    ...(hasTypes ? [type] : []),
-    today,
-    planned,
-    ...(hasAlone ? [alone] : []),
-  ];
-  const today = costToday(report);
-  return tableLines({
-    header: row("POOL", "TYPE", "TODAY", "PLAN", "CHANGED ALONE"),
-    labelColumns: hasTypes ? 2 : 1,
-    rows: [
-      ...pools.map(({ name, type = "" }) =>
-        row(name, type, String(now[name] ?? 0), String(counts[name] ?? 0), String(plan.alone[name] ?? "-")),
-      ),
-      ...(pools.length > 1
-        ? [row("total", "", String(nodesIn(pools, now)), String(nodesIn(pools, counts)))]
-        : []),
-      ...(money.isPriced
-        ? [
-            row(
-              money.heading.toLowerCase(),
-              "",
-              today === undefined ? "no price" : money.amount(today),
-              money.amount(plan.search.cost),
-            ),
-          ]
-        : []),
-    ],
-  });
-}
-
-function todayLines({ plan: { now } }: MultiPoolReport, terms: Terms): string[] {
-  return [`The current nodes are ${now.fits ? "enough" : `not enough: ${shortfallText(now, terms)}`}.`];
-}
-
-function alternativeLines(report: MultiPoolReport, money: Money, terms: Terms): string[] {
-  const { withoutLosses, atHpaMax, byRequests, autoscaled, survive, plan } = report;
-  const text = ({ nodes, cost }: Alternative): string =>
-    counted(nodes, "node") + (money.isPriced ? ` (${money.text(cost)})` : "");
-  const lines: string[] = [];
-  if (withoutLosses !== undefined) {
-    const extra = plan.search.cost - withoutLosses.cost;
-    const price =
-      extra > 0 ? `${money.text(extra)}: without that, ${text(withoutLosses)} would do` : "nothing extra";
-    lines.push(`Surviving the loss of ${lossesText(survive, terms)} costs ${price}.`);
-  }
-  if (autoscaled.length > 0) {
-    const sum = (key: "replicas" | "maxReplicas"): number =>
-      autoscaled.reduce((all, one) => all + one[key], 0);
-    const of =
-      autoscaled.length === 1 ? autoscaled[0]?.workload : `${autoscaled.length} autoscaled workloads`;
-    const need =
-      atHpaMax === undefined ? "no counts within the limits were found" : `it takes ${text(atHpaMax)}`;
-    const rest =
-      sum("replicas") === sum("maxReplicas")
-        ? ", the HorizontalPodAutoscaler maximum"
-        : `. At the HorizontalPodAutoscaler maximum of ${sum("maxReplicas")} (--hpa-max), ${need}`;
-    if (report.stopped !== true)
-      lines.push(`The plan holds ${counted(sum("replicas"), "replica")} of ${of}${rest}.`);
-  }
-  if (byRequests !== undefined)
-    lines.push(
-      `The plan holds only if the requests are lowered to the measured use. Today's requests take ${text(byRequests)}.`,
-    );
-  return lines;
-}
-
-function certaintyLines({ plan: { search }, byPlacement, stopped }: MultiPoolReport, money: Money): string[] {
-  const { cost, proven, tried, worseWithMore } = search;
-  const bound = search.bound ?? 0;
-  const gap = bound > 0 ? cost / bound - 1 : 0;
-  const worse = worseWithMore.map(
-    ({ kept, broken }) => `More nodes do not always help here: ${kept} is enough, but ${broken} is not.`,
-  );
-  const head = `Lower bound: ${money.text(bound)}`;
-  if (proven) return [`${head}. The plan meets it, so nothing cheaper is enough.`, ...worse];
-  const why =
-    gap <= GAP_EXPLAINED || stopped === true
-      ? ""
-      : " The bound assumes that pods pack without gaps. The scheduler leaves gaps, and spread constraints, affinity and volumes restrict it further.";
-  const raised =
-    byPlacement === undefined
-      ? ""
-      : ` By placement ${counted(byPlacement.nodes, "node")} would do, but they failed in simulation.`;
+/** Continuation lines keep the indentation of the first. A command stays on one line, so that it can be copied. */
+function noteLines({ text, table, command }: Note): string[] {
+  const indent = /^ */.exec(text)?.[0] ?? "";
   return [
-    `${head}. The plan is ${percent(gap)} above it after ${counted(tried, "combination")}; a cheaper one may exist.${raised}${why}`,
-    ...worse,
+    ...wrapped(text, WIDTH - indent.length).map((line) => indent + line),
+    ...(table === undefined ? [] : headedBlocks(table, WIDTH)),
+    ...(command === undefined ? [] : [`  ${command}`]),
   ];
-}
-
-function noAnswerLines(report: MultiPoolReport, terms: Terms): string[] {
-  const { hopeless, obstacle, plan } = report;
-  const today = plan.now.fits ? [] : todayLines(report, terms);
-  if (hopeless !== undefined) return [`No number of nodes is enough: ${inTerms(hopeless, terms)}.`];
-  if (obstacle === undefined)
-    return ["Interrupted before any node counts were found to be enough.", ...today];
-  if (typeof obstacle === "string")
-    return [`No number of nodes is enough: ${inTerms(obstacle, terms)}.`, ...today];
-  const [binding] = constraintsOf(obstacle.left);
-  const [first] = obstacle.left.filter((pod) => constraintsOf([pod])[0]?.text === binding?.text);
-  const head = plan.search.proven
-    ? "No node counts within the limits are enough"
-    : `None of the ${plan.search.tried} combinations of node counts tried is enough`;
-  const cause =
-    first === undefined
-      ? []
-      : [
-          `${first.pod}: ${binding?.text ?? (first.message || "it waits for a scheduling gate or for its PodGroup")}.`,
-          "To size the nodes for the other pods, list these pods in the scenario's spec.plan.mayWait.",
-        ];
-  return [`${head}. With the most nodes, ${shortfallText(obstacle, terms)}.`, ...cause, ...today];
-}
-
-function proofLines(report: MultiPoolReport, terms: Terms): string[] {
-  const { proofs, simulated, settled, hopeless, losses = 0, unreachable = [], drained = 0 } = report;
-  if (!simulated)
-    return report.plan.search.counts === null
-      ? []
-      : ["This result is based on placement only; it was not verified by simulation."];
-  const passed = proofs.filter(({ met, lost }) => met && lost !== undefined).length;
-  const scope =
-    losses === 0
-      ? ""
-      : passed === losses
-        ? ` with ${losses === 1 ? "the loss" : `each of the ${losses} losses`}`
-        : ` with ${passed} of the ${losses} losses; the others were checked by placement only`;
-  const head = `Confirmed in ${counted(proofs[0]?.replications ?? 0, "simulated run")} without a failure${scope === "" ? "" : `, and${scope}`}.`;
-  return [
-    ...(settled && hopeless === undefined
-      ? sentences(head + (drained > 0 ? " Drained nodes were checked by placement only." : ""))
-      : []),
-    ...(unreachable.length === 0
-      ? []
-      : sentences(
-          `Objectives missed even with twice the nodes, so not a matter of capacity: ${listText(unreachable)}. Use seatrial run to see why.`,
-        )),
-    ...proofs
-      .filter(({ met }) => !met)
-      .flatMap(({ pool, lost, left, detail, replay }) => {
-        const what =
-          pool === undefined
-            ? "Simulated with the last counts tried"
-            : `Simulated with one node fewer in ${pool}`;
-        const result =
-          left.length > 0
-            ? shortfallText({ fits: false, lost, left }, terms)
-            : `${lost === undefined ? "" : `when ${inTerms(lost, terms)} fails, `}${detail}`;
-        return [...sentences(`${what}: ${result}.`), ...(replay === undefined ? [] : [`  ${replay}`])];
-      }),
-  ];
-}
-
-function lossesText(survive: readonly Survival[], terms: Terms): string {
-  return `any ${survive.map((loss) => termFor(LOSSES[loss], terms)).join(" or ")}`;
-}
-
-function nodesIn(pools: readonly PlanPool[], counts: Counts): number {
-  return pools.reduce((sum, { name }) => sum + (counts[name] ?? 0), 0);
-}
-
-function percent(fraction: number): string {
-  return `${rounded(Math.round(fraction * 1000) / 10)}%`;
 }

@@ -552,7 +552,7 @@ describe("objectives", () => {
       ["spread", FRONTEND, true, 0.875],
     ]);
     expect(verdicts[0]?.detail).toBe(
-      "availability of service/shop/frontend: mean 62.5 % (95 % interval -96.32756 % to 221.3276 %), expected at least 70 %; missed in 1 of 2 runs",
+      "availability of service/shop/frontend: mean 62.5 % (95 % interval 0 % to 100 %), expected at least 70 %; missed in 1 of 2 runs",
     );
     expect(evaluate({ metric: "availability", of: FRONTEND, atLeast: 0.625 })[0]?.met).toBe(true);
   });

@@ -1,5 +1,6 @@
 /** `seatrial plan`: finds the fewest nodes that meet a scenario's objectives. */
 
+import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { estimateAllPools } from "../../../analysis/capacity/estimate.js";
@@ -10,14 +11,16 @@ import {
   PlanStopped,
 } from "../../../analysis/capacity/plan-options.js";
 import { SURVIVALS, type Survival } from "../../../analysis/capacity/survivals.js";
-import { allPoolsLine, bestSoFarLine, multiPoolText } from "../../../report/terminal/plan.js";
-import { evaluationLine, searchHeading, singlePoolLines } from "../../../report/terminal/single-pool-plan.js";
+import { REPORT_FILE } from "../../../report/html.js";
+import { allPoolsLine, bestSoFarLine } from "../../../report/plan/multi-pool.js";
+import { evaluationLine, multiPoolText, searchHeading, singlePoolText } from "../../../report/terminal/plan.js";
+import { openReport } from "../open-page.js";
 import { versionLine } from "../../../report/terminal/version.js";
 import { storedValue } from "../../../scenario/spellings.js";
 import { EXIT } from "../exit.js";
 import { reportFailures } from "../failed-runs.js";
 import { interruptible } from "../interrupt.js";
-import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
+import { addStudyOptions, openOption, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import { progressLine } from "../progress.js";
 import type { Terminal } from "../terminal.js";
@@ -127,7 +130,8 @@ export function addPlanCommand(program: Command, run: Run): void {
         "scheduling policy, as for seatrial run (default: the scenario's first)",
       ),
     )
-    .option("--out <dir>", "folder for the results (default: results/NAME-plan)");
+    .option("--out <dir>", "folder for the results (default: results/NAME-plan)")
+    .addOption(openOption());
   addStudyOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((file: string, flags: Flags) => run((terminal) => plan(file, flags, terminal)));
@@ -177,8 +181,9 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
       if (flags.json === true) terminal.out(planJson(found));
       else if (!isSilent)
         terminal.out(
-          `${await planText(found)}\n${versionLine(found.kubernetesVersion)}\nWritten to ${found.folder}`,
+          `${await planText(found)}\n${versionLine(found.kubernetesVersion)}\nReport: ${found.folder}/${REPORT_FILE}`,
         );
+      await openReport(flags, join(found.folder, REPORT_FILE), terminal);
       return exitCode() ?? (found.isFeasible ? EXIT.success : EXIT.missed);
     } catch (error) {
       if (!(error instanceof PlanStopped)) throw error;
@@ -208,15 +213,13 @@ function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<Plan
 function searchOutput(terminal: Terminal): Partial<PlanExecution> {
   return {
     onWarning: (line) => terminal.err(line),
-    onSearch: (range, study) => terminal.out(searchHeading(range, study)),
-    onEvaluated: (evaluation) => terminal.out(evaluationLine(evaluation)),
+    onSearch: (range, study) => terminal.err(searchHeading(range, study)),
+    onEvaluated: (evaluation) => terminal.err(evaluationLine(evaluation)),
   };
 }
 
 async function planText(found: CapacityPlan): Promise<string> {
   if (found.kind === "multiPool") return multiPoolText(found.report, found.terms);
   const estimate = await estimateAllPools(found.scenario);
-  const allPools =
-    estimate === undefined ? [] : [allPoolsLine(estimate.survive, estimate.search, estimate.terms)];
-  return ["", ...singlePoolLines(found), ...allPools].join("\n");
+  return singlePoolText(found, estimate && allPoolsLine(estimate.survive, estimate.search, estimate.terms));
 }

@@ -1,22 +1,30 @@
-/** Formats the answers to the optional questions of `seatrial plan`. */
+/** The answers to the optional questions of `seatrial plan`. */
 import type { Growth } from "../../analysis/capacity/growth.js";
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { ReplicaPrice } from "../../analysis/capacity/replicas.js";
 import type { SizeAnswer } from "../../analysis/capacity/sizes.js";
-import { counted, tableLines } from "../../base/text-table.js";
+import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
-import { inTerms, type Money, rounded, sentences, shortfallText, type Terms } from "./plan-words.js";
+import type { Note } from "../data/report.js";
+import { inTerms, type Money, rounded, shortfallText, type Terms } from "./words.js";
 
-/** Returns one block of lines for each question that was asked. */
-export function questionBlocks(report: MultiPoolReport, money: Money, terms: Terms): string[][] {
+/** A paragraph in the terminal, and a card in the report. */
+export interface PlanBlock {
+  readonly title: string;
+  readonly notes: readonly Note[];
+}
+
+/** Returns one block for each question that was asked. */
+export function questionBlocks(report: MultiPoolReport, money: Money, terms: Terms): PlanBlock[] {
   const { sizes, growth, headroom, replicas, rules } = report;
+  const notes = (texts: readonly string[] = []): Note[] => texts.map((text) => ({ text }));
   return [
-    sizes === undefined ? [] : sizeLines(sizes, money, terms),
-    growth === undefined ? [] : growthLines(growth, terms).flatMap(sentences),
-    headroom === undefined ? [] : headroomLines(headroom, terms),
-    replicas === undefined ? [] : replicaLines(replicas, money).flatMap(sentences),
-    rules === undefined ? [] : ruleLines(rules, money).flatMap(sentences),
-  ];
+    { title: "One kind of node", notes: sizes === undefined ? [] : sizeNotes(sizes, money, terms) },
+    { title: "Growth", notes: notes(growth && growthLines(growth, terms)) },
+    { title: "Headroom", notes: headroom === undefined ? [] : [headroomNote(headroom, terms)] },
+    { title: "One more replica", notes: notes(replicas && replicaLines(replicas, money)) },
+    { title: "The cost of placement rules", notes: notes(rules && ruleLines(rules, money)) },
+  ].filter((block) => block.notes.length > 0);
 }
 
 function growthLines(
@@ -33,17 +41,18 @@ function growthLines(
   ];
 }
 
-function headroomLines(headroom: NonNullable<MultiPoolReport["headroom"]>, terms: Terms): string[] {
+function headroomNote(headroom: NonNullable<MultiPoolReport["headroom"]>, terms: Terms): Note {
   const states =
     headroom[0]?.more.map(({ lost }) => (lost === undefined ? "now" : `${inTerms(lost, terms)} lost`)) ?? [];
-  return tableLines({
+  const table = {
     header: ["more pods that fit", ...states],
     rows: headroom.map(({ workload, more }) => [workload, ...more.map((one) => String(one.more))]),
-  });
+  };
+  return { text: "", table };
 }
 
 /** Without prices, it also gives the price ratio at which the two sizes with the most nodes cost the same. */
-function sizeLines(sizes: readonly SizeAnswer[], money: Money, terms: Terms): string[] {
+function sizeNotes(sizes: readonly SizeAnswer[], money: Money, terms: Terms): Note[] {
   const found = sizes.flatMap(({ nodes, ...size }) => (nodes === null ? [] : [{ ...size, nodes }]));
   const rows = found
     .toSorted((a, b) => (a.cost ?? 0) - (b.cost ?? 0))
@@ -56,19 +65,15 @@ function sizeLines(sizes: readonly SizeAnswer[], money: Money, terms: Terms): st
   const [first, second] = found.toSorted((a, b) => b.nodes - a.nodes);
   const ratio = !money.isPriced && first !== undefined && second !== undefined && second.nodes > 0;
   return [
-    `With one kind of node, in equal numbers in every ${termFor("centre", terms)}:`,
-    ...(rows.length === 0 ? [] : tableLines({ header, rows })),
-    ...sizes.flatMap(({ size, nodes, reason }) =>
-      nodes === null
-        ? sentences(
-            `Only ${size}: ${reason === undefined ? "none of the counts tried is enough" : `no number is enough, because ${inTerms(reason, terms)}`}.`,
-          )
-        : [],
-    ),
+    {
+      text: `With one kind of node, in equal numbers in every ${termFor("centre", terms)}:`,
+      ...(rows.length > 0 && { table: { header, rows } }),
+    },
+    ...sizes.filter(({ nodes }) => nodes === null).map(({ size, reason }) => ({
+      text: `Only ${size}: ${reason === undefined ? "none of the counts tried is enough" : `no number is enough, because ${inTerms(reason, terms)}`}.`,
+    })),
     ...(ratio
-      ? sentences(
-          `${second.size} is cheaper than ${first.size} if a node costs less than ${rounded(first.nodes / second.nodes)} times as much.`,
-        )
+      ? [{ text: `${second.size} is cheaper than ${first.size} if a node costs less than ${rounded(first.nodes / second.nodes)} times as much.` }]
       : []),
   ];
 }

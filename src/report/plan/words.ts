@@ -4,18 +4,18 @@ import type { FitResult } from "../../analysis/capacity/plan-cluster.js";
 import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted } from "../../base/text-table.js";
 import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
-import { wrapped } from "./wrap.js";
 
 export type Terms = TopologyTerms | undefined;
 
 /** The cloud providers' price calculators count a month as this many hours. */
 const HOURS_PER_MONTH = 730;
-const WIDTH = 80;
 
 export interface Money {
   /** False if the plan counts nodes, because no pool has a price. */
   readonly isPriced: boolean;
   readonly heading: string;
+  /** Converts a cost to the number that is shown. */
+  shown(cost: number): number;
   /** Formats a cost without its period, such as `$4,205`. */
   amount(cost: number): string;
   /** Formats a cost for a sentence, such as `$4,205 a month` or `3 nodes`. */
@@ -26,12 +26,13 @@ export interface Money {
 export function moneyOf({ pools, currency }: MultiPoolReport): Money {
   const sized = pools.filter(({ isControlPlane, max }) => isControlPlane !== true && max > 0);
   if (sized.every(({ priced }) => priced === "none"))
-    return { isPriced: false, heading: "", amount: rounded, text: (cost) => counted(cost, "node") };
+    return { isPriced: false, heading: "", shown: (cost) => cost, amount: rounded, text: (cost) => counted(cost, "node") };
   if (sized.some(({ priced }) => priced !== "hourly"))
-    return { isPriced: true, heading: "COST", amount: rounded, text: rounded };
+    return { isPriced: true, heading: "COST", shown: (cost) => cost, amount: rounded, text: rounded };
+  const shown = (cost: number): number => Math.round(cost * HOURS_PER_MONTH);
   const amount = (cost: number): string =>
-    currency + String(Math.round(cost * HOURS_PER_MONTH)).replace(/\B(?=(\d{3})+$)/g, ",");
-  return { isPriced: true, heading: "COST/MONTH", amount, text: (cost) => `${amount(cost)} a month` };
+    currency + String(shown(cost)).replace(/\B(?=(\d{3})+$)/g, ",");
+  return { isPriced: true, heading: "COST/MONTH", shown, amount, text: (cost) => `${amount(cost)} a month` };
 }
 
 /** Replaces "centre" and "site" with the scenario's own words. plan.json always keeps the standard ones. */
@@ -57,12 +58,6 @@ export function shortfallText({ lost, left, rule }: FitResult, terms: Terms): st
     : binding?.reason;
   const why = reason === undefined ? "" : ` (${reason})`;
   return `${counted(left.length, "pod stays", "pods stay")} Pending${when}${why}`;
-}
-
-/** Breaks text into lines of at most 80 columns. Continuation lines keep the indentation of the first. */
-export function sentences(text: string): string[] {
-  const indent = /^ */.exec(text)?.[0] ?? "";
-  return wrapped(text, WIDTH - indent.length).map((line) => indent + line);
 }
 
 export function rounded(value: number): string {

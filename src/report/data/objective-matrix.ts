@@ -1,0 +1,103 @@
+/** Shows which policies or variants meet which objectives. */
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
+import type { MetricRef } from "../../base/metrics/ranking.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { EvaluatedObjective } from "../report-input.js";
+import { isMissed, worstVerdict } from "../summary/objectives.js";
+import { metricTitle } from "../summary/spread.js";
+import { listText, nameText } from "../words.js";
+import { NO_VALUE } from "./chart-text.js";
+import type { AnyChart, HeatCell, Limit } from "./chart-types.js";
+import { limitOf } from "./estimate.js";
+import type { LargeNumber } from "./report.js";
+import { objectiveHealth } from "./verdict.js";
+
+export const OBJECTIVE_STATES = {
+  ok: "met",
+  degraded: "met, but missed in some runs",
+  down: "missed",
+  unknown: "not tested, or not set by you",
+} as const;
+
+const ROWS_MAX = 40;
+
+/** The verdicts of each policy or variant, by its name. */
+export type Candidates = ReadonlyMap<string, readonly EvaluatedObjective[]>;
+
+/** An objective with a wildcard is shown for the subject that is furthest from meeting it. */
+export function objectiveMatrix(candidates: Candidates, rowTitle: string, areAssumed = false): AnyChart[] {
+  const objectives = [...byObjective([...candidates.values()].flat())];
+  if (objectives.length === 0) return [];
+  const more = candidates.size > ROWS_MAX ? ` objectives.csv has ${candidates.size - ROWS_MAX} more.` : "";
+  return [
+    {
+      type: "heatMap",
+      title: "Objectives",
+      note: `The value that decides each objective: the mean, unless the objective is about single runs.${more}`,
+      rowTitle,
+      states: OBJECTIVE_STATES,
+      columns: objectives.map(([, verdicts]) => objectiveTitle(verdicts)),
+      rows: [...candidates].slice(0, ROWS_MAX).map(([name, verdicts]) => {
+        const own = byObjective(verdicts);
+        return { name, cells: objectives.map(([key]) => objectiveCell(own.get(key) ?? [], areAssumed)) };
+      }),
+    },
+  ];
+}
+
+/** `plural` is what the candidates are, such as "Policies". */
+export function objectiveNumber(candidates: Candidates, plural: string): LargeNumber[] {
+  if (candidates.size === 0) return [];
+  const passing = [...candidates].filter(([, verdicts]) => verdicts.every(({ met }) => met)).map(([name]) => name);
+  const isMixed = passing.length > 0 && passing.length < candidates.size;
+  return [
+    {
+      label: `${plural} that meet every objective`,
+      value: `${passing.length} of ${candidates.size}`,
+      notes: isMixed ? [listText(passing, 2)] : [],
+      ...(passing.length === 0 && [...candidates.values()].flat().some(isMissed) && { health: "down" }),
+    },
+  ];
+}
+
+/** The line of the first objective on this metric and subject, if there is one. */
+export function limitFor({ metric, of }: MetricRef, verdicts: readonly EvaluatedObjective[]): Limit | undefined {
+  const verdict = verdicts.find((one) => one.objective.metric === metric && one.of === of && one.unit !== "");
+  return verdict && limitOf(verdict.objective, boundText(verdict.objective, verdict.unit));
+}
+
+export function byObjective<Verdict extends EvaluatedObjective>(verdicts: readonly Verdict[]): Map<string, Verdict[]> {
+  return groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
+}
+
+/** For example `Success rate of web`. A wildcard is left out, because the cells name their subjects. */
+export function objectiveSubject({ metric, of }: MetricRef): string {
+  return metricTitle(METRICS.Scenario.find(metric)?.label ?? metric, of === "*" ? "cluster" : of);
+}
+
+/** The value that was compared with the bound, with enough digits to tell them apart. */
+export function verdictValueText({ value, missedRuns, unit, objective }: EvaluatedObjective): string {
+  if (value === null) return missedRuns > 0 ? "not reached" : NO_VALUE;
+  return valueNearBoundText(value, objective.atLeast ?? objective.atMost ?? 0, unit);
+}
+
+function objectiveTitle(verdicts: readonly EvaluatedObjective[]): string {
+  const verdict = verdicts.find(({ unit }) => unit !== "") ?? verdicts[0];
+  return verdict ? `${objectiveSubject(verdict.objective)} ${boundText(verdict.objective, verdict.unit)}` : "";
+}
+
+function objectiveCell(verdicts: readonly EvaluatedObjective[], areAssumed: boolean): HeatCell | null {
+  const worst = worstVerdict(verdicts);
+  if (worst === undefined) return null;
+  const { value, runs, missedRuns, of } = worst;
+  const missed = missedRuns > 0 && runs > 1 ? [`missed in ${missedRuns} of ${runs} runs`] : [];
+  const subject = verdicts.length > 1 ? [nameText(of)] : [];
+  return {
+    text: verdictValueText(worst),
+    value,
+    note: [...subject, ...missed][0],
+    details: subject.length > 0 ? missed : [],
+    health: objectiveHealth(worst, areAssumed),
+  };
+}

@@ -1,0 +1,183 @@
+/** The report on the search for the cheapest nodes of all pools. */
+import { type MultiPoolPlan, type MultiPoolReport, workersIn } from "../../analysis/capacity/multi-pool.js";
+import type { Trial } from "../../analysis/capacity/plan.js";
+import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
+import { constraintsOf } from "../../analysis/snapshot/binding.js";
+import { counted } from "../../base/text-table.js";
+import { costToday, lossesText, multiPoolAnswer } from "../plan/multi-pool.js";
+import { questionBlocks } from "../plan/questions.js";
+import { inTerms, type Money, moneyOf, shortfallText } from "../plan/words.js";
+import { capitalised } from "../words.js";
+import { changeText } from "./chart-text.js";
+import type { AnyChart, Quantity, ResponsePoint } from "./chart-types.js";
+import { exactEstimate } from "./estimate.js";
+import type { PlanParts } from "./plan.js";
+import type { LargeNumber, Note, VerdictData } from "./report.js";
+
+/** Of more checks than this, the chart shows those whose cost is closest to the plan's. */
+const TRIALS_MAX = 150;
+
+export function multiPoolParts(plan: MultiPoolPlan): PlanParts {
+  const { report, terms } = plan;
+  const money = moneyOf(report);
+  const { sentences, pools, context, certainty, proofs } = multiPoolAnswer(report, terms);
+  const notes = (texts: readonly string[]): Note[] => texts.map((text) => ({ text }));
+  const goal = report.survive.length === 0 ? "run all pods" : `survive the loss of ${lossesText(report.survive, terms)}`;
+  const doubts = proofs.filter(({ health }) => health === "degraded").map(({ text }) => text);
+  return {
+    verdict: {
+      ...statusOf(report),
+      question: `Which nodes are the cheapest that ${goal}?`,
+      headline: sentences[0] ?? "",
+      detail: [...sentences.slice(1), ...doubts].join(" "),
+      numbers: numbersOf(plan, money),
+      assumptions: report.assumptions,
+    },
+    charts: [...trialChart(plan, money), ...alternativeChart(report, money)],
+    blocks: [
+      { title: "Node pools", notes: pools === undefined ? [] : [{ text: "", table: pools }, ...notes(context)] },
+      { title: "What limits the result", notes: [...limitNotes(plan), ...notes(certainty)] },
+      ...questionBlocks(report, money, terms),
+      { title: "Verification", notes: proofs },
+    ],
+  };
+}
+
+function statusOf({ plan, simulated, settled, stopped, unreachable }: MultiPoolReport): Pick<VerdictData, "status" | "label"> {
+  if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
+  if (plan.search.counts === null) return { status: "fail", label: "NOT ENOUGH" };
+  if (!simulated) return { status: "warn", label: "NOT SIMULATED" };
+  return settled && unreachable === undefined ? { status: "pass", label: "CONFIRMED" } : { status: "warn" };
+}
+
+function numbersOf({ report, terms }: MultiPoolPlan, money: Money): LargeNumber[] {
+  const { pools, now, plan, withoutLosses } = report;
+  const { counts, cost, bound, proven } = plan.search;
+  const [binding] = constraintsOf(plan.now.left);
+  const today: LargeNumber = {
+    label: "Nodes today",
+    value: String(workersIn(pools, now)),
+    notes: [plan.now.fits ? "enough" : `not enough${binding ? `: ${binding.reason}` : ""}`],
+    health: plan.now.fits ? "ok" : "down",
+  };
+  if (counts === null) return [today];
+  const [before, quantity] = [costToday(report), costQuantity(report, money)];
+  const least = proven ? "nothing cheaper is enough" : `lower bound: ${money.isPriced ? money.amount(bound ?? 0) : bound}`;
+  const price: LargeNumber = {
+    label: costTitle(money),
+    value: money.amount(cost),
+    notes: before === undefined ? [] : [`${changeText(money.shown(cost) - money.shown(before), quantity)} against today`],
+  };
+  const margin = withoutLosses && {
+    label: `To survive ${lossesText(report.survive, terms)}`,
+    value: changeText(money.shown(Math.max(0, cost - withoutLosses.cost)), quantity),
+    notes: [`${counted(withoutLosses.nodes, "node")} would do without it`],
+  };
+  return [
+    { label: "Nodes needed", value: String(workersIn(pools, counts)), notes: [least] },
+    today,
+    ...(money.isPriced ? [price] : []),
+    ...(margin ? [margin] : []),
+  ];
+}
+
+/** Plots the cost of each check against its nodes. Without prices, the two are equal, so it plots the Pending pods. */
+function trialChart({ report, trials, terms }: MultiPoolPlan, money: Money): AnyChart[] {
+  const { pools, now, plan, simulated, settled } = report;
+  const { counts: planned, cost: plannedCost, bound } = plan.search;
+  const costAt = (counts: Counts): number => costOf(report, pointOf(report, counts));
+  const keyOf = (counts: Counts): string => pointOf(report, counts).join();
+  const labelOf = ({ counts }: Trial): string | undefined =>
+    planned !== null && keyOf(counts) === keyOf(planned) ? "plan" : keyOf(counts) === keyOf(now) ? "today" : undefined;
+  const distance = (trial: Trial): number => (labelOf(trial) ? -1 : Math.abs(costAt(trial.counts) - plannedCost));
+  const shown = trials
+    .filter(({ counts }) => !money.isPriced || costToday(report) !== undefined || keyOf(counts) !== keyOf(now))
+    .sort((a, b) => distance(a) - distance(b))
+    .slice(0, TRIALS_MAX);
+  // The plan and today are drawn last, so that no other point hides them.
+  const points = shown.reverse().map((trial): ResponsePoint => {
+    const { counts, answer } = trial;
+    const isConfirmed = labelOf(trial) === "plan" && simulated && settled;
+    const isCheaper = planned !== null && costAt(counts) < plannedCost;
+    return {
+      x: workersIn(pools, counts),
+      estimate: exactEstimate(money.isPriced ? money.shown(costAt(counts)) : answer.left.length),
+      health: !answer.fits ? "down" : isCheaper || (labelOf(trial) === "plan" && !settled) ? "degraded" : "ok",
+      label: labelOf(trial),
+      details: [
+        countsText(counts),
+        answer.fits ? (isConfirmed ? "Confirmed by simulation" : "Checked by placement") : capitalised(shortfallText(answer, terms)),
+      ],
+    };
+  });
+  if (points.length < 2) return [];
+  const left = trials.length > points.length ? ` ${points.length} of ${trials.length} are shown.` : "";
+  return [
+    {
+      type: "response",
+      title: `${money.isPriced ? costTitle(money) : "Pending pods"} against nodes`,
+      note: `Each mark is a combination of node counts that was checked.${left}`,
+      ...(money.isPriced ? costQuantity(report, money) : { unit: "pods" }),
+      xTitle: "nodes",
+      lines: [{ name: "checked", isJoined: false, points }],
+      limit: money.isPriced && bound ? { value: money.shown(bound), label: `lower bound: ${money.amount(bound)}`, excludes: "below" } : undefined,
+      states: { ok: "enough", degraded: "fits, but is unconfirmed or outside the limits", down: "not enough" },
+    },
+  ];
+}
+
+function alternativeChart(report: MultiPoolReport, money: Money): AnyChart[] {
+  const { plan, withoutLosses, atHpaMax, byRequests, byPlacement, sizes = [] } = report;
+  if (plan.search.counts === null) return [];
+  const costs: [name: string, cost: number | null | undefined][] = [
+    ["plan", plan.search.cost],
+    [plan.now.fits ? "today" : "today (not enough)", costToday(report)],
+    ["lower bound", plan.search.proven ? undefined : plan.search.bound],
+    ["without surviving a loss", withoutLosses?.cost],
+    ["by placement alone (failed in simulation)", byPlacement?.cost],
+    ["at the HPA maximum", atHpaMax?.cost],
+    ["at today's requests", byRequests?.cost],
+    ...sizes
+      .toSorted((a, b) => (a.cost ?? Number.MAX_VALUE) - (b.cost ?? Number.MAX_VALUE))
+      .slice(0, SIZES_MAX)
+      .map(({ size, nodes, cost }): [string, number | undefined] => [`only ${size}`, nodes === null ? undefined : cost]),
+  ];
+  const rows = costs
+    .flatMap(([name, cost]) => (cost == null ? [] : { name, cost }))
+    .sort((a, b) => a.cost - b.cost)
+    .map(({ name, cost }) => ({ name, estimate: exactEstimate(money.shown(cost)), isLeading: name === "plan" }));
+  return [
+    {
+      type: "ranked",
+      title: `${costTitle(money)} of the plan and its alternatives`,
+      note: "The alternatives were checked by placement only.",
+      ...costQuantity(report, money),
+      rowTitle: "nodes",
+      rows,
+    },
+  ];
+}
+
+const SIZES_MAX = 3;
+
+/** Says for each pool what happens with one node fewer, and what would help instead. */
+function limitNotes({ report, terms }: MultiPoolPlan): Note[] {
+  return report.plan.oneLess
+    .filter(({ answer }) => !answer.fits)
+    .map(({ pool, answer }, index, all) => {
+      const advice = (left: Trial["answer"]["left"]): string | undefined => constraintsOf(left)[0]?.text;
+      const own = advice(answer.left);
+      // Pools are often limited by the same constraint, which is then explained after the last of them.
+      const isLast = !all.slice(index + 1).some((other) => advice(other.answer.left) === own);
+      const explanation = own !== undefined && isLast ? ` ${capitalised(inTerms(own, terms))}.` : "";
+      return { text: `With one node fewer in ${pool}, ${shortfallText(answer, terms)}.${explanation}`, health: "down" };
+    });
+}
+
+function costTitle({ isPriced, heading }: Money): string {
+  return !isPriced ? "Nodes" : heading === "COST" ? "Cost" : "Monthly cost";
+}
+
+function costQuantity({ currency }: MultiPoolReport, { isPriced, heading }: Money): Quantity {
+  return isPriced ? { unit: "money", currency: heading === "COST" ? "" : currency } : { unit: "nodes" };
+}

@@ -1,0 +1,116 @@
+/** The report on the search for the fewest nodes of one pool. */
+import { currentCounts } from "../../analysis/capacity/pools.js";
+import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
+import { boundText } from "../../base/metrics/metric-text.js";
+import { counted } from "../../base/text-table.js";
+import { doubtsAt, type ObjectiveAtCount, objectivesAt, singlePoolAnswer } from "../plan/single-pool.js";
+import { spreadNote } from "./chart-text.js";
+import type { AnyChart, ResponsePoint } from "./chart-types.js";
+import { estimateOf, limitOf } from "./estimate.js";
+import { objectiveSubject, verdictValueText } from "./objective-matrix.js";
+import type { PlanParts } from "./plan.js";
+import type { Health, LargeNumber } from "./report.js";
+
+export function singlePoolParts(plan: SinglePoolPlan): PlanParts {
+  const { headline, counts, limits, doubts, commands } = singlePoolAnswer(plan);
+  const { pool, enough } = plan.report;
+  const status = enough === null ? "fail" : doubts.length > 0 ? "warn" : "pass";
+  const today = currentCounts(plan.scenario.parsed.scenario)[pool] ?? 0;
+  return {
+    verdict: {
+      status,
+      label: { fail: "NOT ENOUGH", warn: "UNCERTAIN", pass: "CONFIRMED" }[status],
+      question: `How many nodes does ${pool} need to meet the objectives?`,
+      headline,
+      detail: limits.map(({ text }) => text).slice(0, 3).join(" "),
+      numbers: numbersOf(plan, today),
+      assumptions: [],
+    },
+    charts: chartsOf(plan, today),
+    blocks: [
+      { title: "Node counts that were tried", notes: counts },
+      { title: "What limits the result", notes: [...limits, ...doubts] },
+      { title: "Reproduce these results", notes: commands },
+    ],
+  };
+}
+
+function numbersOf(plan: SinglePoolPlan, today: number): LargeNumber[] {
+  const { pool, max, enough, tooFew, evaluations } = plan.report;
+  const change = enough === null || enough.count === today ? "" : `, ${Math.abs(enough.count - today)} ${today > enough.count ? "to spare" : "too few"}`;
+  const nodes: LargeNumber = {
+    label: `Nodes needed in ${pool}`,
+    value: enough === null ? "not found" : String(enough.count),
+    notes: [...(enough === null ? [`searched up to ${max}`] : []), `${today} today${change}`],
+    ...(enough === null ? { health: "down" } : doubtsAt(plan, enough).length > 0 && { health: "degraded" }),
+  };
+  const shown = [enough ?? evaluations.at(-1) ?? [], tooFew ?? []].flat();
+  const [main, ...others] = objectiveOrder(plan);
+  const numberAt = (evaluation: CountEvaluation | undefined, index: number | undefined): LargeNumber[] => {
+    const result = evaluation && index !== undefined ? objectivesAt(plan, evaluation)[index] : undefined;
+    if (evaluation === undefined || result === undefined) return [];
+    const { objective, of, unit } = result.verdict;
+    return [
+      {
+        label: `${objectiveSubject({ metric: objective.metric, of })} with ${counted(evaluation.count, "node")}`,
+        value: verdictValueText(result.verdict),
+        notes: [spreadNote(estimateOf(result.row), { unit }), `objective ${boundText(objective, unit)}`].filter((note) => note !== ""),
+        health: healthOf(result),
+      },
+    ];
+  };
+  return [
+    nodes,
+    ...shown.flatMap((evaluation) => numberAt(evaluation, main)),
+    ...others.flatMap((index) => numberAt(shown[0], index)),
+  ].slice(0, 4);
+}
+
+/** The indices of the objectives. Those that are missed at the most nodes come first, because they decide. */
+function objectiveOrder(plan: SinglePoolPlan): number[] {
+  const grid = plan.report.evaluations.map((evaluation) => objectivesAt(plan, evaluation));
+  const lastMiss = (index: number): number => grid.findLastIndex((row) => row[index]?.verdict.met === false);
+  return [...(grid[0] ?? []).keys()].sort((a, b) => lastMiss(b) - lastMiss(a));
+}
+
+function chartsOf(plan: SinglePoolPlan, today: number): AnyChart[] {
+  const { pool, count: planned, evaluations } = plan.report;
+  const grid = evaluations.map((evaluation) => objectivesAt(plan, evaluation));
+  return objectiveOrder(plan).flatMap((index): AnyChart[] => {
+    const results = evaluations.flatMap(({ count, binding }, at) => {
+      const result = grid[at]?.[index];
+      return result?.row === undefined || result.verdict.runs === 0 ? [] : { count, binding, ...result };
+    });
+    if (results[0] === undefined) return [];
+    const { objective, unit } = results[0].verdict;
+    const points = results.map(({ count, binding, ...result }): ResponsePoint => {
+      const { met, missedRuns, runs } = result.verdict;
+      return {
+        x: count,
+        estimate: estimateOf(result.row),
+        health: healthOf(result),
+        label: count === planned ? "plan" : count === today ? "today" : undefined,
+        details: [
+          ...(missedRuns > 0 && runs > 1 ? [`Missed in ${missedRuns} of ${runs} runs`] : []),
+          ...(binding && !met ? [`Limiting factor: ${binding.reason}`] : []),
+        ],
+      };
+    });
+    return [
+      {
+        type: "response",
+        title: `${objectiveSubject(objective)} against nodes`,
+        note: "Means with 95 % intervals; small dots are runs.",
+        unit,
+        xTitle: `nodes in ${pool}`,
+        lines: [{ name: pool, isJoined: true, points }],
+        limit: limitOf(objective, boundText(objective, unit)),
+        states: { ok: "met", degraded: "inconclusive", down: "missed" },
+      },
+    ];
+  });
+}
+
+function healthOf({ verdict, isUndecided }: ObjectiveAtCount): Health {
+  return isUndecided ? "degraded" : verdict.met ? "ok" : "down";
+}

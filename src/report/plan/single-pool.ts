@@ -1,0 +1,161 @@
+/** Puts the result of `seatrial plan` for one node pool into words, for the terminal and the report. */
+import type { Undecided } from "../../analysis/capacity/certainty.js";
+import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
+import type { Verdict } from "../../analysis/runner/objectives.js";
+import type { SummaryRow } from "../../analysis/statistics/summary.js";
+import { boundText, preciseValueText, valueNearBoundText } from "../../base/metrics/metric-text.js";
+import { counted } from "../../base/text-table.js";
+import { estimateOf } from "../data/estimate.js";
+import { byObjective, objectiveSubject, verdictValueText } from "../data/objective-matrix.js";
+import type { Note } from "../data/report.js";
+import { worstVerdict } from "../summary/objectives.js";
+import { lowerCased } from "../summary/spread.js";
+
+export interface SinglePoolAnswer {
+  /** One sentence, which includes any doubt about the result. */
+  readonly headline: string;
+  /** The table of the counts that were tried, with its footnote. */
+  readonly counts: readonly Note[];
+  /** Why fewer nodes are not enough. */
+  readonly limits: readonly Note[];
+  /** Why another seed or another search might give another answer. */
+  readonly doubts: readonly Note[];
+  readonly commands: readonly Note[];
+}
+
+/** The result of one objective at one count. For a wildcard, it is that of the subject that is furthest from it. */
+export interface ObjectiveAtCount {
+  readonly verdict: Verdict;
+  readonly row: SummaryRow | undefined;
+  /** Whether the confidence interval of the mean contains the bound. */
+  readonly isUndecided: boolean;
+}
+
+export function singlePoolAnswer(plan: SinglePoolPlan): SinglePoolAnswer {
+  const { enough, tooFew, evaluations, nonMonotone } = plan.report;
+  const missed = enough === null ? evaluations.at(-1) : (tooFew ?? undefined);
+  const deciding = [enough ?? [], missed ?? []].flat();
+  const isSingleRun = deciding.some(({ count }) => plan.results.get(count)?.replications === 1);
+  return {
+    headline: headlineOf(plan),
+    counts: countNotes(plan),
+    limits: missed === undefined ? [] : limitNotes(plan, missed),
+    doubts: [
+      ...deciding.flatMap((evaluation) => doubtNotes(plan, evaluation)),
+      ...(isSingleRun ? ["Each count was simulated once, so another seed may give another answer."] : []),
+      ...nonMonotone.map(
+        ({ kept, broken }) => `More nodes do not always help here: ${kept} nodes meet the objectives, but ${broken} do not.`,
+      ),
+    ].map((text) => ({ text, health: "degraded" })),
+    commands: deciding.map((evaluation) => ({
+      text: `Repeat the runs with ${counted(evaluation.count, "node")}:`,
+      command: plan.replayCommand(evaluation),
+    })),
+  };
+}
+
+/** In the order of the scenario's objectives. */
+export function objectivesAt({ results }: SinglePoolPlan, evaluation: CountEvaluation): ObjectiveAtCount[] {
+  const { verdicts = [], summary = [] } = results.get(evaluation.count) ?? {};
+  return [...byObjective(verdicts).values()].flatMap((group) => {
+    const verdict = group.find((one) => one === worstVerdict(group));
+    if (verdict === undefined) return [];
+    const row = summary.find(({ metric, of }) => metric === verdict.objective.metric && of === verdict.of);
+    const open = group.filter((one) => undecidedFor(evaluation, one) !== undefined);
+    return { verdict, row, isUndecided: verdict.met ? open.length > 0 : open.includes(verdict) };
+  });
+}
+
+/**
+ * Returns the objectives whose result more runs could reverse, as far as that would reverse the result of the count.
+ * A count that clearly misses one objective is too small, whatever the others do.
+ */
+export function doubtsAt({ results }: SinglePoolPlan, evaluation: CountEvaluation): { verdict: Verdict; undecided: Undecided }[] {
+  const deciding = (results.get(evaluation.count)?.verdicts ?? []).filter(({ met }) => met === evaluation.met);
+  const open = deciding.flatMap((verdict) => {
+    const undecided = undecidedFor(evaluation, verdict);
+    return undecided === undefined ? [] : { verdict, undecided };
+  });
+  return evaluation.met || open.length === deciding.length ? open : [];
+}
+
+function undecidedFor({ undecided = [] }: CountEvaluation, { objective, of }: Verdict): Undecided | undefined {
+  const bound = objective.atLeast ?? objective.atMost;
+  if (objective.runsFraction !== undefined) return undefined;
+  return undecided.find((one) => one.metric === objective.metric && one.of === of && one.bound === bound);
+}
+
+function headlineOf(plan: SinglePoolPlan): string {
+  const { pool, min, max, enough, tooFew, evaluations } = plan.report;
+  const isOpen = (evaluation: CountEvaluation): boolean => doubtsAt(plan, evaluation).length > 0;
+  const tooFewRuns = ({ count }: CountEvaluation): string => `${plan.results.get(count)?.replications} runs are too few`;
+  if (enough === null) {
+    const open = evaluations.findLast(isOpen);
+    const doubt = open === undefined ? "" : `, but ${tooFewRuns(open)} to rule out ${open.count}`;
+    return `No node count from ${min} to ${max} in ${pool} meets every objective${doubt}.`;
+  }
+  const nodes = `${counted(enough.count, "node")} in ${pool} ${enough.count === 1 ? "is" : "are"}`;
+  const fewer = tooFew !== null && isOpen(tooFew) ? `to rule out ${tooFew.count}` : undefined;
+  if (isOpen(enough)) return `${nodes} probably enough, but ${tooFewRuns(enough)} to be sure${fewer ? ` or ${fewer}` : ""}.`;
+  if (tooFew === null) return `${nodes} enough (the minimum of the search).`;
+  if (fewer !== undefined) return `${nodes} enough, but ${tooFewRuns(tooFew)} ${fewer}.`;
+  return `${nodes} enough, ${tooFew.count} ${tooFew.count === 1 ? "is" : "are"} not.`;
+}
+
+function countNotes(plan: SinglePoolPlan): Note[] {
+  const { evaluations } = plan.report;
+  const grid = evaluations.map((evaluation) => objectivesAt(plan, evaluation));
+  const objectives = (grid[0] ?? []).map((_, index) => {
+    const own = grid.flatMap((row) => row[index]?.verdict ?? []);
+    return own.find(({ unit }) => unit !== "") ?? own[0];
+  });
+  const table = {
+    header: [
+      "NODES",
+      "RESULT",
+      "RUNS",
+      ...objectives.map((one) => (one ? `${objectiveSubject(one.objective)}, ${boundText(one.objective, one.unit)}` : "")),
+    ],
+    labelColumns: 2,
+    rows: evaluations.map(({ count, met }, index) => [
+      String(count),
+      met ? "met" : "MISSED",
+      String(plan.results.get(count)?.replications),
+      ...(grid[index] ?? []).map(({ verdict, isUndecided }) => `${verdictValueText(verdict)} ${isUndecided ? "?" : " "}`),
+    ]),
+  };
+  const hasDoubt = grid.flat().some(({ isUndecided }) => isUndecided);
+  return [{ text: "", table }, ...(hasDoubt ? [{ text: "? the 95 % confidence interval of the mean contains the target" }] : [])];
+}
+
+function limitNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): Note[] {
+  const { count, binding } = evaluation;
+  const nodes = counted(count, "node");
+  const missed = objectivesAt(plan, evaluation).filter(({ verdict }) => !verdict.met);
+  return [
+    ...missed.map(({ verdict }) => `With ${nodes}, ${missedText(verdict)}.`),
+    ...(binding === undefined ? [] : [`Limiting factor with ${nodes}: ${binding.text}.`]),
+    ...(binding?.moreNodesHelp === false ? ["Adding nodes to this pool does not help."] : []),
+  ].map((text) => ({ text, health: "down" }));
+}
+
+function missedText(verdict: Verdict): string {
+  const { objective, of, unit, value, runs, missedRuns } = verdict;
+  const subject = lowerCased(objectiveSubject({ metric: objective.metric, of }));
+  if (runs === 0) return `no run measured the ${subject}`;
+  const inRuns = runs === 1 ? "" : ` in ${missedRuns} of ${runs} runs`;
+  const measured = value === null ? "not reached" : verdictValueText(verdict);
+  const mean = runs > 1 && value !== null && objective.runsFraction === undefined ? " on average" : "";
+  return `the objective for ${subject} (${boundText(objective, unit)}) is missed${inRuns}: ${measured}${mean}`;
+}
+
+function doubtNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
+  const summary = plan.results.get(evaluation.count)?.summary ?? [];
+  const doubts = doubtsAt(plan, evaluation).sort((a, b) => b.undecided.replications - a.undecided.replications);
+  return doubts.map(({ verdict: { unit }, undecided: { metric, of, bound, replications } }, index) => {
+    const { interval } = estimateOf(summary.find((row) => row.metric === metric && row.of === of));
+    const range = interval?.map((end) => valueNearBoundText(end, bound, unit)).join(" to ");
+    const advice = index > 0 ? "" : ` About ${replications} replications would decide it: use --replications ${replications}, or --until 5% to add them as needed.`;
+    return `Inconclusive for ${counted(evaluation.count, "node")}: the 95 % confidence interval of ${lowerCased(objectiveSubject({ metric, of }))} (${range}) contains the target ${preciseValueText(bound, unit)}.${advice}`;
+  });
+}

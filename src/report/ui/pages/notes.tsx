@@ -1,0 +1,53 @@
+/** The parts that the reports of comparisons, studies and plans share besides their charts. */
+import "./notes.css";
+import type { ComponentChildren } from "preact";
+import type { TextTable } from "../../../base/text-table.js";
+import { DataTable } from "../common/table.js";
+import type { Note } from "../../data/report.js";
+import { HealthIcon } from "../common/badge.js";
+import { CodeBlock } from "../common/code.js";
+import { Button } from "../common/controls.js";
+import { Card } from "../common/page.js";
+
+export function NotesCard({ title, notes }: { readonly title: string; readonly notes: readonly Note[] }) {
+  if (notes.length === 0) return null;
+  return (
+    <Card title={title}>
+      <Notes notes={notes} />
+    </Card>
+  );
+}
+
+export function Notes({ notes }: { readonly notes: readonly Note[] }) {
+  return (
+    <ul class="notes">
+      {notes.map(({ text, health, command, table }, index) => (
+        <li key={index}>
+          {text && (<p>
+            {health && <HealthIcon health={health} />}
+            <span>{text}</span>
+          </p>)}
+          {table && <NoteTable {...table} />}
+          {command && <CodeBlock text={command} />}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function NoteTable({ header, rows, labelColumns = 1 }: TextTable) {
+  const columns = header.map((title, index) => ({
+    title,
+    numeric: index >= labelColumns,
+    cell: (row: readonly string[]) => row[index],
+  }));
+  return <DataTable label={header.join(", ")} columns={columns} rows={rows} />;
+}
+
+export function SectionTitle({ children }: { readonly children: ComponentChildren }) {
+  return <h2 class="section-title">{children}</h2>;
+}
+
+export function PrintButton() {
+  return <Button onClick={() => print()}>Print</Button>;
+}

@@ -1,0 +1,22 @@
+/** The report of a Study. */
+import { Fragment } from "preact";
+import type { StudyReport } from "../../data/study.js";
+import { ChartGrid } from "../charts/chart-grid.js";
+import { Page } from "../common/page.js";
+import { Verdict } from "../verdict/verdict.js";
+import { NotesCard, PrintButton, SectionTitle } from "./notes.js";
+
+export function StudyPage({ data: { name, verdict, sections, method, command } }: { readonly data: StudyReport }) {
+  return (
+    <Page name={name} actions={<PrintButton />}>
+      <Verdict {...verdict} />
+      {sections.map(({ title, charts }, index) => (
+        <Fragment key={index}>
+          {title && <SectionTitle>{title}</SectionTitle>}
+          <ChartGrid charts={charts} />
+        </Fragment>
+      ))}
+      <NotesCard title="Method" notes={[...method.map((text) => ({ text })), { text: "Repeat the study in its folder:", command }]} />
+    </Page>
+  );
+}
