@@ -10,9 +10,26 @@ export interface CommitLatency {
   readonly medianUs: Micros;
 }
 
+export interface LayoutSketch {
+  readonly sites: readonly { readonly name: string; readonly centres: readonly SketchCentre[] }[];
+}
+
+export interface SketchCentre {
+  readonly name: string;
+  readonly nodes: number;
+  /** The numbers of etcd members. */
+  readonly voters: number;
+  readonly learners: number;
+  /** Whether the centre has a separate standby cluster. */
+  readonly isStandby: boolean;
+  readonly data: readonly { readonly of: string; readonly role: "primary" | "sync" | "semiSync" | "async" }[];
+}
+
 export interface LayoutView {
   readonly name: string;
   readonly question: string;
+  /** The shards of older versions have none. */
+  readonly sketch?: LayoutSketch | undefined;
   readonly latencies: readonly CommitLatency[];
   readonly cells: readonly { readonly failure: string; readonly result: ReportInput }[];
 }

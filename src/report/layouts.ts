@@ -19,6 +19,19 @@ export interface OutcomeText {
   readonly text: string;
   /** True if the request success rate recovered in every run before the run ended, and no data was lost. */
   readonly survives: boolean;
+  /** The first part of `text`. */
+  readonly time: string;
+  /** The mean recovery time of the slowest workload. It is null unless every workload recovered in every run. */
+  readonly recoveryUs: number | null;
+  readonly unrecoveredRuns: number;
+  /** The other parts of `text`. */
+  readonly lost: readonly string[];
+}
+
+export interface RatedLayout extends LayoutView {
+  /** The names of the failures that the layout does not survive. */
+  readonly fatal: readonly string[];
+  readonly survived: number;
 }
 
 export const LATENCY_HEADER = "etcd write latency";
@@ -26,11 +39,27 @@ export const LATENCY_HEADER = "etcd write latency";
 export function outcomeText(result: ReportInput): OutcomeText {
   const [policy = ""] = result.policies;
   const breakdowns = meanBreakdowns(result, policy, "users");
-  const isUnrecovered = breakdowns.some(({ censored }) => censored > 0);
-  const slowest = Math.max(0, ...breakdowns.map(({ totalUs }) => totalUs));
+  const unrecoveredRuns = Math.max(0, ...breakdowns.map(({ censored }) => censored));
+  const hasRuns = result.runs.length > 0;
+  const recoveryUs =
+    hasRuns && unrecoveredRuns === 0 ? Math.max(0, ...breakdowns.map(({ totalUs }) => totalUs)) : null;
   const lost = dataTexts(result.summary);
-  const users = isUnrecovered ? "never" : durationText(slowest);
-  return { text: [users, ...lost].join("; "), survives: !isUnrecovered && lost.length === 0 };
+  const time = recoveryUs !== null ? durationText(recoveryUs) : hasRuns ? "never" : "not run";
+  const survives = recoveryUs !== null && lost.length === 0;
+  return { text: [time, ...lost].join("; "), survives, time, recoveryUs, unrecoveredRuns, lost };
+}
+
+/** Returns the layouts that have a run of each of their failures. Those that survive the most come first. */
+export function ratedLayouts({ layouts }: LayoutsView): RatedLayout[] {
+  return layouts
+    .filter(({ cells }) => cells.every(({ result }) => result.runs.length > 0))
+    .map((layout) => {
+      const fatal = layout.cells
+        .filter(({ result }) => !outcomeText(result).survives)
+        .map(({ failure }) => failure);
+      return { ...layout, fatal, survived: layout.cells.length - fatal.length };
+    })
+    .sort((a, b) => b.survived - a.survived || a.fatal.length - b.fatal.length);
 }
 
 /**
@@ -103,7 +132,6 @@ export function latencyText(latencies: readonly CommitLatency[]): string {
 }
 
 export interface Waterfall {
-  readonly title: string;
   /**
    * The text that identifies this breakdown in the `until` column of waterfalls.csv. It is part of a released
    * file format, so it must not change.
@@ -124,12 +152,8 @@ export function waterfallsOf(result: ReportInput): Waterfall[] {
       .sort((a, b) => b.totalUs - a.totalUs)[0];
   const [users, capacity] = [slowestOf("users"), slowestOf("capacity")];
   return [
-    ...(users === undefined
-      ? []
-      : [{ title: "Time to recover", csvName: "users served as before", breakdown: users }]),
-    ...(capacity === undefined
-      ? []
-      : [{ title: "Time to full capacity", csvName: "all lost replicas back", breakdown: capacity }]),
+    ...(users === undefined ? [] : [{ csvName: "users served as before", breakdown: users }]),
+    ...(capacity === undefined ? [] : [{ csvName: "all lost replicas back", breakdown: capacity }]),
   ];
 }
 

@@ -64,6 +64,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "report/data": [...MODEL, "scenario", "analysis", "report"],
   "report/playback": [...MODEL, "scenario", "analysis", "report"],
   "report/ui": [WORKLOAD_KINDS, "base", "report"],
+  "report/plan": [...MODEL, "scenario", "analysis", "report"],
   "report/terminal": [...MODEL, "scenario", "analysis", "report"],
   "app/web": [...MODEL, "scenario", "analysis", "report"],
   "app/cli": [...MODEL, "scenario", "analysis", "report"],

@@ -138,7 +138,14 @@ export async function planMultiPool(
     assumptions: assumptionsOf(setup, search),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
   };
-  return { kind: "multiPool", isFeasible: search.counts !== null, folder, report, trials: planner.trials(), terms: setup.model.terms };
+  return {
+    kind: "multiPool",
+    isFeasible: search.counts !== null,
+    folder,
+    report,
+    trials: planner.trials(),
+    terms: setup.model.terms,
+  };
 }
 
 async function verified(

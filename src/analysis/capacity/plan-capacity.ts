@@ -38,7 +38,10 @@ export async function planCapacity(
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, execution));
   const plan = { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
   const { file: page, chunks } = reportFile(planReport(plan));
-  writeFiles(plan.folder, [{ path: "plan.json", text: `${planJson(plan)}\n` }, { path: page, text: [...chunks].join("") }]);
+  writeFiles(plan.folder, [
+    { path: "plan.json", text: `${planJson(plan)}\n` },
+    { path: page, text: [...chunks].join("") },
+  ]);
   return plan;
 }
 

@@ -172,7 +172,10 @@ export class Planner {
 
   /** Returns every check so far, in the order in which they were made. */
   trials(): Trial[] {
-    return [...this.#known].map(([key, answer]) => ({ counts: countsOf(this.space, key.split(",").map(Number)), answer }));
+    return [...this.#known].map(([key, answer]) => ({
+      counts: countsOf(this.space, key.split(",").map(Number)),
+      answer,
+    }));
   }
 
   #tried(fits: boolean): Point[] {

@@ -8,7 +8,8 @@ import { present } from "../../base/assert.js";
 import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model.js";
-import type { LayoutsView, LayoutView } from "../../report/layouts-view.js";
+import { layoutsReport } from "../../report/data/layouts.js";
+import type { LayoutSketch, LayoutsView, LayoutView } from "../../report/layouts-view.js";
 import type { Answer } from "../../report/summary/types.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -16,7 +17,9 @@ import { BadInput } from "../input/bad-input.js";
 import { compileAndValidate, type OpenedScenario, openScenario } from "../input/open-scenario.js";
 import type { ExperimentInputOptions } from "../input/options.js";
 import { inputsOfScenario, policyFiles } from "../input/provenance.js";
+import { sketchOf } from "../results/layout-sketch.js";
 import { writeLayoutResults } from "../results/layout-tables.js";
+import { reportFile } from "../results/report-page.js";
 import { type ExperimentHeader, policyFileIfThrownIn } from "../runner/experiment.js";
 import { evaluateObjectives, isUntested } from "../runner/objectives.js";
 import type { RunPlan } from "../runner/runner.js";
@@ -34,6 +37,7 @@ export interface LayoutsDetails {
 interface Layout {
   readonly header: ExperimentHeader;
   readonly question: string;
+  readonly sketch?: LayoutSketch;
   readonly objectives: readonly Objective[];
   readonly policyFile: string | undefined;
 }
@@ -61,11 +65,13 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     };
     const verdicts = evaluated.flatMap((layout) => layout.verdicts);
     const complete = outcomes.every(({ status }) => status === "done");
+    const details: LayoutsDetails = { kind: "Layouts", answer: layoutsAnswer(view, verdicts), view };
     return {
-      details: { kind: "Layouts", answer: layoutsAnswer(view, verdicts), view },
+      details,
       verdicts,
       warnings: [],
-      write: (folder) => writeLayoutResults(folder, view, complete, verdicts),
+      write: (folder) =>
+        writeLayoutResults(folder, view, complete, verdicts, reportFile(layoutsReport(details))),
     };
   },
   describeFailure(setup, { variant, replication, error }) {
@@ -101,6 +107,7 @@ export async function openLayoutsExperiment(
         policies,
       },
       question: layout.question,
+      sketch: sketchOf(scenario.model),
       objectives: options.objectives === true ? objectives : [],
       policyFile: scenario.policies[0]?.file,
     });
@@ -187,7 +194,7 @@ function evaluateLayout(
   layout: number,
   outcomes: readonly RunOutcome<LayoutRun>[],
 ): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
-  const { header, question, objectives } = present(setup.layouts[layout], "the layout exists");
+  const { header, question, sketch, objectives } = present(setup.layouts[layout], "the layout exists");
   const results = setup.variants.flatMap(({ layout: owner, failure }, variant) =>
     owner === layout
       ? [{ variant, failure, outputs: resultsOf(outcomes.filter((run) => run.variant === variant)) }]
@@ -208,7 +215,7 @@ function evaluateLayout(
     const result = { ...header, question: "", runs, summary, comparison: [], objectives: evaluated };
     return [{ failure: failure.name, result }];
   });
-  return { view: { name: header.name, latencies, question, cells: byFailure }, verdicts };
+  return { view: { name: header.name, latencies, question, sketch, cells: byFailure }, verdicts };
 }
 
 function variantName({ layouts, variants }: Setup, variant: number): string {

@@ -4,7 +4,8 @@
  */
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model.js";
-import { type RunReport, runReportOf } from "../../report/data/run.js";
+import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
+import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
 import type { ReportInput } from "../../report/report-input.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
@@ -106,7 +107,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       ],
       write: (folder) =>
         writeResult(folder, result, { version: VERSION, events: eventsOf !== undefined, inputs }, [
-          reportFile(runReport(details)),
+          reportFile(scenarioReport(details)),
         ]),
     };
   },
@@ -114,7 +115,15 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
 
-export function runReport({
+export function scenarioReport(details: ScenarioDetails): RunReport | CompareReport {
+  return details.report.policies.length > 1 ? compareReportOf(reportParts(details)) : runReport(details);
+}
+
+export function runReport(details: ScenarioDetails): RunReport {
+  return runReportOf(reportParts(details));
+}
+
+function reportParts({
   result,
   model,
   answer,
@@ -122,19 +131,19 @@ export function runReport({
   inputs,
   warnings,
   skippedPolicies,
-}: ScenarioDetails): RunReport {
+}: ScenarioDetails): RunReportInput {
   const pools = model.autoscaling?.nodes?.groups ?? [];
-  return runReportOf({
+  return {
     input: report,
     summary: answer,
     runs: result.replications,
-    warnings,
+    warnings: [...warnings, ...constantWarnings(result.comparison)],
     skippedPolicies,
     files: inputs.files,
     command: (replication) =>
       replication === undefined ? inputs.command : replicationCommand(inputs, replication),
     prices: Object.fromEntries(pools.map(({ name, price }) => [name, price])),
-  });
+  };
 }
 
 export async function openScenarioExperiment(

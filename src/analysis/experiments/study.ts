@@ -8,13 +8,13 @@ import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model.js";
 import { studyReport } from "../../report/data/study.js";
-import { reportFile } from "../results/report-page.js";
 import type { Answer } from "../../report/summary/types.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../input/open-study.js";
 import type { ScenarioOptions } from "../input/options.js";
 import { inputsOfStudy, policyFiles } from "../input/provenance.js";
 import { studyRankings } from "../results/rankings.js";
+import { reportFile } from "../results/report-page.js";
 import { type RunRow, runRowOf, type StudyRun } from "../results/study-runs.js";
 import {
   policyFileOf,
@@ -41,6 +41,7 @@ export interface StudyDetails {
   readonly summary: StudySummary;
   /** The rows of cells.csv, one for each run. */
   readonly runs: readonly RunRow[];
+  readonly verdicts: readonly VariantVerdict[];
 }
 
 interface Setup {
@@ -58,8 +59,8 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     // A shard has only some of the replications, so objectives are evaluated after the merge.
     const verdicts = head.shard === undefined ? studyVerdicts(head, summary) : [];
     const answer = studyAnswer(head, studyRankings(head, summary), verdicts);
-    const details: StudyDetails = { kind: "Study", head, answer, summary, runs };
-    const pages = () => (head.shard === undefined ? [reportFile(studyReport(details, verdicts))] : []);
+    const details: StudyDetails = { kind: "Study", head, answer, summary, runs, verdicts };
+    const pages = () => (head.shard === undefined ? [reportFile(studyReport(details))] : []);
     return {
       details,
       verdicts,

@@ -4,13 +4,11 @@
  */
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
-import { REPORT_FILE } from "../../report/html.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
-import { layoutsPage } from "../../report/layouts-page.js";
 import type { LayoutsView } from "../../report/layouts-view.js";
 import type { VariantVerdict } from "../experiments/kind.js";
 import type { Table } from "./columns.js";
-import { writeTables } from "./csv.js";
+import { type ExtraFile, writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 
 /** Writes the tables, the HTML report and manifest.json. Returns the file names, with the manifest first. */
@@ -19,12 +17,13 @@ export function writeLayoutResults(
   view: LayoutsView,
   complete: boolean,
   verdicts: readonly VariantVerdict[],
+  report: ExtraFile,
 ): string[] {
   return writeTables(
     folder,
     [...tablesOf(view), ...objectiveTables(verdicts)],
     (files) => manifestOf(view, complete, files),
-    [{ file: REPORT_FILE, chunks: layoutsPage(view, VERSION) }],
+    [report],
     [OBJECTIVES_FILE],
   );
 }

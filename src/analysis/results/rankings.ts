@@ -74,7 +74,10 @@ export function studyRankings(plan: StudyPlan, { rows }: StudySummary): Ranking[
 /** Returns a function that names a combination of a variant and a policy. No two combinations get the same name. */
 export function variantNamer(plan: StudyPlan): (row: Pick<VariantRow, "variant" | "policy">) => string {
   const labels = labelsOf(plan);
-  const changed = groupedBy(plan.axes.flatMap(({ values }) => values.slice(1)), (label) => label);
+  const changed = groupedBy(
+    plan.axes.flatMap(({ values }) => values.slice(1)),
+    (label) => label,
+  );
   return ({ variant, policy }) => {
     // With several parameters, a variant is named by what it changes.
     const values = plan.axes.flatMap(({ name }, axis) => {

@@ -5,8 +5,9 @@ import { withoutRuns } from "../../analysis/statistics/summary.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
+import { recommendationOf } from "../../report/data/layouts-recommendation.js";
 import { REPORT_FILE } from "../../report/html.js";
-import { layoutsTable } from "../../report/layouts.js";
+import { type LayoutsView, layoutsTable } from "../../report/layouts.js";
 import type { Answer } from "../../report/summary/types.js";
 import { etcdReportLines } from "../../report/terminal/etcd-report.js";
 import { reportLines } from "../../report/terminal/report.js";
@@ -38,6 +39,7 @@ export function resultLines(
       return afterVerdict(details.answer, etcdReportLines({ result: details.result, folder, files, width }));
     case "Layouts":
       return afterVerdict(details.answer, [
+        ...recommendationLines(details.view, width),
         ...wrapped(
           "Mean time to recover without manual action, for each layout and failure. Lost data is listed too.",
           width,
@@ -46,6 +48,15 @@ export function resultLines(
         ...(files.includes(REPORT_FILE) ? ["", `Report with the causes: ${folder}/${REPORT_FILE}`] : []),
       ]);
   }
+}
+
+function recommendationLines(view: LayoutsView, width: number): string[] {
+  const { chosen, sentences } = recommendationOf(view);
+  if (sentences.length === 0) return [];
+  return [
+    ...wrapped(`Recommended: ${chosen.map(({ name }) => name).join(" or ")}. The report says why.`, width),
+    "",
+  ];
 }
 
 export function jsonDocument({

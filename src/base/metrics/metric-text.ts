@@ -50,7 +50,9 @@ export function preciseValueText(value: number, unit: string): string {
 /** Formats a measured value with the fewest digits that tell it apart from an objective's threshold. */
 export function valueNearBoundText(value: number, bound: number, unit: string): string {
   const rounded = (amount: number): string =>
-    unit === "share" && amount > 0.01 && amount < 0.999 ? `${Number((100 * amount).toFixed(2))} %` : valueText(amount, unit);
+    unit === "share" && amount > 0.01 && amount < 0.999
+      ? `${Number((100 * amount).toFixed(2))} %`
+      : valueText(amount, unit);
   return rounded(value) === rounded(bound) ? preciseValueText(value, unit) : rounded(value);
 }
 

@@ -44,8 +44,11 @@ export function changeText(amount: number, quantity: Quantity): string {
 
 /** Like {@link changeText}, with the half-width of the 95 % confidence interval. */
 export function differenceText({ mean, halfWidth }: RankedDifference, quantity: Quantity): string {
-  const width = halfWidth ? ` ± ${sizeText(halfWidth, quantity).replace(" pp", "")}` : "";
-  return changeText(mean, quantity) + width;
+  if (!halfWidth) return changeText(mean, quantity);
+  // Digits beyond the second of the half-width would only be noise.
+  const step = Number(`1e${Math.floor(Math.log10(halfWidth)) - 1}`);
+  const rounded = (amount: number): number => Math.round(amount / step) * step;
+  return `${changeText(rounded(mean), quantity)} ± ${sizeText(rounded(halfWidth), quantity).replace(" pp", "")}`;
 }
 
 export function significanceText({ mean, halfWidth, significant }: RankedDifference): string {

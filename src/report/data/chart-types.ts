@@ -60,6 +60,8 @@ export interface ResponseChartData extends Chart, Quantity {
   /** If it is given, a point's `x` is an index into it. Otherwise `x` is a whole number on a linear axis. */
   readonly categories?: readonly string[] | undefined;
   readonly lines: readonly ResponseLine[];
+  /** Further values that the axis covers, so that several charts of one metric have the same scale. */
+  readonly covers?: readonly number[];
   readonly limit?: Limit | undefined;
   /** What the health of a point means, for the legend and the tooltips. */
   readonly states?: Readonly<Partial<Record<Health, string>>>;
@@ -102,15 +104,22 @@ export interface TornadoBar {
 export interface HeatMapData extends Chart {
   readonly rowTitle: string;
   readonly columns: readonly string[];
-  readonly rows: readonly { readonly name: string; readonly cells: readonly (HeatCell | null)[] }[];
+  readonly rows: readonly HeatRow[];
   /** What the health of a cell means, for the legend and the tooltips. */
   readonly states?: Readonly<Partial<Record<Health, string>>>;
+}
+
+export interface HeatRow {
+  readonly name: string;
+  /** A second, smaller line below the name. */
+  readonly note?: string;
+  readonly cells: readonly (HeatCell | null)[];
 }
 
 /** A cell is coloured by its health, or else by its level. With neither, it is plain text. */
 export interface HeatCell {
   readonly text: string;
-  /** A second, smaller line. */
+  /** Smaller text below `text`. It is broken into two lines at its first semicolon. */
   readonly note?: string | undefined;
   /** The number behind `text`, for the CSV file. */
   readonly value?: number | null;

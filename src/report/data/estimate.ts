@@ -11,7 +11,8 @@ const RUNS_MAX = 40;
 export function estimateOf(row: MetricSummary | undefined): Estimate {
   if (row === undefined) return exactEstimate(null);
   const { metric, unit, mean, ci95Low, ci95High, n, censored, runs = [] } = row;
-  const sorted = runs.toSorted(worseFirst(betterOf(metric) === "higher" ? "higher" : "lower"));
+  // As in a ranking, higher counts as better for a metric that only describes a run.
+  const sorted = runs.toSorted(worseFirst(betterOf(metric) === "lower" ? "lower" : "higher"));
   const kept = Math.min(RUNS_MAX, sorted.length);
   return {
     mean,

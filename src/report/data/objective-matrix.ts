@@ -49,7 +49,9 @@ export function objectiveMatrix(candidates: Candidates, rowTitle: string, areAss
 /** `plural` is what the candidates are, such as "Policies". */
 export function objectiveNumber(candidates: Candidates, plural: string): LargeNumber[] {
   if (candidates.size === 0) return [];
-  const passing = [...candidates].filter(([, verdicts]) => verdicts.every(({ met }) => met)).map(([name]) => name);
+  const passing = [...candidates]
+    .filter(([, verdicts]) => verdicts.every(({ met }) => met))
+    .map(([name]) => name);
   const isMixed = passing.length > 0 && passing.length < candidates.size;
   return [
     {
@@ -62,12 +64,17 @@ export function objectiveNumber(candidates: Candidates, plural: string): LargeNu
 }
 
 /** The line of the first objective on this metric and subject, if there is one. */
-export function limitFor({ metric, of }: MetricRef, verdicts: readonly EvaluatedObjective[]): Limit | undefined {
+export function limitFor(
+  { metric, of }: MetricRef,
+  verdicts: readonly EvaluatedObjective[],
+): Limit | undefined {
   const verdict = verdicts.find((one) => one.objective.metric === metric && one.of === of && one.unit !== "");
   return verdict && limitOf(verdict.objective, boundText(verdict.objective, verdict.unit));
 }
 
-export function byObjective<Verdict extends EvaluatedObjective>(verdicts: readonly Verdict[]): Map<string, Verdict[]> {
+export function byObjective<Verdict extends EvaluatedObjective>(
+  verdicts: readonly Verdict[],
+): Map<string, Verdict[]> {
   return groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
 }
 
@@ -84,7 +91,9 @@ export function verdictValueText({ value, missedRuns, unit, objective }: Evaluat
 
 function objectiveTitle(verdicts: readonly EvaluatedObjective[]): string {
   const verdict = verdicts.find(({ unit }) => unit !== "") ?? verdicts[0];
-  return verdict ? `${objectiveSubject(verdict.objective)} ${boundText(verdict.objective, verdict.unit)}` : "";
+  return verdict
+    ? `${objectiveSubject(verdict.objective)} ${boundText(verdict.objective, verdict.unit)}`
+    : "";
 }
 
 function objectiveCell(verdicts: readonly EvaluatedObjective[], areAssumed: boolean): HeatCell | null {

@@ -22,7 +22,8 @@ export function multiPoolParts(plan: MultiPoolPlan): PlanParts {
   const money = moneyOf(report);
   const { sentences, pools, context, certainty, proofs } = multiPoolAnswer(report, terms);
   const notes = (texts: readonly string[]): Note[] => texts.map((text) => ({ text }));
-  const goal = report.survive.length === 0 ? "run all pods" : `survive the loss of ${lossesText(report.survive, terms)}`;
+  const goal =
+    report.survive.length === 0 ? "run all pods" : `survive the loss of ${lossesText(report.survive, terms)}`;
   const doubts = proofs.filter(({ health }) => health === "degraded").map(({ text }) => text);
   return {
     verdict: {
@@ -35,7 +36,10 @@ export function multiPoolParts(plan: MultiPoolPlan): PlanParts {
     },
     charts: [...trialChart(plan, money), ...alternativeChart(report, money)],
     blocks: [
-      { title: "Node pools", notes: pools === undefined ? [] : [{ text: "", table: pools }, ...notes(context)] },
+      {
+        title: "Node pools",
+        notes: pools === undefined ? [] : [{ text: "", table: pools }, ...notes(context)],
+      },
       { title: "What limits the result", notes: [...limitNotes(plan), ...notes(certainty)] },
       ...questionBlocks(report, money, terms),
       { title: "Verification", notes: proofs },
@@ -43,7 +47,13 @@ export function multiPoolParts(plan: MultiPoolPlan): PlanParts {
   };
 }
 
-function statusOf({ plan, simulated, settled, stopped, unreachable }: MultiPoolReport): Pick<VerdictData, "status" | "label"> {
+function statusOf({
+  plan,
+  simulated,
+  settled,
+  stopped,
+  unreachable,
+}: MultiPoolReport): Pick<VerdictData, "status" | "label"> {
   if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
   if (plan.search.counts === null) return { status: "fail", label: "NOT ENOUGH" };
   if (!simulated) return { status: "warn", label: "NOT SIMULATED" };
@@ -62,11 +72,16 @@ function numbersOf({ report, terms }: MultiPoolPlan, money: Money): LargeNumber[
   };
   if (counts === null) return [today];
   const [before, quantity] = [costToday(report), costQuantity(report, money)];
-  const least = proven ? "nothing cheaper is enough" : `lower bound: ${money.isPriced ? money.amount(bound ?? 0) : bound}`;
+  const least = proven
+    ? "nothing cheaper is enough"
+    : `lower bound: ${money.isPriced ? money.amount(bound ?? 0) : bound}`;
   const price: LargeNumber = {
     label: costTitle(money),
     value: money.amount(cost),
-    notes: before === undefined ? [] : [`${changeText(money.shown(cost) - money.shown(before), quantity)} against today`],
+    notes:
+      before === undefined
+        ? []
+        : [`${changeText(money.shown(cost) - money.shown(before), quantity)} against today`],
   };
   const margin = withoutLosses && {
     label: `To survive ${lossesText(report.survive, terms)}`,
@@ -88,10 +103,17 @@ function trialChart({ report, trials, terms }: MultiPoolPlan, money: Money): Any
   const costAt = (counts: Counts): number => costOf(report, pointOf(report, counts));
   const keyOf = (counts: Counts): string => pointOf(report, counts).join();
   const labelOf = ({ counts }: Trial): string | undefined =>
-    planned !== null && keyOf(counts) === keyOf(planned) ? "plan" : keyOf(counts) === keyOf(now) ? "today" : undefined;
-  const distance = (trial: Trial): number => (labelOf(trial) ? -1 : Math.abs(costAt(trial.counts) - plannedCost));
+    planned !== null && keyOf(counts) === keyOf(planned)
+      ? "plan"
+      : keyOf(counts) === keyOf(now)
+        ? "today"
+        : undefined;
+  const distance = (trial: Trial): number =>
+    labelOf(trial) ? -1 : Math.abs(costAt(trial.counts) - plannedCost);
   const shown = trials
-    .filter(({ counts }) => !money.isPriced || costToday(report) !== undefined || keyOf(counts) !== keyOf(now))
+    .filter(
+      ({ counts }) => !money.isPriced || costToday(report) !== undefined || keyOf(counts) !== keyOf(now),
+    )
     .sort((a, b) => distance(a) - distance(b))
     .slice(0, TRIALS_MAX);
   // The plan and today are drawn last, so that no other point hides them.
@@ -102,11 +124,19 @@ function trialChart({ report, trials, terms }: MultiPoolPlan, money: Money): Any
     return {
       x: workersIn(pools, counts),
       estimate: exactEstimate(money.isPriced ? money.shown(costAt(counts)) : answer.left.length),
-      health: !answer.fits ? "down" : isCheaper || (labelOf(trial) === "plan" && !settled) ? "degraded" : "ok",
+      health: !answer.fits
+        ? "down"
+        : isCheaper || (labelOf(trial) === "plan" && !settled)
+          ? "degraded"
+          : "ok",
       label: labelOf(trial),
       details: [
         countsText(counts),
-        answer.fits ? (isConfirmed ? "Confirmed by simulation" : "Checked by placement") : capitalised(shortfallText(answer, terms)),
+        answer.fits
+          ? isConfirmed
+            ? "Confirmed by simulation"
+            : "Checked by placement"
+          : capitalised(shortfallText(answer, terms)),
       ],
     };
   });
@@ -120,8 +150,15 @@ function trialChart({ report, trials, terms }: MultiPoolPlan, money: Money): Any
       ...(money.isPriced ? costQuantity(report, money) : { unit: "pods" }),
       xTitle: "nodes",
       lines: [{ name: "checked", isJoined: false, points }],
-      limit: money.isPriced && bound ? { value: money.shown(bound), label: `lower bound: ${money.amount(bound)}`, excludes: "below" } : undefined,
-      states: { ok: "enough", degraded: "fits, but is unconfirmed or outside the limits", down: "not enough" },
+      limit:
+        money.isPriced && bound
+          ? { value: money.shown(bound), label: `lower bound: ${money.amount(bound)}`, excludes: "below" }
+          : undefined,
+      states: {
+        ok: "enough",
+        degraded: "fits, but is unconfirmed or outside the limits",
+        down: "not enough",
+      },
     },
   ];
 }
@@ -140,12 +177,19 @@ function alternativeChart(report: MultiPoolReport, money: Money): AnyChart[] {
     ...sizes
       .toSorted((a, b) => (a.cost ?? Number.MAX_VALUE) - (b.cost ?? Number.MAX_VALUE))
       .slice(0, SIZES_MAX)
-      .map(({ size, nodes, cost }): [string, number | undefined] => [`only ${size}`, nodes === null ? undefined : cost]),
+      .map(({ size, nodes, cost }): [string, number | undefined] => [
+        `only ${size}`,
+        nodes === null ? undefined : cost,
+      ]),
   ];
   const rows = costs
     .flatMap(([name, cost]) => (cost == null ? [] : { name, cost }))
     .sort((a, b) => a.cost - b.cost)
-    .map(({ name, cost }) => ({ name, estimate: exactEstimate(money.shown(cost)), isLeading: name === "plan" }));
+    .map(({ name, cost }) => ({
+      name,
+      estimate: exactEstimate(money.shown(cost)),
+      isLeading: name === "plan",
+    }));
   return [
     {
       type: "ranked",
@@ -170,7 +214,10 @@ function limitNotes({ report, terms }: MultiPoolPlan): Note[] {
       // Pools are often limited by the same constraint, which is then explained after the last of them.
       const isLast = !all.slice(index + 1).some((other) => advice(other.answer.left) === own);
       const explanation = own !== undefined && isLast ? ` ${capitalised(inTerms(own, terms))}.` : "";
-      return { text: `With one node fewer in ${pool}, ${shortfallText(answer, terms)}.${explanation}`, health: "down" };
+      return {
+        text: `With one node fewer in ${pool}, ${shortfallText(answer, terms)}.${explanation}`,
+        health: "down",
+      };
     });
 }
 

@@ -22,7 +22,10 @@ export function singlePoolParts(plan: SinglePoolPlan): PlanParts {
       label: { fail: "NOT ENOUGH", warn: "UNCERTAIN", pass: "CONFIRMED" }[status],
       question: `How many nodes does ${pool} need to meet the objectives?`,
       headline,
-      detail: limits.map(({ text }) => text).slice(0, 3).join(" "),
+      detail: limits
+        .map(({ text }) => text)
+        .slice(0, 3)
+        .join(" "),
       numbers: numbersOf(plan, today),
       assumptions: [],
     },
@@ -37,7 +40,10 @@ export function singlePoolParts(plan: SinglePoolPlan): PlanParts {
 
 function numbersOf(plan: SinglePoolPlan, today: number): LargeNumber[] {
   const { pool, max, enough, tooFew, evaluations } = plan.report;
-  const change = enough === null || enough.count === today ? "" : `, ${Math.abs(enough.count - today)} ${today > enough.count ? "to spare" : "too few"}`;
+  const change =
+    enough === null || enough.count === today
+      ? ""
+      : `, ${Math.abs(enough.count - today)} ${today > enough.count ? "to spare" : "too few"}`;
   const nodes: LargeNumber = {
     label: `Nodes needed in ${pool}`,
     value: enough === null ? "not found" : String(enough.count),
@@ -54,7 +60,7 @@ function numbersOf(plan: SinglePoolPlan, today: number): LargeNumber[] {
       {
         label: `${objectiveSubject({ metric: objective.metric, of })} with ${counted(evaluation.count, "node")}`,
         value: verdictValueText(result.verdict),
-        notes: [spreadNote(estimateOf(result.row), { unit }), `objective ${boundText(objective, unit)}`].filter((note) => note !== ""),
+        notes: [meanNote(result), `objective ${boundText(objective, unit)}`].filter((note) => note !== ""),
         health: healthOf(result),
       },
     ];
@@ -109,6 +115,12 @@ function chartsOf(plan: SinglePoolPlan, today: number): AnyChart[] {
       },
     ];
   });
+}
+
+/** An objective on single runs is decided by one of them, and any other by the mean. */
+function meanNote({ verdict: { objective, unit, value }, row }: ObjectiveAtCount): string {
+  const note = spreadNote(estimateOf(row), { unit });
+  return note !== "" && value !== null && objective.runsFraction === undefined ? `mean; ${note}` : note;
 }
 
 function healthOf({ verdict, isUndecided }: ObjectiveAtCount): Health {

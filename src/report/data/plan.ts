@@ -16,7 +16,8 @@ export interface PlanReport extends ReportBase {
 export type PlanParts = Pick<PlanReport, "verdict" | "charts" | "blocks">;
 
 export function planReport(plan: CapacityPlan): PlanReport {
-  const { verdict, charts, blocks } = plan.kind === "singlePool" ? singlePoolParts(plan) : multiPoolParts(plan);
+  const { verdict, charts, blocks } =
+    plan.kind === "singlePool" ? singlePoolParts(plan) : multiPoolParts(plan);
   const { name, policy = "default" } = plan.report;
   const method = `Pods were scheduled with policy ${policy}, as in Kubernetes ${plan.kubernetesVersion}.`;
   return {

@@ -3,8 +3,15 @@ import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import type { MetricSummary } from "../report-input.js";
 import { showsDifference } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
-import { countText, listText } from "../words.js";
-import { changeText, differenceText, meanText, significanceText, spreadNote } from "./chart-text.js";
+import { listText } from "../words.js";
+import {
+  changeText,
+  differenceText,
+  meanText,
+  quantityText,
+  significanceText,
+  spreadNote,
+} from "./chart-text.js";
 import type { AnyChart, Estimate, Limit } from "./chart-types.js";
 import { betterOf, estimateOf, outcomeOf } from "./estimate.js";
 import type { LargeNumber } from "./report.js";
@@ -24,10 +31,12 @@ export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle:
   const shown = rows.filter(({ isBaseline }, rank) => rank < ROWS_MAX || isBaseline);
   const isRated = betterOf(ranking.metric) !== "neither";
   const runs = Math.max(...rows.map((row) => row.runs));
+  const isLimitDrawn = limit !== undefined && isNear(limit, rows);
   const notes = [
     isRated ? `${ranking.better === "lower" ? "Lower" : "Higher"} is better.` : "The highest comes first.",
     runs > 1 ? `Mean and 95 % interval of ${runs} runs; small dots are runs.` : "One run each.",
-    ...(rows.some(isBehind) ? ["Grey rows are behind the first."] : []),
+    ...(rows.some(isBehind) ? ["Grey is behind the first."] : []),
+    ...(limit && !isLimitDrawn ? [`The ${limit.label.replace(":", " is")}.`] : []),
     ...(shown.length < rows.length ? [`summary.csv has ${rows.length - shown.length} more.`] : []),
   ];
   return {
@@ -37,7 +46,7 @@ export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle:
     unit,
     rowTitle,
     baseline: rows.find(({ isBaseline }) => isBaseline)?.name,
-    limit,
+    limit: isLimitDrawn ? limit : undefined,
     rows: shown.map((row) => ({
       name: row.name,
       estimate: estimateOf(rowOf(row.name)),
@@ -50,8 +59,22 @@ export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle:
 /** Returns the best value of the deciding metric, its difference from the baseline, and the best values of the others. */
 export function rankingNumbers([first, ...others]: readonly RankingSource[]): LargeNumber[] {
   if (first === undefined) return [];
-  const differing = others.toSorted((a, b) => Number(showsDifference(b.ranking)) - Number(showsDifference(a.ranking)));
-  return [...bestNumber(first), ...contrastNumber(first), ...differing.flatMap(bestNumber)];
+  const varying = others.filter(({ ranking }) => varies(ranking));
+  varying.sort((a, b) => Number(showsDifference(b.ranking)) - Number(showsDifference(a.ranking)));
+  return [...bestNumber(first), ...contrastNumber(first), ...varying.flatMap(bestNumber)];
+}
+
+/** Whether the candidates' values do not all read the same. */
+export function varies({ rows, unit }: Ranking): boolean {
+  const texts = rows.map(({ mean }) => (mean === null ? "" : quantityText(mean, { unit })));
+  return new Set(texts).size > 1 || rows.some(({ censored }) => censored > 0);
+}
+
+/** A line far from all values would squeeze them into a corner of the chart. */
+function isNear({ value }: Limit, rows: readonly RankedRow[]): boolean {
+  const values = rows.flatMap(({ mean, worst }) => [mean ?? [], worst?.value ?? []].flat());
+  const [low, high] = [Math.min(...values), Math.max(...values)];
+  return Math.max(low - value, value - high) <= 2 * (high - low);
 }
 
 function isBehind({ isBehindBest, isAlwaysBehind }: RankedRow): boolean {
@@ -64,7 +87,10 @@ function bestNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
   const estimate = estimateOf(rowOf(best.name));
   const value = meanText(estimate, ranking);
   const equal = ranking.rows.filter(({ name }) => meanText(estimateOf(rowOf(name)), ranking) === value);
-  const names = listText(equal.map(({ name }) => name), 1);
+  const names = listText(
+    equal.map(({ name }) => shortName(name)),
+    1,
+  );
   const owner = equal.length === ranking.rows.length ? `the same for all ${equal.length}` : `with ${names}`;
   return [
     {
@@ -86,7 +112,14 @@ function contrastNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
     const unfinished = [baseline, other].find((row) => (row?.censored ?? 0) > 0);
     if (unfinished === undefined) return [];
     const estimate = estimateOf(rowOf(unfinished.name));
-    return [{ label: `With ${unfinished.name}`, value: meanText(estimate, ranking), notes: meanNotes(estimate, ranking), health: "down" }];
+    return [
+      {
+        label: `With ${shortName(unfinished.name)}`,
+        value: meanText(estimate, ranking),
+        notes: meanNotes(estimate, ranking),
+        health: "down",
+      },
+    ];
   }
   const { difference } = other;
   const outcome = outcomeOf(metric, difference);
@@ -94,7 +127,7 @@ function contrastNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
   const interval = differenceText(difference, ranking).split(" ± ")[1];
   return [
     {
-      label: other === rows[0] ? `Against ${baseline.name}` : `${other.name} against ${baseline.name}`,
+      label: `${other === rows[0] ? "Against" : `${shortName(other.name)} against`} ${shortName(baseline.name)}`,
       value: changeText(difference.mean, ranking),
       notes: [...(interval === undefined ? [] : [`± ${interval}`]), significanceText(difference)],
       ...(outcome === "better" && { health: "ok" }),
@@ -105,5 +138,14 @@ function contrastNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
 function meanNotes(estimate: Estimate, ranking: Ranking): string[] {
   const note = spreadNote(estimate, ranking);
   if (note === "") return [];
-  return estimate.mean === null ? [note] : [`mean of ${countText(estimate.runCount, "run")}; ${note.replace(" run", "")}`];
+  return [estimate.mean === null ? note : `mean; ${note}`];
+}
+
+const NAME_LENGTH_MAX = 24;
+
+/** Drops the first words of a parameter's name if it is too long for a large number, as in `…GracePeriod=20s`. */
+function shortName(name: string): string {
+  if (name.length <= NAME_LENGTH_MAX) return name;
+  const start = name.slice(-NAME_LENGTH_MAX).search(/[A-Z]/);
+  return start < 0 || name.includes(" ") ? name : `…${name.slice(start - NAME_LENGTH_MAX)}`;
 }

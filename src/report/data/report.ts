@@ -2,11 +2,14 @@
 import type { TextTable } from "../../base/text-table.js";
 import type { Status } from "../summary/types.js";
 import type { CheckReport } from "./check.js";
+import type { CompareReport } from "./compare.js";
+import type { LayoutsReport } from "./layouts.js";
+import type { PlanReport } from "./plan.js";
 import type { RunReport } from "./run.js";
+import type { StudyReport } from "./study.js";
 
-export type ReportData =
-  // One line for each kind of page in ui/pages/pages.tsx.
-  RunReport | CheckReport;
+/** One member for each kind of page in ui/pages/pages.tsx. */
+export type ReportData = RunReport | CheckReport | CompareReport | StudyReport | LayoutsReport | PlanReport;
 
 /** What every report has. */
 export interface ReportBase {

@@ -5,7 +5,7 @@ import { isOf, type TornadoRow, type VariantRow } from "../../analysis/statistic
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
-import { metricTitle } from "../summary/spread.js";
+import { lowerCased, metricTitle } from "../summary/spread.js";
 import { estimateLines, meanText, spreadNote } from "./chart-text.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
 import { betterOf, estimateOf, outcomeOf } from "./estimate.js";
@@ -27,16 +27,25 @@ export function tornadoChart({ head, summary }: StudyDetails, ranking: Ranking):
     const { name = "", values = [] } = head.axes[axis] ?? {};
     const bars = thinned(own).map((row) => {
       const difference = differenceOf(row);
-      return { from: values[0] ?? "", to: values[row.value] ?? "", difference, outcome: outcomeOf(ranking.metric, difference) };
+      return {
+        from: values[0] ?? "",
+        to: values[row.value] ?? "",
+        difference,
+        outcome: outcomeOf(ranking.metric, difference),
+      };
     });
     const means = [0, ...bars.map(({ difference }) => difference?.mean ?? 0)];
-    return { name: head.policies.length > 1 ? `${name}, with ${policy}` : name, bars, swing: Math.max(...means) - Math.min(...means) };
+    return {
+      name: head.policies.length > 1 ? `${name}, with ${policy}` : name,
+      bars,
+      swing: Math.max(...means) - Math.min(...means),
+    };
   });
   if (groups.every(({ bars }) => bars.every(({ outcome }) => outcome === "same"))) return [];
   return [
     {
       type: "tornado",
-      title: `What changes it: ${metricTitle(ranking.label, ranking.of)}`,
+      title: `Effect on ${lowerCased(metricTitle(ranking.label, ranking.of))}`,
       note: "One change at a time from the first variant, the largest effect first. Lines are 95 % intervals.",
       unit: ranking.unit,
       groups: groups.sort((a, b) => b.swing - a.swing).map(({ name, bars }) => ({ name, bars })),
@@ -48,6 +57,10 @@ export function tornadoChart({ head, summary }: StudyDetails, ranking: Ranking):
 export function responseCharts(details: StudyDetails, { ranking, limit }: RankingSource): AnyChart[] {
   const { axes, policies, primary } = details.head;
   const rowAt = rowFinder(details, ranking);
+  const single = axes.flatMap(({ values }, axis) =>
+    values.flatMap((_, value) => policies.flatMap((policy) => rowAt(policy, { [axis]: value })?.runs ?? [])),
+  );
+  const [low, high] = extent(single.map(({ value }) => value));
   return axes.flatMap(({ name, values }, axis): AnyChart[] => {
     const order = orderOf(values);
     const lines = policies.map((policy) => ({
@@ -69,6 +82,7 @@ export function responseCharts(details: StudyDetails, { ranking, limit }: Rankin
         xTitle: name,
         categories: order.map((value) => values[value] ?? ""),
         lines,
+        covers: single.length === 0 ? [] : [low, high],
         limit,
       },
     ];
@@ -83,9 +97,11 @@ export function interactionChart(details: StudyDetails, ranking: Ranking): AnyCh
   const rowAt = rowFinder(details, ranking);
   if (!rowAxis || !columnAxis || rowAt(policy, { [down]: 1, [across]: 1 }) === undefined) return [];
   const [rowOrder, columnOrder] = [thinned(orderOf(rowAxis.values)), thinned(orderOf(columnAxis.values))];
-  const grid = rowOrder.map((value) => columnOrder.map((other) => rowAt(policy, { [down]: value, [across]: other })));
+  const grid = rowOrder.map((value) =>
+    columnOrder.map((other) => rowAt(policy, { [down]: value, [across]: other })),
+  );
   const means = grid.flat().flatMap((row) => row?.mean ?? []);
-  const [low, high] = [Math.min(...means), Math.max(...means)];
+  const [low, high] = extent(means);
   const isHighBad = betterOf(ranking.metric) !== "higher";
   const cellOf = (row: VariantRow | undefined): HeatCell | null => {
     if (row === undefined) return null;
@@ -108,22 +124,35 @@ export function interactionChart(details: StudyDetails, ranking: Ranking): AnyCh
       rowTitle: rowAxis.name,
       states: { down: "not reached in some runs" },
       columns: columnOrder.map((value) => columnAxis.values[value] ?? ""),
-      rows: rowOrder.map((value, index) => ({ name: rowAxis.values[value] ?? "", cells: (grid[index] ?? []).map(cellOf) })),
+      rows: rowOrder.map((value, index) => ({
+        name: rowAxis.values[value] ?? "",
+        cells: (grid[index] ?? []).map(cellOf),
+      })),
     },
   ];
 }
 
 /** The significance is the corrected one, as in the terminal's table. */
-function differenceOf({ comparison: { difference, significantCorrected } }: TornadoRow): RankedDifference | null {
+function differenceOf({
+  comparison: { difference, significantCorrected },
+}: TornadoRow): RankedDifference | null {
   const { mean, ci95High, constant } = difference;
   if (mean === null) return null;
-  return { mean, halfWidth: ci95High === null ? null : ci95High - mean, significant: constant || significantCorrected === true };
+  return {
+    mean,
+    halfWidth: ci95High === null ? null : ci95High - mean,
+    significant: constant || significantCorrected === true,
+  };
 }
 
 /** The returned function takes value indices by axis. An axis that is not given has its first value. */
 function rowFinder({ head, summary }: StudyDetails, metric: MetricRef) {
   const indices = valueIndicesOf(head);
-  const rows = new Map(summary.rows.filter((row) => isOf(metric, row)).map((row) => [`${indices[row.variant]} ${row.policy}`, row]));
+  const rows = new Map(
+    summary.rows
+      .filter((row) => isOf(metric, row))
+      .map((row) => [`${indices[row.variant]} ${row.policy}`, row]),
+  );
   return (policy: string, values: Readonly<Record<number, number>>): VariantRow | undefined =>
     rows.get(`${head.axes.map((_, axis) => values[axis] ?? 0)} ${policy}`);
 }
@@ -137,14 +166,26 @@ function orderOf(values: readonly string[]): number[] {
 /** Reads numbers that all have the same unit, or durations. */
 function amountsOf(values: readonly string[]): number[] | undefined {
   const numbers = values.map((value) => /^(-?[0-9]+(?:\.[0-9]+)?)([^0-9.]*)$/.exec(value));
-  if (numbers.every((found) => found !== null && found[2] === numbers[0]?.[2])) return numbers.map((found) => Number(found?.[1]));
+  if (numbers.every((found) => found !== null && found[2] === numbers[0]?.[2]))
+    return numbers.map((found) => Number(found?.[1]));
   const seconds = values.map((value) => (parseDuration(value) ?? Number.NaN) / SECOND);
   return seconds.some(Number.isNaN) ? undefined : seconds;
+}
+
+function extent(values: readonly number[]): [low: number, high: number] {
+  return [
+    values.reduce((a, b) => Math.min(a, b), Infinity),
+    values.reduce((a, b) => Math.max(a, b), -Infinity),
+  ];
 }
 
 /** Keeps evenly spaced items, including the first and the last. */
 function thinned<Item>(items: readonly Item[]): readonly Item[] {
   if (items.length <= VALUES_MAX) return items;
-  const kept = new Set(Array.from({ length: VALUES_MAX }, (_, index) => Math.round((index * (items.length - 1)) / (VALUES_MAX - 1))));
+  const kept = new Set(
+    Array.from({ length: VALUES_MAX }, (_, index) =>
+      Math.round((index * (items.length - 1)) / (VALUES_MAX - 1)),
+    ),
+  );
   return items.filter((_, index) => kept.has(index));
 }

@@ -1,5 +1,4 @@
 /** The data of the report on a Study. */
-import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 import type { StudyDetails } from "../../analysis/experiments/study.js";
 import { variantNamer } from "../../analysis/results/rankings.js";
 import { isOf } from "../../analysis/statistics/study-summary.js";
@@ -20,14 +19,17 @@ export interface StudyReport extends ReportBase {
   readonly command: string;
 }
 
-export function studyReport(details: StudyDetails, verdicts: readonly VariantVerdict[]): StudyReport {
-  const { head, answer, summary } = details;
+export function studyReport(details: StudyDetails): StudyReport {
+  const { head, answer, summary, verdicts } = details;
   const nameOf = variantNamer(head);
   const sources = answer.rankings.map((ranking): RankingSource => {
     const rows = new Map(summary.rows.filter((row) => isOf(ranking, row)).map((row) => [nameOf(row), row]));
     return { ranking, rowOf: (name) => rows.get(name), limit: limitFor(ranking, verdicts) };
   });
-  const candidates = groupedBy(verdicts, ({ variant, policy }) => `${variant}${head.policies.length > 1 ? `, ${policy}` : ""}`);
+  const candidates = groupedBy(
+    verdicts,
+    ({ variant, policy }) => `${variant}${head.policies.length > 1 ? `, ${policy}` : ""}`,
+  );
   const objectives = objectiveNumber(candidates, "Variants");
   const method = methodOf(details);
   return {
@@ -35,9 +37,10 @@ export function studyReport(details: StudyDetails, verdicts: readonly VariantVer
     name: head.name,
     verdict: verdictOf(answer, [...rankingNumbers(sources).slice(0, 4 - objectives.length), ...objectives]),
     text: method,
-    sections: [...sectionsOf(details, sources), { title: "", charts: objectiveMatrix(candidates, "variant") }].filter(
-      ({ charts }) => charts.length > 0,
-    ),
+    sections: [
+      ...sectionsOf(details, sources),
+      { title: "", charts: objectiveMatrix(candidates, "variant") },
+    ].filter(({ charts }) => charts.length > 0),
     method,
     command: head.inputs.command,
   };
@@ -50,13 +53,19 @@ function sectionsOf(details: StudyDetails, sources: readonly RankingSource[]): S
   const responses = sources.flatMap((source) => responseCharts(details, source));
   if (axes.length < 2) {
     return axes.some(({ values }) => isOrdered(values))
-      ? [{ title: "", charts: responses }, { title: "Ranking", charts: ranked }]
+      ? [
+          { title: "", charts: responses },
+          { title: "Ranking", charts: ranked },
+        ]
       : [{ title: "", charts: ranked }];
   }
   return [
     { title: "", charts: sources.flatMap(({ ranking }) => tornadoChart(details, ranking)) },
     { title: "Response to each parameter", charts: responses },
-    { title: "Parameters in combination", charts: sources.flatMap(({ ranking }) => interactionChart(details, ranking)) },
+    {
+      title: "Parameters in combination",
+      charts: sources.flatMap(({ ranking }) => interactionChart(details, ranking)),
+    },
     { title: "Ranking of all variants", charts: ranked },
   ];
 }
@@ -65,13 +74,24 @@ function methodOf({ head, runs, summary }: StudyDetails): string[] {
   const { axes, policies, seed, kubernetesVersion } = head;
   const variants = new Set(runs.map(({ variant }) => variant)).size;
   const failed = runs.filter(({ status }) => status === "failed").length;
-  const version = kubernetesVersion === undefined ? "" : ` The first variant uses Kubernetes ${kubernetesVersion}.`;
+  const version =
+    kubernetesVersion === undefined ? "" : ` The first variant uses Kubernetes ${kubernetesVersion}.`;
   return [
     `${counted(variants, "variant")}, ${counted(policies.length, "policy", "policies")} and ${counted(runs.length, "run")}, with seed ${seed}.${version}`,
-    ...(failed === 0 ? [] : [`${counted(failed, "run")} ended with an error and ${failed === 1 ? "is" : "are"} left out; cells.csv has the messages.`]),
-    ...(axes.length === 0 ? [] : [`The first variant is the baseline: ${axes.map(({ name, values }) => `${name}=${values[0]}`).join(", ")}.`]),
+    ...(failed === 0
+      ? []
+      : [
+          `${counted(failed, "run")} ended with an error and ${failed === 1 ? "is" : "are"} left out; cells.csv has the messages.`,
+        ]),
+    ...(axes.length === 0
+      ? []
+      : [
+          `The first variant is the baseline: ${axes.map(({ name, values }) => `${name}=${values[0]}`).join(", ")}.`,
+        ]),
     ...(summary.primary.length === 0
       ? []
-      : ["Differences are paired by replication. They are called significant at 95 % confidence after Holm's correction for multiple comparisons, or if they are the same in every run."]),
+      : [
+          "Differences are paired by replication. They are called significant at 95 % confidence after Holm's correction for multiple comparisons, or if they are the same in every run.",
+        ]),
   ];
 }

@@ -11,8 +11,8 @@ import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted, type TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { capitalised, listText } from "../words.js";
 import type { Note } from "../data/report.js";
+import { capitalised, listText } from "../words.js";
 import { inTerms, type Money, moneyOf, rounded, shortfallText, type Terms } from "./words.js";
 
 const LOSSES: Readonly<Record<Survival, string>> = {
@@ -87,7 +87,10 @@ function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: 
   const where = groups.length > 1 ? `one node fewer in ${fewer?.pool}` : total - 1;
   const limit =
     fewer === undefined || total === 1 ? [] : [`With ${where}, ${shortfallText(fewer.answer, terms)}.`];
-  return [`${prefix}${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.`, ...limit];
+  return [
+    `${prefix}${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.`,
+    ...limit,
+  ];
 }
 
 /** For example `15 x m6i.2xlarge (5 per zone)`. */
@@ -132,7 +135,7 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextT
     ...(hasAlone ? [alone] : []),
   ];
   const today = costToday(report);
-  return ({
+  return {
     header: row("POOL", "TYPE", "TODAY", "PLAN", "CHANGED ALONE"),
     labelColumns: hasTypes ? 2 : 1,
     rows: [
@@ -153,7 +156,7 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextT
           ]
         : []),
     ],
-  });
+  };
 }
 
 function todayLines({ plan: { now } }: MultiPoolReport, terms: Terms): string[] {
@@ -243,7 +246,12 @@ function proofNotes(report: MultiPoolReport, terms: Terms): Note[] {
   if (!simulated)
     return report.plan.search.counts === null
       ? []
-      : [{ text: "This result is based on placement only; it was not verified by simulation.", health: "degraded" }];
+      : [
+          {
+            text: "This result is based on placement only; it was not verified by simulation.",
+            health: "degraded",
+          },
+        ];
   const passed = proofs.filter(({ met, lost }) => met && lost !== undefined).length;
   const scope =
     losses === 0
@@ -252,7 +260,10 @@ function proofNotes(report: MultiPoolReport, terms: Terms): Note[] {
         ? ` with ${losses === 1 ? "the loss" : `each of the ${losses} losses`}`
         : ` with ${passed} of the ${losses} losses; the others were checked by placement only`;
   const head = `Confirmed in ${counted(proofs[0]?.replications ?? 0, "simulated run")} without a failure${scope === "" ? "" : `, and${scope}`}.`;
-  const confirmed: Note = { text: head + (drained > 0 ? " Drained nodes were checked by placement only." : ""), health: "ok" };
+  const confirmed: Note = {
+    text: head + (drained > 0 ? " Drained nodes were checked by placement only." : ""),
+    health: "ok",
+  };
   const beyondCapacity: Note = {
     text: `Objectives missed even with twice the nodes, so not a matter of capacity: ${listText(unreachable)}. Use seatrial run to see why.`,
     health: "degraded",
@@ -265,7 +276,8 @@ function proofNotes(report: MultiPoolReport, terms: Terms): Note[] {
 }
 
 function failedProofNote({ pool, lost, left, detail, replay }: Proof, terms: Terms): Note {
-  const what = pool === undefined ? "Simulated with the last counts tried" : `Simulated with one node fewer in ${pool}`;
+  const what =
+    pool === undefined ? "Simulated with the last counts tried" : `Simulated with one node fewer in ${pool}`;
   const result =
     left.length > 0
       ? shortfallText({ fits: false, lost, left }, terms)

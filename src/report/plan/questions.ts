@@ -69,11 +69,17 @@ function sizeNotes(sizes: readonly SizeAnswer[], money: Money, terms: Terms): No
       text: `With one kind of node, in equal numbers in every ${termFor("centre", terms)}:`,
       ...(rows.length > 0 && { table: { header, rows } }),
     },
-    ...sizes.filter(({ nodes }) => nodes === null).map(({ size, reason }) => ({
-      text: `Only ${size}: ${reason === undefined ? "none of the counts tried is enough" : `no number is enough, because ${inTerms(reason, terms)}`}.`,
-    })),
+    ...sizes
+      .filter(({ nodes }) => nodes === null)
+      .map(({ size, reason }) => ({
+        text: `Only ${size}: ${reason === undefined ? "none of the counts tried is enough" : `no number is enough, because ${inTerms(reason, terms)}`}.`,
+      })),
     ...(ratio
-      ? [{ text: `${second.size} is cheaper than ${first.size} if a node costs less than ${rounded(first.nodes / second.nodes)} times as much.` }]
+      ? [
+          {
+            text: `${second.size} is cheaper than ${first.size} if a node costs less than ${rounded(first.nodes / second.nodes)} times as much.`,
+          },
+        ]
       : []),
   ];
 }

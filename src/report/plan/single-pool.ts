@@ -44,7 +44,8 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SinglePoolAnswer {
       ...deciding.flatMap((evaluation) => doubtNotes(plan, evaluation)),
       ...(isSingleRun ? ["Each count was simulated once, so another seed may give another answer."] : []),
       ...nonMonotone.map(
-        ({ kept, broken }) => `More nodes do not always help here: ${kept} nodes meet the objectives, but ${broken} do not.`,
+        ({ kept, broken }) =>
+          `More nodes do not always help here: ${kept} nodes meet the objectives, but ${broken} do not.`,
       ),
     ].map((text) => ({ text, health: "degraded" })),
     commands: deciding.map((evaluation) => ({
@@ -70,8 +71,13 @@ export function objectivesAt({ results }: SinglePoolPlan, evaluation: CountEvalu
  * Returns the objectives whose result more runs could reverse, as far as that would reverse the result of the count.
  * A count that clearly misses one objective is too small, whatever the others do.
  */
-export function doubtsAt({ results }: SinglePoolPlan, evaluation: CountEvaluation): { verdict: Verdict; undecided: Undecided }[] {
-  const deciding = (results.get(evaluation.count)?.verdicts ?? []).filter(({ met }) => met === evaluation.met);
+export function doubtsAt(
+  { results }: SinglePoolPlan,
+  evaluation: CountEvaluation,
+): { verdict: Verdict; undecided: Undecided }[] {
+  const deciding = (results.get(evaluation.count)?.verdicts ?? []).filter(
+    ({ met }) => met === evaluation.met,
+  );
   const open = deciding.flatMap((verdict) => {
     const undecided = undecidedFor(evaluation, verdict);
     return undecided === undefined ? [] : { verdict, undecided };
@@ -79,7 +85,10 @@ export function doubtsAt({ results }: SinglePoolPlan, evaluation: CountEvaluatio
   return evaluation.met || open.length === deciding.length ? open : [];
 }
 
-function undecidedFor({ undecided = [] }: CountEvaluation, { objective, of }: Verdict): Undecided | undefined {
+function undecidedFor(
+  { undecided = [] }: CountEvaluation,
+  { objective, of }: Verdict,
+): Undecided | undefined {
   const bound = objective.atLeast ?? objective.atMost;
   if (objective.runsFraction !== undefined) return undefined;
   return undecided.find((one) => one.metric === objective.metric && one.of === of && one.bound === bound);
@@ -88,7 +97,8 @@ function undecidedFor({ undecided = [] }: CountEvaluation, { objective, of }: Ve
 function headlineOf(plan: SinglePoolPlan): string {
   const { pool, min, max, enough, tooFew, evaluations } = plan.report;
   const isOpen = (evaluation: CountEvaluation): boolean => doubtsAt(plan, evaluation).length > 0;
-  const tooFewRuns = ({ count }: CountEvaluation): string => `${plan.results.get(count)?.replications} runs are too few`;
+  const tooFewRuns = ({ count }: CountEvaluation): string =>
+    `${plan.results.get(count)?.replications} runs are too few`;
   if (enough === null) {
     const open = evaluations.findLast(isOpen);
     const doubt = open === undefined ? "" : `, but ${tooFewRuns(open)} to rule out ${open.count}`;
@@ -96,7 +106,8 @@ function headlineOf(plan: SinglePoolPlan): string {
   }
   const nodes = `${counted(enough.count, "node")} in ${pool} ${enough.count === 1 ? "is" : "are"}`;
   const fewer = tooFew !== null && isOpen(tooFew) ? `to rule out ${tooFew.count}` : undefined;
-  if (isOpen(enough)) return `${nodes} probably enough, but ${tooFewRuns(enough)} to be sure${fewer ? ` or ${fewer}` : ""}.`;
+  if (isOpen(enough))
+    return `${nodes} probably enough, but ${tooFewRuns(enough)} to be sure${fewer ? ` or ${fewer}` : ""}.`;
   if (tooFew === null) return `${nodes} enough (the minimum of the search).`;
   if (fewer !== undefined) return `${nodes} enough, but ${tooFewRuns(tooFew)} ${fewer}.`;
   return `${nodes} enough, ${tooFew.count} ${tooFew.count === 1 ? "is" : "are"} not.`;
@@ -114,18 +125,25 @@ function countNotes(plan: SinglePoolPlan): Note[] {
       "NODES",
       "RESULT",
       "RUNS",
-      ...objectives.map((one) => (one ? `${objectiveSubject(one.objective)}, ${boundText(one.objective, one.unit)}` : "")),
+      ...objectives.map((one) =>
+        one ? `${objectiveSubject(one.objective)}, ${boundText(one.objective, one.unit)}` : "",
+      ),
     ],
     labelColumns: 2,
     rows: evaluations.map(({ count, met }, index) => [
       String(count),
       met ? "met" : "MISSED",
       String(plan.results.get(count)?.replications),
-      ...(grid[index] ?? []).map(({ verdict, isUndecided }) => `${verdictValueText(verdict)} ${isUndecided ? "?" : " "}`),
+      ...(grid[index] ?? []).map(
+        ({ verdict, isUndecided }) => `${isUndecided ? "? " : ""}${verdictValueText(verdict)}`,
+      ),
     ]),
   };
   const hasDoubt = grid.flat().some(({ isUndecided }) => isUndecided);
-  return [{ text: "", table }, ...(hasDoubt ? [{ text: "? the 95 % confidence interval of the mean contains the target" }] : [])];
+  return [
+    { text: "", table },
+    ...(hasDoubt ? [{ text: "? the 95 % confidence interval of the mean contains the target" }] : []),
+  ];
 }
 
 function limitNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): Note[] {
@@ -151,11 +169,16 @@ function missedText(verdict: Verdict): string {
 
 function doubtNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
   const summary = plan.results.get(evaluation.count)?.summary ?? [];
-  const doubts = doubtsAt(plan, evaluation).sort((a, b) => b.undecided.replications - a.undecided.replications);
+  const doubts = doubtsAt(plan, evaluation).sort(
+    (a, b) => b.undecided.replications - a.undecided.replications,
+  );
   return doubts.map(({ verdict: { unit }, undecided: { metric, of, bound, replications } }, index) => {
     const { interval } = estimateOf(summary.find((row) => row.metric === metric && row.of === of));
     const range = interval?.map((end) => valueNearBoundText(end, bound, unit)).join(" to ");
-    const advice = index > 0 ? "" : ` About ${replications} replications would decide it: use --replications ${replications}, or --until 5% to add them as needed.`;
+    const advice =
+      index > 0
+        ? ""
+        : ` About ${replications} replications would decide it: use --replications ${replications}, or --until 5% to add them as needed.`;
     return `Inconclusive for ${counted(evaluation.count, "node")}: the 95 % confidence interval of ${lowerCased(objectiveSubject({ metric, of }))} (${range}) contains the target ${preciseValueText(bound, unit)}.${advice}`;
   });
 }

@@ -26,12 +26,17 @@ export interface Money {
 export function moneyOf({ pools, currency }: MultiPoolReport): Money {
   const sized = pools.filter(({ isControlPlane, max }) => isControlPlane !== true && max > 0);
   if (sized.every(({ priced }) => priced === "none"))
-    return { isPriced: false, heading: "", shown: (cost) => cost, amount: rounded, text: (cost) => counted(cost, "node") };
+    return {
+      isPriced: false,
+      heading: "",
+      shown: (cost) => cost,
+      amount: rounded,
+      text: (cost) => counted(cost, "node"),
+    };
   if (sized.some(({ priced }) => priced !== "hourly"))
     return { isPriced: true, heading: "COST", shown: (cost) => cost, amount: rounded, text: rounded };
   const shown = (cost: number): number => Math.round(cost * HOURS_PER_MONTH);
-  const amount = (cost: number): string =>
-    currency + String(shown(cost)).replace(/\B(?=(\d{3})+$)/g, ",");
+  const amount = (cost: number): string => currency + String(shown(cost)).replace(/\B(?=(\d{3})+$)/g, ",");
   return { isPriced: true, heading: "COST/MONTH", shown, amount, text: (cost) => `${amount(cost)} a month` };
 }
 

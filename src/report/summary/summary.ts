@@ -102,7 +102,9 @@ function answerOf(
   }
   const [isolation, jobs] = [isolationSentences(policies), jobSentences(policies)];
   const ranked = rankingSentences(rankings, "policies", declaredMetrics.length > 0);
-  const differ = rankings.some(showsDifference) || declaredMetrics.length > 0;
+  // If requests failed, that matters more than how many nodes the policies use.
+  const deciding = rankings.filter(({ metric }) => metric !== "nodesUsed" || !services.some(isHarmed));
+  const differ = deciding.some(showsDifference) || declaredMetrics.length > 0;
   const compared = differ ? [...isolation, ...ranked, ...jobs] : [...isolation, ...jobs, ...ranked];
   const outcome = outcomeSentences(results, services, []);
   if (differ || compared.length > ranked.length) return { sentences: compared, baseline: outcome.join(" ") };

@@ -5,9 +5,9 @@ import {
   applicationLatencies,
   LATENCY_HEADER,
   type LayoutsView,
-  type LayoutView,
   latencyText,
-  outcomeText,
+  type RatedLayout,
+  ratedLayouts,
 } from "../layouts.js";
 import type { EvaluatedObjective } from "../report-input.js";
 import { listText } from "../words.js";
@@ -30,22 +30,8 @@ export function studyAnswer(
 
 /** Names the layouts that survive the most failures. Each layout defines its own failures, so their number varies. */
 export function layoutsAnswer(view: LayoutsView, verdicts: readonly EvaluatedObjective[]): Answer {
-  const layouts = view.layouts
-    .filter(({ cells }) => cells.every(({ result }) => result.runs.length > 0))
-    .map((layout): RatedLayout => {
-      const fatal = layout.cells
-        .filter(({ result }) => !outcomeText(result).survives)
-        .map(({ failure }) => failure);
-      return { ...layout, fatal, survived: layout.cells.length - fatal.length };
-    })
-    .sort((a, b) => b.survived - a.survived || a.fatal.length - b.fatal.length);
+  const layouts = ratedLayouts(view);
   return { verdict: verdictOf(statusOf(verdicts), layoutSentences(layouts)), question: "", rankings: [] };
-}
-
-interface RatedLayout extends LayoutView {
-  /** The names of the failures that the layout does not survive. */
-  readonly fatal: readonly string[];
-  readonly survived: number;
 }
 
 /** `layouts` starts with the best. */

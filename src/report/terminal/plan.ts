@@ -31,10 +31,20 @@ export function multiPoolText(report: MultiPoolReport, terms: Terms): string {
 /** `hint` is a sentence that follows the result. */
 export function singlePoolText(plan: SinglePoolPlan, hint: string | undefined): string {
   const { headline, counts, limits, doubts, commands } = singlePoolAnswer(plan);
-  return blocksText([notesOf([headline]), counts, limits, doubts, commands, notesOf(hint === undefined ? [] : [hint])]);
+  return blocksText([
+    notesOf([headline]),
+    counts,
+    limits,
+    doubts,
+    commands,
+    notesOf(hint === undefined ? [] : [hint]),
+  ]);
 }
 
-export function searchHeading({ pool, min, max }: PlanRange, { model, policies, replications }: ScenarioModel): string {
+export function searchHeading(
+  { pool, min, max }: PlanRange,
+  { model, policies, replications }: ScenarioModel,
+): string {
   return `${model.name}: searching for the fewest nodes in ${pool}, from ${min} to ${max}, policy ${policies[0]?.name}, ${counted(replications, "replication")}`;
 }
 

@@ -56,7 +56,9 @@ describe("a comparison of layouts", () => {
     expect(rows[1]?.slice(2)).toEqual([expect.stringMatching(/\ds$/), expect.stringMatching(/\ds$/)]);
     const page = workspace.read("out/report.html");
     expect(page).toContain("Centre a lost its power at 2m, permanently.");
-    expect(page).toMatch(/<figure><figcaption>Time to recover: [\dm .]+s</);
+    expect(page).toContain(
+      "<h1>Choose two: it survives 2 of 2 failures without manual action or data loss.</h1>",
+    );
     expect(workspace.read("out/waterfalls.csv")).toMatch(/^two,centre-lost,users served as before,/m);
   });
 

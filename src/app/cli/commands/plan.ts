@@ -13,13 +13,18 @@ import {
 import { SURVIVALS, type Survival } from "../../../analysis/capacity/survivals.js";
 import { REPORT_FILE } from "../../../report/html.js";
 import { allPoolsLine, bestSoFarLine } from "../../../report/plan/multi-pool.js";
-import { evaluationLine, multiPoolText, searchHeading, singlePoolText } from "../../../report/terminal/plan.js";
-import { openReport } from "../open-page.js";
+import {
+  evaluationLine,
+  multiPoolText,
+  searchHeading,
+  singlePoolText,
+} from "../../../report/terminal/plan.js";
 import { versionLine } from "../../../report/terminal/version.js";
 import { storedValue } from "../../../scenario/spellings.js";
 import { EXIT } from "../exit.js";
 import { reportFailures } from "../failed-runs.js";
 import { interruptible } from "../interrupt.js";
+import { openReport } from "../open-page.js";
 import { addStudyOptions, openOption, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import { progressLine } from "../progress.js";

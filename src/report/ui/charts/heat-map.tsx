@@ -29,6 +29,7 @@ interface HeatMapProps {
 const CELL_WIDTH_MIN = 92;
 const NAME_WIDTH_MAX = 260;
 const HEADER_LINE = 15;
+const NOTE_LINE = 14;
 const GAP = 4;
 
 export function HeatMap(props: HeatMapProps) {
@@ -52,12 +53,15 @@ function Drawing({
     Math.min(
       NAME_WIDTH_MAX,
       0.4 * available,
-      widestText([rowTitle, ...rows.map(({ name }) => name)], 13, 600),
+      widestText([rowTitle, ...rows.flatMap(({ name, note = "" }) => [name, note])], 13, 600),
     ) + 14;
   const left = nameWidth + (picture ? picture.width + 10 : 0);
   const cellWidth = Math.max(CELL_WIDTH_MIN, (available - left) / columns.length);
   const width = Math.floor(left + columns.length * cellWidth);
-  const rowHeight = Math.max(cells.some((cell) => cell?.note) ? 44 : 32, (picture?.height ?? 0) + GAP);
+  const rowHeight = Math.max(
+    30 + NOTE_LINE * Math.max(...cells.map((cell) => noteLines(cell?.note).length)),
+    (picture?.height ?? 0) + GAP,
+  );
   const headers = columns.map((column) => wrappedText(column, cellWidth - 8, 3, 12, 600));
   const top = HEADER_LINE * Math.max(...headers.map(({ length }) => length)) + 8;
   const bottom = top + rows.length * rowHeight;
@@ -91,12 +95,21 @@ function Drawing({
           )),
         )}
       </g>
-      {rows.map(({ name, cells: own }, row) => (
+      {rows.map(({ name, note, cells: own }, row) => (
         <g key={name} transform={`translate(0 ${top + row * rowHeight})`}>
-          <text class="chart-strong" x={2} y={(rowHeight - GAP) / 2} {...tip([name])}>
+          <text class="chart-strong" x={2} y={(rowHeight - GAP) / 2 - (note ? 8 : 0)} {...tip([name])}>
             {fittedText(name, nameWidth - 14, 13, 600)}
           </text>
-          {picture && <g transform={`translate(${nameWidth} 0)`}>{picture.draw(row)}</g>}
+          {note && (
+            <text class="chart-small" x={2} y={(rowHeight - GAP) / 2 + 8}>
+              {fittedText(note, nameWidth - 10, 12)}
+            </text>
+          )}
+          {picture && (
+            <g transform={`translate(${nameWidth} ${(rowHeight - GAP - picture.height) / 2})`}>
+              {picture.draw(row)}
+            </g>
+          )}
           {own.map((cell, column) => (
             <g key={columns[column]} transform={`translate(${left + column * cellWidth} 0)`}>
               <Cell
@@ -139,7 +152,8 @@ function Cell({
   const iconWidth = health ? 22 : 0;
   const shown = fittedText(text, width - iconWidth - 6, 13, 600);
   const start = (width - iconWidth - textWidth(shown, 13, 600)) / 2;
-  const y = height / 2 - (note ? 7 : 0);
+  const notes = noteLines(note);
+  const y = (height - NOTE_LINE * notes.length) / 2;
   const button = onSelect && {
     role: "button" as const,
     tabindex: 0,
@@ -170,11 +184,21 @@ function Cell({
       <text class="chart-strong" x={start + iconWidth} y={y}>
         {shown}
       </text>
-      {note && (
-        <text class="chart-cell-note chart-middle" x={width / 2} y={y + 17}>
-          {fittedText(note, width - 6, 11.5)}
+      {notes.map((line, index) => (
+        <text
+          key={line}
+          class="chart-cell-note chart-middle"
+          x={width / 2}
+          y={y + 2 + (index + 1) * NOTE_LINE}
+        >
+          {fittedText(line, width - 4, 11.5)}
         </text>
-      )}
+      ))}
     </g>
   );
+}
+
+function noteLines(note = ""): string[] {
+  const [first = "", ...others] = note.split("; ");
+  return [first, others.join("; ")].filter((line) => line !== "");
 }

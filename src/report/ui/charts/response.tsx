@@ -39,7 +39,7 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
   );
   const axis = estimatesAxis(
     points.map(({ estimate }) => estimate),
-    limit ? [limit.value] : [],
+    [...(limit ? [limit.value] : []), ...(data.covers ?? [])],
     unit,
     5,
   );
@@ -66,7 +66,7 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
       aria-label={`${data.title}. The table has the values.`}
     >
       {legend.items}
-      {limit && <LimitBand limit={limit} y={y(limit.value)} box={{ left, right: width, top, bottom }} />}
+
       {axis.ticks.map((tick) => (
         <g key={tick}>
           <line class="chart-grid" x1={left} x2={width} y1={y(tick)} y2={y(tick)} />
@@ -75,6 +75,7 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
           </text>
         </g>
       ))}
+      {limit && <LimitBand limit={limit} y={y(limit.value)} box={{ left, right: width, top, bottom }} />}
       {across.ticks.map(({ at, text }) => (
         <text key={at} class="chart-middle" x={across.x(at)} y={bottom + 18}>
           {text}

@@ -2,12 +2,13 @@
 import "./notes.css";
 import type { ComponentChildren } from "preact";
 import type { TextTable } from "../../../base/text-table.js";
-import { DataTable } from "../common/table.js";
 import type { Note } from "../../data/report.js";
+import { capitalised } from "../../words.js";
 import { HealthIcon } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
 import { Button } from "../common/controls.js";
 import { Card } from "../common/page.js";
+import { DataTable } from "../common/table.js";
 
 export function NotesCard({ title, notes }: { readonly title: string; readonly notes: readonly Note[] }) {
   if (notes.length === 0) return null;
@@ -23,10 +24,12 @@ export function Notes({ notes }: { readonly notes: readonly Note[] }) {
     <ul class="notes">
       {notes.map(({ text, health, command, table }, index) => (
         <li key={index}>
-          {text && (<p>
-            {health && <HealthIcon health={health} />}
-            <span>{text}</span>
-          </p>)}
+          {text && (
+            <p>
+              {health && <HealthIcon health={health} />}
+              <span>{text}</span>
+            </p>
+          )}
           {table && <NoteTable {...table} />}
           {command && <CodeBlock text={command} />}
         </li>
@@ -37,7 +40,10 @@ export function Notes({ notes }: { readonly notes: readonly Note[] }) {
 
 function NoteTable({ header, rows, labelColumns = 1 }: TextTable) {
   const columns = header.map((title, index) => ({
-    title,
+    // The terminal's headers are in capitals.
+    title: /^[A-Z /]+$/.test(title)
+      ? capitalised(title.toLowerCase())
+      : title.replace(/(?<=\d[dhm]?) (?=[\d%])/g, "\u00a0"),
     numeric: index >= labelColumns,
     cell: (row: readonly string[]) => row[index],
   }));

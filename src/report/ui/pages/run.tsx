@@ -1,4 +1,5 @@
 /** The report of `seatrial run`. */
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { RunReport } from "../../data/run.js";
 import { Button, Select } from "../common/controls.js";
@@ -7,16 +8,25 @@ import { Verdict } from "../verdict/verdict.js";
 import { RunScreen } from "./run-screen.js";
 import { RunSections } from "./run-sections.js";
 
-export function RunPage({ data: { name, verdict, screen, sections } }: { readonly data: RunReport }) {
+interface RunPageProps {
+  readonly data: RunReport;
+  /** Further controls for the top bar. */
+  readonly controls?: ComponentChildren;
+}
+
+export function RunPage({ data: { name, verdict, screen, sections }, controls }: RunPageProps) {
   const [run, setRun] = useState(screen.runs[0]);
   const options = screen.runs.map((value) => ({ value, label: value.label }));
   return (
     <Page
       name={name}
       controls={
-        options.length > 1 && (
-          <Select label="Shown run" hideLabel value={run} options={options} onChange={setRun} />
-        )
+        <>
+          {controls}
+          {options.length > 1 && (
+            <Select label="Shown run" hideLabel value={run} options={options} onChange={setRun} />
+          )}
+        </>
       }
       actions={
         <>

@@ -6,7 +6,11 @@ import { Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
 import { NotesCard, PrintButton, SectionTitle } from "./notes.js";
 
-export function StudyPage({ data: { name, verdict, sections, method, command } }: { readonly data: StudyReport }) {
+export function StudyPage({
+  data: { name, verdict, sections, method, command },
+}: {
+  readonly data: StudyReport;
+}) {
   return (
     <Page name={name} actions={<PrintButton />}>
       <Verdict {...verdict} />
@@ -16,7 +20,10 @@ export function StudyPage({ data: { name, verdict, sections, method, command } }
           <ChartGrid charts={charts} />
         </Fragment>
       ))}
-      <NotesCard title="Method" notes={[...method.map((text) => ({ text })), { text: "Repeat the study in its folder:", command }]} />
+      <NotesCard
+        title="Method"
+        notes={[...method.map((text) => ({ text })), { text: "Repeat the study in its folder:", command }]}
+      />
     </Page>
   );
 }

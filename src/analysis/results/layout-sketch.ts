@@ -1,0 +1,35 @@
+/** Describes where a layout has its nodes, its etcd members and the copies of its data. */
+import type { Model } from "../../cluster/model.js";
+import { centreAt } from "../../cluster/network/rules/locations.js";
+import type { LayoutSketch, SketchCentre } from "../../report/layouts-view.js";
+import { nameText } from "../../report/words.js";
+import type { Centre } from "../../topology/topology.js";
+
+export function sketchOf(model: Model): LayoutSketch {
+  const { sites, centres } = model.topology;
+  return {
+    sites: sites.map(({ id, name }) => ({
+      name,
+      centres: centres.filter(({ site }) => site === id).map((centre) => centreSketch(model, centre)),
+    })),
+  };
+}
+
+function centreSketch(model: Model, { id, name }: Centre): SketchCentre {
+  const members = model.controlPlane.etcd.members.filter(({ centre }) => centreAt(model, centre) === id);
+  const learners = members.filter(({ isLearner }) => isLearner).length;
+  return {
+    name,
+    nodes: model.topology.nodes.filter(({ centre, joinsAtUs }) => centre === id && joinsAtUs === undefined)
+      .length,
+    voters: members.length - learners,
+    learners,
+    isStandby: model.network.standby?.includes(id) === true,
+    data: (model.data ?? []).flatMap(({ of, source }) => [
+      ...(source?.centre === id ? [{ of: nameText(of), role: "primary" as const }] : []),
+      ...(source?.copies ?? [])
+        .filter(({ centre }) => centre === id)
+        .map(({ mode }) => ({ of: nameText(of), role: mode })),
+    ]),
+  };
+}

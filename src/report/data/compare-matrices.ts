@@ -1,0 +1,86 @@
+/** The matrices that show how each Service and each isolation rule fares under each policy. */
+import type { ReportInput } from "../report-input.js";
+import { isHarmed } from "../summary/services.js";
+import { PolicyResults, runValueText } from "../summary/spread.js";
+import type { ServiceRow, Summary } from "../summary/types.js";
+import type { AnyChart, HeatCell } from "./chart-types.js";
+import { isolationResults, type RuleResult, serviceState } from "./run-facts.js";
+
+/** One policy's part of a comparison. */
+export interface PolicySummary {
+  readonly name: string;
+  readonly input: ReportInput;
+  readonly summary: Summary;
+}
+
+const SERVICES_MAX = 8;
+
+/** Returns nothing if no request failed. */
+export function serviceMatrix(policies: readonly PolicySummary[]): AnyChart[] {
+  const all = policies.flatMap(({ summary }) => summary.services);
+  if (!all.some(isHarmed)) return [];
+  const services = [...new Map([...all.filter(isHarmed), ...all].map(({ of, name }) => [of, name]))];
+  const more =
+    services.length > SERVICES_MAX ? ` Each policy's page lists ${services.length - SERVICES_MAX} more.` : "";
+  return [
+    {
+      type: "heatMap",
+      title: "Services",
+      note: `The longest recovery and the lowest success rate of any run.${more}`,
+      rowTitle: "Service",
+      states: {
+        ok: "available",
+        degraded: "some requests failed",
+        down: "outage, or not recovered",
+        unknown: "no requests",
+      },
+      columns: policies.map(({ name }) => name),
+      rows: services.slice(0, SERVICES_MAX).map(([of, name]) => ({
+        name,
+        cells: policies.map(({ summary }) => serviceCell(summary.services.find((row) => row.of === of))),
+      })),
+    },
+  ];
+}
+
+export function isolationMatrix(policies: readonly PolicySummary[]): AnyChart[] {
+  const results = policies.map(({ name, input }) => isolationResults(new PolicyResults(input, name)));
+  const rules = [...new Set(results.flat().map(({ rule }) => rule))];
+  if (rules.length === 0) return [];
+  return [
+    {
+      type: "heatMap",
+      title: "Isolation rules",
+      note: "Each cell describes the worst run.",
+      rowTitle: "rule",
+      states: { ok: "held in every run", degraded: "preferred, and partly satisfied", down: "broken" },
+      columns: policies.map(({ name }) => name),
+      rows: rules.map((name) => ({
+        name,
+        cells: results.map((own) => ruleCell(own.find(({ rule }) => rule === name))),
+      })),
+    },
+  ];
+}
+
+function serviceCell(service: ServiceRow | undefined): HeatCell | null {
+  if (service === undefined) return null;
+  const { health, text } = serviceState(service);
+  if (!isHarmed(service)) return { health, text };
+  const { recovery, lowestSuccess, failedRequests } = service;
+  const hasRecovery = recovery !== null && (recovery.worst.value > 0 || recovery.worst.censored);
+  return {
+    health,
+    text: hasRecovery ? runValueText(recovery.worst, "s") : text,
+    value: recovery?.worst.value ?? null,
+    note: lowestSuccess ? `low of ${runValueText(lowestSuccess.worst, "share")}` : undefined,
+    details: [`Failed requests in the worst run: ${runValueText(failedRequests.worst, "requests")}`],
+  };
+}
+
+/** The colour and the legend already say that a rule was broken, so the cell keeps only the time. */
+function ruleCell(result: RuleResult | undefined): HeatCell | null {
+  if (result === undefined) return null;
+  const text = result.text.replace(/^broken for |^preferred, | satisfied$| \(.*\)$/g, "");
+  return { health: result.health, text, details: text === result.text ? [] : [result.text] };
+}

@@ -1,0 +1,53 @@
+/** The report that compares layouts: a matrix of layouts and failures, and the details of one of its cells. */
+import "./layouts.css";
+import { useRef, useState } from "preact/hooks";
+import type { LayoutsReport } from "../../data/layouts.js";
+import { type CellIndex, HeatMap } from "../charts/heat-map.js";
+import { Card, Columns, Page } from "../common/page.js";
+import { Verdict } from "../verdict/verdict.js";
+import { SKETCH_HEIGHT, Sketch, sketchWidth } from "./layouts-sketch.js";
+import { Notes, PrintButton } from "./notes.js";
+import { BreakdownCard } from "./run-breakdown.js";
+
+export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
+  const { name, verdict, matrix, layouts } = data;
+  const [selected, setSelected] = useState<CellIndex>();
+  const details = useRef<HTMLDivElement>(null);
+  const select = (cell: CellIndex): void => {
+    setSelected(cell);
+    requestAnimationFrame(() => details.current?.firstElementChild?.scrollIntoView({ block: "nearest" }));
+  };
+  const width = Math.max(0, ...layouts.map(({ sketch }) => (sketch ? sketchWidth(sketch) : 0)));
+  const picture = {
+    title: "● etcd, ○ learner, ■ data, □ copy",
+    width,
+    height: SKETCH_HEIGHT,
+    draw: (row: number) => layouts[row]?.sketch && <Sketch sketch={layouts[row].sketch} />,
+  };
+  return (
+    <Page name={name} actions={<PrintButton />}>
+      <Verdict {...verdict} />
+      <HeatMap data={matrix} selected={selected} onSelect={select} {...(width > 0 && { picture })} />
+      <div class="layouts-details" ref={details} aria-live="polite">
+        {selected && <Details data={data} {...selected} />}
+      </div>
+    </Page>
+  );
+}
+
+function Details({ data: { matrix, layouts }, row, column }: CellIndex & { readonly data: LayoutsReport }) {
+  const failure = layouts[row]?.failures[column];
+  if (failure == null) return null;
+  return (
+    <>
+      <Card title={`${matrix.rows[row]?.name}: ${matrix.columns[column]}`} note={layouts[row]?.question}>
+        <Notes notes={failure.sentences.map((text) => ({ text }))} />
+      </Card>
+      <Columns>
+        {failure.breakdowns.map((breakdown) => (
+          <BreakdownCard key={breakdown.kind} {...breakdown} />
+        ))}
+      </Columns>
+    </>
+  );
+}
