@@ -174,13 +174,15 @@ function* resolve(
         failure.ineffective.push(changes);
         continue;
       }
-      const [harm] = regressions(reference.findings, state.findings);
+      const harms = regressions(reference.findings, state.findings);
+      // If one of them has no remedy, it is useless to remove the others.
+      const harm = harms.find(({ rule }) => TREATMENTS[rule].candidates.length === 0) ?? harms[0];
       if (harm === undefined) return state;
       const inner = { ...attempt, failure: noFailure(), extensions: extensions - 1 };
       const mayExtend = extensions > 0 && tried.size < SIMULATIONS_MAX;
       const extended = mayExtend ? yield* resolve(reference, state, harm, inner) : undefined;
       if (extended !== undefined && findingIn(extended, finding.id) === undefined) return extended;
-      failure.harmful.push({ changes, harm });
+      failure.harmful.push({ changes, harm: inner.failure.harmful[0]?.harm ?? harm });
     }
   }
   return undefined;
