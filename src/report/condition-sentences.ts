@@ -6,7 +6,7 @@
 
 import { CAUSES, type CauseName, type ConditionRow } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
-import { pendingReasonText } from "../base/metrics/pending-reasons.js";
+import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import type { ReportInput } from "./report-input.js";
@@ -38,7 +38,7 @@ export function conditionSentences(result: Pick<ReportInput, "runs">, policy: st
     { row: ConditionRow; amounts: number[]; lengthsUs: number[]; subjects: Set<string>; runs: Set<number> }
   >();
   for (const run of runs) {
-    for (const row of run.conditions ?? []) {
+    for (const row of largestPendingFirst(run.conditions ?? [])) {
       const key = keyOf(row, run.conditions ?? []);
       let group = groups.get(key);
       if (group === undefined) {
@@ -88,6 +88,13 @@ const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
   "unscheduled",
 ]);
 
+/** The first row of a group supplies its message, which should be that of the most pods. */
+function largestPendingFirst(rows: readonly ConditionRow[]): ConditionRow[] {
+  const pendingPods = ({ condition, amount }: ConditionRow): number =>
+    condition === "unscheduled" ? amount : 0;
+  return rows.toSorted((a, b) => pendingPods(b) - pendingPods(a));
+}
+
 /** Returns a key that is equal for the rows that belong in one sentence. */
 function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   const { condition, cause, of, fromUs, untilUs } = row;
@@ -96,7 +103,7 @@ function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   // gets its own sentence, because they can discover the Service in different ways (DNS or environment
   // variables).
   if (condition === "notStarted" && row.detail !== "") parts.push(of);
-  if (condition === "unscheduled") parts.push(pendingReasonText(row.facts?.filterMessage ?? row.detail));
+  if (condition === "unscheduled") parts.push(pendingReasonSet(row.facts?.filterMessage ?? row.detail));
   if (row.facts?.reason !== undefined) parts.push(row.facts.reason);
   if (condition === "rollOut") parts.push(fromUs);
   if (condition === "unanswered") parts.push(fromUs === 0);

@@ -40,7 +40,7 @@ function staticText({ name, verdict, text }: ReportBase): string {
   return [
     elements("p", [name, question]),
     elements("h1", [label === "" ? headline : `${label}: ${headline}`]),
-    elements("p", [detail]),
+    elements("p", [detail, verdict.scope ?? ""]),
     list(numbers.map(numberText)),
     elements("p", text),
     list(assumptions.map((assumption) => `Assumed: ${assumption}`)),

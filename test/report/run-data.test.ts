@@ -97,8 +97,8 @@ describe("the verdict", () => {
 
   it("says so if the scenario has policies that were not simulated", () => {
     const input = inputOf(SOMETIMES_DOWN);
-    const { detail } = runVerdict({ input, summary: summaryOf(input), skippedPolicies: 2 });
-    expect(detail).toContain("This is policy default only; seatrial compare runs all 3.");
+    const { scope } = runVerdict({ input, summary: summaryOf(input), skippedPolicies: 2 });
+    expect(scope).toBe("Policy default only. seatrial compare runs all 3 policies.");
   });
 });
 
@@ -154,6 +154,11 @@ describe("Pending pods", () => {
         { reason: "Insufficient memory", pods: 4, workloads: ["a"] },
       ],
     });
+    expect(summaryOf(inputOf(runs.slice(1))).findings).toContainEqual(
+      expect.stringMatching(
+        /^5 pods of Deployment b and Deployment c .*: 1 Insufficient pods, 8 Insufficient cpu/,
+      ),
+    );
   });
 });
 

@@ -34,3 +34,17 @@ export function pendingReasonText(filterMessage: string): string {
     .replace(/(^|, )\d+ /g, "$1")
     .replace(/\.$/, "");
 }
+
+/**
+ * Like {@link pendingReasonText}, but the reasons are sorted and separated by semicolons. The scheduler orders them
+ * by their node counts, so the same reasons come in many orders.
+ */
+export function pendingReasonSet(filterMessage: string): string {
+  const counted = /^\d+\/\d+ nodes are available: (\d.*)$/.exec(filterMessage)?.[1];
+  if (counted === undefined) return pendingReasonText(filterMessage);
+  return counted
+    .split(/, (?=\d+ )/)
+    .map(pendingReasonText)
+    .sort()
+    .join("; ");
+}

@@ -1,5 +1,5 @@
 /** Records the pods and their workloads. */
-import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
+import { pendingReasonSet } from "../../base/metrics/pending-reasons.js";
 import { POD_PHASES, type PodPhase, type PodState, type Recording } from "../../base/playback/recording.js";
 import type { PodSpec } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -45,7 +45,7 @@ export class PodChanges {
   unschedulable(pod: PodRecord, filterMessage: string): void {
     let code = this.#codesByMessage.get(filterMessage);
     if (code === undefined) {
-      code = this.pods.codeOf({ phase: "pending", reason: reasonOf(filterMessage) });
+      code = this.pods.codeOf({ phase: "pending", reason: pendingReasonSet(filterMessage) });
       this.#codesByMessage.set(filterMessage, code);
     }
     this.#reasonCodes.set(pod.id, code);
@@ -102,15 +102,4 @@ export class PodChanges {
     if (pod.ready) return this.#kubelets.isServing(pod) ? "ready" : "unresponsive";
     return pod.readyUs < 0 ? "starting" : "notReady";
   }
-}
-
-/** The scheduler sorts the reasons together with their counts, so the same reasons can come in any order. */
-function reasonOf(filterMessage: string): string {
-  const counted = /^\d+\/\d+ nodes are available: (\d.*)$/.exec(filterMessage)?.[1];
-  if (counted === undefined) return pendingReasonText(filterMessage);
-  return counted
-    .split(/, (?=\d+ )/)
-    .map(pendingReasonText)
-    .sort()
-    .join("; ");
 }

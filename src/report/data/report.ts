@@ -29,6 +29,8 @@ export interface VerdictData {
   readonly label?: string;
   /** The question that the file's author wrote, or "". */
   readonly question: string;
+  /** Says which part of the question this result leaves open. */
+  readonly scope?: string;
   /** One sentence that answers the question. */
   readonly headline: string;
   /** Further sentences, or "". */

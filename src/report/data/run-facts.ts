@@ -1,7 +1,8 @@
 /** Results of one policy that both the first screen and the tables of the report show. */
+import { pendingReasonSet } from "../../base/metrics/pending-reasons.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { shortReason } from "../playback/map-data.js";
 import type { ReportInput } from "../report-input.js";
@@ -74,21 +75,15 @@ export function pendingGroups(runs: ReportInput["runs"]): { replication: number;
     .sort((a, b) => total(b.rows) - total(a.rows));
   const byReason = groupedBy(
     rows.toSorted((a, b) => b.amount - a.amount),
-    ({ facts, detail }) => reasonsOf(facts?.filterMessage ?? detail),
+    ({ facts, detail }) => pendingReasonSet(facts?.filterMessage ?? detail),
   );
   const groups = [...byReason].map(([reason, same]) => ({
     reason: shortReason(reason) || "no scheduling attempt was made",
     pods: total(same),
     workloads: [...new Set(same.map(({ of }) => nameText(of)))],
-    message: same[0]?.detail ?? "",
+    message: same[0]?.facts?.filterMessage ?? same[0]?.detail ?? "",
   }));
   return { replication, groups: groups.sort((a, b) => b.pods - a.pods) };
-}
-
-/** The scheduler orders the reasons by their node counts, so the same set of reasons comes in many orders. */
-function reasonsOf(message: string): string {
-  const [, ...reasons] = message.replace(/\.$/, "").split(/(?: nodes are available:|,) \d+ /);
-  return reasons.length === 0 ? message : sortTexts(reasons).join("; ");
 }
 
 export interface QueueResult {

@@ -2,6 +2,7 @@
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { ReportInput } from "../report-input.js";
+import { objectiveNote } from "../summary/objectives.js";
 import { proseOf } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
@@ -86,9 +87,21 @@ export function runVerdict(
 ): VerdictData {
   const { input, summary, skippedPolicies = 0 } = parts;
   const verdict = verdictOf(summary, largeNumbersOf(summary, input), summary.assumptions);
-  if (skippedPolicies === 0) return verdict;
-  const note = `This is policy ${summary.policy} only; seatrial compare runs all ${skippedPolicies + 1}.`;
-  return { ...verdict, detail: `${verdict.detail} ${note}`.trimStart() };
+  const scope = `Policy ${summary.policy} only. seatrial compare runs all ${skippedPolicies + 1} policies.`;
+  return {
+    ...verdict,
+    ...(showsAllObjectives(summary) && {
+      detail: verdict.detail.replace(objectiveNote(summary.objectives, input.objectives), "").trim(),
+    }),
+    ...(skippedPolicies > 0 && { scope }),
+  };
+}
+
+/** If so, the badge and the large numbers already say which objectives were met. */
+function showsAllObjectives({ verdict, objectives, keyNumbers }: Summary): boolean {
+  const isShown = (metric: string): boolean =>
+    keyNumbers.some((one) => one.metric === metric && one.objective);
+  return verdict.status === "pass" && objectives.every(({ metric }) => isShown(metric));
 }
 
 function provenanceOf({ input, summary: { worstRun }, runs, files, command }: RunReportInput): Provenance {

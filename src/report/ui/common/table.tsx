@@ -1,6 +1,6 @@
 import "./table.css";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { Button } from "./controls.js";
 
 export interface Column<Row> {
@@ -15,12 +15,17 @@ interface DataTableProps<Row> {
   readonly label: string;
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];
-  /** The number of rows that are shown until the reader asks for all. */
+  /** The number of rows that are shown until the reader asks for all, or prints the page. */
   readonly limit?: number;
 }
 
 export function DataTable<Row>({ label, columns, rows, limit = 25 }: DataTableProps<Row>) {
   const [showsAll, setShowsAll] = useState(false);
+  useEffect(() => {
+    const showAll = (): void => setShowsAll(true);
+    addEventListener("beforeprint", showAll);
+    return () => removeEventListener("beforeprint", showAll);
+  }, []);
   const shown = showsAll ? rows : rows.slice(0, limit);
   return (
     <div>

@@ -32,18 +32,20 @@ export function BreakdownCard({ kind, bars, omitted }: Breakdown) {
       </div>
       {omitted > 0 && <p class="muted">ledgers.csv has {countText(omitted, "more workload")}.</p>}
       {stages.length > 0 && (
-        <Details summary="Show as a table">
-          <DataTable
-            label={title}
-            rows={stages}
-            columns={[
-              { title: "Workload", cell: ({ workload }) => workload },
-              { title: "Replication", cell: ({ replication }) => replication, numeric: true },
-              { title: "Stage", cell: ({ until }) => `until ${until}` },
-              { title: "Duration", cell: ({ seconds }) => valueText(seconds, "s"), numeric: true },
-            ]}
-          />
-        </Details>
+        <div class="no-print">
+          <Details summary="Show as a table">
+            <DataTable
+              label={title}
+              rows={stages}
+              columns={[
+                { title: "Workload", cell: ({ workload }) => workload },
+                { title: "Replication", cell: ({ replication }) => replication, numeric: true },
+                { title: "Stage", cell: ({ until }) => `until ${until}` },
+                { title: "Duration", cell: ({ seconds }) => valueText(seconds, "s"), numeric: true },
+              ]}
+            />
+          </Details>
+        </div>
       )}
     </Card>
   );

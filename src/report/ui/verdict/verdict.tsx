@@ -16,7 +16,11 @@ export function Verdict(props: VerdictData & { readonly children?: ComponentChil
   const { status, label = STATUS_LABELS[status], question, headline, detail, numbers, assumptions } = props;
   return (
     <section class="card verdict" data-status={status} aria-label="Verdict">
-      {question && <p class="verdict-question">{question}</p>}
+      {(question || props.scope) && (
+        <p class="verdict-question">
+          <span>{question}</span> {props.scope && <b>{props.scope}</b>}
+        </p>
+      )}
       <div class="verdict-text">
         <h1 data-long={headline.length > LONG_HEADLINE}>
           {label && (
