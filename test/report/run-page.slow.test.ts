@@ -82,7 +82,7 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
       expect((box?.y ?? 900) + (box?.height ?? 1), name).toBeLessThanOrEqual(900);
     }
     expect(await page.evaluate("window.ran")).toBeUndefined();
-    expect(await page.textContent(".verdict-question")).toBe(HOSTILE);
+    expect(await page.textContent(".verdict-question span")).toBe(HOSTILE);
     expect(await page.locator(".card-head h2").allTextContents()).toEqual([
       "Services",
       "Objectives",
