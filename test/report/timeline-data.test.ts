@@ -10,7 +10,7 @@ import { downsampled, entryAt, lineOf } from "../../src/report/data/timeline-lin
 import { groupedMarks } from "../../src/report/data/timeline-replay.js";
 import { runTimelineOf, type TimelineRun } from "../../src/report/data/timeline-run.js";
 import type { Line, Segment } from "../../src/report/data/timeline-types.js";
-import { seriesValueText, timeTicks, within, zoomed } from "../../src/report/ui/timeline/axis.js";
+import { seriesValueText, timeTicks, valueTicks, within, zoomed } from "../../src/report/ui/timeline/axis.js";
 import { boxesOf, cornersOf } from "../../src/report/ui/timeline/shapes.js";
 
 const CART = "availability/shop/cart";
@@ -254,6 +254,12 @@ describe("the timeline's axes", () => {
 
   it("has ticks at round times", () => {
     expect(timeTicks({ from: 591, to: 694 }, 4)).toEqual([600, 630, 660, 690]);
+  });
+
+  it("magnifies a small dip in the success rate, without making it look like an outage", () => {
+    expect([0.9995, 0.9, 0.3].map((lowest) => valueTicks(lowest, 1, true, "share")[0])).toEqual([
+      0.999, 0.8, 0,
+    ]);
   });
 
   it("never rounds a success rate up to 100 %", () => {

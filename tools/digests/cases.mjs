@@ -82,7 +82,8 @@ export function studyDigestRows(library, root, name) {
   });
   if (study === undefined) throw new Error(`${file}: ${JSON.stringify(problems.list(), null, 2)}`);
   return study.cells.map((cell, index) => {
-    const { digest, steps, ...tables } = library.runEtcdVariant(study, index, 0);
+    // The history is in no table, and the digest already covers the changes that it lists.
+    const { digest, steps, history: _history, ...tables } = library.runEtcdVariant(study, index, 0);
     return { scenario: name, policy: cell.name, digest, steps, tables: hash(JSON.stringify(tables)) };
   });
 }

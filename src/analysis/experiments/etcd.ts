@@ -8,6 +8,7 @@ import { formatDuration, type Micros } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import { etcdReport } from "../../report/data/etcd.js";
 import type { Answer } from "../../report/summary/types.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -15,6 +16,7 @@ import { type EtcdStudyOptions, openEtcdStudy } from "../input/open-etcd-study.j
 import type { EtcdExperimentResult, EtcdJob } from "../results/etcd-result.js";
 import { writeEtcdResult } from "../results/etcd-tables.js";
 import { etcdRankings, unmeasuredWarnings } from "../results/rankings.js";
+import { reportFile } from "../results/report-page.js";
 import { evaluateObjectives } from "../runner/objectives.js";
 import type { JobOutcome, PoolOptions } from "../runner/pool.js";
 import { type RunPlan, runPlan } from "../runner/runner.js";
@@ -54,11 +56,16 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
         policy: "",
       })),
     );
+    const answer = studyAnswer(study, etcdRankings(result), verdicts);
+    const details: EtcdDetails = { kind: "EtcdStudy", answer, result };
     return {
-      details: { kind: "EtcdStudy", answer: studyAnswer(study, etcdRankings(result), verdicts), result },
+      details,
       verdicts,
       warnings: unmeasuredWarnings(study.declaredMetrics ?? [], result.summary),
-      write: (folder) => writeEtcdResult(folder, result, VERSION, inputs, verdicts),
+      write: (folder) =>
+        writeEtcdResult(folder, result, VERSION, inputs, verdicts, [
+          reportFile(etcdReport(details, verdicts, inputs.command)),
+        ]),
     };
   },
   describeFailure({ study, file, horizon }, { variant, replication, error }) {

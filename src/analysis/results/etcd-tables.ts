@@ -13,7 +13,7 @@ import {
   type Table,
   type TableCell,
 } from "./columns.js";
-import { type ExperimentInputs, writeTables } from "./csv.js";
+import { type ExperimentInputs, type ExtraFile, writeTables } from "./csv.js";
 import type { EtcdExperimentResult, EtcdJob } from "./etcd-result.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 
@@ -24,13 +24,14 @@ export function writeEtcdResult(
   version: string,
   inputs?: Omit<ExperimentInputs, "policies">,
   verdicts: readonly VariantVerdict[] = [],
+  extra: readonly ExtraFile[] = [],
 ): string[] {
   const manifest = (files: readonly string[]): object => ({
     ...manifestOf(result, version, files),
     ...(inputs === undefined ? {} : { inputs }),
   });
   const tables = [...etcdTablesOf(result), ...objectiveTables(verdicts)];
-  return writeTables(directory, tables, manifest, [], [OBJECTIVES_FILE]);
+  return writeTables(directory, tables, manifest, extra, [OBJECTIVES_FILE]);
 }
 
 /** Every CSV file of a result. */

@@ -104,17 +104,26 @@ export function etcdRankings({ study, summary }: EtcdExperimentResult): Ranking[
   const declared = contestsOf(study.declaredMetrics ?? []);
   const contests =
     declared.length > 0 ? declared : contestsOf([ETCD_DEFAULT_METRIC, ETCD_FALLBACK_METRIC]).slice(0, 1);
-  const axis = study.axes.findIndex(({ name }) => name === study.rankBy);
   const [primary, ...also] = contests.map((contest): Contest => {
     if (study.rankBy === undefined) return contest;
-    const labelOf = ({ name }: Candidate): string => study.cells[names.indexOf(name)]?.labels[axis] ?? "";
-    const candidates = [...groupedBy(contest.candidates, labelOf)].map(([label, variants]) => ({
-      name: valueName(study.rankBy ?? "", label),
+    const rankedAs = ({ name }: Candidate): string => etcdRankedName(study, names.indexOf(name));
+    const candidates = [...groupedBy(contest.candidates, rankedAs)].map(([name, variants]) => ({
+      name,
       runs: worstCandidate(contest.metric, variants)?.runs ?? [],
     }));
     return { ...contest, candidates };
   });
   return primary === undefined ? [] : [...rankAll([primary]), ...rankAll(also)];
+}
+
+/** The row of the rankings in which a variant is counted. */
+export function etcdRankedName(
+  { cells, axes, rankBy }: EtcdExperimentResult["study"],
+  variant: number,
+): string {
+  const { name = "", labels = [] } = cells[variant] ?? {};
+  if (rankBy === undefined) return name;
+  return valueName(rankBy, labels[axes.findIndex((axis) => axis.name === rankBy)] ?? "");
 }
 
 /** A value that is a word names itself. A number or a flag needs the name of its parameter. */

@@ -197,7 +197,7 @@ export const ETCD_METRICS = {
   timeToLeader: {
     unit: "s",
     subjects: ["event"],
-    label: "Time to leader (mean)",
+    label: "Time to leader",
     description:
       "The mean time from the event until a leader has a quorum. An occurrence that does not affect the leader counts as 0.",
     better: "lower",
@@ -213,7 +213,7 @@ export const ETCD_METRICS = {
   timeToWrite: {
     unit: "s",
     subjects: ["event"],
-    label: "Time to write (mean)",
+    label: "Time to write",
     description: "The mean time from the event until a write that began after it is acknowledged.",
     better: "lower",
   },

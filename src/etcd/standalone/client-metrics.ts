@@ -5,7 +5,9 @@ import { Quantiles } from "../../base/metrics/quantiles.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import type { ClientRecord, RecordSink } from "../clients/client-record.js";
 import { operationNumberOf } from "./clients.js";
+import { HISTORY_LENGTH_MAX } from "./history.js";
 import type { ClientPlan, EtcdVariant } from "./model.js";
+import type { OutagePeriods } from "./results.js";
 
 /** The prefix of the metric names for each operation. */
 const KINDS = { put: "write", lin: "linearizableRead", ser: "serializableRead" } as const;
@@ -17,6 +19,9 @@ const KINDS = { put: "write", lin: "linearizableRead", ser: "serializableRead" }
 export class Outages {
   totalUs: Micros = 0;
   longestUs: Micros = 0;
+  readonly periods: [fromUs: Micros, toUs: Micros][] = [];
+  /** The start of the first outage that `periods` has no room for. */
+  truncatedUs: Micros | undefined;
   #lastUs: Micros;
   readonly #gapUs: Micros;
 
@@ -40,6 +45,8 @@ export class Outages {
 
   #add(gapUs: Micros): void {
     if (gapUs <= this.#gapUs) return;
+    if (this.periods.length < HISTORY_LENGTH_MAX) this.periods.push([this.#lastUs, this.#lastUs + gapUs]);
+    else this.truncatedUs ??= this.#lastUs;
     this.totalUs += gapUs;
     this.longestUs = Math.max(this.longestUs, gapUs);
   }
@@ -175,6 +182,19 @@ export class ClientMetrics implements RecordSink {
       ...clientMetrics(stats),
     ]);
     return [...pooled, ...own];
+  }
+
+  /** Returns the outages and the time until which they are complete. Call this after {@link metrics}. */
+  outagePeriods(): { outages: OutagePeriods[]; untilUs: Micros } {
+    const writes = this.#pooled.get("put");
+    const all = [
+      ...(writes === undefined ? [] : [{ of: "clients", outages: writes }]),
+      ...[...this.#stats].map(([name, { outages }]) => ({ of: `client/${name}`, outages })),
+    ];
+    return {
+      outages: all.map(({ of, outages: { periods } }) => ({ of, periods })),
+      untilUs: Math.min(this.#variant.horizonUs, ...all.flatMap(({ outages }) => outages.truncatedUs ?? [])),
+    };
   }
 
   #statsOf({ client }: ClientRecord): ClientStats {

@@ -59,12 +59,49 @@ export interface OccurrenceRow {
   readonly refusal: string;
 }
 
+export type MemberState =
+  | "down"
+  | "starting"
+  | "learner"
+  | "follower"
+  | "followerWithoutLeader"
+  | "pre-candidate"
+  | "candidate"
+  | "leader"
+  | "leaderWithoutQuorum";
+
+export interface MemberChange {
+  readonly atUs: Micros;
+  /** The member's index in the variant's list of members. */
+  readonly member: number;
+  readonly state: MemberState;
+  readonly term: number;
+}
+
+/** The periods that the outage metrics add up. */
+export interface OutagePeriods {
+  /** `client/NAME`, or `clients` for the periods in which no client completed a write. */
+  readonly of: string;
+  readonly periods: readonly (readonly [fromUs: Micros, toUs: Micros])[];
+}
+
+/** What the report's timeline shows of a run, besides its elections and occurrences. */
+export interface EtcdHistory {
+  /** In order of time. A member has no state before its process first starts. */
+  readonly changes: readonly MemberChange[];
+  readonly outages: readonly OutagePeriods[];
+  /** The end of the run, or the time at which the history became too long to keep. */
+  readonly untilUs: Micros;
+}
+
 export interface EtcdReplication {
   readonly cell: string;
   readonly replication: number;
   readonly metrics: readonly MetricValue[];
   readonly elections: readonly ElectionRow[];
   readonly occurrences: readonly OccurrenceRow[];
+  /** Results stored by older versions lack it. */
+  readonly history?: EtcdHistory;
   /** A hash of all role changes, process starts and exits, and finished operations, with their times. */
   readonly digest: string;
   /** The number of simulation events that were handled. */

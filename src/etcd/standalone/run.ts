@@ -13,11 +13,12 @@ import { ClientMetrics } from "./client-metrics.js";
 import { startClient } from "./clients.js";
 import { EventSchedule } from "./event-schedule.js";
 import { Faults } from "./faults.js";
+import { MemberHistory } from "./history.js";
 import { Leadership } from "./leadership.js";
 import { LostWrites } from "./lost-writes.js";
 import type { EtcdStudyModel, EtcdVariant } from "./model.js";
 import { Operator } from "./operator.js";
-import type { ElectionRow, EtcdReplication, OccurrenceRow } from "./results.js";
+import type { ElectionRow, EtcdHistory, EtcdReplication, OccurrenceRow } from "./results.js";
 
 const ROLES = { follower: 0, "pre-candidate": 1, candidate: 2, leader: 3 } as const;
 
@@ -41,7 +42,17 @@ export function runEtcdVariant(
   const run = new Run(variant, `${study.seed}/${replication}`);
   run.run(onProgress);
   const { elections, occurrences, digest, steps } = run;
-  return { cell: variant.name, replication, metrics: run.metrics(), elections, occurrences, digest, steps };
+  const metrics = run.metrics();
+  return {
+    cell: variant.name,
+    replication,
+    metrics,
+    elections,
+    occurrences,
+    history: run.history(),
+    digest,
+    steps,
+  };
 }
 
 class Run {
@@ -51,6 +62,7 @@ class Run {
   readonly #service: ClientMetrics;
   readonly #events: EventSchedule;
   readonly #lost: LostWrites;
+  readonly #history = new MemberHistory();
   readonly #digest = new RunDigest();
 
   constructor(variant: EtcdVariant, seed: string) {
@@ -61,14 +73,21 @@ class Run {
       role: (member, role, before, term) => {
         leadership.role(member, role, before, term);
         this.#mix(DIGEST.role, member, ROLES[role], term);
+        this.#observeMembers();
       },
       process: (member, isUp) => {
         leadership.update();
         this.#mix(DIGEST.process, member, isUp ? 1 : 0, 0);
+        this.#observeMembers();
       },
+      booted: (member) => this.#observe(member),
+      leader: (member) => this.#observe(member),
+      // The promotion of a learner is an entry in the log.
+      applied: (member) => this.#observe(member),
       ready: (member) => {
         leadership.update();
         this.#lost.ready(member);
+        this.#observeMembers();
       },
     });
     leadership.attach(this.#world);
@@ -127,6 +146,13 @@ class Run {
     ];
   }
 
+  /** Call this after {@link metrics}, which closes the outages that are still in progress. */
+  history(): EtcdHistory {
+    const { changes, truncatedUs } = this.#history;
+    const { outages, untilUs } = this.#service.outagePeriods();
+    return { changes, outages, untilUs: Math.min(untilUs, truncatedUs ?? untilUs) };
+  }
+
   #createEventSchedule(): EventSchedule {
     const world = this.#world;
     const operator = new Operator(this.#variant, world, this.#leadership);
@@ -141,8 +167,17 @@ class Run {
       changed: () => {
         this.#leadership.update();
         if (this.#leadership.leader !== undefined) this.#events.onLeader();
+        this.#observeMembers();
       },
     });
+  }
+
+  #observeMembers(): void {
+    for (const { number } of this.#world.group.members) this.#observe(number);
+  }
+
+  #observe(member: MemberNumber): void {
+    this.#history.observe(this.#world.now, this.#world.group.member(member), this.#leadership.leader);
   }
 
   #groupMetrics(): Measurement<EtcdMetricName>[] {

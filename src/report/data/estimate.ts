@@ -34,7 +34,7 @@ export function exactEstimate(value: number | null): Estimate {
 }
 
 export function betterOf(metric: string): "higher" | "lower" | "neither" {
-  return METRICS.Scenario.find(metric)?.better ?? "neither";
+  return (METRICS.Scenario.find(metric) ?? METRICS.EtcdStudy.find(metric))?.better ?? "neither";
 }
 
 export function outcomeOf(metric: string, difference: RankedDifference | null): Outcome {

@@ -3,13 +3,15 @@ import type { TextTable } from "../../base/text-table.js";
 import type { Status } from "../summary/types.js";
 import type { CheckReport } from "./check.js";
 import type { CompareReport } from "./compare.js";
+import type { EtcdReport } from "./etcd.js";
 import type { LayoutsReport } from "./layouts.js";
 import type { PlanReport } from "./plan.js";
 import type { RunReport } from "./run.js";
 import type { StudyReport } from "./study.js";
 
-/** One member for each kind of page in ui/pages/pages.tsx. */
-export type ReportData = RunReport | CheckReport | CompareReport | StudyReport | LayoutsReport | PlanReport;
+export type ReportData =
+  // One line for each kind of page in ui/pages/pages.tsx.
+  RunReport | CheckReport | CompareReport | StudyReport | LayoutsReport | PlanReport | EtcdReport;
 
 /** What every report has. */
 export interface ReportBase {

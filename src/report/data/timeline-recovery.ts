@@ -15,10 +15,10 @@ import type { Lane, Segment, StageGroup } from "./timeline-types.js";
 
 /** What each stage waits for, in a few words, and the group that gives it its colour. */
 export const STAGE_LABELS: Readonly<Record<UserStage | CapacityStage, readonly [string, StageGroup]>> = {
-  repaired: ["repair", "repair"],
+  repaired: ["wait for repair", "repair"],
   shifted: ["manual traffic shift", "repair"],
   notNeeded: ["scale-down", "repair"],
-  controlPlane: ["leader election", "elect"],
+  controlPlane: ["wait for leaders", "elect"],
   failover: ["application failover", "elect"],
   noticed: ["detection", "detect"],
   checks: ["health checks", "detect"],

@@ -8,6 +8,7 @@ import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
+import { closeAmountText } from "../summary/spread.js";
 
 /** Shown in place of a missing value. */
 export const NONE = "–";
@@ -39,6 +40,22 @@ export function estimateText(row: SummaryRow, bound: number | undefined): string
   return `${meanText(scaled(mean, unit), half, unit).text}${never}`;
 }
 
+/** With fewer runs than this, a confidence interval is wider than the range of the runs. */
+const INTERVAL_RUNS_MIN = 5;
+
+/**
+ * Formats the lowest and the highest run, such as `1.2s to 2.1s`, if the runs are so few that the confidence
+ * interval says little or reaches below 0. Otherwise it returns undefined.
+ */
+export function rangeText({ mean, ci95Low, unit, runs = [] }: SummaryRow): string | undefined {
+  if (mean === null || runs.length === 0) return undefined;
+  if (runs.length >= INTERVAL_RUNS_MIN && (ci95Low ?? 0) >= 0) return undefined;
+  const values = runs.map(({ value }) => value).sort((a, b) => a - b);
+  return [...new Set([values[0], values.at(-1)].map((value) => closeAmountText(value ?? 0, unit)))].join(
+    " to ",
+  );
+}
+
 /**
  * Formats a paired difference, for example `+0.12 pp ± 0.05 *`. The star means that the confidence interval
  * excludes 0.
@@ -67,7 +84,11 @@ export function differenceText(
  * never observed.
  */
 export function neverText(replications: number, upper: number): string {
-  return `${NEVER} identical in ${replications === 1 ? "the only replication" : `all ${replications} replications`}: with 95 % confidence, fewer than ${shortest(100 * upper)} % of runs would differ`;
+  const runs = replications === 1 ? "the only replication" : `all ${replications} replications`;
+  // The bound is rounded up to two significant digits, so that it still holds.
+  const step = Number(`1e${Math.floor(Math.log10(100 * upper)) - 1}`);
+  const percent = shortest(Math.ceil((100 * upper) / step - 1e-9) * step);
+  return `${NEVER} identical in ${runs}: with 95 % confidence, fewer than ${percent} % of runs would differ`;
 }
 
 interface MeanText {

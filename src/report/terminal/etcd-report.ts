@@ -9,7 +9,7 @@ import { valueText } from "../../base/metrics/metric-text.js";
 import { counted, type TextTable, tableBlocks } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { HOUR, SECOND } from "../../base/units/time.js";
-import { estimateText, NEVER, NONE, neverText } from "./estimates.js";
+import { estimateText, NEVER, NONE, neverText, rangeText } from "./estimates.js";
 import { type PlotPoint, plotLines } from "./plot.js";
 import { joinedSections, type Line } from "./styles.js";
 import { headedBlocks, headedLines, wrapped } from "./wrap.js";
@@ -282,9 +282,12 @@ function slowLines(view: View): string[] {
 
 function noteLines(view: View): string[] {
   const upper = view.result.summary.find(({ zeroFailureUpper95 }) => zeroFailureUpper95 !== null);
-  if (!view.usedNever || upper === undefined) return [];
-  const { n, zeroFailureUpper95 } = upper;
-  return [neverText(n, zeroFailureUpper95 ?? 0)];
+  return [
+    ...(view.usedRange
+      ? ["“A to B” is the range of the runs, where they are too few for a useful confidence interval."]
+      : []),
+    ...(view.usedNever && upper !== undefined ? [neverText(upper.n, upper.zeroFailureUpper95 ?? 0)] : []),
+  ];
 }
 
 /** Letters that identify the variants in the plot. */
@@ -298,6 +301,8 @@ class View {
   readonly variants: readonly string[];
   /** Whether the † mark (an event occurred in no replication) was printed, so that its footnote is needed. */
   usedNever = false;
+  /** Whether the range of the runs was printed in place of a mean. */
+  usedRange = false;
   readonly #rows = new Map<string, SummaryRow>();
   /**
    * For metrics that some runs ended too early to measure: the lowest value that those runs had reached. It
@@ -336,6 +341,11 @@ class View {
   text(variant: string, metric: string, of: string): string {
     const row = this.row(variant, metric, of);
     if (row === undefined) return NONE;
+    const range = rangeText(row);
+    if (range !== undefined) {
+      this.usedRange ||= range.includes(" to ");
+      return range;
+    }
     const text = estimateText(row, this.#bounds.get(keyOf(variant, metric, of)));
     if (text.includes(NEVER)) this.usedNever = true;
     return text;

@@ -131,7 +131,7 @@ profiles:
         .match(/†/g),
     ).toHaveLength(3);
     expect(stdout.replace(/\s+/g, " ")).toContain(
-      "† identical in all 2 replications: with 95 % confidence, fewer than 77.639 % of runs would differ",
+      "† identical in all 2 replications: with 95 % confidence, fewer than 78 % of runs would differ",
     );
     expect(stdout).toMatch(/^Written to compared: manifest\.json, /m);
     expect(stdout).toMatch(/^paired difference from WorstFit +LeastMemory +most-allocated$/m);

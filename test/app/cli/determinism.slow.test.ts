@@ -122,6 +122,7 @@ describe("the last variant of each shipped EtcdStudy, with a shorter horizon", (
       "manifest.json",
       "occurrences.csv",
       "replications.csv",
+      "report.html",
       "summary.csv",
     ]);
     expect(inline?.["elections.csv"]?.split("\n").length).toBeGreaterThan(3);

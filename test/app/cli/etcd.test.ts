@@ -53,6 +53,7 @@ describe("seatrial etcd", () => {
       "manifest.json",
       "occurrences.csv",
       "replications.csv",
+      "report.html",
       "summary.csv",
     ]);
     expect(stdout.replace(/\s+/g, " ")).toContain(

@@ -15,7 +15,7 @@ export interface CellIndex {
 interface HeatMapProps {
   readonly data: HeatMapData;
   readonly selected?: CellIndex | undefined;
-  /** If it is given, the cells with a health state are buttons. */
+  /** If it is given, the coloured cells are buttons. */
   readonly onSelect?: (cell: CellIndex) => void;
   /** A picture between each row's name and its cells. */
   readonly picture?: {
@@ -119,7 +119,11 @@ function Drawing({
                 width={cellWidth - GAP}
                 height={rowHeight - GAP}
                 isSelected={selected?.row === row && selected.column === column}
-                onSelect={cell?.health && onSelect && (() => onSelect({ row, column }))}
+                onSelect={
+                  (cell?.health ?? cell?.level) === undefined
+                    ? undefined
+                    : onSelect && (() => onSelect({ row, column }))
+                }
               />
             </g>
           ))}
@@ -182,7 +186,8 @@ function Cell({
       />
       {health && <HealthDot health={health} x={start + 8} y={y} />}
       <text class="chart-strong" x={start + iconWidth} y={y}>
-        {shown}
+        {/* The space separates the two lines in the text that assistive software reads. */}
+        {`${shown} `}
       </text>
       {notes.map((line, index) => (
         <text

@@ -71,6 +71,7 @@ export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunSc
           playback={playback}
           selection={selection}
           run={run.timeline}
+          lanes={props.inspector?.views}
           time={seconds}
           onTime={onTime}
           {...props.timeline}

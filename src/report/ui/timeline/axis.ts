@@ -77,12 +77,14 @@ export function timeText(seconds: number, { from, to }: TimeRange): string {
 }
 
 /** The lower ends of an axis of success rates. A dip to 99.95 % would be invisible on an axis from 0. */
-const SUCCESS_FLOORS = [0.999, 0.99, 0.9];
+const SUCCESS_FLOORS = [0.999, 0.99, 0.9, 0.8];
 
 /** Returns the lowest, the middle and the highest value of an axis that covers the values from `min` to `max`. */
 export function valueTicks(min: number, max: number, isSuccessRate: boolean, unit: string): number[] {
   if (unit === "share" && max <= 1) {
-    const low = isSuccessRate && min < 1 ? (SUCCESS_FLOORS.find((floor) => floor <= min) ?? 0) : 0;
+    // A line at the bottom of the chart would look like a total outage.
+    const isClearlyBelow = (floor: number): boolean => floor + (1 - floor) / 5 <= min;
+    const low = isSuccessRate && min < 1 ? (SUCCESS_FLOORS.find(isClearlyBelow) ?? 0) : 0;
     return [low, (low + 1) / 2, 1];
   }
   if (max <= 0) return [0, 1, 2];

@@ -37,6 +37,7 @@ export function Picture({ layout, series, curves, lanes, marks, warmUpSeconds }:
 }
 
 const TICK_SPACING = 86;
+const TICKS_MAX_ON_PHONE = 5;
 
 function TimeAxis({ layout, warmUpSeconds }: Pick<View, "layout" | "warmUpSeconds">) {
   const { scale, axisTop, width } = layout;
@@ -59,7 +60,10 @@ function TimeAxis({ layout, warmUpSeconds }: Pick<View, "layout" | "warmUpSecond
         height={19}
         rx={4}
       />
-      {timeTicks(scale, Math.floor((scale.right - scale.left) / TICK_SPACING)).map((seconds) => {
+      {timeTicks(
+        scale,
+        Math.max(TICKS_MAX_ON_PHONE, Math.floor((scale.right - scale.left) / TICK_SPACING)),
+      ).map((seconds) => {
         const [x, text] = [xOf(scale, seconds), timeText(seconds, scale)];
         const half = labelWidth(text) / 2;
         return (
@@ -83,29 +87,59 @@ function TimeAxis({ layout, warmUpSeconds }: Pick<View, "layout" | "warmUpSecond
 const MARK_SPACING = 4;
 
 function Marks({ layout: { scale, axisTop }, marks }: Pick<View, "layout" | "marks">) {
-  const bySlot = new Map<string, Mark & { x: number }>();
+  const bySlot = new Map<string, PlacedMark>();
   for (const mark of marks) {
     const x = xOf(scale, mark.at);
     const slot = `${mark.kind} ${Math.round(x / MARK_SPACING)}`;
     if (contains(scale, mark.at) && !bySlot.has(slot)) bySlot.set(slot, { ...mark, x });
   }
-  const labelled = [...bySlot.values()].filter(({ kind }) => kind !== "event");
+  const all = [...bySlot.values()];
   return (
     <g>
-      {[...bySlot].map(([slot, { kind, x }]) =>
+      {all.map(({ kind, x }) =>
         kind === "event" ? (
-          <path key={slot} class="timeline-event" d={`M${x} ${MARKS_HEIGHT - 7}l3.5 3.5-3.5 3.5-3.5-3.5z`} />
+          <path key={x} class="timeline-event" d={`M${x} ${MARKS_HEIGHT - 7}l3.5 3.5-3.5 3.5-3.5-3.5z`} />
         ) : (
-          <line key={slot} class="timeline-rule" data-kind={kind} x1={x} x2={x} y1={2} y2={axisTop} />
+          <line
+            key={`${kind} ${x}`}
+            class="timeline-rule"
+            data-kind={kind}
+            x1={x}
+            x2={x}
+            y1={kind === "failure" ? 2 : 14}
+            y2={axisTop}
+          />
         ),
       )}
-      {labelled.map(({ x, text, kind }, index) => (
-        <text key={`${kind} ${x}`} class="timeline-mark" data-kind={kind} x={x + 4} y={11}>
-          {fittedPhrase(text, (labelled[index + 1]?.x ?? scale.right) - x - 6, BOLD)}
+      {labelsOf(all, scale.right).map(({ x, text, kind }) => (
+        <text
+          key={`${kind} ${x}`}
+          class="timeline-mark"
+          data-kind={kind}
+          x={x + (kind === "failure" ? 4 : 0)}
+          y={11}
+        >
+          {text}
         </text>
       ))}
     </g>
   );
+}
+
+type PlacedMark = Mark & { readonly x: number };
+
+/** A failure's label runs until the next failure. A repair gets a label only where that leaves room. */
+function labelsOf(marks: readonly PlacedMark[], right: number): PlacedMark[] {
+  const labelled = marks.filter(({ kind }) => kind !== "event");
+  let freeFrom = 0;
+  return labelled.flatMap((mark, index) => {
+    const isFailure = mark.kind === "failure";
+    if (!isFailure && mark.x < freeFrom) return [];
+    const next = labelled.slice(index + 1).find(({ kind }) => !isFailure || kind === "failure");
+    const text = fittedPhrase(mark.text, (next?.x ?? right) - mark.x - 6, BOLD);
+    freeFrom = mark.x + labelWidth(text, BOLD) + 10;
+    return text === "" ? [] : { ...mark, text };
+  });
 }
 
 function Chart({ layout, series, curves }: Pick<View, "layout" | "curves"> & { readonly series: Series }) {

@@ -90,7 +90,7 @@ function readingsAt(view: View, seconds: number): { label: string; text: string;
     if (segment === undefined) return [];
     const { text, detail, stage, from, to } = segment;
     // The text of a stage already has its duration.
-    const length = stage === undefined ? [`for ${durationText((to - from) * SECOND)}`] : [];
+    const length = stage === undefined ? [`lasts ${durationText((to - from) * SECOND)}`] : [];
     return { label: lane.label, text, note: [...length, ...(detail ? [detail] : [])].join("; ") };
   });
   return [...values, ...states];

@@ -5,7 +5,7 @@ import type { Playback } from "../../playback/playback.js";
 import type { Selection } from "../../playback/selection.js";
 import { Timeline, type TimelineProps } from "./timeline.js";
 
-interface ReplayTimelineProps extends Omit<TimelineProps, "shown"> {
+interface ReplayTimelineProps extends TimelineProps {
   readonly playback: Playback;
   readonly selection?: Selection | undefined;
 }
@@ -13,10 +13,15 @@ interface ReplayTimelineProps extends Omit<TimelineProps, "shown"> {
 /** The timeline of a run that is replayed, with lanes for etcd and for whatever the reader has selected. */
 export function ReplayTimeline({ playback, selection, run, lanes, ...props }: ReplayTimelineProps) {
   const base = run ?? props.data;
-  const replayed = useMemo(() => withReplay(base, playback), [base, playback]);
+  const hasLanes = lanes !== undefined && lanes.length > 0;
+  // The components' views of a node take the place of the recovery stages, so that the screen keeps its height.
+  const replayed = useMemo(
+    () => withReplay(hasLanes ? { ...base, lanes: [] } : base, playback),
+    [base, playback, hasLanes],
+  );
   const allLanes = useMemo(
     () => [...(selection ? lanesOf(playback, selection) : []), ...(lanes ?? [])],
     [playback, selection?.kind, selection?.name, lanes],
   );
-  return <Timeline {...props} shown={playback} run={replayed} lanes={allLanes} />;
+  return <Timeline shown={playback} {...props} run={replayed} lanes={allLanes} />;
 }

@@ -4,7 +4,7 @@ import { useMemo, useState } from "preact/hooks";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
 import { lanesCsv, seriesCsv } from "../../data/timeline-csv.js";
-import type { Lane, RunId, RunTimeline, Series, TimelineData } from "../../data/timeline-types.js";
+import type { Lane, RunId, RunTimeline, Series, TimelineData, TimeRange } from "../../data/timeline-types.js";
 import { Button, Select, Tooltip } from "../common/controls.js";
 import { download } from "../common/download.js";
 import { useSize } from "../common/use-size.js";
@@ -37,7 +37,7 @@ export function Timeline(props: TimelineProps) {
   const { extent, warmUpSeconds } = data;
   const { marks } = run;
   const [root, { width }] = useSize();
-  const navigation = useNavigation(props, extent, run.focus ?? { from: warmUpSeconds, to: extent.to }, marks);
+  const navigation = useNavigation(props, extent, openingRange(run, data), marks);
   const { range } = navigation;
 
   const [ownSeriesId, setOwnSeriesId] = useState<string>();
@@ -96,6 +96,15 @@ export function Timeline(props: TimelineProps) {
       </div>
     </div>
   );
+}
+
+/** The warm-up is left out, unless the incident starts in it. */
+function openingRange({ focus, marks }: RunTimeline, { warmUpSeconds, extent }: TimelineData): TimeRange {
+  if (focus === undefined) return { from: warmUpSeconds, to: extent.to };
+  const startsInWarmUp = marks.some(({ kind, at }) => kind === "failure" && at < warmUpSeconds);
+  return startsInWarmUp || focus.to <= warmUpSeconds
+    ? focus
+    : { ...focus, from: Math.max(focus.from, warmUpSeconds) };
 }
 
 function lanesFor(series: Series | undefined, ofRun: readonly Lane[], more: readonly Lane[]): Lane[] {

@@ -77,12 +77,15 @@ export function useNavigation(
     setRange(
       zoomed(range, factor, seconds !== undefined && contains(range, seconds) ? seconds : (from + to) / 2),
     );
-  const stepToEvent = (direction: 1 | -1): void =>
+  const stepToEvent = (direction: 1 | -1): void => {
+    // A page may keep the time in whole milliseconds, and the cursor must not come to rest before the event.
+    const times = marks.map(({ at }) => Math.ceil(Math.round(at * 1e6) / 1000) / 1000);
     seek(
       direction === 1
-        ? (marks.find(({ at }) => at > now)?.at ?? extent.to)
-        : (marks.findLast(({ at }) => at < now)?.at ?? extent.from),
+        ? (times.find((at) => at > now) ?? extent.to)
+        : (times.findLast((at) => at < now) ?? extent.from),
     );
+  };
   const step = roundStep(range, KEY_STEPS);
   const move = (steps: number): void => seek(Number(((Math.round(now / step) + steps) * step).toFixed(6)));
   const keys: Readonly<Record<string, (() => void) | undefined>> = {

@@ -1,0 +1,98 @@
+/** The heat map of an etcd study that varies two or more parameters. */
+import type { VariantVerdict } from "../../analysis/experiments/kind.js";
+import type { SummaryRow } from "../../analysis/statistics/summary.js";
+import type { MetricRef } from "../../base/metrics/ranking.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { lowerCased } from "../summary/spread.js";
+import { estimateLines, meanText, spreadNote } from "./chart-text.js";
+import type { HeatCell, HeatMapData } from "./chart-types.js";
+import { estimateOf } from "./estimate.js";
+import { type EtcdResults, etcdDirection, etcdMetricTitle } from "./etcd-results.js";
+
+export interface EtcdMatrix {
+  readonly chart: HeatMapData;
+  /** The index of each cell's variant, by row and column. */
+  readonly variants: readonly (readonly number[])[];
+}
+
+/** With more columns than this, a cell has no room for the name of the second metric. */
+const NAMED_COLUMNS_MAX = 3;
+
+/**
+ * The rows are the values of the ranked parameter, or else of the one with the most values. The columns are the
+ * combinations of the others. Each cell has the `primary` metric, and the `secondary` one below it.
+ */
+export function etcdMatrix(
+  results: EtcdResults,
+  primary: MetricRef,
+  secondary: MetricRef | undefined,
+  verdicts: readonly VariantVerdict[],
+): EtcdMatrix | undefined {
+  const { axes, cells, rankBy, replications } = results.study;
+  const varied = axes.filter(({ labels }) => labels.length > 1);
+  const rowAxis =
+    varied.find(({ name }) => name === rankBy) ??
+    varied.toSorted((a, b) => b.labels.length - a.labels.length)[0];
+  if (rowAxis === undefined || varied.length < 2 || cells.length === 1) return undefined;
+  const columnAxes = varied.filter((axis) => axis !== rowAxis);
+  const labelOf = (variant: number, axis: (typeof axes)[number]): string =>
+    cells[variant]?.labels[axes.indexOf(axis)] ?? "";
+  const rows = [...groupedBy(cells.keys(), (variant) => labelOf(variant, rowAxis))];
+  const means = cells.flatMap((_, variant) => results.row(variant, primary)?.mean ?? []);
+  const [low, high] = [
+    means.reduce((a, b) => Math.min(a, b), Infinity),
+    means.reduce((a, b) => Math.max(a, b), 0),
+  ];
+  const missed = groupedBy(
+    verdicts.filter(({ met }) => !met),
+    ({ variant }) => variant,
+  );
+
+  const hasRoomForName = cells.length / rows.length <= NAMED_COLUMNS_MAX;
+  const otherText = (row: SummaryRow | undefined): string => {
+    if (row === undefined) return "";
+    const name = lowerCased(etcdMetricTitle({ metric: row.metric, of: "" }));
+    return `${hasRoomForName ? `${name}: ` : ""}${meanText(estimateOf(row), row)}`;
+  };
+  const cellOf = (variant: number): HeatCell | null => {
+    const row = results.row(variant, primary);
+    if (row === undefined) return null;
+    const estimate = estimateOf(row);
+    const other = secondary && results.row(variant, secondary);
+    const misses = missed.get(cells[variant]?.name) ?? [];
+    const fraction = high > low ? ((row.mean ?? high) - low) / (high - low) : 0;
+    return {
+      text: meanText(estimate, row),
+      note: row.mean === null ? "not reached" : secondary ? otherText(other) : spreadNote(estimate, row),
+      value: row.mean,
+      // The square root keeps the small values apart when one variant is far worse than the rest.
+      ...(row.mean === null || misses.length > 0
+        ? { health: "down" }
+        : { level: Math.sqrt(etcdDirection(primary) === "lower" ? fraction : 1 - fraction) }),
+      details: [
+        ...estimateLines(estimate, row),
+        ...(other ? [`${etcdMetricTitle(other)}: ${meanText(estimateOf(other), other)}`] : []),
+        ...misses.map(({ detail }) => `Missed: ${detail}`),
+      ],
+    };
+  };
+  const below = secondary ? `; below it, ${lowerCased(etcdMetricTitle(secondary))}` : "";
+  const chart: HeatMapData = {
+    title: `${etcdMetricTitle(primary)}, by variant`,
+    note: `${replications > 1 ? "Mean of the runs" : "One run each"}${below}. Stronger colour is worse.`,
+    rowTitle: shortName(rowAxis.name),
+    columns: (rows[0]?.[1] ?? []).map((variant) =>
+      columnAxes.map((axis) => `${shortName(axis.name)}: ${labelOf(variant, axis)}`).join(", "),
+    ),
+    rows: rows.map(([name, variants]) => ({ name, cells: variants.map(cellOf) })),
+    states: {
+      down: missed.size > 0 ? "misses an objective, or not reached" : "not reached before the run ended",
+    },
+  };
+  return { chart, variants: rows.map(([, variants]) => variants) };
+}
+
+/** Returns `loss` for `spec.network.betweenCentres.loss`. */
+function shortName(parameter: string): string {
+  return parameter.replace(/^spec\..*\./, "");
+}

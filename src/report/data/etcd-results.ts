@@ -1,0 +1,61 @@
+/** Looks up the results of an etcd study by variant, for the parts of its report. */
+import type { EtcdExperimentResult } from "../../analysis/results/etcd-result.js";
+import { etcdRankedName } from "../../analysis/results/rankings.js";
+import { worstCandidate } from "../../analysis/statistics/ranking.js";
+import type { SummaryRow } from "../../analysis/statistics/summary.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import type { MetricRef } from "../../base/metrics/ranking.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
+import { metricTitle } from "../summary/spread.js";
+
+export class EtcdResults {
+  readonly study: EtcdStudyModel;
+  readonly #rows: ReadonlyMap<string, SummaryRow>;
+  readonly #variantsByRankedName: ReadonlyMap<string, readonly number[]>;
+
+  constructor({ study, summary }: EtcdExperimentResult) {
+    this.study = study;
+    this.#rows = new Map(summary.map((row) => [keyOf(row.policy, row), row]));
+    this.#variantsByRankedName = groupedBy(study.cells.keys(), (variant) => etcdRankedName(study, variant));
+  }
+
+  row(variant: number, metric: MetricRef): SummaryRow | undefined {
+    return this.#rows.get(keyOf(this.study.cells[variant]?.name ?? "", metric));
+  }
+
+  /** Whether the metric differs from 0 in any run. */
+  isNonZero(metric: MetricRef): boolean {
+    return this.study.cells.some((_, variant) => (this.row(variant, metric) ?? { mean: 0 }).mean !== 0);
+  }
+
+  /** The variants that one row of a ranking stands for. With `rankBy` there are several. */
+  variantsOf(rankedName: string): readonly number[] {
+    return this.#variantsByRankedName.get(rankedName) ?? [];
+  }
+
+  /** The variant by which a row of a ranking is rated. */
+  ratedVariant(rankedName: string, metric: MetricRef): number | undefined {
+    const definition = METRICS.EtcdStudy.find(metric.metric);
+    const candidates = this.variantsOf(rankedName).map((variant) => ({
+      name: String(variant),
+      runs: this.row(variant, metric)?.runs ?? [],
+    }));
+    // Of equal candidates, `worstCandidate` returns the last, and a study usually lists its main case first.
+    const worst = definition && worstCandidate(definition, candidates.toReversed());
+    return worst && Number(worst.name);
+  }
+}
+
+/** For example `Write outage`, or `Time to write after crash`. */
+export function etcdMetricTitle({ metric, of }: MetricRef): string {
+  return metricTitle(METRICS.EtcdStudy.find(metric)?.label ?? metric, of);
+}
+
+export function etcdDirection({ metric }: MetricRef): "higher" | "lower" {
+  return METRICS.EtcdStudy.find(metric)?.better === "lower" ? "lower" : "higher";
+}
+
+function keyOf(variant: string, { metric, of }: MetricRef): string {
+  return `${variant}\n${metric}\n${of}`;
+}

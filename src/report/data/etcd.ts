@@ -1,0 +1,242 @@
+/** The data of the report on an etcd study. */
+import type { EtcdDetails } from "../../analysis/experiments/etcd.js";
+import type { VariantVerdict } from "../../analysis/experiments/kind.js";
+import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
+import type { RunValue } from "../../base/metrics/replication.js";
+import { worseFirst } from "../../base/metrics/run-values.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import { amountText, lowerCased, runValueText } from "../summary/spread.js";
+import { countText } from "../words.js";
+import { meanText, spreadNote } from "./chart-text.js";
+import type { AnyChart } from "./chart-types.js";
+import { estimateOf } from "./estimate.js";
+import { type EtcdMatrix, etcdMatrix } from "./etcd-matrix.js";
+import { EtcdResults, etcdDirection, etcdMetricTitle } from "./etcd-results.js";
+import { etcdTimelineOf } from "./etcd-timeline.js";
+import { rankingChart } from "./ranking-chart.js";
+import type { LargeNumber, Note, ReportBase } from "./report.js";
+import type { TimelineData } from "./timeline-types.js";
+import { verdictOf } from "./verdict.js";
+
+export interface EtcdReport extends ReportBase {
+  readonly kind: "etcd";
+  /** The metric that decides comes first. */
+  readonly rankings: readonly AnyChart[];
+  readonly matrix: EtcdMatrix | undefined;
+  /** The titles of each variant's `values`. */
+  readonly columns: readonly string[];
+  /** The titles of each client's `values`. */
+  readonly clientColumns: readonly string[];
+  readonly variants: readonly EtcdVariantData[];
+  /** The variant whose timeline is shown at first: the worst case of the best choice. */
+  readonly firstVariant: number;
+  readonly method: readonly Note[];
+  readonly objectives: readonly { readonly variant: string; readonly met: boolean; readonly text: string }[];
+}
+
+export interface EtcdVariantData {
+  readonly name: string;
+  readonly values: readonly TableValue[];
+  /** It is empty for a variant without a timeline. */
+  readonly clients: readonly { readonly name: string; readonly values: readonly TableValue[] }[];
+  /** Says which run the timeline shows, or why there is none. */
+  readonly note: string;
+  readonly timeline?: TimelineData;
+}
+
+/** A mean, and the worst run. */
+export interface TableValue {
+  readonly text: string;
+  readonly note: string;
+}
+
+const WRITE_OUTAGE: MetricRef = { metric: "writeOutage", of: "clients" };
+const FALSE_ELECTIONS: MetricRef = { metric: "falseElections", of: "group" };
+/** The metrics that are shown besides the ranked ones, if any run has them, in order of importance. */
+const GENERAL_METRICS: readonly MetricRef[] = [
+  { metric: "writeOutageLongest", of: "clients" },
+  WRITE_OUTAGE,
+  { metric: "lostWrites", of: "clients" },
+  FALSE_ELECTIONS,
+  { metric: "elections", of: "group" },
+  { metric: "leaderless", of: "group" },
+  { metric: "linearizableReadOutage", of: "clients" },
+];
+const CLIENT_METRICS = ["answered", "latencyP50", "latencyP99", "outage", "outageLongest", "staleAgeMax"];
+const LARGE_NUMBERS_MAX = 3;
+/** The segments and marks of all timelines together. They take about 2 MB in the page. */
+const TIMELINE_ITEMS_MAX = 25_000;
+
+/** `command` repeats the study in its folder. */
+export function etcdReport(
+  { answer, result }: EtcdDetails,
+  verdicts: readonly VariantVerdict[],
+  command?: string,
+): EtcdReport {
+  const results = new EtcdResults(result);
+  const { study } = result;
+  const [ranking] = answer.rankings;
+  const metrics = shownMetrics(results, answer.rankings);
+  const [primary = WRITE_OUTAGE] = metrics;
+  const secondary = answer.rankings[1] ?? metrics.slice(1).find((metric) => metric === FALSE_ELECTIONS);
+  const best = ranking?.rows[0]?.name ?? "";
+  const firstVariant = results.ratedVariant(best, primary) ?? 0;
+  // After a single outage, the total and the longest outage are the same number.
+  const numbers = metrics
+    .flatMap((metric) => largeNumber(results, best, metric))
+    .filter(
+      ({ value }, index, all) =>
+        index < answer.rankings.length || all.findIndex((one) => one.value === value) === index,
+    )
+    .slice(0, LARGE_NUMBERS_MAX);
+  const details = variantDetails(results, result.runs, primary, firstVariant);
+  const verdict = verdictOf(answer, numbers);
+  const incomplete = result.complete
+    ? ""
+    : `Incomplete: ${result.runs.length} of ${result.jobs.length} runs finished. `;
+  const columns = metrics.map(etcdMetricTitle);
+  const variants = study.cells.map(({ name }, variant) => ({
+    name,
+    values: metrics.map((metric) => tableValue(results, variant, metric)),
+    ...(details.get(variant) ?? { clients: [], note: "" }),
+  }));
+  return {
+    kind: "etcd",
+    name: study.name,
+    verdict: { ...verdict, detail: `${incomplete}${verdict.detail}` },
+    text: [
+      ...variants.map(
+        ({ name, values }) =>
+          `${name}: ${values.map(({ text }, index) => `${lowerCased(columns[index] ?? "")} ${text}`).join(", ")}.`,
+      ),
+    ],
+    rankings: answer.rankings.map((one) =>
+      rankingChart(
+        { ranking: one, rowOf: (name) => results.row(results.ratedVariant(name, one) ?? -1, one) },
+        study.rankBy ?? "variant",
+      ),
+    ),
+    matrix: etcdMatrix(results, primary, secondary, verdicts),
+    columns,
+    clientColumns: CLIENT_METRICS.map((metric) => etcdMetricTitle({ metric, of: "client" })),
+    variants,
+    firstVariant,
+    method: [
+      { text: setupText(results) },
+      ...(command === undefined ? [] : [{ text: "Repeat the study in its folder:", command }]),
+    ],
+    objectives: verdicts
+      .map(({ variant = "", met, detail }) => ({ variant, met, text: detail }))
+      .sort((a, b) => Number(a.met) - Number(b.met)),
+  };
+}
+
+function setupText({ study: { cells, replications, seed } }: EtcdResults): string {
+  const lengths = [...new Set(cells.map(({ horizonUs, warmUpUs }) => durationText(horizonUs - warmUpUs)))];
+  const runs = `${countText(replications, "replication")} of ${lengths.join(" or ")} after the warm-up`;
+  return `${countText(cells.length, "variant")}, ${runs}, seed "${seed}".`;
+}
+
+function shownMetrics(results: EtcdResults, rankings: readonly Ranking[]): MetricRef[] {
+  const isRanked = ({ metric, of }: MetricRef): boolean =>
+    rankings.some((one) => one.metric === metric && one.of === of);
+  return [...rankings, ...GENERAL_METRICS.filter((metric) => !isRanked(metric) && results.isNonZero(metric))];
+}
+
+function tableValue(results: EtcdResults, variant: number, metric: MetricRef): TableValue {
+  const row = results.row(variant, metric);
+  const [estimate, quantity] = [estimateOf(row), { unit: row?.unit ?? "" }];
+  const [text, note] = [meanText(estimate, quantity), spreadNote(estimate, quantity)];
+  return { text, note: note.endsWith(` ${text}`) ? "" : note };
+}
+
+/** The worst run of the best choice, in any of its variants. */
+function largeNumber(results: EtcdResults, best: string, metric: MetricRef): LargeNumber[] {
+  const order = worseFirst(etcdDirection(metric));
+  const [found] = results
+    .variantsOf(best)
+    .flatMap((variant) => {
+      const { runs = [], p50 = null, unit = "" } = results.row(variant, metric) ?? {};
+      const [worst] = runs.toSorted(order);
+      return worst === undefined ? [] : { worst, median: p50, runCount: runs.length, unit };
+    })
+    .sort((a, b) => order(a.worst, b.worst));
+  if (found === undefined) return [];
+  const { worst, median, runCount, unit } = found;
+  const usual = median === null || worst.censored ? "" : `; median ${amountText(median, unit)}`;
+  const notes = [
+    ...(results.study.cells.length > 1 ? [`with ${best}`] : []),
+    ...(runCount > 1 ? [`worst run${usual}`] : []),
+  ];
+  return [{ label: etcdMetricTitle(metric), value: runValueText(worst, unit), notes }];
+}
+
+type VariantDetail = Pick<EtcdVariantData, "clients" | "note" | "timeline">;
+
+/** Gives the variants a timeline of their worst run for as long as the page has room, `firstVariant` first. */
+function variantDetails(
+  results: EtcdResults,
+  runs: readonly EtcdReplication[],
+  primary: MetricRef,
+  firstVariant: number,
+): Map<number, VariantDetail> {
+  const { name: study, cells } = results.study;
+  const runsByVariant = groupedBy(runs, ({ cell }) => cell);
+  let itemsLeft = TIMELINE_ITEMS_MAX;
+  const detailOf = (index: number): VariantDetail => {
+    const variant = cells[index];
+    const own = runsByVariant.get(variant?.name ?? "") ?? [];
+    const run = worstRun(own, primary);
+    const without = (note: string): VariantDetail => ({ clients: [], note });
+    if (variant === undefined || run === undefined) return without("No run of this variant finished.");
+    if (run.history === undefined)
+      return without("These runs were stored by an older version, without the members' roles.");
+    if (itemsLeft <= 0)
+      return without(
+        `The report has no room for this timeline. To see it, run the study with --variant ${index} --replication ${run.replication}.`,
+      );
+    const timeline = etcdTimelineOf(
+      cells.length > 1 ? `${study}, ${variant.name}` : study,
+      variant,
+      run,
+      run.history,
+    );
+    itemsLeft -= timeline.lanes.reduce((sum, { segments }) => sum + segments.length, timeline.marks.length);
+    const clients = variant.clients.map(({ name }) => ({
+      name,
+      values: CLIENT_METRICS.map((metric) => tableValue(results, index, { metric, of: `client/${name}` })),
+    }));
+    return { clients, note: runNote(run, own.length, primary), timeline };
+  };
+  return new Map([...new Set([firstVariant, ...cells.keys()])].map((index) => [index, detailOf(index)]));
+}
+
+/** The write outage decides between runs that are equal in the primary metric, or that lack it. */
+function worstRun(runs: readonly EtcdReplication[], primary: MetricRef): EtcdReplication | undefined {
+  const byMetric =
+    (metric: MetricRef) =>
+    (a: EtcdReplication, b: EtcdReplication): number => {
+      const [first, second] = [runValue(a, metric), runValue(b, metric)];
+      if (first === undefined || second === undefined)
+        return Number(first === undefined) - Number(second === undefined);
+      return worseFirst(etcdDirection(metric))({ ...first, replication: 0 }, { ...second, replication: 0 });
+    };
+  return runs.toSorted((a, b) => byMetric(primary)(a, b) || byMetric(WRITE_OUTAGE)(a, b))[0];
+}
+
+function runValue(
+  run: EtcdReplication,
+  { metric, of }: MetricRef,
+): (RunValue & { unit: string }) | undefined {
+  const found = run.metrics.find((one) => one.metric === metric && one.of === of);
+  return found && { ...found, replication: run.replication, censored: found.censored === true };
+}
+
+function runNote(run: EtcdReplication, runCount: number, primary: MetricRef): string {
+  const value = runValue(run, primary);
+  const which = runCount > 1 ? `the worst of ${runCount} runs` : "the only run";
+  const measured = value && `: ${lowerCased(etcdMetricTitle(primary))} ${runValueText(value, value.unit)}`;
+  return `Replication ${run.replication}, ${which}${measured ?? ""}.`;
+}

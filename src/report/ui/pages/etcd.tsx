@@ -1,0 +1,113 @@
+/** The report on an etcd study: which variant is best, and what happens in the worst run of each. */
+import { useState } from "preact/hooks";
+import type { EtcdReport, TableValue } from "../../data/etcd.js";
+import { ChartGrid } from "../charts/chart-grid.js";
+import { HeatMap } from "../charts/heat-map.js";
+import { Badge } from "../common/badge.js";
+import { Select } from "../common/controls.js";
+import { Card, Page } from "../common/page.js";
+import { type Column, DataTable } from "../common/table.js";
+import { Timeline } from "../timeline/timeline.js";
+import { Verdict } from "../verdict/verdict.js";
+import { NotesCard, PrintButton } from "./notes.js";
+
+export function EtcdPage({ data }: { readonly data: EtcdReport }) {
+  const { verdict, rankings, matrix, variants, objectives } = data;
+  const [chosen, setChosen] = useState(data.firstVariant);
+  const variant = variants[chosen];
+  const row = matrix?.variants.findIndex((indices) => indices.includes(chosen)) ?? -1;
+  // The first screen has room for two charts above the timeline. A single variant has nothing to rank.
+  const chartsAbove = variants.length === 1 ? 0 : matrix ? 1 : 2;
+  const choice = variants.length > 1 && (
+    <Select
+      label="Variant"
+      value={chosen}
+      options={variants.map(({ name }, value) => ({ value, label: name }))}
+      onChange={setChosen}
+    />
+  );
+  return (
+    <Page name={data.name} actions={<PrintButton />}>
+      <Verdict {...verdict} />
+      <ChartGrid charts={rankings.slice(0, chartsAbove)}>
+        {matrix && (
+          <HeatMap
+            data={matrix.chart}
+            selected={{ row, column: matrix.variants[row]?.indexOf(chosen) ?? -1 }}
+            onSelect={(cell) => setChosen(matrix.variants[cell.row]?.[cell.column] ?? chosen)}
+          />
+        )}
+      </ChartGrid>
+      {variant && (
+        <Card
+          title={variants.length > 1 ? `Elections: ${variant.name}` : "Elections"}
+          note={variant.note}
+          actions={choice}
+        >
+          {variant.timeline && <Timeline key={chosen} data={variant.timeline} />}
+        </Card>
+      )}
+      <ChartGrid charts={rankings.slice(chartsAbove)} />
+      {objectives.length > 0 && <Objectives objectives={objectives} />}
+      {variant && variant.clients.length > 0 && (
+        <Card
+          title={variants.length > 1 ? `Clients: ${variant.name}` : "Clients"}
+          note="Mean of the runs."
+          actions={choice}
+        >
+          <DataTable
+            label="Clients"
+            rows={variant.clients}
+            columns={columnsOf("Client", data.clientColumns)}
+          />
+        </Card>
+      )}
+      <Card title="All variants" note="Mean of the runs.">
+        <DataTable label="Variants" rows={variants} columns={columnsOf("Variant", data.columns)} />
+      </Card>
+      <NotesCard title="Method" notes={data.method} />
+    </Page>
+  );
+}
+
+function Objectives({ objectives }: Pick<EtcdReport, "objectives">) {
+  return (
+    <Card title="Objectives">
+      <DataTable
+        label="Objectives"
+        rows={objectives}
+        columns={[
+          {
+            title: "Result",
+            cell: ({ met }) => <Badge health={met ? "ok" : "down"}>{met ? "met" : "missed"}</Badge>,
+          },
+          { title: "Variant", cell: ({ variant }) => variant },
+          { title: "Objective", cell: ({ text }) => text },
+        ]}
+      />
+    </Card>
+  );
+}
+
+interface NamedValues {
+  readonly name: string;
+  readonly values: readonly TableValue[];
+}
+
+function columnsOf(nameTitle: string, titles: readonly string[]): Column<NamedValues>[] {
+  const valueColumns = titles.map((title, index) => ({
+    title,
+    numeric: true,
+    cell: ({ values: { [index]: value } }: NamedValues) => (
+      <>
+        {value?.text}
+        {value?.note && (
+          <p class="muted">
+            <small>{value.note}</small>
+          </p>
+        )}
+      </>
+    ),
+  }));
+  return [{ title: nameTitle, cell: ({ name }) => name }, ...valueColumns];
+}

@@ -1,0 +1,147 @@
+/** The report on an etcd study. Its timeline must agree with the metrics that the tables give. */
+import { describe, expect, it } from "vitest";
+import { ETCD_STUDY } from "../../src/analysis/experiments/etcd.js";
+import { SECOND } from "../../src/base/units/time.js";
+import { HISTORY_LENGTH_MAX } from "../../src/etcd/standalone/history.js";
+import type { EtcdReplication } from "../../src/etcd/standalone/results.js";
+import { runEtcdVariant } from "../../src/etcd/standalone/run.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { etcdReport } from "../../src/report/data/etcd.js";
+import type { Lane, Segment } from "../../src/report/data/timeline-types.js";
+import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
+import { CONSTANT_STUDY, metric } from "../etcd/standalone/support.js";
+import { memory } from "../scenario/support.js";
+
+function simulated(
+  spec: string,
+  stored = (run: EtcdReplication): EtcdReplication => run,
+  base = CONSTANT_STUDY,
+) {
+  const {
+    study,
+    objectives = [],
+    problems,
+  } = loadEtcdStudy("study.yaml", memory({ "study.yaml": base + spec }));
+  if (study === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
+  const outcomes = study.cells.flatMap((_, variant) =>
+    Array.from({ length: study.replications }, (_, replication) => {
+      const run = stored(runEtcdVariant(study, variant, replication));
+      return { status: "done", variant, policyIndex: 0, replication, read: () => run } as const;
+    }),
+  );
+  const inputs = { command: "", files: [], overrides: {} };
+  const head = { seatrial: "test", kind: "EtcdStudy", name: study.name, inputs } as const;
+  const setup = { study, objectives, file: "study.yaml", horizon: undefined };
+  const { details, verdicts } = ETCD_STUDY.evaluate(setup, outcomes, head);
+  return { runs: details.result.runs, report: etcdReport(details, verdicts) };
+}
+
+function secondsOf(lanes: readonly Lane[], matches: (segment: Segment) => boolean, from = 0): number {
+  const segments = lanes.flatMap((lane) => lane.segments).filter(matches);
+  return segments.reduce((sum, segment) => sum + Math.max(0, segment.to - Math.max(from, segment.from)), 0);
+}
+
+const ISOLATION = `  replications: 3
+  clients: [{ name: writer, centre: a, pause: 200ms }]
+  events: [{ name: cut, kind: isolate, scope: { leader: true }, at: 15s, spread: 1s, for: 8s }]
+`;
+
+describe("the report on an etcd study", () => {
+  const { runs, report } = simulated(`${ISOLATION}  objectives: [{ metric: writeOutage, atMost: 4s }]
+  rankBy: timeout
+  vary:
+    timeout:
+      slow: { spec.etcd.electionTimeout: 4s }
+      fast: { spec.etcd.electionTimeout: 500ms }
+    spec.etcd.preVote: [true, false]
+`);
+
+  it("shows the worst run of each variant, with the outage and the time without a leader of its metrics", () => {
+    for (const { name, note, timeline } of report.variants) {
+      const outage = (run: EtcdReplication): number => metric(run, "writeOutage", "clients") ?? 0;
+      const [worst] = runs.filter(({ cell }) => cell === name).sort((a, b) => outage(b) - outage(a));
+      if (worst === undefined || timeline === undefined) throw new Error(`${name} has no timeline`);
+      expect(note).toContain(`Replication ${worst.replication}, the worst of 3 runs`);
+      expect(
+        secondsOf(timeline.lanes, ({ text }) => text.endsWith("outage")),
+        name,
+      ).toBeCloseTo(outage(worst), 5);
+      const ledSeconds = secondsOf(timeline.lanes, ({ isSolid }) => isSolid === true, 10);
+      expect(30 - ledSeconds, name).toBeCloseTo(metric(worst, "leaderless") ?? -1, 5);
+      const segments = timeline.lanes.flatMap(({ label, segments }) =>
+        segments.map((one) => ({ ...one, label })),
+      );
+      for (const { leader, term, atUs } of worst.elections)
+        expect(segments).toContainEqual(
+          expect.objectContaining({ label: leader, from: atUs / SECOND, text: `leader, term ${term}` }),
+        );
+      expect(segments.some(({ text }) => text.startsWith("leader without a quorum"))).toBe(true);
+    }
+  });
+
+  it("opens with a variant of the best value, and has a cell for each variant", () => {
+    expect(report.variants[report.firstVariant]?.name).toMatch(/^fast/);
+    expect(report.matrix?.chart.columns).toEqual(["preVote: true", "preVote: false"]);
+    expect(report.matrix?.chart.rows.map(({ name }) => name)).toEqual(["slow", "fast"]);
+    expect(report.matrix?.variants).toEqual([
+      [0, 1],
+      [2, 3],
+    ]);
+  });
+
+  it("marks the variants that miss an objective", () => {
+    const missed = report.objectives.filter(({ met }) => !met).map(({ variant }) => variant);
+    const cells = report.matrix?.chart.rows.flatMap((row) => row.cells) ?? [];
+    expect(report.verdict.status).toBe("fail");
+    expect(missed).toContain("slow, preVote=true");
+    expect(cells.map((cell) => cell?.health === "down")).toEqual(
+      report.variants.map(({ name }) => missed.includes(name)),
+    );
+  });
+
+  it("shows a learner until it is promoted, and a crashed member as down", () => {
+    const members =
+      "members: [{ name: a-0, centre: a }, { name: b-0, centre: b }, { name: c-0, centre: c, learner: true }]";
+    const spec = `  replications: 1
+  clients: [{ name: writer, centre: a, pause: 200ms }]
+  events:
+    - { name: up, kind: promote, scope: { member: c-0 }, at: 15s }
+    - { name: crash, kind: crash, scope: { member: c-0 }, at: 25s }
+`;
+    const { variants } = simulated(spec, undefined, CONSTANT_STUDY.replace(/members: .*/, members)).report;
+    const segments = variants[0]?.timeline?.lanes.find(({ label }) => label === "c-0")?.segments ?? [];
+    expect(segments.slice(-3).map(({ text, to }) => [text.split(",")[0], Math.round(to)])).toEqual([
+      ["learner", 15],
+      ["follower", 25],
+      ["down", 40],
+    ]);
+  });
+
+  it("says so if a run has more changes than it keeps", () => {
+    const spec = `  replications: 1
+  etcd: { heartbeatInterval: 1ms, electionTimeout: 10ms, preVote: false }
+  clients: [{ name: writer, centre: a, pause: 1s }]
+  events: [{ name: cut, kind: isolate, scope: { member: c-0 }, at: 0s }, { name: crash, kind: crash, scope: { member: b-0 }, at: 0s }]
+`;
+    const {
+      runs: [run],
+      report: {
+        variants: [variant],
+      },
+    } = simulated(spec);
+    expect(run?.history?.changes).toHaveLength(HISTORY_LENGTH_MAX);
+    for (const { segments } of variant?.timeline?.lanes ?? [])
+      expect(segments.at(-1)).toMatchObject({
+        from: (run?.history?.untilUs ?? 0) / SECOND,
+        to: 40,
+        health: "unknown",
+      });
+  });
+
+  it("opens runs that an older version stored without a history", () => {
+    const { variants, rankings } = simulated(ISOLATION, ({ history: _, ...run }) => run).report;
+    expect(rankings).toHaveLength(1);
+    expect(variants[0]?.timeline).toBeUndefined();
+    expect(variants[0]?.note).toContain("stored by an older version");
+  });
+});
