@@ -24,6 +24,7 @@ const ALL = [
   "audit",
   "request-path",
   "queues",
+  "check",
   "page",
 ];
 /** Arguments that individual benches read themselves. */

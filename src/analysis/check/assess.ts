@@ -128,7 +128,9 @@ function ownAssumptions({ facts, knowsNodes, isSnapshot, own }: CheckedCluster):
     ...(knowsNodes ? [] : [`${zones.length} zones with enough nodes for all pods`]),
     ...(zones.length > 1 ? [] : [`the only zone, ${zones[0]}, does not fail`]),
     ...(isSnapshot ? [] : ["other pods fill the nodes unevenly, which decides where replicas go"]),
-    ...("timings" in fieldsAt(own, "workload") ? [] : ["containers exit at once on SIGTERM"]),
+    ...("timings" in fieldsAt(own, "workload")
+      ? []
+      : ["containers listen 3s after they start, and exit at once on SIGTERM"]),
   ];
 }
 

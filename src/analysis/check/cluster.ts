@@ -131,7 +131,9 @@ function compileWhole(
   ]);
   const isOwn = (field = ""): boolean =>
     field in own || field.replace(/^workload\./, "") in fieldsAt(own, "workload");
-  const declared = guessed.assumptions.filter(({ field }) => !isOwn(field) && field !== "topology");
+  const declared = guessed.assumptions.filter(
+    ({ field }) => !isOwn(field) && field !== "topology" && field !== "workload.timings",
+  );
   const spec = withOwnFields(guessed.spec, own);
   const starter = { name: "check", facts, warnings: [], spec, comments: {}, assumptions: declared };
   const { study, problems } = compileStarter(starter, {}, SETTINGS_FILE);

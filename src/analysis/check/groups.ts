@@ -1,6 +1,6 @@
 /**
  * Divides manifests into groups that can be simulated apart. Workloads are in one group if the fate of one can depend
- * on where the pods of another run: through a Service, a disruption budget, a volume, a quota, an affinity or an
+ * on where the pods of another run: through a Service, a disruption budget, a volume, an affinity or an
  * application. A group's findings therefore do not change when other manifests do.
  */
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
@@ -80,8 +80,6 @@ function relatedWorkloads(object: KubernetesObject, index: WorkloadIndex): strin
       const { kind, name } = object.spec.scaleTargetRef;
       return [subjectOf({ kind, metadata: { namespace, name } })].filter((one) => index.has(one));
     }
-    case "ResourceQuota":
-      return index.matching([namespace], { matchLabels: {}, matchExpressions: [] });
     default:
       return [];
   }

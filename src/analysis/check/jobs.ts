@@ -36,8 +36,12 @@ const PARTS: readonly Part[] = [
   controlPlanePart,
   controlPlaneFlagsPart,
   placeholdersPart,
-  // A pod that exits at once is the worst case for a rollout, and it makes the finding independent of chance.
-  () => ({ spec: { workload: { manifests: [MANIFESTS_FOLDER], timings: [{ of: "*/*/*", stop: "0s" }] } } }),
+  // Fixed times keep the findings about probes and preStop hooks independent of chance.
+  () => ({
+    spec: {
+      workload: { manifests: [MANIFESTS_FOLDER], timings: [{ of: "*/*/*", listen: "3s", stop: "0s" }] },
+    },
+  }),
   timingsPart,
   (facts) => {
     const entryPoints = listAt(fieldsAt(entryPointsPart(facts).spec ?? {}, "network"), "entryPoints");
@@ -50,25 +54,36 @@ const PARTS: readonly Part[] = [
 export function jobsOf(cluster: CheckedCluster, groups: readonly Group[], exhaustive: boolean): PendingJob[] {
   const { facts, isSnapshot, knowsNodes } = cluster;
   const unused = unusedServices(cluster);
-  const everything = facts.given.filter(({ kind }) => kind !== "CronJob" && kind !== "NetworkPolicy");
+  const everything = facts.given.filter(
+    (object) =>
+      object.kind !== "CronJob" && object.kind !== "NetworkPolicy" && !isSwitchoverBudget(object, cluster),
+  );
   const whole = (scope: TrialScope) =>
     jobFor(cluster, everything, { name: "cluster", scope, supporting: [], unused, exhaustive });
   if (isSnapshot) return [whole("snapshot")];
-  const objectsOf = objectFinder(facts.given);
-  const jobs = groups.flatMap(({ own, supporting }) => {
+  const objectsOf = objectFinder(everything);
+  const jobOf = (scope: TrialScope, { own, supporting }: Group): PendingJob[] => {
     const objects = objectsOf([...own, ...supporting]);
     const main = objects.find((object) => podSpecOf(object) !== undefined);
     if (main === undefined) return [];
     const name = scenarioName(main.metadata.name, "group");
-    return jobFor(cluster, objects, {
-      name,
-      scope: "sampled",
-      supporting,
-      unused: unused.filter((one) => own.includes(one)),
-      exhaustive,
-    });
+    const ownUnused = unused.filter((one) => own.includes(one));
+    return [jobFor(cluster, objects, { name, scope, supporting, unused: ownUnused, exhaustive })];
+  };
+  return [
+    ...(knowsNodes || cluster.own.controlPlane !== undefined ? [whole("capacity")] : []),
+    ...quotaGroups(everything, groups).flatMap((group) => jobOf("quota", group)),
+    ...groups.flatMap((group) => jobOf("sampled", group)),
+  ];
+}
+
+/** Joins the groups of each namespace that has a ResourceQuota, because they all use it. */
+function quotaGroups(objects: readonly KubernetesObject[], groups: readonly Group[]): Group[] {
+  const quotas = objects.filter(({ kind }) => kind === "ResourceQuota");
+  return [...groupedBy(quotas, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => {
+    const names = groups.flatMap((group) => group.own.filter((name) => name.split("/")[1] === namespace));
+    return { own: [...new Set([...own.map(subjectOf), ...names])], supporting: [] };
   });
-  return knowsNodes ? [whole("capacity"), ...jobs] : jobs;
 }
 
 /** Returns a function that lists the named objects, and those that any workload of their namespaces may need. */
@@ -102,7 +117,8 @@ function jobFor(
 ): PendingJob {
   const { fields, knowsNodes } = cluster;
   const { scope } = settings;
-  const facts = scope === "sampled" ? groupFacts(cluster, objects) : cluster.facts;
+  const isWhole = scope === "snapshot" || scope === "capacity";
+  const facts = isWhole ? cluster.facts : groupFacts(cluster, objects);
   const nodes = facts.layout === undefined ? [] : namedNodes(objects, facts.layout);
   const guessed = combined([
     ...PARTS.map((part) => part(facts)),
@@ -113,7 +129,7 @@ function jobFor(
     ownFieldsFor(cluster, topLevelObjects(facts.objects).map(subjectOf)),
   );
   const raw = objects.map((object) => fields.get(object)?.value).filter(isFields);
-  const parts = scope === "sampled" ? 1 : 2 + facts.zones.length;
+  const parts = isWhole ? 2 + facts.zones.length : 1;
   const rest = { ...settings, spec, knowsNodes, parts };
   return {
     key: JSON.stringify([rest, raw], (_, value: unknown) =>
@@ -149,6 +165,22 @@ function ownFieldsFor({ own, applicationRules }: CheckedCluster, workloads: read
     applications: { ...applications, detect: false, rules },
     workload: { timings: listAt(fieldsAt(own, "workload"), "timings").filter(isRelevant) },
   };
+}
+
+/**
+ * Operators such as CloudNativePG protect the primary with a budget that allows no disruption, and switch over when
+ * its node is cordoned. The simulation has no such switchover, so the budget would seem to block every drain.
+ */
+function isSwitchoverBudget(object: KubernetesObject, { model }: CheckedCluster): boolean {
+  if (object.kind !== "PodDisruptionBudget") return false;
+  const values = Object.values(object.selector?.matchLabels ?? {});
+  if (!values.includes("primary") && !values.includes("master")) return false;
+  return (model.applications ?? []).some(
+    ({ name, election, members }) =>
+      election !== "none" &&
+      members.some(({ replicas }) => replicas > 1) &&
+      values.some((value) => name.endsWith(`/${object.metadata.namespace}/${value}`)),
+  );
 }
 
 function unusedServices({ model }: CheckedCluster): string[] {

@@ -26,3 +26,10 @@ export function assessed(
 export function verdicts({ findings }: Assessment): string[] {
   return findings.map(({ severity, id }) => `${severity} ${id}`).sort();
 }
+
+/** The seeds of a test. The nightly run asks for more, and for new ones. */
+export function seeds(usualCount: number): string[] {
+  const first = Number(process.env.SEATRIAL_SEED ?? 1);
+  const length = Number(process.env.SEATRIAL_CHECK_SEEDS ?? usualCount);
+  return Array.from({ length }, (_, index) => String(first + index));
+}

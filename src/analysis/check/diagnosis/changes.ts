@@ -4,43 +4,53 @@ import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
 import type { IntOrPercent, PodDisruptionBudget } from "../../../kube/api/objects.js";
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 import { isWorkload, managedBy, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { capitalised, listText, nameText, subjectText } from "../../../report/words.js";
-import { causeSentence, causesBetween } from "../trials/causes.js";
+import { listText, nameText, subjectText } from "../../../report/words.js";
+import { causesBetween } from "../trials/causes.js";
 import { undrained } from "../trials/measure.js";
+import { isManagedByOperator } from "../trials/plans.js";
 import type { Setting } from "../trials/setting.js";
 import type { Explanation, Outcome } from "./diagnose.js";
-import { allPodsLost, lostQuorum, missingFailover, singlePoint } from "./outages.js";
+import { allPodsLost, causeText, lostOperator, lostQuorum, missingFailover, singlePoint } from "./outages.js";
 import { pendingPods, reasonText } from "./replacements.js";
 import { eligibleNodes, exclusiveClaims, initialPods, podField, podsOf, specOf } from "./workload-facts.js";
 
 const STRATEGY = ["spec", "strategy"];
 
 /** Explains a complete outage. One that any failure would also cause gets the same rule as there. */
-export function outageInChange(outcome: Outcome): Explanation {
-  const { setting, run, timed, target } = outcome;
-  const { application, backends, service = "" } = target;
+export function outageInChange(outcome: Outcome): Explanation | undefined {
+  const { application } = outcome.target;
   const inherent = application && (lostQuorum(outcome, application) ?? missingFailover(outcome, application));
-  if (inherent !== undefined) return inherent;
-  const cause = `${capitalised(causeSentence(run.result, service, timed.fromUs, timed.untilUs))}.`;
-  if (timed.trial.kind === "drain") {
-    const [workload = ""] = backends;
-    const hasOneNode = eligibleNodes(setting, workload).length === 1;
-    const lost = (hasOneNode ? allPodsLost(outcome, backends) : undefined) ?? singlePoint(outcome, backends);
-    if (lost !== undefined) return lost;
-    const [budget] = budgetsOf(setting, workload);
-    if (budget === undefined) {
-      const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.`;
-      return { rule: "drain-outage", workloads: backends, why, field: [] };
-    }
-    const why = `${budgetText(budget)} does not keep enough pods Ready. ${cause}`;
-    return {
-      rule: "drain-outage",
-      workloads: backends,
-      why,
-      object: subjectOf(budget),
-      field: limitField(budget),
-    };
+  return (
+    inherent ?? (outcome.timed.trial.kind === "drain" ? outageInDrain(outcome) : outageInRollout(outcome))
+  );
+}
+
+function outageInDrain(outcome: Outcome): Explanation | undefined {
+  const { setting, target } = outcome;
+  const { application, backends } = target;
+  const [workload = ""] = backends;
+  const hasOneNode = eligibleNodes(setting, workload).length === 1;
+  const lost =
+    (hasOneNode ? allPodsLost(outcome, backends) : undefined) ??
+    singlePoint(outcome, backends) ??
+    (application && lostOperator(outcome, application));
+  if (lost !== undefined) return lost;
+  const base = { rule: "drain-outage", workloads: backends } as const;
+  const [budget] = budgetsOf(setting, workload);
+  if (budget !== undefined) {
+    const why = `${budgetText(budget)} does not keep enough pods Ready. ${causeText(outcome)}`;
+    return { ...base, why, object: subjectOf(budget), field: limitField(budget) };
   }
+  const object = setting.workloads.get(workload);
+  if (object !== undefined && isManagedByOperator(object) && setting.job.scope !== "snapshot")
+    return undefined;
+  const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.`;
+  return { ...base, why, field: [] };
+}
+
+function outageInRollout(outcome: Outcome): Explanation {
+  const { setting, timed, target } = outcome;
+  const { backends } = target;
   const workload = timed.trial.target;
   const object = setting.workloads.get(workload);
   const deployment = object && isWorkload(object) ? managedBy("Deployment", object) : undefined;
@@ -61,7 +71,13 @@ export function outageInChange(outcome: Outcome): Explanation {
     return { ...base, why, field: [...STRATEGY, "rollingUpdate", "maxUnavailable"] };
   }
   const unprobed = droppedRequests(outcome).find(({ rule }) => rule === "missing-readiness-probe");
-  return unprobed ?? { ...base, why: cause, field: deployment ? STRATEGY : ["spec", "updateStrategy"] };
+  return (
+    unprobed ?? {
+      ...base,
+      why: causeText(outcome),
+      field: deployment ? STRATEGY : ["spec", "updateStrategy"],
+    }
+  );
 }
 
 /** Explains the few requests that fail in a rollout. The clients of a database or broker reconnect by themselves. */
@@ -139,8 +155,12 @@ function stuckRollout(outcome: Outcome, workload: string): Explanation {
   const rejection = run.result.conditions?.find(
     ({ condition, of }) => condition === "overQuota" && of === workload,
   );
-  if (rejection !== undefined)
-    return { ...base, why: `${waits}, but a ResourceQuota rejects the new pod: ${rejection.detail}.` };
+  if (rejection !== undefined) {
+    const quota = /quota: ([^,:\s]+)/.exec(rejection.detail)?.[1];
+    const object = `resourcequota/${setting.workloads.get(workload)?.metadata.namespace}/${quota}`;
+    const why = `${waits}, but a ResourceQuota rejects the new pod: ${rejection.detail}.`;
+    return { ...base, why, object, field: ["spec", "hard"] };
+  }
   const claim = exclusiveClaims(setting, workload).find(({ shared }) => shared !== undefined)?.shared;
   if (claim !== undefined)
     return {

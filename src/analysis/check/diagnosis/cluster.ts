@@ -69,11 +69,12 @@ function lostControlPlane(
 }
 
 function missingCapacity(
-  { start }: Setting,
+  { job, start }: Setting,
   run: TrialRun,
   { fromUs }: TimedTrial,
   outcomes: readonly TargetFigures[],
 ): ClusterFinding | undefined {
+  if (!job.knowsNodes) return undefined;
   const wasPending = (workload: string) =>
     start.pods.get(workload)?.some(({ outcome }) => outcome === "Pending");
   const pending = run.result.pods.filter(

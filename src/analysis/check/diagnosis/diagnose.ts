@@ -33,20 +33,17 @@ export function diagnose(outcome: Outcome): Diagnosis[] {
   const { kind } = outcome.timed.trial;
   const isChange = kind === "drain" || kind === "rollout";
   const severity = outageSeverity(outcome, isChange);
-  if (!isChange) {
-    if (severity !== undefined) return [{ severity, ...outageInFailure(outcome) }];
-    return kind === "zoneOutage"
-      ? blockedReplacements(outcome).map((one) => ({ severity: "info", ...one }))
-      : [];
+  const stuck = outcome.figures.neverEnds ? rated("warning", stuckChange(outcome)) : [];
+  if (severity !== undefined) {
+    const explanation = isChange ? outageInChange(outcome) : outageInFailure(outcome);
+    return [...stuck, ...rated(severity, explanation ? [explanation] : [])];
   }
-  const stuck = outcome.figures.neverEnds ? stuckChange(outcome) : [];
-  return [
-    ...stuck.map((one): Diagnosis => ({ severity: "warning", ...one })),
-    ...(severity === undefined ? [] : [{ severity, ...outageInChange(outcome) }]),
-    ...(severity === undefined && kind === "rollout" ? droppedRequests(outcome) : []).map(
-      (one): Diagnosis => ({ severity: "info", ...one }),
-    ),
-  ];
+  if (kind === "zoneOutage") return rated("info", blockedReplacements(outcome));
+  return [...stuck, ...rated("info", kind === "rollout" ? droppedRequests(outcome) : [])];
+}
+
+function rated(severity: Severity, explanations: readonly Explanation[]): Diagnosis[] {
+  return explanations.map((one) => ({ severity, ...one }));
 }
 
 /**

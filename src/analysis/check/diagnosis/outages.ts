@@ -19,8 +19,7 @@ import {
 } from "./workload-facts.js";
 
 export function outageInFailure(outcome: Outcome): Explanation {
-  const { run, timed, target } = outcome;
-  const { application, backends, service = "" } = target;
+  const { application, backends } = outcome.target;
   const leaders = application ? membersWith(application, "canLead") : [];
   const explanation =
     (application && (lostQuorum(outcome, application) ?? missingFailover(outcome, application))) ??
@@ -28,8 +27,12 @@ export function outageInFailure(outcome: Outcome): Explanation {
     allPodsLost(outcome, leaders) ??
     (application && lostOperator(outcome, application));
   if (explanation !== undefined) return explanation;
-  const why = `${capitalised(causeSentence(run.result, service, timed.fromUs, timed.untilUs))}.`;
-  return { rule: "service-down", workloads: backends, why, field: [] };
+  return { rule: "service-down", workloads: backends, why: causeText(outcome), field: [] };
+}
+
+/** The cause to which the simulation attributed most failed requests, as a sentence. */
+export function causeText({ run, timed, target }: Outcome): string {
+  return `${capitalised(causeSentence(run.result, target.service ?? "", timed.fromUs, timed.untilUs))}.`;
 }
 
 /** Explains an outage by the loss of all pods of these workloads, if that is what happened. */
@@ -142,7 +145,10 @@ export function missingFailover(outcome: Outcome, application: ApplicationModel)
   return { rule: "no-failover", workloads: [name], why, field: [] };
 }
 
-function lostOperator(outcome: Outcome, { operators, name }: ApplicationModel): Explanation | undefined {
+export function lostOperator(
+  outcome: Outcome,
+  { operators, name }: ApplicationModel,
+): Explanation | undefined {
   const { all, hit } = podsOf(outcome, operators);
   const [operator] = operators;
   if (operator === undefined || hit.length === 0 || hit.length < all.length) return undefined;

@@ -72,7 +72,10 @@ export function exclusiveClaims(setting: Setting, workload: string): Claim[] {
 }
 
 function claimsOf(setting: Setting, workload: string): Claim[] {
-  const namespace = setting.workloads.get(workload)?.metadata.namespace;
+  const object = setting.workloads.get(workload);
+  const namespace = object?.metadata.namespace;
+  // The pods of an operator each have their own spec, which names that pod's own claim.
+  const isPerPod = object !== undefined && "members" in object;
   return specOf(setting, workload).volumes.flatMap(({ claimName, volumeClaimTemplate }): Claim[] => {
     if (volumeClaimTemplate !== undefined) return [{ spec: volumeClaimTemplate.spec }];
     if (claimName === undefined) return [];
@@ -81,6 +84,8 @@ function claimsOf(setting: Setting, workload: string): Claim[] {
         kind === "PersistentVolumeClaim" && metadata.namespace === namespace && metadata.name === claimName,
     );
     const shared = `persistentvolumeclaim/${namespace}/${claimName}`;
-    return claim?.kind === "PersistentVolumeClaim" ? [{ shared, spec: claim.spec }] : [];
+    return claim?.kind === "PersistentVolumeClaim"
+      ? [{ ...(!isPerPod && { shared }), spec: claim.spec }]
+      : [];
   });
 }

@@ -110,11 +110,9 @@ function placementOn(
   fillOf: (node: TopologyNode) => number,
   replication: number,
 ): Placement | undefined {
-  const { model, nodes, start, warmUpUs } = setting;
-  // Each node keeps free capacity for one pod of every workload.
-  const demands = [...start.pods.values()].flatMap(([first]) => first?.demand ?? []);
-  const milliCpu = demands.reduce((sum, { cpuCores }) => sum + 1000 * cpuCores, 0);
-  const memoryBytes = demands.reduce((sum, demand) => sum + demand.memoryBytes, 0);
+  const { model, nodes, warmUpUs } = setting;
+  const milliCpu = 1000 * reserved(setting, "cpuCores");
+  const memoryBytes = reserved(setting, "memoryBytes");
   const fillers = nodes.flatMap((node) => {
     const [cpu, memory] = [milliValue(node.allocatable.cpu ?? 0n), wholeValue(node.allocatable.memory ?? 0n)];
     const fill = Math.min(fillOf(node), 1 - milliCpu / cpu, 1 - memoryBytes / memory);
@@ -130,6 +128,18 @@ function placementOn(
     .filter(([workload, { length }]) => isMovable(workload) && length > 0)
     .map(([of, locations]) => ({ of, nodes: locations.map(({ node }) => node) }));
   return { pods, fields: { workload: { placement } } };
+}
+
+/** Each node keeps free capacity for one pod of every workload, or in a large group for its share of the pods. */
+function reserved({ start, nodes }: Setting, resource: "cpuCores" | "memoryBytes"): number {
+  let [oneOfEach, largest, total] = [0, 0, 0];
+  for (const pods of start.pods.values()) {
+    const amount = pods[0]?.demand?.[resource] ?? 0;
+    oneOfEach += amount;
+    largest = Math.max(largest, amount);
+    total += amount * pods.length;
+  }
+  return Math.min(oneOfEach, largest + total / nodes.length);
 }
 
 function locationsOf({ pods }: TrialRun): Map<string, Location[]> {

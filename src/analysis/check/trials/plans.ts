@@ -1,7 +1,11 @@
 /** Writes trials as the fields of a scenario. Several trials share a run by taking turns. */
 import type { Trial } from "../../../base/check/result.js";
 import { DAY, formatDuration, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
+import type { Variate } from "../../../base/units/variate.js";
+import type { PodTimings } from "../../../cluster/model.js";
 import { quantile } from "../../../engine/variates.js";
+import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { preStopSeconds } from "../../../kube/api/pods.js";
 import { toleratesTaint } from "../../../kube/api/tolerations.js";
 import { ANNOTATION_OPERATOR, TAINT_UNREACHABLE } from "../../../kube/api/well-known.js";
 import { isWorkload, managedBy, podSpecOf } from "../../../kube/rules/workload-kinds.js";
@@ -64,13 +68,18 @@ export function rollingUpgrade(setting: Setting, placement: Placement, nodes: re
 export function rollsOut({ workloads }: Setting, name: string): boolean {
   const object = workloads.get(name);
   if (object === undefined || !isWorkload(object)) return false;
+  if (isManagedByOperator(object)) return false;
   const deployment = managedBy("Deployment", object);
   if (deployment !== undefined) return !deployment.paused;
-  if (ANNOTATION_OPERATOR in object.metadata.annotations) return false;
   const set = managedBy("StatefulSet", object);
   if (set !== undefined)
     return set.updateStrategy === "RollingUpdate" && set.members === undefined && (set.partition ?? 0) === 0;
   return managedBy("DaemonSet", object)?.updateStrategy === "RollingUpdate";
+}
+
+/** An operator adds probes, hooks and budgets that the custom resource does not show. An Argo Rollout has its own. */
+export function isManagedByOperator({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations[ANNOTATION_OPERATOR]?.startsWith("Rollout.") === false;
 }
 
 function runFields(
@@ -174,24 +183,30 @@ function upgradeWaitUs(setting: Setting, { pods }: Placement, nodes: readonly st
 }
 
 /** An upper bound on the time to replace one pod, in whole minutes. */
-function replacementUs({ workloads, start }: Setting, name: string): Micros {
+function replacementUs({ workloads, start, model }: Setting, name: string): Micros {
   const object = workloads.get(name);
-  const graceSeconds = (object && podSpecOf(object)?.terminationGracePeriodSeconds) ?? 0;
-  const minReadySeconds = object !== undefined && "minReadySeconds" in object ? object.minReadySeconds : 0;
-  const startUs = (start.pods.get(name) ?? []).reduce(
+  const spec = object && podSpecOf(object);
+  if (object === undefined || spec === undefined) return MINUTE;
+  const timings: PodTimings = model.kubelet.timings?.get(name) ?? model.kubelet;
+  const longestUs = (variate: Variate | undefined): Micros => (variate ? quantile(variate, 0.999) : 0);
+  const hookSeconds = Math.max(0, ...spec.containers.map(({ preStop }) => preStopSeconds(preStop)));
+  const stopUs = Math.min(
+    spec.terminationGracePeriodSeconds * SECOND,
+    hookSeconds * SECOND + longestUs(timings.terminationUs),
+  );
+  const observedUs = (start.pods.get(name) ?? []).reduce(
     (longest, { createdUs, readyUs }) => Math.max(longest, (readyUs ?? 0) - createdUs),
     0,
   );
-  // The pods of a snapshot did not start in the run, so their probes stand in for the measured time.
-  const probeSeconds = ((object && podSpecOf(object)?.containers) ?? [])
+  // The pods of a snapshot did not start in the run, so their start is estimated too.
+  const probeSeconds = spec.containers
     .flatMap(({ startupProbe, readinessProbe }) => [startupProbe, readinessProbe])
     .reduce((sum, probe) => sum + (probe ? probe.initialDelaySeconds + probe.periodSeconds : 0), 0);
-  const measured = start.model.kubelet.timings?.get(name);
-  const measuredUs = measured
-    ? quantile(measured.start.sandboxUs, 0.99) + (measured.readyUs ? quantile(measured.readyUs, 0.99) : 0)
-    : 0;
-  const readyUs = Math.max(startUs, measuredUs + probeSeconds * SECOND);
-  return Math.ceil((readyUs + (graceSeconds + minReadySeconds) * SECOND) / MINUTE + 1) * MINUTE;
+  const { sandboxUs, readinessUs } = timings.start;
+  const estimatedUs =
+    longestUs(sandboxUs) + longestUs(timings.readyUs ?? readinessUs) + probeSeconds * SECOND;
+  const minReadyUs = ("minReadySeconds" in object ? object.minReadySeconds : 0) * SECOND;
+  return Math.ceil((stopUs + Math.max(observedUs, estimatedUs) + minReadyUs) / MINUTE + 2) * MINUTE;
 }
 
 /** How long the pods stay on an unreachable node. It is Infinity if they are never evicted. */

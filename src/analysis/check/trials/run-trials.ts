@@ -27,6 +27,12 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
   const setting = settingOf(job, simulator);
   const even = evenPlacement(setting);
   const trials = new Trials(setting, simulator);
+  if (job.scope === "quota") {
+    const symptoms = trials
+      .rollouts(even)
+      .symptoms.filter(({ object }) => object?.startsWith("resourcequota/"));
+    return { symptoms, observations: [], checked: [], unchecked: [], rolledOut: 0, runs: simulator.runs };
+  }
   const isMine = (task: number): boolean => task % job.parts === part;
   const zones = setting.zones.filter((_, index) => isMine(index + 2));
   const hasChanges = job.scope !== "capacity";

@@ -8,8 +8,9 @@ import type { Fields } from "../../../scenario/init/part.js";
  * - `sampled`: a group of workloads by itself, on the placements that the scheduler can produce.
  * - `snapshot`: a whole cluster, on its real placement.
  * - `capacity`: a whole cluster on one placement, only to see whether the nodes and the control plane suffice.
+ * - `quota`: a whole namespace, only to see whether its ResourceQuotas leave capacity for each rollout.
  */
-export type TrialScope = "sampled" | "snapshot" | "capacity";
+export type TrialScope = "sampled" | "snapshot" | "capacity" | "quota";
 
 export interface TrialJob {
   readonly name: string;

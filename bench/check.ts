@@ -1,0 +1,57 @@
+/**
+ * Measures `seatrial check`, fixes included, on generated applications of which one in five has a weakness. The sizes
+ * differ by a factor of ten, so the ratio of their times shows how the cost grows. `small` leaves out the largest.
+ */
+import { availableParallelism } from "node:os";
+import { runCheck } from "../src/analysis/check/check.js";
+import { readCheckInput } from "../src/analysis/check/input.js";
+import { NO_FILES, withTexts } from "../src/kube/read/texts.js";
+import {
+  generateApplication,
+  manifestText,
+  WEAKNESSES,
+  type WeaknessName,
+} from "../tools/generators/applications.js";
+import { measurements } from "./report.js";
+
+const SIZES = process.argv.includes("small") ? [15, 30] : [15, 30, 300];
+const WEAK_EVERY = 5;
+/** Gives about 2,000 pods for 300 Services. */
+const REPLICAS_MAX = 14;
+const KINDS = Object.keys(WEAKNESSES) as WeaknessName[];
+
+const cpuSecondsBySize = new Map<number, number>();
+for (const services of SIZES) {
+  const applications = Array.from({ length: services }, (_, index) => {
+    // A stride that is coprime to the number of kinds gives each size a similar mixture.
+    const weakness = index % WEAK_EVERY === 0 ? KINDS[((index / WEAK_EVERY) * 8) % KINDS.length] : undefined;
+    return generateApplication("bench", `app-${index}`, weakness, REPLICAS_MAX);
+  });
+  const text = manifestText(applications.flatMap(({ manifests }) => manifests));
+  const [cpuBefore, startedAt] = [process.cpuUsage(), performance.now()];
+  const input = readCheckInput(["app.yaml"], withTexts(NO_FILES, "", [{ path: "app.yaml", text }]), {
+    name: "bench",
+    settings: { cluster: {}, objectives: [] },
+    warn: () => {},
+  });
+  const { result } = await runCheck(input, { out: "out", runner: { workers: availableParallelism() } });
+  const wallUs = (performance.now() - startedAt) * 1000;
+  const { user, system } = process.cpuUsage(cpuBefore);
+  const pods = applications.reduce((sum, one) => sum + one.pods, 0);
+  const fixes = result.findings.filter(({ fix }) => fix !== undefined).length;
+  cpuSecondsBySize.set(services, (user + system) / 1e6);
+  measurements.push({
+    bench: "check",
+    of: { services, pods, clock: "whole run" },
+    medianUs: { wall: wallUs, cpu: user + system },
+    rounds: 1,
+    counters: { findings: result.findings.length, fixes, runs: result.runs },
+    agrees: result.services.length === services,
+  });
+  console.log(
+    `${services} Services, ${pods} pods: ${result.findings.length} findings, ${fixes} fixes, ${(wallUs / 1e6).toFixed(1)} s, ${((user + system) / 1e6).toFixed(1)} s of CPU`,
+  );
+}
+const [tenth, all] = [cpuSecondsBySize.get(30), cpuSecondsBySize.get(300)];
+if (tenth !== undefined && all !== undefined)
+  console.log(`Ten times the Services take ${(all / tenth).toFixed(1)} times the CPU time`);

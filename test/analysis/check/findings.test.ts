@@ -1,0 +1,147 @@
+import { describe, expect, it } from "vitest";
+import { SECOND } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { generateApplication, manifestText } from "../../../tools/generators/applications.js";
+import { generateNodes } from "../../../tools/generators/clusters.js";
+import { assessed, verdicts } from "./harness.js";
+
+interface Options {
+  readonly replicas?: number;
+  readonly cpu?: string;
+  readonly env?: string;
+  readonly topologyKey?: string;
+}
+
+function web(
+  name: string,
+  { replicas = 3, cpu = "100m", env = "[]", topologyKey = "topology.kubernetes.io/zone" }: Options = {},
+): string {
+  return `---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ${name}, namespace: shop }
+spec:
+  selector: { matchLabels: { app: ${name} } }
+  replicas: ${replicas}
+  template:
+    metadata: { labels: { app: ${name} } }
+    spec:
+      topologySpreadConstraints:
+        - { maxSkew: 1, topologyKey: ${topologyKey}, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: ${name} } } }
+      containers:
+        - name: main
+          image: ${name}:1
+          env: ${env}
+          resources: { requests: { cpu: ${cpu} } }
+          readinessProbe: { tcpSocket: { port: 80 } }
+          lifecycle: { preStop: { sleep: { seconds: 5 } } }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: ${name}, namespace: shop }
+spec: { selector: { app: ${name} }, ports: [{ port: 80 }] }
+`;
+}
+
+describe("a finding", () => {
+  it("is one for each root cause, with its line and the Services that depend on it", async () => {
+    const caller = web("front", { env: '[{ name: CART_URL, value: "http://cart:80" }]' });
+    const { findings, services } = await assessed(web("cart", { replicas: 1 }) + caller + web("other"));
+    expect(services).toHaveLength(3);
+    expect(findings).toMatchObject([
+      {
+        severity: "critical",
+        rule: "single-replica",
+        subject: "service/shop/cart",
+        affected: ["service/shop/cart", "service/shop/front"],
+        file: "app.yaml",
+        line: 7,
+        trial: { kind: "zoneOutage" },
+      },
+    ]);
+    // 40 to 55 s until the node is NotReady, 300 s of toleration, and the start of the new pod.
+    expect(findings[0]?.figures.downSeconds).toBeGreaterThan(340);
+    expect(findings[0]?.figures.downSeconds).toBeLessThan(380);
+    expect(findings[0]?.otherTrials.map(({ trial }) => trial.kind)).toEqual([
+      "zonePartition",
+      "nodeFailure",
+      "drain",
+    ]);
+  });
+
+  it("has a scenario that gives the same figures, also on an unusual placement", async () => {
+    const result = await assessed(web("cart", { replicas: 2, topologyKey: "kubernetes.io/hostname" }));
+    const [finding] = result.findings;
+    expect(finding?.rule).toBe("replicas-not-spread");
+    // The second replica goes to one of five other nodes, of which one is in the same zone.
+    expect(finding?.likelihood?.placements).toBeGreaterThan(10);
+    expect(finding?.likelihood?.placements).toBeLessThan(30);
+    const { study } = loadScenario(finding?.scenario ?? "", withTexts(NO_FILES, "", result.replayFiles()));
+    const policy = study?.policies[0];
+    const [requests] = (study && policy && simulate(study.model, policy, 0).requests) ?? [];
+    expect(Math.round(requests?.failed ?? 0)).toBe(finding?.figures.failedRequests);
+    expect(requests?.failed).toBeGreaterThan(3000);
+  });
+
+  it("does not change when unrelated manifests are added", async () => {
+    const own = web("cart", { replicas: 1 });
+    const others = manifestText(generateApplication("1", "other", undefined, 40).manifests);
+    const [before, after] = [await assessed(own), await assessed(own + others)];
+    expect(before.findings).toHaveLength(1);
+    expect(after.findings).toEqual(before.findings);
+  });
+
+  it("names the ResourceQuota that rejects a rollout's new pod", async () => {
+    const quota = (pods: number) =>
+      `${web("a")}${web("b")}---\n{ apiVersion: v1, kind: ResourceQuota, metadata: { name: all, namespace: shop }, spec: { hard: { pods: ${pods} } } }\n`;
+    const { findings } = await assessed(quota(6));
+    const stuck = { rule: "rollout-stuck", object: "resourcequota/shop/all" };
+    expect(findings).toMatchObject([stuck, stuck]);
+    expect(verdicts(await assessed(quota(8)))).toEqual([]);
+  });
+
+  it("reports a recovery that is slower than an objective", async () => {
+    const objective = (seconds: number) => [
+      { of: "service/shop/*", atMostUs: seconds * SECOND, severity: "warning" } as const,
+    ];
+    expect(verdicts(await assessed(web("cart"), { objectives: objective(20) }))).toEqual([
+      "warning objective-missed:deployment/shop/cart",
+    ]);
+    expect(verdicts(await assessed(web("cart"), { objectives: objective(120) }))).toEqual([]);
+  });
+});
+
+describe("a check with known nodes", () => {
+  const nodes = manifestText(generateNodes({ zones: 3, nodesPerZone: 1, cores: 4 }));
+  const workloads = web("a", { cpu: "1500m" }) + web("b", { cpu: "1500m" });
+
+  it("finds that two zones cannot hold the pods, although each workload fits by itself", async () => {
+    const { findings } = await assessed(nodes + workloads);
+    expect(findings).toMatchObject([
+      { rule: "insufficient-capacity", subject: "cluster", figures: { missingPods: 2 } },
+    ]);
+    expect(verdicts(await assessed(nodes + workloads, { spareNodesPerZone: 1 }))).toEqual([]);
+  });
+
+  it("finds a control plane that is in one zone", async () => {
+    const cluster = { controlPlane: { nodes: ["node-a1"] } };
+    expect(verdicts(await assessed(nodes + web("a"), { cluster }))).toEqual([
+      "critical control-plane-lost:cluster",
+    ]);
+  });
+});
+
+describe("a Service that cannot be checked", () => {
+  it("is listed with the reason, and is no finding", async () => {
+    const unscheduled = web("cart").replace(
+      "      containers:",
+      "      schedulerName: other\n      containers:",
+    );
+    const orphan = web("old").split("---\n")[2];
+    const { findings, unchecked, services } = await assessed(`${unscheduled}---\n${orphan}`);
+    expect([findings, services]).toEqual([[], []]);
+    expect(unchecked.map(({ service }) => service)).toEqual(["service/shop/cart", "service/shop/old"]);
+  });
+});
