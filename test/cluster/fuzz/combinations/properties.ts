@@ -3,10 +3,13 @@
  * every run (result-invariants.ts), and may rely on what the combinations have in common, such as pods that all go
  * through the scheduler. Each property returns its counterexamples.
  */
+import { summarise } from "../../../../src/analysis/statistics/summary.js";
 import type { Replication } from "../../../../src/base/metrics/replication.js";
 import { SECOND } from "../../../../src/base/units/time.js";
 import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.js";
 import type { Model } from "../../../../src/cluster/model.js";
+import { summaryOf } from "../../../../src/report/summary/summary.js";
+import type { Summary } from "../../../../src/report/summary/types.js";
 
 type Property = (run: Replication, model: Model) => readonly unknown[];
 
@@ -20,6 +23,12 @@ function seriesOf({ series }: Replication, column: string, fromUs = 0): number[]
   return index < 0
     ? []
     : series.rows.slice(Math.ceil(fromUs / series.intervalUs)).map((row) => row[index] ?? 0);
+}
+
+export function summaryOfRun(run: Replication, { name, seed, warmUpUs, horizonUs }: Model): Summary {
+  const policies = [run.policy];
+  const tables = { runs: [run], summary: summarise(policies, [run]).rows, comparison: [], objectives: [] };
+  return summaryOf({ name, seed, question: "", policies, warmUpUs, horizonUs, replications: 1, ...tables });
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
@@ -60,6 +69,14 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
   },
   "every failed request has a known cause": ({ causes = [] }) =>
     causes.filter(({ kind, failedRequests }) => kind === "unknown" && failedRequests >= 1),
+  "the summary has a headline of one sentence, and no broken value": (run, model) => {
+    const { verdict, findings, causes, incident } = summaryOfRun(run, model);
+    const texts = [verdict.text, incident, ...findings, ...causes.map(({ sentence }) => sentence)];
+    return [
+      ...texts.filter((text) => /undefined|NaN|Infinity|\[object|\s[.,]|\s\s|\s-\d/.test(text)),
+      ...(/^\S.*\.$/.test(verdict.headline) && !verdict.headline.includes(". ") ? [] : [verdict.headline]),
+    ];
+  },
   "pods that lose power take time to come back": (run) =>
     run.failures.filter(
       ({ kind, workload, capacity }) =>
