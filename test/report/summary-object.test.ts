@@ -85,7 +85,7 @@ describe("the summary of one policy", () => {
 
   it("names the objective after a PASS, because an outage can be within it", () => {
     expect(summaryOf(inputOf(SOMETIMES_DOWN, [{ ...RTO, atMost: 600 }])).verdict.text).toMatch(
-      /failed for 6m 27s.*This is within the objective \(rto of shop\/\* at most 10m\)\.$/,
+      /failed for 6m 27s.*This is within the objective: recovery time \(RTO\) of shop\/\* at most 10m\.$/,
     );
   });
 
@@ -148,6 +148,15 @@ describe("the summary of one policy", () => {
     );
   });
 
+  it("does not lead with a failure that explains few of the failed requests", () => {
+    const run = runOf(0, [{ name: "web", seconds: 5, low: 0.9 }]);
+    const metrics = run.metrics.map((one) => (one.metric === "requestsLost" ? { ...one, value: 9000 } : one));
+    expect(summaryOf(inputOf([{ ...run, metrics }])).verdict).toMatchObject({
+      headline: "shop/web lost 9,000 requests.",
+      detail: "After the failures, shop/web recovered after 5s.",
+    });
+  });
+
   it("speaks of a single pod in the singular", () => {
     const metrics = [measurement("podsCreated", "cluster", 1), measurement("podsPendingAtEnd", "cluster", 0)];
     expect(summaryOf(inputOf([runOf(0, [], { metrics })])).verdict.headline).toBe(
@@ -168,6 +177,8 @@ describe("the summary of one policy", () => {
     };
     const run = runOf(0, [{ name: "web", seconds: 0 }], { conditions: [stuck] });
     const metrics = [...run.metrics, measurement("writesLost", "statefulset/shop/db", 40)];
+    const available = { metric: "availability", of: "service/shop/web", atLeast: 0.9 };
+    expect(summaryOf(inputOf([run], [available])).verdict.status).toBe("warn");
     expect(summaryOf(inputOf([{ ...run, metrics }])).verdict.text).toMatch(
       /shop\/db from a copy loses 40 acknowledged writes\. 7 pods .* stuck in ContainerCreating.* All requests succeeded when centre a lost its power\.$/,
     );

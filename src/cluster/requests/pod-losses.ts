@@ -160,7 +160,9 @@ export class PodLosses {
       const outage = service === undefined ? undefined : this.applicationOutage(object, service);
       return outage ?? { ...onNode, object, effect: "deadEndpoint" };
     }
-    const outage = isNodeUp ? this.#outageAt(pod, service) : undefined;
+    const outage = isNodeUp
+      ? (this.#outageAt(pod, service) ?? this.#whyNoSuccessor(pod, service))
+      : undefined;
     if (outage !== undefined) return outage;
     if (isNodeUp && pod.deletingUs >= 0) {
       if (this.#core.sim.now >= this.#core.model.warmUpUs) this.#workload(object).exitedEarly.add(pod.id);
@@ -213,6 +215,15 @@ export class PodLosses {
     );
     if (pods.some((pod) => this.#serving.isServing(pod, service))) return undefined;
     return pods.map((pod) => this.#outageAt(pod, service)).find((cause) => cause !== undefined);
+  }
+
+  /** The clients of an application keep trying a removed member until another one takes over. */
+  #whyNoSuccessor({ removed, workload: object }: PodRecord, service: number | undefined): Cause | undefined {
+    if (!removed || service === undefined || this.#serving.applicationOutage === undefined) return undefined;
+    const { spec, scaledDown } = this.#workload(object);
+    if (spec?.replicas === 0 && scaledDown !== undefined)
+      return { ...scaledDown.reason, object, effect: "noReadyPod" };
+    return this.applicationOutage(object, service);
   }
 
   #outageAt(pod: PodRecord, service: number | undefined): Cause | undefined {
@@ -324,7 +335,7 @@ export class PodLosses {
       const known = this.#reasons.get(pod);
       if (this.#serving.isServing(pod)) this.#reasons.delete(pod);
       // Without a readiness probe, a pod is Ready before it answers, or even if it never gets that far.
-      else if (known?.kind !== "slowStartKilled")
+      else if (known?.kind !== "slowStartKilled" && known?.kind !== "brokenVersion")
         this.#reasons.set(pod, { kind: "starting", failure: known?.failure });
       return;
     }

@@ -99,13 +99,15 @@ export class Traffic {
   readonly #patienceUs = new Map<number, Micros>();
   /** Whether no proxy is in the way, so that the connections of external users end at the pods. */
   readonly #isDirect: boolean;
-  /** Whether any Service has publishNotReadyAddresses. */
-  readonly #publishesNotReady: boolean;
+  /** Whether an endpoint can outlast its pod's readiness: under publishNotReadyAddresses, or in an application. */
+  readonly #keepsDeadEndpoints: boolean;
 
   /** Must be called after the initial objects are in the store. */
   constructor(core: ClusterCore, serving: ServingPods & StartedPods, proxies: ObservedEndpoints) {
     this.#core = core;
-    this.#publishesNotReady = core.store.services.some((service) => service.publishNotReadyAddresses);
+    this.#keepsDeadEndpoints =
+      core.model.applications !== undefined ||
+      core.store.services.some((service) => service.publishNotReadyAddresses);
     this.outcomes = new RequestOutcomes(core, serving, proxies);
     this.requests = new Requests(core, this.outcomes, serving, () => {
       for (const service of this.#lackingPods) this.#requestDiagnosis(service);
@@ -379,8 +381,11 @@ export class Traffic {
 
   /** Whether a change of a pod's status can replace the cause, without a change of the success rate. */
   #dependsOnPodStatus({ effect, kind }: Cause): boolean {
-    if (effect === "noReadyPod" || kind === "noQuorum" || kind === "noPrimary") return true;
-    return this.#publishesNotReady && (effect === "deadEndpoint" || kind === "notReadyPublished");
+    if (effect === "noReadyPod" || ["noQuorum", "noPrimary", "staleEndpoints"].includes(kind)) return true;
+    return (
+      this.#keepsDeadEndpoints &&
+      (effect === "deadEndpoint" || kind === "notReadyPublished" || kind === "exitedEarly")
+    );
   }
 
   #blameOf(

@@ -3,7 +3,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { listText, subjectText } from "../words.js";
-import { harmHeadline, lostRequestsClause } from "./headline.js";
+import { harmHeadline, lostRequestsClause, SIMILAR_RATE_MAX } from "./headline.js";
 import { isHarmed, isUnrecovered, runHarms } from "./services.js";
 import { amountText, type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow } from "./types.js";
@@ -14,6 +14,14 @@ export function harmSentences(results: PolicyResults, services: readonly Service
   const [first, ...others] = services.filter(isHarmed);
   if (first === undefined) return [];
   const headline = harmHeadline(results, first);
+  const rest = othersSentence(results, others, services.length);
+  if (!headline.isAboutFailure) {
+    const [cause] = rankCauses(results.runs, first.of);
+    const recovery = hasRecoveryTime(first) ? `After the failures, ${briefHarm(results, first)}.` : "";
+    return [headline.text, cause === undefined ? "" : mainCauseSentence(cause), recovery, rest].filter(
+      (text) => text !== "",
+    );
+  }
   const survived = isUnrecovered(first) ? otherFailuresSentence(results, first) : "";
   const [main] = causesOfWorstFailure(results, first);
   return [
@@ -21,7 +29,7 @@ export function harmSentences(results: PolicyResults, services: readonly Service
     ...(survived !== "" && main !== undefined && isObvious(main) ? [] : causeSentences(results, first)),
     survived,
     deeperSentence(results, first, headline.lowestSuccess),
-    othersSentence(results, others, services.length),
+    rest,
   ].filter((text) => text !== "");
 }
 
@@ -30,12 +38,9 @@ function isObvious({ kind }: RankedCause): boolean {
   return kind === "nodeFailure" || kind === "entryFailover" || kind === "noCentreLeft";
 }
 
-/** A success rate is mentioned if it is at least this far below that of the headline. */
-const DEEPER_MIN = 0.1;
-
 /** The headline is about the longest outage, which must not hide a shorter but deeper one. */
 function deeperSentence(results: PolicyResults, { lowestSuccess }: ServiceRow, reported: number): string {
-  if (lowestSuccess === null || lowestSuccess.worst.value > reported - DEEPER_MIN) return "";
+  if (lowestSuccess === null || lowestSuccess.worst.value > reported - SIMILAR_RATE_MAX) return "";
   const { value, replication } = lowestSuccess.worst;
   const failure = results.failureOf(replication);
   const when = failure === undefined ? "At another time" : `Under ${failure}`;
@@ -98,12 +103,16 @@ function causesOfWorstFailure(
   );
 }
 
+function mainCauseSentence({ sentence }: RankedCause): string {
+  return `Main cause: ${sentence.split(/(?<=\.) /)[0]}`;
+}
+
 /** A recovery whose cause is obvious is explained by its longest stage instead. */
 function causeSentences(results: PolicyResults, service: ServiceRow): string[] {
   const causes = causesOfWorstFailure(results, service);
   const [main] = causes;
   if (main === undefined) return [];
-  const cause = `Main cause: ${main.sentence.split(/(?<=\.) /)[0]}`;
+  const cause = mainCauseSentence(main);
   if (!hasRecoveryTime(service)) return [cause];
   const { stages, afterRepairUs } = slowestRecovery(results, service);
   const [longest] = stages.toSorted((a, b) => b.seconds - a.seconds);

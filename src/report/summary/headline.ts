@@ -10,7 +10,7 @@ import { SECOND } from "../../base/units/time.js";
 import { failingTimeText } from "../causes.js";
 import { type Incident, incidentClause, incidentsOf } from "../incidents.js";
 import { capitalised } from "../words.js";
-import { isUnrecovered, type RunHarm, runHarms, slowestFailure } from "./services.js";
+import { isOutage, isUnrecovered, type RunHarm, runHarms, slowestFailure } from "./services.js";
 import { amountText, type PolicyResults, requestsText } from "./spread.js";
 import type { ServiceRow } from "./types.js";
 
@@ -18,35 +18,63 @@ export interface HarmHeadline {
   readonly text: string;
   /** The lowest success rate that the sentence accounts for. */
   readonly lowestSuccess: number;
+  /** False if the sentence only counts failed requests, because injected failures explain few or none of them. */
+  readonly isAboutFailure: boolean;
 }
+
+/** Success rates that are closer than this are reported as one. */
+export const SIMILAR_RATE_MAX = 0.1;
+/** From this fraction of failed requests on, the headline speaks of all requests. */
+const ALL_FAILED_MIN = 0.999;
 
 export function harmHeadline(results: PolicyResults, service: ServiceRow): HarmHeadline {
   const outages = runHarms(results, service.of).flatMap((harm) => outageOf(results, service, harm) ?? []);
   const worst = outages.find(({ replication }) => replication === service.recovery?.worst.replication);
-  if (worst === undefined) return { text: `${lostRequestsClause(results, service)}.`, lowestSuccess: 0 };
+  if (worst === undefined || (!isUnrecovered(service) && isMostlyUnrelated(results, service)))
+    return { text: `${lostRequestsClause(results, service)}.`, lowestSuccess: 0, isAboutFailure: false };
   const { name } = service;
   if (isUnrecovered(service)) {
     const same = outages.filter(({ censored }) => censored);
     const time = amountText(Math.min(...same.map(({ value }) => value)), "s");
     const state = same.every(({ isDown }) => isDown) ? "was still down at" : "had not recovered by";
     const text = `${name} ${state} the end of the run, ${time} after ${failureText(results, same).text}`;
-    return { text: `${text}${runsText(same.length, results)}.`, lowestSuccess: 0 };
+    return { text: `${text}${runsText(same.length, results)}.`, lowestSuccess: 0, isAboutFailure: true };
   }
   if (worst.isDown) {
     const same = outages.filter(({ isDown }) => isDown);
     const upTo = same.every((one) => timeText(one) === timeText(worst)) ? "" : "up to ";
     const text = `${name} was down for ${upTo}${timeText(worst)} ${whenText(results, same)}`;
-    return { text: `${text}${runsText(same.length, results)}.`, lowestSuccess: 0 };
+    return { text: `${text}${runsText(same.length, results)}.`, lowestSuccess: 0, isAboutFailure: true };
   }
-  const clause = (outage: Outage): string => {
-    const fraction = amountText(1 - outage.lowestSuccess, "share");
-    const part = fraction === amountText(1, "share") ? "some or all" : `up to ${fraction} of the`;
-    return `${part} requests to ${name} failed for ${timeText(outage)}`;
-  };
-  const areAlike = outages.every((one) => clause(one) === clause(worst));
+  const areAlike = outages.every((one) => partialClause(name, one) === partialClause(name, worst));
   const when = whenText(results, areAlike ? outages : [worst]);
   const runs = areAlike ? runsText(outages.length, results) : worstOfText(results);
-  return { text: `${capitalised(clause(worst))} ${when}${runs}.`, lowestSuccess: worst.lowestSuccess };
+  // "Up to" also covers a run that was slightly shorter but deeper, so that it agrees with the table of Services.
+  const lowest = service.lowestSuccess?.worst.value ?? 1;
+  const isSimilar = lowest < worst.lowestSuccess && lowest > worst.lowestSuccess - SIMILAR_RATE_MAX;
+  const lowestSuccess = isSimilar && !areAlike ? lowest : worst.lowestSuccess;
+  const text = `${capitalised(partialClause(name, { ...worst, lowestSuccess }))} ${when}${runs}.`;
+  return { text, lowestSuccess, isAboutFailure: true };
+}
+
+function partialClause(service: string, outage: Outage): string {
+  const failing = 1 - outage.lowestSuccess;
+  const part = failing >= ALL_FAILED_MIN ? "some or all" : `up to ${amountText(failing, "share")} of the`;
+  return `${part} requests to ${service} failed for ${timeText(outage)}`;
+}
+
+/**
+ * Whether the injected failures explain less than a quarter of the failed requests of the worst run. A recovery time
+ * alone does not show that, because it also grows if something else makes requests fail at the same time.
+ */
+function isMostlyUnrelated(results: PolicyResults, service: ServiceRow): boolean {
+  const { replication, value } = service.failedRequests.worst;
+  const { failures = [], causes } = results.run(replication) ?? {};
+  const counts =
+    causes?.flatMap((row) =>
+      row.of === service.of && row.failure !== undefined ? row.failedRequests : [],
+    ) ?? failures.flatMap((row) => (isHarmful(row, service) ? row.lostRequests : []));
+  return counts.reduce((sum, count) => sum + count, 0) < value / 4;
 }
 
 /** Says that no request failed, and under which failures. */
@@ -87,7 +115,7 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
       ? atUs < untilUs && (endedUs ?? untilUs) > row.atUs
       : atUs < untilUs && atUs >= row.atUs && harmful.has(name),
   );
-  const isDown = minShare === 0 && staysDown(run, service, row.atUs, untilUs);
+  const isDown = isOutage(minShare) && staysDown(run, service, row.atUs, untilUs);
   return { ...recovery, lowestSuccess: minShare, isDown, incidents };
 }
 

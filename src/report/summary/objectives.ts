@@ -1,9 +1,10 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
+import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { EvaluatedObjective } from "../report-input.js";
 import { listText, nameText } from "../words.js";
-import { closeAmountText } from "./spread.js";
+import { closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { ObjectiveResult, Status } from "./types.js";
 
 const WORST_FIRST: readonly Status[] = ["fail", "warn", "pass", "none"];
@@ -32,20 +33,21 @@ export function objectiveNote(
   results: readonly ObjectiveResult[],
   verdicts: readonly EvaluatedObjective[],
 ): string {
-  const title = ({ metric, of, bound }: ObjectiveResult): string => titleOf(metric, of, bound);
+  const title = ({ metric, of, bound }: ObjectiveResult): string =>
+    `${lowerCased(metricTitle(METRICS.Scenario.find(metric)?.label ?? metric, of))} ${bound}`;
   const missed = results.find(({ status }) => status === "fail");
   if (missed === undefined) {
     if (results.length > 2) return `This is within all ${results.length} objectives.`;
-    return `This is within the objective${results.length === 1 ? "" : "s"} (${results.map(title).join("; ")}).`;
+    return `This is within the objective${results.length === 1 ? "" : "s"}: ${results.map(title).join("; ")}.`;
   }
   if (new Set(verdicts.map(({ policy }) => policy)).size === 1)
-    return `The objective (${title(missed)}) is missed.`;
+    return `This objective is missed: ${title(missed)}.`;
   const policies = verdicts
     .filter(
       (one) => isMissed(one) && one.objective.metric === missed.metric && one.objective.of === missed.of,
     )
     .map(({ policy }) => policy);
-  return `The objective (${title(missed)}) is missed with ${listText([...new Set(policies)])}.`;
+  return `This objective is missed with ${listText([...new Set(policies)], 4)}: ${title(missed)}.`;
 }
 
 function titleOf(metric: string, of: string, bound: string): string {

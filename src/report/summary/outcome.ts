@@ -43,13 +43,16 @@ export function outcomeSentences(
   const harm = harmSentences(results, services);
   const isHarmless = harm.length === 0 && services.some(({ successRate }) => successRate);
   const noHarm = isHarmless ? noHarmHeadline(results) : "";
+  const violation = isolationRules(results).broken.length > 0 ? isolation : "";
   const all = [
-    ...(harm.length === 0 ? [isolation, primary] : [primary, ...harm, isolation]),
+    ...(harm.length === 0 ? [violation, primary] : [primary, ...harm, violation]),
     missedTargetSentence(results),
     rolloutSentence(results, true),
-    data,
+    data === NO_DATA_LOST ? "" : data,
     declared.length > 0 ? "" : blockedSentence(results, services.length > 0),
     noHarm,
+    isolation,
+    data,
     jobSentence(results),
     ...also,
     controlPlaneSentence(results),
@@ -105,14 +108,25 @@ const BLOCKING_CONDITIONS: readonly string[] = [
   "drain",
 ];
 
+/** Whether the row is an obstacle that still kept pods from starting or leaving when the run ended. */
+function isLastingObstacle({ condition, untilUs }: ConditionRow): boolean {
+  return untilUs === null && BLOCKING_CONDITIONS.includes(condition);
+}
+
+/** A ResourceQuota is a limit that the user chose, so the pods that it holds back are not stuck. */
+export function isStuck(row: ConditionRow): boolean {
+  return isLastingObstacle(row) && row.condition !== "overQuota";
+}
+
 /** Describes the most severe obstacle that still kept pods from starting or leaving when a run ended. */
 function blockedSentence({ runs, policy }: PolicyResults, withPending: boolean): string {
-  const isBlocking = ({ condition, untilUs }: ConditionRow): boolean =>
-    untilUs === null &&
-    (BLOCKING_CONDITIONS.includes(condition) || (withPending && condition === "unscheduled"));
+  const isBlocking = (row: ConditionRow): boolean =>
+    isLastingObstacle(row) || (withPending && row.condition === "unscheduled" && row.untilUs === null);
   const only = runs.map((run) => ({ ...run, conditions: (run.conditions ?? []).filter(isBlocking) }));
   return conditionSentences({ runs: only }, policy)[0] ?? "";
 }
+
+const NO_DATA_LOST = "No acknowledged write was lost.";
 
 /** Reports the loss of acknowledged writes, if the scenario measures it. */
 function dataSentence(results: PolicyResults, only?: readonly string[]): string {
@@ -136,7 +150,7 @@ function dataSentence(results: PolicyResults, only?: readonly string[]): string 
   // An application's data matters more than that of etcd, which comes first.
   const clause = clauses.at(-1);
   if (clause !== undefined) return `${capitalised(clause)}.`;
-  return subjects.length === 0 ? "" : "No acknowledged write was lost.";
+  return subjects.length === 0 ? "" : NO_DATA_LOST;
 }
 
 function conditionsOf({ runs }: PolicyResults, condition: ConditionRow["condition"]): ConditionRow[] {
@@ -234,6 +248,8 @@ export function isolationRules(results: PolicyResults): { rules: string[]; broke
 function isolationSentence(results: PolicyResults): string {
   const { rules, broken } = isolationRules(results);
   if (rules.length === 0) return "";
+  if (rules.length === 1)
+    return `The required isolation rule ${nameText(rules[0] ?? "")} ${broken.length === 0 ? "held in every run" : "was violated"}.`;
   const exceptions = broken.length === 0 ? "" : `; ${listText(broken.map(nameText))} did not`;
   return `${rules.length - broken.length} of ${rules.length} required isolation rules held in every run${exceptions}.`;
 }

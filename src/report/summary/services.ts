@@ -13,6 +13,11 @@ import type { FailureHarm, ServiceRow } from "./types.js";
 /** Requests are a continuous flow, so less than this rounds to no failed request. */
 const FAILED_MIN = 0.5;
 
+/** Under a load model, the success rate of an overwhelmed Service only approaches 0. */
+export function isOutage(successRate: number): boolean {
+  return successRate < 1e-6;
+}
+
 /** Returns a row for each Service with traffic, the most harmed first. */
 export function serviceRows(results: PolicyResults): ServiceRow[] {
   const runs = indexedRuns(results);
@@ -111,7 +116,7 @@ function serviceRow(results: PolicyResults, of: string, runs: readonly RunHarm[]
     workloads: workloadsOf(results, of),
     successRate: spread("successRate", "higher"),
     lowestSuccess: spread("lowestSuccess", "higher"),
-    outageRuns: harms.filter(({ lowestSuccess }) => lowestSuccess?.value === 0).length,
+    outageRuns: harms.filter(({ lowestSuccess }) => isOutage(lowestSuccess?.value ?? 1)).length,
     recovery: spread("recovery", "lower"),
     failedRequests,
   };

@@ -8,7 +8,7 @@ import { capitalised, listText, nameText } from "../words.js";
 import { findingsOf } from "./findings.js";
 import { keyNumbersOf } from "./key-numbers.js";
 import { isMissed, objectiveNote, objectiveResults, worstStatus, worstVerdict } from "./objectives.js";
-import { isolationRules, jobCounts, outcomeSentences, REQUEST_METRICS } from "./outcome.js";
+import { isolationRules, isStuck, jobCounts, outcomeSentences, REQUEST_METRICS } from "./outcome.js";
 import { verdictOf } from "./prose.js";
 import { rankingSentences, showsDifference } from "./ranking-text.js";
 import { failureRows, isHarmed, isUnrecovered, serviceRows } from "./services.js";
@@ -77,7 +77,9 @@ function statusOf(objectives: readonly ObjectiveResult[], policies: readonly Pol
   const status = worstStatus(objectives.map((objective) => objective.status));
   const isStillFailing = ({ results, services }: PolicyHarm): boolean =>
     services.some(isUnrecovered) ||
-    results.runs.some(({ conditions }) => conditions?.some(({ condition }) => condition === "unanswered"));
+    results.runs.some(({ conditions }) =>
+      conditions?.some((row) => row.condition === "unanswered" || isStuck(row)),
+    );
   return status === "pass" && policies.some(isStillFailing) ? "warn" : status;
 }
 

@@ -9,7 +9,7 @@ import type { RankedCause } from "../causes.js";
 
 /**
  * - `fail`: an objective was missed
- * - `warn`: all were met, but a run missed a bound, a Service never recovered, or some could not be tested
+ * - `warn`: all were met, but a run missed a bound, a Service never recovered, pods stayed stuck, or some could not be tested
  * - `pass`: all were met
  * - `none`: the user set no objectives
  */

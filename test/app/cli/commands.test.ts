@@ -38,7 +38,7 @@ describe("run", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toMatch(/^placement: policy default, 2 replications, 1m, seed "cli", Kubernetes 1\.34$/m);
     expect(stdout).toMatch(
-      /^PASS {2}None of the 5 pods was Pending at the end\. This is within the objective\s/,
+      /^PASS {2}None of the 5 pods was Pending at the end\.\n {6}This is within the objective:/,
     );
     expect(stdout).toMatch(/^met +podsPendingAtEnd at most 0: met in all 2 runs\.$/m);
     expect(stdout).toMatch(/^Pods scheduled +5 +5$/m);

@@ -315,6 +315,35 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
     },
   ],
   [
+    "a version that never responds and has no readiness probe",
+    "brokenVersion",
+    /ran a broken version.*to the end of the run/,
+    {
+      objects: app("web", { container: "" }),
+      workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { ready: false } }]"],
+    },
+  ],
+  [
+    "a primary that is scaled to zero",
+    "scaledDown",
+    /scaled from 2 to 0/,
+    {
+      spec: ["applications: { rules: [{ of: deployment/default/web, serves: primary, clients: direct }] }"],
+      workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { replicas: 0 } }]"],
+    },
+  ],
+  [
+    "a deleted primary that nothing replaces",
+    "noPrimary",
+    /no primary that accepted writes/,
+    {
+      spec: [
+        "applications: { rules: [{ of: deployment/default/web, serves: primary, clients: direct, election: none }] }",
+        "actors: [{ name: delete, at: 2m, do: [{ deletePods: { of: deployment/default/web } }] }]",
+      ],
+    },
+  ],
+  [
     "a lost quorum",
     "noQuorum",
     /had no quorum: too few/,
@@ -507,6 +536,18 @@ describe("the main cause of failed requests", () => {
       horizon: "4m",
     });
     expect(causes).toEqual([]);
+  });
+
+  it("is still the lost quorum after the last member was deleted and replaced", () => {
+    const { causes = [] } = run({
+      objects: app("web", { replicas: 3, service: PUBLISHING }),
+      workload: ["rollouts: [{ at: 90s, deployment: default/web, change: { replicas: 1 } }]"],
+      spec: [
+        "applications: { rules: [{ of: deployment/default/web, serves: majority, clients: direct }] }",
+        "actors: [{ name: delete, at: 3m, do: [{ deletePods: { of: deployment/default/web } }] }]",
+      ],
+    });
+    expect(causes.filter(({ ongoing }) => ongoing)).toMatchObject([{ kind: "noQuorum" }]);
   });
 
   it("is imagePullPolicy: Always if a cached image needs a registry that is down", () => {
