@@ -102,7 +102,7 @@ describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_M
     await page.selectOption("select[aria-label='Failure target']", "centre/zone-b");
     await page.click("text=Turn its power off");
     await page.waitForSelector("text=With your change");
-    expect(await page.innerText("main")).toMatch(/zone zone-b lost its power/);
+    expect(await page.innerText("main")).toMatch(/zone-b lost its power/);
     expect(await page.textContent("option[value='centre/zone-b']")).toBe("zone zone-b");
     expect(await page.textContent(".divergence")).toMatch(/^Both runs are identical until \d+m(?: \d+s)?\. /);
     const after = await digests();
