@@ -196,7 +196,7 @@ export interface EtcdState {
   /** The member that leads, or -1. */
   readonly leader: number;
   readonly voters: number;
-  /** The largest number of running voters that one running voter reaches, including itself. */
+  /** The running voters that the leader reaches, including itself. Without a leader, the most that any voter reaches. */
   readonly connected: number;
 }
 

@@ -60,33 +60,52 @@ export class ControlPlaneChanges {
   process(name: string, action: "exit" | "start"): void {
     if (action === "exit") this.#exited.add(name);
     else this.#exited.delete(name);
+    // A leader that loses its lease exits, and it does not lead when it has restarted.
+    for (const [of, location] of this.#leaders)
+      if (of !== "etcd" && this.#exited.has(`${of}/${locationName(this.#model, location)}`))
+        this.#leaders.delete(of);
     this.refresh();
   }
 
   refresh(): void {
     if (this.kind === "ideal") return;
-    const voters = this.#members.voters();
-    const working = voters.filter((id) => this.#members.memberUp(id) && !this.#members.memberPaused(id));
+    const etcd = this.#etcdState();
+    this.etcd.set(0, etcd);
+    for (const [id, instance] of this.list.entries())
+      this.processes.set(
+        id,
+        instance.kind === "etcdMember" ? this.#memberState(id, etcd) : this.#stateOf(instance),
+      );
+  }
+
+  #etcdState(): EtcdState {
+    const voters = this.#members.voters().length;
+    const working = this.#workingVoters();
     const reachedBy = (member: number): number =>
       working.filter((other) => this.#areLinked(member, other)).length;
-    const connected = Math.max(0, ...working.map(reachedBy));
     // A leader that has lost its quorum takes an election timeout to step down, but it commits nothing meanwhile.
-    const leader = 2 * connected > voters.length ? (this.#leaders.get("etcd") ?? -1) : -1;
-    this.etcd.set(0, { leader, voters: voters.length, connected });
-    const memberState = (id: number): ProcessState => {
-      const isVoter = voters.includes(id);
-      if (!isVoter && !this.#members.isMember(id)) return "absent";
-      if (!this.#members.memberUp(id)) return "down";
-      if (this.#members.memberPaused(id)) return "paused";
-      if (id === leader) return "leader";
-      if (!isVoter) return "learner";
-      const isCutOff = leader >= 0 ? !this.#areLinked(id, leader) : 2 * reachedBy(id) <= voters.length;
-      return this.#members.isShutOut(id) || (isCutOff && reachedBy(id) < working.length)
-        ? "cutOff"
-        : "running";
-    };
-    for (const [id, instance] of this.list.entries())
-      this.processes.set(id, instance.kind === "etcdMember" ? memberState(id) : this.#stateOf(instance));
+    const leader = this.#leaders.get("etcd") ?? -1;
+    if (working.includes(leader) && 2 * reachedBy(leader) > voters)
+      return { leader, voters, connected: reachedBy(leader) };
+    return { leader: -1, voters, connected: Math.max(0, ...working.map(reachedBy)) };
+  }
+
+  #workingVoters(): number[] {
+    const members = this.#members;
+    return members.voters().filter((id) => members.memberUp(id) && !members.memberPaused(id));
+  }
+
+  #memberState(id: number, { leader }: EtcdState): ProcessState {
+    const members = this.#members;
+    if (!members.isMember(id)) return "absent";
+    if (!members.memberUp(id)) return "down";
+    if (members.memberPaused(id)) return "paused";
+    if (id === leader) return "leader";
+    if (!members.voters().includes(id)) return "learner";
+    const needed = leader < 0 ? this.#workingVoters() : [leader];
+    return members.isShutOut(id) || needed.some((other) => !this.#areLinked(id, other))
+      ? "cutOff"
+      : "running";
   }
 
   #stateOf({ kind, name }: RecordedProcess): ProcessState {

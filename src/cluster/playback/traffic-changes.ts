@@ -22,6 +22,8 @@ export class TrafficChanges {
   /** The index in `list` and the latest flow of each Service, by its id. */
   readonly #services: ReadonlyMap<number, { readonly index: number; flow: Flow }>;
   readonly #total: Flow;
+  /** Whether the request paths may have changed since the last step of the load model. */
+  #havePathsChanged = true;
 
   constructor(
     clock: RecordingClock,
@@ -46,11 +48,10 @@ export class TrafficChanges {
         if (service === undefined) this.#recordFlows(this.#services.keys());
       });
     } else {
-      load.onStep(() => {
-        for (const { service, offered, successRate } of load.services)
-          this.#recordFlow(service, offered, successRate);
-        this.totals.set(0, stateOf(this.#total));
+      traffic.onPathsChanged(() => {
+        this.#havePathsChanged = true;
       });
+      load.onStep(() => this.#recordStep(load));
     }
   }
 
@@ -62,6 +63,20 @@ export class TrafficChanges {
     for (const service of services)
       this.#recordFlow(service, this.#traffic.ratePerSecond(service), this.#traffic.successRate(service));
     this.totals.set(0, stateOf(this.#total));
+  }
+
+  /** Most steps change no rate by enough to show, and are skipped. */
+  #recordStep(load: Load): void {
+    let hasChanged = false;
+    for (const { service, offered, successRate } of load.services) {
+      const { sent = 0, failed = 0 } = this.#services.get(service)?.flow ?? {};
+      const change = Math.max(Math.abs(offered - sent), Math.abs(offered * (1 - successRate) - failed));
+      if (!this.#havePathsChanged && change <= STEP_CHANGE_MIN * sent) continue;
+      this.#recordFlow(service, offered, successRate);
+      hasChanged = true;
+    }
+    this.#havePathsChanged = false;
+    if (hasChanged) this.totals.set(0, stateOf(this.#total));
   }
 
   #recordFlow(service: number, sent: number, successRate: number): void {
@@ -110,6 +125,8 @@ export class TrafficChanges {
 
 /** A smaller fraction is a rounding error. */
 const FRACTION_MIN = 1e-9;
+/** As a fraction of the request rate. It is less than the precision of the recorded fractions. */
+const STEP_CHANGE_MIN = 4e-4;
 
 function add(total: Flow, flow: Flow, sign: 1 | -1): void {
   total.sent += sign * flow.sent;

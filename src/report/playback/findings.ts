@@ -1,15 +1,16 @@
 /** The parts of an inspection, and the pieces that several kinds of selection share. */
+
 import { groupedBy } from "../../base/units/lists.js";
 import { nameText, subjectText } from "../words.js";
 import type { MapItem } from "./map-data.js";
-import { isDuring, type PlaybackCause } from "./playback.js";
+import type { PlaybackCause } from "./playback.js";
 import type { Selection } from "./selection.js";
-import type { ClusterState } from "./state.js";
-import { POD_STATUS, podPhase, type Status, worstHealth } from "./status.js";
+import { type ClusterState, isDuring, podPhase } from "./state.js";
+import { POD_STATUS, type Status, worstHealth } from "./status.js";
 
 export interface Findings {
   readonly status?: Status;
-  /** Sentences that say why it is in this state. */
+  /** Paragraphs that say why it is in this state. */
   readonly explanation?: readonly string[];
   readonly remedy?: string | undefined;
   readonly facts?: readonly Fact[];

@@ -19,7 +19,7 @@ import { mapLinks, placeFailure, quorumAlarm, trafficOf } from "./map-data.js";
 import { quantityText, shownResources } from "./resources.js";
 import { nodesIn, type Selection } from "./selection.js";
 import type { ClusterState } from "./state.js";
-import { countLooks, NODE_LOOKS, nodeLook, nodeStatus, type Status } from "./status.js";
+import { countLooks, NODE_LOOKS, nodeLook, nodeStatus, type Status, unavailableNodes } from "./status.js";
 
 export function inspectPlace(state: ClusterState, place: Selection, index: number): Findings {
   const { playback, placement } = state;
@@ -62,9 +62,9 @@ export function inspectPlace(state: ClusterState, place: Selection, index: numbe
 function placeStatus(state: ClusterState, place: Selection, nodes: readonly number[]): Status {
   const failure = placeFailure(state, place);
   if (failure !== undefined) return failure;
-  const unwell = nodes.filter((node) => !["ready", "absent"].includes(nodeLook(state.nodes.of(node)))).length;
-  if (unwell === 0) return { text: "healthy", health: "ok" };
-  return { text: `${unwell} of ${nodes.length} nodes unavailable`, health: "degraded" };
+  const unavailable = unavailableNodes(state, nodes);
+  if (unavailable === 0) return { text: "healthy", health: "ok" };
+  return { text: `${unavailable} of ${nodes.length} nodes unavailable`, health: "degraded" };
 }
 
 function centreItems(state: ClusterState, site: number): Item[] {

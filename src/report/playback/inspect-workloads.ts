@@ -1,4 +1,5 @@
 /** The inspection of pods, workloads, Services and groups of Pending pods. */
+
 import { percentText } from "../../base/metrics/metric-text.js";
 import { countText, nameText, subjectText } from "../words.js";
 import {
@@ -18,8 +19,8 @@ import { elapsedText, shortReason } from "./map-data.js";
 import type { PlaybackCause } from "./playback.js";
 import { quantityText, shownResources } from "./resources.js";
 import { currentPod } from "./selection.js";
-import { type ClusterState, NOT_TRIED } from "./state.js";
-import { failingHealth, nodeLook, POD_STATUS, podPhase, type Status } from "./status.js";
+import { type ClusterState, NOT_TRIED, type PendingGroup, podPhase } from "./state.js";
+import { failingHealth, nodeLook, POD_STATUS, type Status } from "./status.js";
 
 export function inspectPod(state: ClusterState, name: string): Findings {
   const { playback } = state;
@@ -75,7 +76,7 @@ export function inspectWorkload(state: ClusterState, workload: number): Findings
     group.pods.some((pod) => playback.pods.workload[pod] === workload),
   );
   return {
-    status: workloadStatus(state, workload, pods),
+    status: workloadStatus(state, workload),
     explanation: [
       ...causeSentences(state, isOwn),
       ...conditionSentencesOf(state, (of) => of === name),
@@ -101,12 +102,42 @@ function podsOf({ playback, pods }: ClusterState, workload: number): number[] {
   return found;
 }
 
-function workloadStatus(state: ClusterState, workload: number, pods = podsOf(state, workload)): Status {
-  const phases = pods.map((pod) => podPhase(state, pod));
-  const ready = phases.filter((phase) => phase === "ready").length;
-  const wanted = state.workloads.of(workload) ?? phases.filter((phase) => phase !== "terminating").length;
+function workloadStatus(state: ClusterState, workload: number): Status {
+  const { ready, wanted } = replicasOf(state, workload);
   const status = replicasStatus(ready, wanted);
   return wanted === 0 ? status : { ...status, text: `${ready} of ${wanted} Ready and responding` };
+}
+
+function workloadItem(state: ClusterState, workload: number): Item {
+  const name = state.playback.workloads[workload] ?? "";
+  const { ready, wanted } = replicasOf(state, workload);
+  const { health } = replicasStatus(ready, wanted);
+  return {
+    selection: { kind: "workload", name },
+    text: subjectText(name),
+    detail: `${ready} of ${wanted}`,
+    health,
+  };
+}
+
+/** Lists the workloads that have fewer serving pods than `spec.replicas`, the worst first. */
+export function shortWorkloads(state: ClusterState): Item[] {
+  const fractionOf = (workload: number): number => {
+    const { ready, wanted } = replicasOf(state, workload);
+    return wanted === 0 ? 1 : ready / wanted;
+  };
+  return [...state.playback.workloads.keys()]
+    .filter((workload) => state.workloads.of(workload) !== null && fractionOf(workload) < 1)
+    .sort((a, b) => fractionOf(a) - fractionOf(b))
+    .map((workload) => workloadItem(state, workload));
+}
+
+function replicasOf(
+  state: ClusterState,
+  workload: number,
+): { readonly ready: number; readonly wanted: number } {
+  const { serving, active } = state.placement;
+  return { ready: serving[workload] ?? 0, wanted: state.workloads.of(workload) ?? active[workload] ?? 0 };
 }
 
 function primaryFacts({ playback, applications }: ClusterState, workload: string): Fact[] {
@@ -134,22 +165,9 @@ export function inspectService(state: ClusterState, id: number): Findings {
   const { detail, health } = serviceItem(state, id);
   const isOwn = ({ service }: PlaybackCause): boolean => service === name;
   const causes = causesNow(state, isOwn);
-  const related = [...new Set([...workloads, ...causes.map(({ object }) => object)])].flatMap(
-    (of): Item[] => {
-      const index = playback.workloads.indexOf(of);
-      if (index < 0) return [];
-      const status = workloadStatus(state, index);
-      const ready = status.text.replace(" Ready and responding", "");
-      return [
-        {
-          selection: { kind: "workload", name: of },
-          text: subjectText(of),
-          detail: ready,
-          health: status.health,
-        },
-      ];
-    },
-  );
+  const related = [...new Set([...workloads, ...causes.map(({ object }) => object)])]
+    .map((of) => playback.workloads.indexOf(of))
+    .flatMap((workload) => (workload < 0 ? [] : [workloadItem(state, workload)]));
   return {
     status: { text: `${detail} of requests succeed`, health },
     explanation: [...causeSentences(state, isOwn), ...conditionSentencesOf(state, (of) => of === name)],
@@ -158,23 +176,24 @@ export function inspectService(state: ClusterState, id: number): Findings {
   };
 }
 
+export function pendingItems(groups: readonly PendingGroup[]): Item[] {
+  return groups.map(({ reason, pods }) => ({
+    selection: { kind: "pending", name: reason },
+    text: shortReason(reason),
+    detail: String(pods.length),
+    health: "degraded",
+  }));
+}
+
 /** `reason` is that of one group, or "" for all groups. */
 export function inspectPending(state: ClusterState, reason: string): Findings {
   const groups = state.pending.filter((group) => reason === "" || group.reason === reason);
   const pods = groups.flatMap((group) => group.pods);
-  const reasons = groups.map(
-    (group): Item => ({
-      selection: { kind: "pending", name: group.reason },
-      text: shortReason(group.reason),
-      detail: String(group.pods.length),
-      health: "degraded",
-    }),
-  );
   return {
     status: { text: countText(pods.length, "pod"), health: pods.length === 0 ? "ok" : "degraded" },
     explanation: reason === "" ? [] : [reasonSentence(reason)],
     lists: [
-      itemList("By reason", reason === "" ? reasons : []),
+      itemList("By reason", reason === "" ? pendingItems(groups) : []),
       workloadList(state, "By workload", pods),
       podList(state, "Pods", pods),
     ],

@@ -3,6 +3,7 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import type { RecordedFailure } from "../../base/playback/recording.js";
 import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, countText, nameText } from "../words.js";
 import { causeSentences, conditionSentencesOf, type Findings, itemList } from "./findings.js";
@@ -13,14 +14,24 @@ import {
   inspectPod,
   inspectService,
   inspectWorkload,
+  pendingItems,
   serviceItem,
+  shortWorkloads,
 } from "./inspect-workloads.js";
-import { mapUsers, missingLeaders, quorumAlarm, shortReason, trafficOf, wholePercent } from "./map-data.js";
+import { mapUsers, missingLeaders, nodesText, quorumAlarm, trafficOf, wholePercent } from "./map-data.js";
 import { failureText } from "./moments.js";
-import { isDuring, mainCause } from "./playback.js";
-import { ETCD, failuresOf, indexOf, placesOf, type Selection, selectionText } from "./selection.js";
-import type { ClusterState } from "./state.js";
-import { FAILING_MIN, failingHealth } from "./status.js";
+
+import {
+  ETCD,
+  failuresOf,
+  indexOf,
+  nodesByCentre,
+  placesOf,
+  type Selection,
+  selectionText,
+} from "./selection.js";
+import { type ClusterState, isDuring, mainCause } from "./state.js";
+import { FAILING_MIN, failingHealth, unavailableNodes } from "./status.js";
 
 export interface Inspection extends Findings {
   readonly title: string;
@@ -69,22 +80,15 @@ function findingsOf(state: ClusterState, selection: Selection, index: number): F
 }
 
 function overview(state: ClusterState): Findings & Pick<Inspection, "title"> {
-  const { playback, seconds, pending } = state;
+  const { playback, seconds } = state;
   const cause = mainCause(playback, seconds);
   const alarm = quorumAlarm(state);
   const failures = playback.failures.filter((failure) => isDuring(failure, seconds));
   const conditions = conditionSentencesOf(state, () => true).slice(0, 2);
-  const waiting = pending.map(({ reason, pods }) => ({
-    selection: { kind: "pending", name: reason } as const,
-    text: shortReason(reason),
-    detail: String(pods.length),
-    health: "degraded" as const,
-  }));
   return {
     title: headline(state, failures),
     explanation: [
       ...failureSentences(state, failures),
-      ...(alarm === undefined ? [] : [`etcd has ${alarm}`]),
       ...(cause === undefined ? conditions : [cause.sentence]),
     ],
     remedy: cause?.remedy,
@@ -94,7 +98,8 @@ function overview(state: ClusterState): Findings & Pick<Inspection, "title"> {
         ...(alarm === undefined ? [] : [{ selection: ETCD, text: "etcd", health: "down" as const }]),
         ...missingLeaders(state),
       ]),
-      itemList("Pending pods", waiting),
+      itemList("Pending pods", pendingItems(state.pending)),
+      itemList("Short of pods", shortWorkloads(state)),
     ],
   };
 }
@@ -116,7 +121,9 @@ function headline(state: ClusterState, failures: readonly RecordedFailure[]): st
   if (waiting > 0) return `${countText(waiting, "pod")} ${waiting === 1 ? "is" : "are"} Pending`;
   if (playback.services.length > 0)
     return failures.length > 0 ? "Requests succeed despite the failure" : "Requests succeed";
-  return "No pod is Pending";
+  const unavailable = unavailableNodes(state, nodesByCentre(playback).flat());
+  if (unavailable > 0) return `${nodesText(unavailable)} ${unavailable === 1 ? "is" : "are"} unavailable`;
+  return "All nodes are Ready, and no pod is Pending";
 }
 
 function serviceItems(state: ClusterState): ReturnType<typeof serviceItem>[] {
@@ -159,7 +166,7 @@ function inspectUsers(state: ClusterState): Findings {
 const FAILURES_SHOWN = 3;
 const RECENT_SECONDS = 60;
 
-/** Describes those of the failures that are in effect. */
+/** Returns a paragraph about those of the failures that are in effect, if there are any. */
 function failureSentences(
   { playback, seconds }: ClusterState,
   failures: readonly RecordedFailure[],
@@ -170,9 +177,21 @@ function failureSentences(
     const isMomentary = to === null && targets.every((one) => one.kind === "pod" || one.kind === "workload");
     return !isMomentary || seconds - from <= RECENT_SECONDS;
   });
-  const sentences = lasting
-    .slice(-FAILURES_SHOWN)
-    .map((failure) => `${failureText(playback, failure)} at ${durationText(failure.from * SECOND)}.`);
-  const more = lasting.length - FAILURES_SHOWN;
-  return more > 0 ? [...sentences, `Earlier failures still in effect: ${more}.`] : sentences;
+  const sentences = [...groupedBy(lasting, ({ kind, from }) => `${kind} ${from}`).values()].flatMap(
+    (group) => {
+      const targets = group.flatMap((one) => one.targets);
+      return group
+        .slice(0, 1)
+        .map(
+          (first) =>
+            `${failureText(playback, { ...first, targets })} at ${durationText(first.from * SECOND)}.`,
+        );
+    },
+  );
+  const earlier = sentences.length - FAILURES_SHOWN;
+  const shown = [
+    ...sentences.slice(-FAILURES_SHOWN),
+    ...(earlier > 0 ? [`Earlier failures still in effect: ${earlier}.`] : []),
+  ];
+  return shown.length === 0 ? [] : [shown.join(" ")];
 }

@@ -1,23 +1,25 @@
 /** What the map shows at one time, apart from the single nodes. */
 import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import { percentText } from "../../base/metrics/metric-text.js";
-import type { ProcessKind, ProcessState } from "../../base/playback/recording.js";
+import type { ProcessKind, ProcessState, RecordedFailure } from "../../base/playback/recording.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { countText, nameText } from "../words.js";
+import { amountText } from "../summary/spread.js";
+import { nameText } from "../words.js";
 import { usualLink } from "./lanes.js";
-import { isDuring } from "./playback.js";
+
 import { shownResources } from "./resources.js";
 import {
   ETCD,
   failuresOf,
   linkNames,
   nodesByCentre,
+  nodesIn,
   PROCESS_NAMES,
   type Selection,
   USERS,
 } from "./selection.js";
-import type { ClusterState } from "./state.js";
+import { type ClusterState, isDuring } from "./state.js";
 import {
   countLooks,
   etcdStatus,
@@ -29,6 +31,7 @@ import {
   processStatus,
   quorumSize,
   type Status,
+  unavailableNodes,
 } from "./status.js";
 
 /** Something that is drawn with a status and can be selected. */
@@ -44,7 +47,7 @@ export interface MapCentre {
   /** A failure of the whole centre, such as `no power for 42s`. */
   readonly failure: Status | undefined;
   readonly nodes: readonly number[];
-  /** The number of nodes and their fill. */
+  /** The number of nodes, and the fill of their fullest resource. */
   readonly summary: string;
   /** The nodes that are not simply Ready, as in `23 down, still marked Ready`. */
   readonly problems: readonly Status[];
@@ -67,6 +70,7 @@ export interface MapLink extends MapItem {
 /** Returns the centres site by site. */
 export function mapCentres(state: ClusterState): MapCentre[] {
   const { playback } = state;
+  const processes = mapProcesses(state);
   return playback.centres
     .map((centre, id) => ({ ...centre, id }))
     .sort((a, b) => a.site - b.site || a.id - b.id)
@@ -83,8 +87,11 @@ export function mapCentres(state: ClusterState): MapCentre[] {
         summary: nodesSummary(state, nodes),
         problems: [...looks]
           .filter(([look]) => look !== "ready" && look !== "absent")
-          .map(([look, count]) => ({ ...NODE_LOOKS[look], text: `${count} ${NODE_LOOKS[look].text}` })),
-        processes: mapProcesses(state).filter((_, index) => playback.processes[index]?.centre === id),
+          .map(([look, count]) => ({
+            ...NODE_LOOKS[look],
+            text: `${amountText(count, "")} ${NODE_LOOKS[look].text}`,
+          })),
+        processes: processes.filter((_, index) => playback.processes[index]?.centre === id),
         primaries: primariesIn(state, id),
         traffic: trafficOf(state, id),
       };
@@ -93,8 +100,12 @@ export function mapCentres(state: ClusterState): MapCentre[] {
 
 /** Returns the most severe failure that is in effect on a whole site, centre or rack. */
 export function placeFailure(state: ClusterState, place: Selection): Status | undefined {
-  const active = failuresOf(state, place).filter((failure) => isDuring(failure, state.seconds));
-  const isOutage = ({ kind }: (typeof active)[number]): boolean =>
+  // Terminated instances can have been replaced although their failure has not ended.
+  const isOvercome = ({ kind }: RecordedFailure): boolean =>
+    (kind === "terminateInstance" || kind === "spotInterruption") &&
+    unavailableNodes(state, nodesIn(state.playback, place)) === 0;
+  const active = failuresOf(state, place).filter((one) => isDuring(one, state.seconds) && !isOvercome(one));
+  const isOutage = ({ kind }: RecordedFailure): boolean =>
     kind === "isolate" || FAILURE_KINDS[kind].traits.includes("stopsNodes");
   const failure = active.find(isOutage) ?? active[0];
   if (failure === undefined) return undefined;
@@ -110,9 +121,17 @@ function nodesSummary(state: ClusterState, nodes: readonly number[]): string {
   const present = nodes.filter((node) => state.nodes.of(node).ready !== "absent");
   const fills = shownResources(state.playback).flatMap(({ index, label }) => {
     const fill = state.placement.fill(present, index);
-    return fill === undefined ? [] : [`${label} ${percentText(Math.round(100 * fill) / 100)}`];
+    return fill === undefined ? [] : [{ label, fill }];
   });
-  return [countText(present.length, "node"), ...fills.slice(0, 2)].join(" · ");
+  const fullest = fills.sort((a, b) => b.fill - a.fill).slice(0, 1);
+  return [
+    nodesText(present.length),
+    ...fullest.map(({ label, fill }) => `${label} ${wholePercent(fill)}`),
+  ].join(" · ");
+}
+
+export function nodesText(count: number): string {
+  return count === 1 ? "1 node" : `${amountText(count, "")} nodes`;
 }
 
 export function mapProcesses({ playback, processes }: ClusterState): MapProcess[] {
@@ -142,7 +161,7 @@ export function trafficOf({ playback, traffic }: ClusterState, centre: number): 
   const failures = failing < FAILING_MIN ? "" : ` · ${failing === 1 ? "all" : wholePercent(failing)} failing`;
   return {
     fraction,
-    text: `${wholePercent(fraction)} of traffic${failures}`,
+    text: `${wholePercent(fraction)}${failures || " of traffic"}`,
     health: failingHealth(failing),
   };
 }
@@ -157,7 +176,11 @@ export function mapUsers({ playback, traffic }: ClusterState): MapItem | undefin
   if (playback.services.length === 0) return undefined;
   const { requestsPerSecond, failed } = traffic.of(0);
   const failures = failed < FAILING_MIN ? "" : ` · ${wholePercent(failed)} failing`;
-  return { selection: USERS, text: `${requestsPerSecond} req/s${failures}`, health: failingHealth(failed) };
+  return {
+    selection: USERS,
+    text: `${amountText(requestsPerSecond, "")} req/s${failures}`,
+    health: failingHealth(failed),
+  };
 }
 
 export function mapLinks({ playback, links, centres }: ClusterState): MapLink[] {

@@ -20,6 +20,8 @@ export interface PlaybackEvent {
 const GROUP_SECONDS = 10;
 /** By this time after a failure, the leaders have moved but Kubernetes has not noticed the failed nodes yet. */
 const OPENING_DELAY_SECONDS = 30;
+/** The scopes of failures from narrow to broad. All other scopes are narrower still. */
+const BREADTH: readonly string[] = ["node", "rack", "link", "centre", "site"];
 
 /** The events of the whole cluster after the warm-up, in order of time. */
 export const playbackEvents = oncePerPlayback((playback): readonly PlaybackEvent[] =>
@@ -61,9 +63,13 @@ export function openingSeconds(playback: Playback): number {
   const quorumLosses = lanesOf(playback, ETCD).flatMap(({ segments }) =>
     segments.filter(({ text }) => text.startsWith("quorum lost")),
   );
-  const failures = playback.failures.filter(({ from }) => from >= playback.startSeconds);
+  const breadthOf = ({ targets }: RecordedFailure): number =>
+    targets.reduce((most, { kind }) => Math.max(most, BREADTH.indexOf(kind)), -1);
+  const failures = playback.failures
+    .filter(({ from }) => from >= playback.startSeconds)
+    .sort((a, b) => breadthOf(b) - breadthOf(a) || a.from - b.from);
   const period = worstTraffic(playback, end) ?? quorumLosses[0] ?? failures[0];
-  if (period === undefined) return busiestSeconds(playback) ?? end;
+  if (period === undefined) return busiestSeconds(playback, end) ?? playback.startSeconds;
   return period.from + Math.min(OPENING_DELAY_SECONDS, ((period.to ?? end) - period.from) / 2);
 }
 
@@ -82,13 +88,13 @@ function worstTraffic(
   return worst;
 }
 
-/** Returns the last time at which the most pods existed. */
-function busiestSeconds({ changes }: Playback): number | undefined {
+/** Returns the last change of a pod after which the most pods existed. */
+function busiestSeconds({ changes }: Playback, end: number): number | undefined {
   let [count, most] = [0, 0];
   let busiest: number | undefined;
   forEachChange(changes.pods, (seconds, _, now, before) => {
     count += Number(now.phase !== "gone") - Number(before.phase !== "gone");
-    if (count >= most) [most, busiest] = [count, seconds];
+    if (count >= most && seconds < end) [most, busiest] = [count, seconds];
   });
   return busiest;
 }

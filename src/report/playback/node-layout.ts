@@ -1,6 +1,6 @@
 /** Where the nodes of a centre, and the pods of a node, are drawn. All lengths are in CSS pixels. */
 import { forEachChange } from "./lanes.js";
-import { oncePerPlayback } from "./state.js";
+import { isBound, oncePerPlayback } from "./state.js";
 
 export interface GridLayout {
   readonly columns: number;
@@ -20,9 +20,9 @@ const STEP_MAX = 72;
 export const DETAILED_SIZE_MIN = 22;
 
 /** Returns the largest square cells of which `count` fit the area. */
-export function gridLayout(count: number, width: number, height: number): GridLayout {
+export function gridLayout(count: number, width: number, height: number, stepMax = STEP_MAX): GridLayout {
   const fits = (step: number): boolean => Math.floor(width / step) * Math.floor(height / step) >= count;
-  let step = STEP_MAX;
+  let step = stepMax;
   while (step > 1 && !fits(step)) step--;
   while (step > 1 / 16 && !fits(step)) step /= 2;
   const gap = step >= 26 ? 4 : step >= 12 ? 2 : step >= 4 ? 1 : 0;
@@ -83,13 +83,11 @@ export function nodeInterior(size: number, resources: number, mostPods: number):
 /** The most pods that any node has at one time. Sizing pods by it keeps their size constant during a playback. */
 export const mostPodsOnNode = oncePerPlayback(({ changes, pods, nodes }) => {
   const counts = new Int32Array(nodes.name.length);
-  const isBound = ({ phase }: { readonly phase: string }): number =>
-    Number(phase !== "gone" && phase !== "pending");
   let most = 1;
   forEachChange(changes.pods, (_, pod, now, before) => {
     const node = pods.node[pod] ?? -1;
     if (node < 0) return;
-    counts[node] = (counts[node] ?? 0) + isBound(now) - isBound(before);
+    counts[node] = (counts[node] ?? 0) + Number(isBound(now)) - Number(isBound(before));
     most = Math.max(most, counts[node] ?? 0);
   });
   return most;

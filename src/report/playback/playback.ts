@@ -52,15 +52,6 @@ export function playbackOf(run: RecordedRun): Playback | undefined {
   return { ...recording, policy, replication, causes: causesOf(run), conditions: conditionsOf(run) };
 }
 
-/** Returns the cause that fails the most requests at this time. */
-export function mainCause({ causes }: Playback, seconds: number): PlaybackCause | undefined {
-  return causes.find((cause) => isDuring(cause, seconds));
-}
-
-export function isDuring({ from, to }: Period, seconds: number): boolean {
-  return from <= seconds && (to === null || seconds < to);
-}
-
 function causesOf({ replication, causes = [], conditions = [] }: RecordedRun): PlaybackCause[] {
   const rateOf = (row: (typeof causes)[number]): number =>
     row.failedRequests / Math.max(1, row.untilUs - row.fromUs);

@@ -7,8 +7,8 @@ import {
 } from "../../base/playback/recording.js";
 import { termFor } from "../../base/topology-terms.js";
 import { nameText, subjectText } from "../words.js";
-import { isDuring, type Playback } from "./playback.js";
-import { type ClusterState, oncePerPlayback, stateAt } from "./state.js";
+import type { Playback } from "./playback.js";
+import { type ClusterState, isDuring, oncePerPlayback, stateAt } from "./state.js";
 
 /** It has names and no indexes, so that it means the same in another run. */
 export interface Selection {
@@ -37,7 +37,7 @@ export function selectionText(playback: Playback, { kind, name }: Selection): st
     case "apiServer":
     case "controllerManager":
     case "scheduler":
-      return `${PROCESS_NAMES[kind]} ${name}`;
+      return name.startsWith(PROCESS_NAMES[kind]) ? name : `${PROCESS_NAMES[kind]} ${name}`;
     case "link":
       return `link ${linkEnds(playback, name)?.join(" – ") ?? name}`;
     case "workload":
@@ -66,7 +66,7 @@ export const linkNames = oncePerPlayback(({ links, centres }) =>
   links.map(({ a, b }) => linkName(centres[a]?.name ?? "", centres[b]?.name ?? "")),
 );
 
-/** The nodes of each centre, rack by rack. Spare nodes that never join the cluster are left out. */
+/** The nodes of each centre. Spare nodes that never join the cluster are left out. */
 export const nodesByCentre = oncePerPlayback(({ centres, nodes, changes, startSeconds }) => {
   const { seconds, subject, state, states } = changes.nodes;
   const spare = new Set<number>();
@@ -76,7 +76,7 @@ export const nodesByCentre = oncePerPlayback(({ centres, nodes, changes, startSe
   }
   const lists = centres.map((): number[] => []);
   for (const [node, centre] of nodes.centre.entries()) if (!spare.has(node)) lists[centre]?.push(node);
-  return lists.map((list) => list.sort((a, b) => (nodes.rack[a] ?? 0) - (nodes.rack[b] ?? 0) || a - b));
+  return lists;
 });
 
 /** Returns the index of a selection in its list of the playback, or -1. */

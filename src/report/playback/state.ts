@@ -5,9 +5,9 @@
  * recording. A playing map asks for many times at which little has changed, so the parts of the previous state that
  * are still current are reused.
  */
-import type { Changes, PodState, States } from "../../base/playback/recording.js";
+import type { Changes, NodeState, PodPhase, PodState, States } from "../../base/playback/recording.js";
 import { groupedBy } from "../../base/units/lists.js";
-import type { Playback } from "./playback.js";
+import type { Period, Playback, PlaybackCause } from "./playback.js";
 
 export type ClusterState = { readonly [Table in keyof States]: TableState<States[Table]> } & {
   readonly playback: Playback;
@@ -38,13 +38,15 @@ export function stateAt(playback: Playback, seconds: number): ClusterState {
     return old?.applied === applied ? old : new TableState(changes, size, applied);
   };
   const pods = tableAt("pods", playback.pods.name.length);
-  const placement = before?.pods === pods ? before.placement : new Placement(playback, pods);
+  const nodes = tableAt("nodes", playback.nodes.name.length);
+  const placement =
+    before?.pods === pods && before.nodes === nodes ? before.placement : new Placement(playback, pods, nodes);
   const state = {
     playback,
     seconds,
     centres: tableAt("centres", playback.centres.length),
     links: tableAt("links", playback.links.length),
-    nodes: tableAt("nodes", playback.nodes.name.length),
+    nodes,
     pods,
     workloads: tableAt("workloads", playback.workloads.length),
     services: tableAt("services", playback.services.length),
@@ -57,6 +59,28 @@ export function stateAt(playback: Playback, seconds: number): ClusterState {
   };
   latestStates.set(playback, state);
   return state;
+}
+
+export function isBound({ phase }: PodState): boolean {
+  return phase !== "gone" && phase !== "pending";
+}
+
+export function podPhase({ pods, nodes, playback }: ClusterState, pod: number): PodPhase {
+  return actualPhase(pods.of(pod), nodes, playback.pods.node[pod] ?? -1);
+}
+
+/** A pod on an isolated node keeps running, but no request reaches it. */
+function actualPhase({ phase }: PodState, nodes: TableState<NodeState>, node: number): PodPhase {
+  return phase === "ready" && nodes.of(node).machine === "isolated" ? "unresponsive" : phase;
+}
+
+/** Returns the cause that fails the most requests at this time. */
+export function mainCause({ causes }: Playback, seconds: number): PlaybackCause | undefined {
+  return causes.find((cause) => isDuring(cause, seconds));
+}
+
+export function isDuring({ from, to }: Period, seconds: number): boolean {
+  return from <= seconds && (to === null || seconds < to);
 }
 
 /** The state of all subjects of a table after its first `applied` changes. */
@@ -87,25 +111,43 @@ export class TableState<State> {
 /** Which pods are on each node, what they request, and which pods have no node. */
 export class Placement {
   readonly pending: readonly PendingGroup[];
+  /** For each workload, the number of pods that are Ready and respond. */
+  readonly serving: Int32Array;
+  /** For each workload, the number of pods that exist and are not Terminating. */
+  readonly active: Int32Array;
+  /** For each node, whether one of its pods has stopped serving without being deleted. */
+  readonly hasFailedPod: Uint8Array;
   readonly #playback: Playback;
-  readonly #podsOn: number[][];
+  readonly #states: TableState<PodState>;
+  /** It is built on first use, because the map of a large cluster does not show single pods. */
+  #podsOn: ReadonlyMap<number, number[]> | undefined;
   /** One entry for each node and resource. */
   readonly #requested: Float64Array;
 
-  constructor(playback: Playback, states: TableState<PodState>) {
+  constructor(playback: Playback, states: TableState<PodState>, nodeStates: TableState<NodeState>) {
     const { pods, nodes, resources, amounts } = playback;
     const width = resources.length;
     const waiting: number[] = [];
     this.#playback = playback;
-    this.#podsOn = nodes.name.map(() => []);
+    this.serving = new Int32Array(playback.workloads.length);
+    this.active = new Int32Array(playback.workloads.length);
+    this.hasFailedPod = new Uint8Array(nodes.name.length);
+    this.#states = states;
     this.#requested = new Float64Array(nodes.name.length * width);
     for (let pod = 0; pod < pods.node.length; pod++) {
-      const { phase } = states.of(pod);
-      if (phase === "pending") waiting.push(pod);
-      if (phase === "pending" || phase === "gone") continue;
       const node = pods.node[pod] as number;
+      const workload = pods.workload[pod] as number;
+      const phase = actualPhase(states.of(pod), nodeStates, node);
+      if (phase === "gone") continue;
+      if (phase !== "terminating") (this.active[workload] as number)++;
+      if (phase === "ready") (this.serving[workload] as number)++;
+      if (phase === "unresponsive" || phase === "notReady") this.hasFailedPod[node] = 1;
+      if (phase === "pending") {
+        waiting.push(pod);
+        continue;
+      }
       const requests = amounts[pods.requests[pod] as number] as readonly number[];
-      this.#podsOn[node]?.push(pod);
+
       for (let resource = 0; resource < width; resource++)
         (this.#requested[node * width + resource] as number) += requests[resource] as number;
     }
@@ -115,7 +157,11 @@ export class Placement {
   }
 
   podsOn(node: number): readonly number[] {
-    return this.#podsOn[node] ?? [];
+    const nodes = this.#playback.pods.node;
+    this.#podsOn ??= groupedBy(nodes.keys(), (pod) =>
+      isBound(this.#states.of(pod)) ? (nodes[pod] ?? -1) : -1,
+    );
+    return this.#podsOn.get(node) ?? [];
   }
 
   requested(node: number, resource: number): number {
@@ -139,7 +185,7 @@ export class Placement {
 }
 
 /** Returns how many of the ascending values are at most `limit`. */
-export function countUpTo(ascending: readonly number[], limit: number): number {
+function countUpTo(ascending: readonly number[], limit: number): number {
   let [from, to] = [0, ascending.length];
   while (from < to) {
     const middle = (from + to) >> 1;

@@ -59,6 +59,12 @@ export function countLooks(state: ClusterState, nodes: readonly number[]): Map<N
   return new Map([...counts].filter(([, count]) => count > 0));
 }
 
+/** Counts the nodes of the cluster that are down, NotReady or cordoned. */
+export function unavailableNodes(state: ClusterState, nodes: readonly number[]): number {
+  const looks = countLooks(state, nodes);
+  return nodes.length - (looks.get("ready") ?? 0) - (looks.get("absent") ?? 0);
+}
+
 export const POD_STATUS: Readonly<Record<PodPhase, Status>> = {
   unresponsive: { text: "marked Ready, but not responding", health: "down" },
   notReady: { text: "not Ready", health: "down" },
@@ -69,20 +75,13 @@ export const POD_STATUS: Readonly<Record<PodPhase, Status>> = {
   gone: { text: "does not exist", health: "unknown" },
 };
 
-/** A pod on an isolated node keeps running, but it responds to nobody. */
-export function podPhase({ pods, nodes, playback }: ClusterState, pod: number): PodPhase {
-  const { phase } = pods.of(pod);
-  const isIsolated = phase === "ready" && nodes.of(playback.pods.node[pod] ?? -1).machine === "isolated";
-  return isIsolated ? "unresponsive" : phase;
-}
-
 export function processStatus(kind: ProcessKind, state: ProcessState): Status {
   const running = kind === "etcdMember" ? "follower" : kind === "apiServer" ? "running" : "standby";
   const statuses: Readonly<Record<ProcessState, Status>> = {
     running: { text: running, health: "ok" },
     leader: { text: "leader", health: "ok" },
     learner: { text: "learner", health: "ok" },
-    cutOff: { text: "cut off from the quorum", health: "degraded" },
+    cutOff: { text: "cut off from other members", health: "degraded" },
     paused: { text: "paused", health: "down" },
     down: { text: "down", health: "down" },
     absent: { text: "removed", health: "unknown" },
@@ -113,7 +112,7 @@ export function etcdStatus({ processes }: Playback, etcd: EtcdState): Status {
 /** `usual` is the link's state without failures. */
 export function linkStatus(link: LinkState, usual: LinkState): Status {
   if (link.cut !== "none") return { text: link.cut === "both" ? "cut" : "cut one way", health: "down" };
-  const loss = link.loss > 0 ? `, ${percentText(link.loss)} loss` : "";
+  const loss = link.loss > usual.loss ? `, ${percentText(link.loss)} loss` : "";
   const isWorse = link.roundTripMs > usual.roundTripMs || link.loss > usual.loss;
   return { text: `${link.roundTripMs} ms${loss}`, health: isWorse ? "degraded" : "ok" };
 }

@@ -74,7 +74,9 @@ export function Inspector(props: InspectorProps) {
         </p>
       )}
       {actions && <div class="inspector-actions no-print">{actions}</div>}
-      {explanation.length > 0 && <p>{explanation.join(" ")}</p>}
+      {explanation.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
       {why}
       {fix ||
         (remedy && (

@@ -54,7 +54,7 @@ export function CentreCard({ map, centre, children }: CentreCardProps) {
             key={item.selection.name}
             map={map}
             class="topology-primary"
-            item={{ ...item, text: "primary" }}
+            item={{ ...item, text: `${item.text} primary` }}
           >
             ★ {item.text} primary
           </Chip>
@@ -106,10 +106,11 @@ export function ControlPlaneRow(props: {
               <Chip
                 key={item.kind + item.selection.name}
                 map={map}
-                item={item}
+                item={{ ...item, text: `${SHORT_NAMES[item.kind]} ${item.text}` }}
                 class={`topology-process topology-${item.state}`}
               >
-                {`${SYMBOLS[item.state]} ${SHORT_NAMES[item.kind]}`.trim()}
+                {item.state === "leader" && "★"}
+                {SHORT_NAMES[item.kind]}
               </Chip>
             ),
         )}

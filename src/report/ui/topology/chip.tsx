@@ -1,3 +1,4 @@
+/** The button from which all selectable parts of the map, except the nodes, are made. */
 import type { ComponentChildren, CSSProperties } from "preact";
 import type { MapItem } from "../../playback/map-data.js";
 import { isSame, type Selection, selectionText } from "../../playback/selection.js";
@@ -16,7 +17,7 @@ interface ChipProps {
   readonly item: MapItem;
   readonly class?: string;
   readonly style?: CSSProperties;
-  /** The default is the health's icon and the item's text. */
+  /** The default is the health's icon and the item's text. For voice control, the item's text must contain these words. */
   readonly children?: ComponentChildren;
 }
 

@@ -4,6 +4,7 @@
  * A large node shows its pods and a bar for each resource. A small one is a single square that is filled from the
  * bottom as far as its fullest resource. At either size, an unhealthy node differs in shape as well as in colour.
  */
+
 import {
   BAR_STEP,
   cellOrigin,
@@ -18,7 +19,8 @@ import {
 import type { Playback } from "../../playback/playback.js";
 import { shownResources } from "../../playback/resources.js";
 import type { ClusterState } from "../../playback/state.js";
-import { NODE_LOOKS, type NodeLook, nodeLook, POD_STATUS, podPhase } from "../../playback/status.js";
+import { podPhase } from "../../playback/state.js";
+import { NODE_LOOKS, type NodeLook, nodeLook, POD_STATUS } from "../../playback/status.js";
 import type { Palette } from "./palette.js";
 
 /** A number is the index of the resource whose utilisation is shown. */
@@ -79,28 +81,42 @@ export class NodePainter {
   #smallNode(node: number, look: NodeLook, at: Point): void {
     const { state, colouring, isPodSelected } = this.#scene;
     const [colours, size] = [this.#colours, this.#size];
-    const pods = state.placement.podsOn(node);
     const { health } = NODE_LOOKS[look];
-    this.#pen.globalAlpha = isPodSelected === undefined || pods.some(isPodSelected) ? 1 : 0.2;
-    if (look === "stale" || look === "notReady") this.#box(at, size, size, colours[`${health}-fill`]);
-    else if (look !== "ready") {
+    if (look !== "ready") {
       this.#box(at, size, size, colours[`${health}-fill`]);
-      if (size >= 3) this.#box({ x: at.x + 1, y: at.y + 1 }, size - 2, size - 2, colours[`${health}-soft`]);
-    } else if (typeof colouring === "number") this.#shade(node, colouring, at);
-    else if (colouring === "workload") {
-      this.#box(at, size, size, colours["unknown-soft"]);
-      this.#podBand(pods, at, size, size);
-    } else {
-      const height = size * Math.min(1, this.#fullest(node));
-      const isAiling = pods.some((pod) => POD_STATUS[state.pods.of(pod).phase].health === "down");
-      this.#pen.globalAlpha *= 0.3;
-      this.#box(at, size, size, colours["ok-fill"]);
-      this.#pen.globalAlpha /= 0.3;
+      const isHollow = size >= 3 && (look === "lost" || look === "cordoned");
+      if (isHollow) this.#box({ x: at.x + 1, y: at.y + 1 }, size - 2, size - 2, colours.surface);
+      if (size >= 8) this.#mark(look, at);
+    } else if (isPodSelected !== undefined)
+      this.#box(
+        at,
+        size,
+        size,
+        state.placement.podsOn(node).some(isPodSelected) ? colours.accent : colours.border,
+      );
+    else if (typeof colouring === "number") this.#shade(node, colouring, at);
+    else if (colouring === "workload") this.#box(at, size, size, this.#mainWorkloadColour(node));
+    else {
+      const height = Math.round(size * Math.min(1, this.#fullest(node)));
+      this.#box(at, size, size - height, colours["ok-pale"]);
       this.#box({ x: at.x, y: at.y + size - height }, size, height, colours["ok-fill"]);
-      if (isAiling) this.#box(at, Math.ceil(size / 2), Math.ceil(size / 2), colours["down-fill"]);
+      if (state.placement.hasFailedPod[node] === 1)
+        this.#box(at, Math.ceil(size / 2), Math.ceil(size / 2), colours["down-fill"]);
     }
-    if (size >= 8) this.#mark(look, at);
-    this.#pen.globalAlpha = 1;
+  }
+
+  /** Returns the colour of the workload that has the most pods on the node. */
+  #mainWorkloadColour(node: number): string {
+    const { playback, placement } = this.#scene.state;
+    const workloads = placement.podsOn(node).map((pod) => playback.pods.workload[pod] ?? -1);
+    let [main, most] = [-1, 0];
+    for (const workload of this.#workloadColours.keys()) {
+      const count = workloads.reduce((sum, one) => (one === workload ? sum + 1 : sum), 0);
+      if (count > most) [main, most] = [workload, count];
+    }
+    return (
+      this.#workloadColours.get(main) ?? this.#colours[workloads.length === 0 ? "border" : "unknown-fill"]
+    );
   }
 
   #largeNode(node: number, look: NodeLook, at: Point, interior: NodeInterior): void {
@@ -116,7 +132,7 @@ export class NodePainter {
     this.#outline(at, border, look === "ready" ? 1 : 1.5, look === "stale" ? [3, 2] : []);
     if (typeof colouring === "number" && look === "ready") this.#percentage(node, colouring, at);
     else {
-      if (interior.nameHeight > 0) this.#name(state.playback.nodes.name[node] ?? "", at, interior);
+      if (interior.nameHeight > 0) this.#name(node, at, interior);
       this.#pods(state.placement.podsOn(node), at, interior);
       this.#bars(node, at, interior);
     }
@@ -203,13 +219,16 @@ export class NodePainter {
   }
 
   /** Names in one centre differ at their end, so a long name loses its first parts. */
-  #name(name: string, at: Point, { padding, podsWidth }: NodeInterior): void {
+  #name(node: number, at: Point, { padding, podsWidth }: NodeInterior): void {
     const pen = this.#pen;
     pen.font = "10px system-ui, sans-serif";
     pen.textAlign = "left";
     pen.textBaseline = "top";
     pen.fillStyle = this.#colours.muted;
-    let text = name.replace(/\..*/, "");
+    const { nodes, centres } = this.#scene.state.playback;
+    const prefix = `${centres[nodes.centre[node] ?? -1]?.name}-`;
+    const name = nodes.name[node] ?? "";
+    let text = name.slice(name.startsWith(prefix) ? prefix.length : 0).replace(/\..*/, "");
     while (text.length > 1 && pen.measureText(text).width > podsWidth)
       text = text.replace(/^(?:[^-]*-|.)/, "");
     pen.fillText(text, at.x + padding, at.y + padding);

@@ -6,60 +6,60 @@ import { nameText } from "../../words.js";
 import { Chip, type MapContext } from "./chip.js";
 import type { Colouring } from "./draw-nodes.js";
 
-const LOOKS = ["stale", "lost", "cordoned"] as const;
+interface LegendProps {
+  readonly map: MapContext;
+  readonly colouring: Colouring;
+  /** Whether the nodes are large enough to show their pods. */
+  readonly showsPods: boolean;
+}
 
-export function Legend({ map, colouring }: { readonly map: MapContext; readonly colouring: Colouring }) {
+export function Legend({ map, colouring, showsPods }: LegendProps) {
   const { playback } = map.state;
-  if (colouring === "workload") {
-    const coloured = colouredWorkloads(playback);
-    return (
-      <div class="topology-legend">
-        {coloured.map((workload, rank) => {
-          const name = playback.workloads[workload] ?? "";
-          return (
-            <Chip
-              key={name}
-              map={map}
-              class="topology-key"
-              item={{ selection: { kind: "workload", name }, text: "", health: "ok" }}
-            >
-              <i class="topology-key-pod" style={{ "--colour": `var(--series-${rank + 1})` }} />
-              {nameText(name)}
-            </Chip>
-          );
-        })}
-        {playback.workloads.length > coloured.length && <Key shape="pod">others</Key>}
-      </div>
-    );
-  }
-  const resources = shownResources(playback);
+  const resources = shownResources(playback)
+    .slice(0, 3)
+    .map(({ label }) => label);
   return (
-    <div class="topology-legend">
-      {colouring === "health" ? (
+    <div class="topology-legend" data-small={!showsPods}>
+      {colouring === "workload" && <WorkloadKeys map={map} />}
+      {typeof colouring === "number" && <Key shape="ramp">0 to 100 % requested</Key>}
+      {colouring === "health" && !showsPods && <Key shape="filled">node, filled by requests</Key>}
+      {colouring === "health" && showsPods && (
         <>
           <Key shape="serving">pod</Key>
           <Key shape="idle">not serving</Key>
-          {resources.length > 0 && (
-            <Key shape="bar">{`${resources
-              .slice(0, 3)
-              .map(({ label }) => label)
-              .join(", ")} requested`}</Key>
-          )}
+          {resources.length > 0 && <Key shape="bar">{`${resources.join(", ")} requested`}</Key>}
         </>
-      ) : (
-        <Key shape="ramp">0 to 100 % requested</Key>
       )}
-      {playback.controlPlane !== "ideal" && (
+      {colouring !== "workload" && playback.controlPlane !== "ideal" && (
         <>
-          {LOOKS.map((look) => (
-            <Key key={look} shape={look}>
-              {look === "lost" ? "NotReady" : NODE_LOOKS[look].text}
-            </Key>
-          ))}
+          <Key shape="stale">{NODE_LOOKS.stale.text}</Key>
+          <Key shape="lost">NotReady</Key>
+          <Key shape="cordoned">{NODE_LOOKS.cordoned.text}</Key>
           <span class="topology-key">★ leader</span>
         </>
       )}
     </div>
+  );
+}
+
+function WorkloadKeys({ map }: { readonly map: MapContext }) {
+  const { workloads } = map.state.playback;
+  const coloured = colouredWorkloads(map.state.playback).map((workload) => workloads[workload] ?? "");
+  return (
+    <>
+      {coloured.map((name, rank) => (
+        <Chip
+          key={name}
+          map={map}
+          class="topology-key"
+          item={{ selection: { kind: "workload", name }, text: "", health: "ok" }}
+        >
+          <i class="topology-key-pod" style={{ "--colour": `var(--series-${rank + 1})` }} />
+          {nameText(name)}
+        </Chip>
+      ))}
+      {workloads.length > coloured.length && <Key shape="pod">others</Key>}
+    </>
   );
 }
 

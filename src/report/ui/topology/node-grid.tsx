@@ -1,8 +1,17 @@
 /** The nodes of one centre. They are drawn on a canvas, which acts as a list box for the keyboard and screen readers. */
+
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { cellAt, cellOrigin, type GridLayout, gridLayout, type Point } from "../../playback/node-layout.js";
+import {
+  cellAt,
+  cellOrigin,
+  DETAILED_SIZE_MIN,
+  type GridLayout,
+  gridLayout,
+  type Point,
+} from "../../playback/node-layout.js";
 import { type Selection, selectionText } from "../../playback/selection.js";
-import { nodeStatus, POD_STATUS, podPhase } from "../../playback/status.js";
+import { podPhase } from "../../playback/state.js";
+import { nodeStatus, POD_STATUS } from "../../playback/status.js";
 import { countText } from "../../words.js";
 import { Tooltip } from "../common/controls.js";
 import { useSize } from "../common/use-size.js";
@@ -15,6 +24,8 @@ export interface NodeGridProps extends Omit<Scene, "layout"> {
   readonly mostNodes: number;
   /** Whether the grid takes the height that its nodes need. Otherwise it fills the height that it is given. */
   readonly isStacked: boolean;
+  /** Reports whether the nodes are large enough to show their pods. */
+  readonly onShowsPods: (showsPods: boolean) => void;
   readonly selection: Selection | undefined;
   readonly onSelect: (selection: Selection | undefined) => void;
 }
@@ -22,13 +33,20 @@ export interface NodeGridProps extends Omit<Scene, "layout"> {
 /** The canvas extends this far beyond the nodes, for the frame of a selected one. */
 const MARGIN = 2;
 const STACKED_HEIGHT_MAX = 150;
+const STACKED_STEP_MAX = 44;
 /** A smaller pod is too hard to aim at, so a click on it selects its node. */
 const CLICKABLE_POD_SIZE_MIN = 6;
 
 export function NodeGrid(props: NodeGridProps) {
   const { state, nodes, centre, mostNodes, isStacked, selection, onSelect } = props;
   const [box, { width, height }] = useSize();
-  const layout = gridLayout(mostNodes, width, isStacked ? STACKED_HEIGHT_MAX : height);
+  const layout = isStacked
+    ? gridLayout(mostNodes, width, STACKED_HEIGHT_MAX, STACKED_STEP_MAX)
+    : gridLayout(mostNodes, width, height);
+  const showsPods = layout.size >= DETAILED_SIZE_MIN;
+  useLayoutEffect(() => {
+    if (width > 0) props.onShowsPods(showsPods);
+  }, [showsPods, width > 0]);
   const usedHeight = width === 0 ? 0 : Math.ceil(Math.ceil(nodes.length / layout.columns) * layout.step);
   const scene = { ...props, layout };
   const canvas = usePainting(scene, width, usedHeight);
@@ -70,7 +88,7 @@ export function NodeGrid(props: NodeGridProps) {
           aria-posinset={Math.max(0, active) + 1}
           aria-setsize={nodes.length}
         >
-          {nodeHit(scene, nodes[Math.max(0, active)] ?? -1).text}
+          {active < 0 ? names[nodes[0] ?? -1] : nodeHit(scene, nodes[active] ?? -1).text}
         </div>
       </canvas>
       {pointer && hovered && <Tooltip {...pointer.client}>{hovered.text}</Tooltip>}

@@ -3,7 +3,7 @@
 const HEALTH_TOKENS = (["ok", "degraded", "down", "unknown"] as const).flatMap(
   (health) => [health, `${health}-fill`, `${health}-soft`] as const,
 );
-const OTHER_TOKENS = ["surface", "border", "border-strong", "text", "muted", "accent"] as const;
+const OTHER_TOKENS = ["ok-pale", "surface", "border", "border-strong", "text", "muted", "accent"] as const;
 
 type Token = (typeof HEALTH_TOKENS)[number] | (typeof OTHER_TOKENS)[number];
 
@@ -17,6 +17,7 @@ export function currentPalette(): Palette {
   const known = palettes.get(key);
   if (known !== undefined) return known;
   const probe = document.body.appendChild(document.createElement("span"));
+  probe.className = "topology";
   const resolved = (token: string): string => {
     probe.style.color = `var(--${token})`;
     return getComputedStyle(probe).color;

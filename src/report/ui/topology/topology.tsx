@@ -43,9 +43,10 @@ const PENDING_GROUPS_SHOWN = 3;
 
 export function Topology({ playback, seconds, selection, onSelect }: TopologyProps) {
   const [root, { width }] = useSize();
-  const [chosen, setColouring] = useState<Colouring>("health");
+  const [chosen, setColouring] = useState<Colouring>();
+  const [showsPods, setShowsPods] = useState(true);
   const options = colourings(playback);
-  const colouring = options.some(({ value }) => value === chosen) ? chosen : "health";
+  const colouring = options.find(({ value }) => value === chosen)?.value ?? defaultColouring(playback);
   const highlight = useMemo(
     () => highlightOf(playback, selection),
     [playback, selection?.kind, selection?.name],
@@ -64,6 +65,7 @@ export function Topology({ playback, seconds, selection, onSelect }: TopologyPro
         {...{ colouring, mostNodes, isStacked }}
         centre={centre.name}
         nodes={centre.nodes}
+        onShowsPods={setShowsPods}
       />
     </CentreCard>
   );
@@ -102,12 +104,17 @@ export function Topology({ playback, seconds, selection, onSelect }: TopologyPro
           <Arrangement map={map} centres={centres} card={card} />
           <footer>
             <Pending map={map} />
-            <Legend map={map} colouring={colouring} />
+            <Legend map={map} colouring={colouring} showsPods={showsPods} />
           </footer>
         </>
       )}
     </div>
   );
+}
+
+/** Nothing fails with an ideal control plane, so such a scenario is about how full the nodes are. */
+function defaultColouring(playback: Playback): Colouring {
+  return (playback.controlPlane === "ideal" ? shownResources(playback)[0]?.index : undefined) ?? "health";
 }
 
 function colourings(playback: Playback): { readonly value: Colouring; readonly label: string }[] {
@@ -183,12 +190,11 @@ function Pending({ map }: { readonly map: MapContext }) {
           map={map}
           item={{
             selection: { kind: "pending", name: reason },
-            text: `${pods.length} with ${reason}`,
+            text: `${pods.length} ${shortReason(reason)}`,
             health: "degraded",
           }}
         >
-          <strong>{pods.length}</strong>
-          <span>{shortReason(reason)}</span>
+          <strong>{pods.length}</strong> <span>{shortReason(reason)}</span>
         </Chip>
       ))}
       {further > 0 && (
