@@ -17,8 +17,8 @@ const NOISE = {
   seconds: { factor: 1.25, margin: 15 },
   /** The count also depends on how many of the pods shared the failed zone or node. */
   requests: { factor: 1.5, margin: 150 },
-  /** The fraction of a few dozen sampled placements. */
-  likelihood: { factor: 1, margin: 0.3 },
+  /** About three standard errors of the difference between two fractions of 100 sampled placements. */
+  likelihood: { factor: 1, margin: 0.2 },
 } as const;
 
 const NO_HARM: BaselineOutcome["figures"] = {

@@ -31,7 +31,7 @@ export interface CheckManifestsOptions
   readonly fix?: boolean;
   readonly strict?: boolean;
   readonly onWarning?: Warn;
-  /** Called when `fix` has edited the files, with the findings whose fixes were applied. */
+  /** With `fix`, called with the edited files and the findings whose fixes were applied. */
   readonly onEdited?: (files: readonly string[], findings: readonly Finding[]) => void;
 }
 
@@ -57,16 +57,13 @@ export async function checkManifests(
     reported.add(line);
   };
   let checked = await checkOnce(paths, { ...options, out, onWarning: warnOnce });
-  const { files: edited, problems } = fix
-    ? applyEdits(checked.input, checked.edits)
-    : { files: [], problems: [] };
-  if (edited.length > 0) {
+  const { files: edited = [], problems = [] } = fix ? applyEdits(checked.input, checked.edits) : {};
+  if (fix && problems.length === 0)
     options.onEdited?.(
       edited,
       checked.review.findings.filter((finding) => finding.fix?.patch),
     );
-    checked = await checkOnce(paths, { ...options, out, onWarning: warnOnce });
-  }
+  if (edited.length > 0) checked = await checkOnce(paths, { ...options, out, onWarning: warnOnce });
   const { review } = checked;
   for (const line of review.warnings) warnOnce(line);
   const { files, writeErrors } = writeCheckFolder(out, review, checked.files);

@@ -38,7 +38,7 @@ export function checkMarkdown(review: CheckReview, details = false): string {
     ),
     list(
       "Accepted",
-      review.accepted.map(({ title, accepted }) => `${title}: ${accepted.reason}`),
+      review.accepted.map(({ title, accepted }) => `${title}. Reason: ${accepted.reason}`),
     ),
     list("Not checked", uncheckedTexts(review, max)),
     list("Warnings about the input", review.warnings),

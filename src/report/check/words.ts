@@ -62,8 +62,7 @@ function findingsAnswer({ findings, accepted, services }: CheckReview): string {
     return `No critical finding or warning for ${total}${others}`;
   }
   const affected = affectedServices(shown, services).length;
-  if (affected === 0)
-    return `${severityCounts(shown)}; no Service loses requests to ${shown.length === 1 ? "it" : "them"}`;
+  if (affected === 0) return `The check found ${severityCounts(shown)}`;
   return `${severityCounts(shown)} ${shown.length === 1 ? "affects" : "affect"} ${affected} of ${total}`;
 }
 
@@ -171,7 +170,7 @@ export function costText({ cost: { cpuCores, memoryBytes, nodes } }: Fix): strin
     milliCores > 0 && `${milliCores % 1_000 === 0 ? milliCores / 1_000 : `${milliCores}m`} CPU`,
     mebibytes > 0 && `${mebibytes % 1_024 === 0 ? `${mebibytes / 1_024}Gi` : `${mebibytes}Mi`} of memory`,
   ].filter((part) => part !== false);
-  return parts.length === 0 ? "Requests no more resources." : `Needs ${listText(parts)}.`;
+  return parts.length === 0 ? "Needs no additional resources." : `Needs ${listText(parts)}.`;
 }
 
 export function locationText({ file, line }: Pick<Location, "file"> & Partial<Location>): string {

@@ -20,7 +20,7 @@ import {
 } from "../check/words.js";
 import type { Status } from "../summary/types.js";
 import { listText } from "../words.js";
-import { joinedSections, type Line, labelledLines, type Style, styledLines } from "./styles.js";
+import { joinedSections, type Line, labelledLines, type Span, type Style, styledLines } from "./styles.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
 const SEVERITY_STYLES: Readonly<Record<Severity, Style>> = {
@@ -38,6 +38,11 @@ const STATUS_STYLES: Readonly<Record<Status, Style>> = {
 /** The width of the column that holds the severity and the labels of a finding. */
 const LABEL_WIDTH = 10;
 const LIST_MAX = 5;
+/** The groups share this many entries for their similar findings, but each gets at least `SIMILAR_MIN`. */
+const SIMILAR_TOTAL = 15;
+const SIMILAR_MIN = 3;
+/** Each recognised application adds an assumption, so only a large cluster has more. */
+const ASSUMPTIONS_MAX = 20;
 
 export interface CheckTextOptions {
   readonly width: number;
@@ -63,9 +68,11 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
     max: details ? Number.POSITIVE_INFINITY : LIST_MAX,
   };
   const { main, brief } = groupFindings(review, details);
+  const grouped = main.filter((group) => group.length > 1).length;
+  const similarMax = Math.max(SIMILAR_MIN, Math.floor(SIMILAR_TOTAL / grouped));
   return joinedSections([
     verdictLines(review, layout),
-    ...main.map((group) => groupLines(group, layout)),
+    ...main.map((group) => groupLines(group, similarMax, layout)),
     briefLines(brief, review.baseline !== undefined, layout),
     ...otherSections(review, layout),
     [
@@ -80,6 +87,7 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
 
 /** Says what `--fix` has changed. The result of the second check follows these lines. */
 export function editedLines(files: readonly string[], findings: readonly Finding[], width: number): Line[] {
+  if (files.length === 0) return ["No file was edited, because no finding has a fix in the manifests.", ""];
   const changes = findings.flatMap(({ fix }) =>
     fix === undefined ? [] : [`${locationText(fix)}: ${fix.summary}. ${fix.caveat ?? ""}`],
   );
@@ -95,10 +103,10 @@ function verdictLines(review: CheckReview, { width }: Layout): Line[] {
   ];
 }
 
-function groupLines([first, ...similar]: FindingGroup, layout: Layout): Line[] {
+function groupLines([first, ...similar]: FindingGroup, similarMax: number, layout: Layout): Line[] {
   const { width, details, max } = layout;
-  const factLines = ({ label, text }: Fact): Line[] =>
-    labelledLines({ text: `  ${label}`.padEnd(LABEL_WIDTH), style: "dim" }, { text }, width);
+  const labelOf = (label: string): Span => ({ text: `  ${label}`.padEnd(LABEL_WIDTH), style: "dim" });
+  const factLines = ({ label, text }: Fact): Line[] => labelledLines(labelOf(label), { text }, width);
   const similarTexts = similar.map((finding) => `${titleOf(finding)} (${locationText(finding)})`);
   return [
     ...labelledLines(severityLabel(first.severity), { text: titleOf(first), style: "bold" }, width),
@@ -110,9 +118,9 @@ function groupLines([first, ...similar]: FindingGroup, layout: Layout): Line[] {
           ...commandLines(first.replay, width - 2).map((line) => `  ${line}`),
         ]
       : []),
-    ...shortened(similarTexts, max).flatMap((text, index) =>
-      factLines({ label: index === 0 ? "Similar" : "", text }),
-    ),
+    ...shortened(similarTexts, similarMax)
+      .flatMap((text) => wrapped(text, width - LABEL_WIDTH, "  "))
+      .map((text, index) => [labelOf(index === 0 ? "Similar" : ""), { text }]),
   ];
 }
 
@@ -145,14 +153,17 @@ function otherSections(review: CheckReview, { width, max }: Layout): Line[][] {
       max,
     );
   const accepted = review.accepted.map(
-    ({ title, accepted }) => `${title}: ${accepted.reason} (${locationText(accepted)})`,
+    ({ title, accepted }) => `${title}. Reason: ${accepted.reason} (${locationText(accepted)})`,
   );
   return [
     list("Fixed since the baseline:", titles(fixed), "good"),
     list("In the baseline, for Services that are gone or were not checked:", titles(notRechecked)),
     list("Accepted:", shortened(accepted, max)),
     list("Not checked:", uncheckedTexts(review, max), "warning"),
-    list("Assumed (seatrial.yaml can change this):", assumptionTexts(review)),
+    list(
+      "Assumed (seatrial.yaml can change this):",
+      shortened(assumptionTexts(review), Math.max(max, ASSUMPTIONS_MAX)),
+    ),
   ];
 }
 

@@ -1,8 +1,9 @@
-import { cpSync, mkdirSync } from "node:fs";
+import { chmodSync, cpSync, lstatSync, mkdirSync, renameSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CheckReview } from "../../../src/base/check/review.js";
+import { configText } from "../../report/check/results.js";
 import { deployment, ROOT, Workspace } from "./harness.js";
 
 let workspace: Workspace;
@@ -28,6 +29,44 @@ async function check(...args: string[]) {
 }
 
 describe("seatrial check", () => {
+  it("fails on a critical finding, and with --fix repairs all but the accepted one", async () => {
+    workspace.write(
+      "k8s/seatrial.yaml",
+      configText("  accepted: [{ rule: drain-blocked, subject: '*', reason: No drains. }]"),
+    );
+    renameSync(pathOf("k8s/cart.yaml"), pathOf(".cart.yaml"));
+    symlinkSync("../.cart.yaml", pathOf("k8s/cart.yaml"));
+    chmodSync(pathOf(".cart.yaml"), 0o640);
+    const frontend = workspace.read("k8s/frontend.yaml");
+    // The results are inside the checked folder, where the second check must not read them as manifests.
+    const before = await check("k8s", "--out", "k8s/out");
+    expect(before).toMatchObject({
+      code: 1,
+      findings: [{ rule: "single-replica", file: "k8s/cart.yaml", line: 7, fix: { resolves: true } }],
+      accepted: [{ rule: "drain-blocked" }],
+    });
+    expect(workspace.read("k8s/out/findings.json")).toBe(before.stdout);
+    workspace.write("k8s/out/notes.txt", "mine");
+
+    const after = await check("k8s", "--out", "k8s/out", "--fix", "--baseline", "k8s/out/findings.json");
+    expect(after).toMatchObject({
+      code: 0,
+      findings: [],
+      baseline: { fixed: [{ subject: "service/shop/cart" }] },
+    });
+    expect(after.stderr).toContain("Edited k8s/cart.yaml");
+    expect(workspace.read(".cart.yaml")).toContain("replicas: 2");
+    expect([
+      lstatSync(pathOf("k8s/cart.yaml")).isSymbolicLink(),
+      statSync(pathOf(".cart.yaml")).mode & 0o777,
+    ]).toEqual([true, 0o640]);
+    expect(workspace.read("k8s/frontend.yaml")).toBe(frontend);
+    expect(
+      before.files.filter((file) => workspace.has(`k8s/out/${file}`) !== after.files.includes(file)),
+    ).toEqual([]);
+    expect([workspace.has("k8s/out/fixes"), workspace.has("k8s/out/notes.txt")]).toEqual([false, true]);
+  });
+
   it("passes known findings from standard input, and fails when replicas are pinned to one zone", async () => {
     const baseline = await check("--no-fixes", "--fail-on", "never");
     expect(baseline).toMatchObject({
