@@ -120,7 +120,7 @@ describe("the report on an etcd study", () => {
   it("says so if a run has more changes than it keeps", () => {
     const spec = `  replications: 1
   etcd: { heartbeatInterval: 1ms, electionTimeout: 10ms, preVote: false }
-  clients: [{ name: writer, centre: a, pause: 1s }]
+  clients: [{ name: writer, centre: a, pause: 400ms }]
   events: [{ name: cut, kind: isolate, scope: { member: c-0 }, at: 0s }, { name: crash, kind: crash, scope: { member: b-0 }, at: 0s }]
 `;
     const {
