@@ -4,7 +4,7 @@ import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { lowerCased } from "../summary/spread.js";
-import { estimateLines, meanText, spreadNote } from "./chart-text.js";
+import { estimateLines, meanText, NO_VALUE, spreadNote } from "./chart-text.js";
 import type { HeatCell, HeatMapData } from "./chart-types.js";
 import { estimateOf } from "./estimate.js";
 import { type EtcdResults, etcdDirection, etcdMetricTitle } from "./etcd-results.js";
@@ -56,9 +56,12 @@ export function etcdMatrix(
   };
   const cellOf = (variant: number): HeatCell | null => {
     const row = results.row(variant, primary);
+    const other = secondary && results.row(variant, secondary);
+    // A variant that never recovers has no lost writes, for example, and only the second metric says why.
+    if (row === undefined && other !== undefined)
+      return { text: NO_VALUE, note: otherText(other), health: other.censored > 0 ? "down" : "unknown" };
     if (row === undefined) return null;
     const estimate = estimateOf(row);
-    const other = secondary && results.row(variant, secondary);
     const misses = missed.get(cells[variant]?.name) ?? [];
     const fraction = high > low ? ((row.mean ?? high) - low) / (high - low) : 0;
     return {

@@ -140,11 +140,11 @@ function marksOf({ elections, occurrences }: EtcdReplication): Mark[] {
   const byEvent = groupedBy(occurrences, ({ event }) => event);
   const events = occurrences.map(({ event, kind, target, atUs, refusal }): Mark => {
     const isLabelled = kind !== "backup" && (byEvent.get(event)?.length ?? 0) <= LABELLED_MAX;
-    const what = kind in FAULTS ? `${FAULTS[kind]} of ${target}` : `${kind} ${target}`;
+    const what = kind in FAULTS ? `${FAULTS[kind]} of ${target}` : `${kind} ${target} (${event})`;
     return {
       at: atUs / SECOND,
       kind: !isLabelled ? "event" : kind in FAULTS ? "failure" : "repair",
-      text: `${what}${refusal === "" ? "" : `, refused: ${refusal}`} (${event})`,
+      text: `${what}${refusal === "" ? "" : `, refused: ${refusal}`}`,
     };
   });
   const elected = elections.map(
