@@ -15,18 +15,32 @@ const shims = join(root, "src/app/web/shims");
 
 /** Patterns of import paths, each with the shim that replaces the module. */
 const SHIMS = [
-  [/^node:fs$/, "fs.ts"],
   [/^node:path$/, "path.ts"],
-  [/^node:util$/, "util.ts"],
+  [/^node:(?:crypto|url|util|v8)$/, "node.ts"],
+  [/\/(?:package-files|base\/version)\.js$/, "package.ts"],
   [/\/policies\/load\.js$/, "policies.ts"],
   [/\/pool\.js$/, "pool.ts"],
   [/\/lazy-dependencies\.js$/, "lazy-dependencies.ts"],
 ];
 
+/** Modules that write results are in the bundle too. They may import any function of node:fs, but never call it there. */
+const FS_MODULE = `export * from "./fs.ts";
+export { ${Object.keys(await import("node:fs"))
+  .filter((name) => /^[a-z]+[A-Z]/.test(name) && name !== "existsSync" && name !== "statSync")
+  .map((name) => `unavailable as ${name}`)} } from "./unavailable.ts";`;
+
 const withShims = {
   name: "shims",
-  setup({ onResolve }) {
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:fs$/ }, ({ path }) => ({ path, namespace: "fs" }));
+    onLoad({ filter: /^/, namespace: "fs" }, () => ({ contents: FS_MODULE, resolveDir: shims }));
     for (const [filter, file] of SHIMS) onResolve({ filter }, () => ({ path: join(shims, file) }));
+    // Two modules are called files.ts, so this one is identified by its whole path.
+    onResolve({ filter: /\/files\.js$/ }, ({ path, resolveDir }) =>
+      join(resolveDir, path) === join(root, "src/analysis/input/files.js")
+        ? { path: join(shims, "user-files.ts") }
+        : undefined,
+    );
   },
 };
 
@@ -58,19 +72,23 @@ function deflatedTimeZones() {
   return Buffer.from(deflateSync(strToU8(JSON.stringify({ zones, links })), { level: 9 })).toString("base64");
 }
 
+const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const [engine, page] = await Promise.all([
   // Without this setting zod probes for `eval`, which the page's Content-Security-Policy forbids.
   bundled("src/app/web/engine.ts", {
     plugins: [withShims],
-    define: { DEFLATED_TIME_ZONES: JSON.stringify(deflatedTimeZones()) },
+    alias: { "csv-stringify/sync": "csv-stringify/browser/esm/sync" },
+    define: {
+      DEFLATED_TIME_ZONES: JSON.stringify(deflatedTimeZones()),
+      PACKAGE_VERSION: JSON.stringify(version),
+    },
     banner: { js: "globalThis.__zod_globalConfig = { jitless: true };" },
   }),
-  pageScript("src/app/web/page/main.ts"),
+  pageScript("src/app/web/page/main.tsx"),
 ]);
 const scenarios = filesBelow("")
   .sort()
   .map((path) => ({ path, text: readFileSync(join(root, "scenarios", path), "utf8") }));
-const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 // This Content-Security-Policy forbids the page to make network requests, whatever the loaded files contain.
 const rules =
   "default-src 'none'; script-src 'unsafe-inline' blob:; worker-src blob:; style-src 'unsafe-inline'; img-src data:";
@@ -87,8 +105,8 @@ writeFileSync(
 <title>Seatrial</title>
 </head>
 <body data-version="${version}">
-<noscript>This page is a program: it needs JavaScript, and sends nothing anywhere.</noscript>
-<main></main>
+<noscript>This page runs the simulator in your browser, so it needs JavaScript. It makes no network requests.</noscript>
+<div id="app"></div>
 ${data("engine", engine)}${data("scenarios", scenarios)}<script>${page.replaceAll("</script", "<\\/script")}</script>
 </body>
 </html>

@@ -11,7 +11,7 @@ import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
 import { QUESTION, scenarioText } from "../../scenario/init/text.js";
 import { type RunnerOptions, runPlan } from "../runner/runner.js";
 import { type CheckedCluster, describeCluster, fieldsAt, SETTINGS_FILE } from "./cluster.js";
-import { mergeSymptoms, missedObjectives, worstOfEachKind } from "./findings.js";
+import { compareHarm, mergeSymptoms, missedObjectives, worstOfEachKind } from "./findings.js";
 import { groupsOf } from "./groups.js";
 import { jobsOf, type PendingJob } from "./jobs.js";
 import type { Observation, TrialResults } from "./trials/types.js";
@@ -56,6 +56,18 @@ export function createAssessor(options: AssessorOptions): Assess {
       findings: replays.map(({ finding }) => finding),
       outcomes: outcomesOf(observations),
       replayFiles: () => replayFiles(replays),
+      repeatTrials: (earlier) => {
+        const repeated = earlier.flatMap((finding) => {
+          const remaining = merged.find((one) => one.finding.id === finding.id);
+          const fields = (remaining?.main ?? worstRepetition(finding, observations))?.replay;
+          const job = fields && jobByReplay.get(fields);
+          if (fields === undefined || job === undefined) return [];
+          const scenario = `fixed-trials/${folderOf(job, finding.id)}/${fileNameOf(finding.id, job)}.yaml`;
+          return [{ finding: { ...finding, scenario }, job, fields }];
+        });
+        const scenarios = Object.fromEntries(repeated.map(({ finding }) => [finding.id, finding.scenario]));
+        return { scenarios, files: replayFiles(repeated, "after the fix, is it still true") };
+      },
     };
   };
 }
@@ -91,7 +103,7 @@ function coverageOf(
   { name, settings }: CheckInput,
   cluster: CheckedCluster,
   results: readonly TrialResults[],
-): Omit<Assessment, "findings" | "outcomes" | "replayFiles"> {
+): Omit<Assessment, "findings" | "outcomes" | "replayFiles" | "repeatTrials"> {
   const { model, facts, knowsNodes } = cluster;
   const zones = facts.zones.length > 1 ? facts.zones.length : 0;
   const nodes =
@@ -157,6 +169,16 @@ function outcomesOf(observations: readonly Observation[]): Assessment["outcomes"
   );
 }
 
+/** The trial of the finding's kind that does the most harm to its workloads. */
+function worstRepetition(
+  { trial, workloads }: Finding,
+  observations: readonly Observation[],
+): Observation | undefined {
+  return observations
+    .filter((one) => one.trial.kind === trial.kind && one.involved.some((name) => workloads.includes(name)))
+    .sort(compareHarm)[0];
+}
+
 /** The scenarios of a whole cluster share one folder, because their manifests are large. */
 function folderOf(job: PendingJob, id: string): string {
   return job.parts > 1 ? "cluster" : pathName(id);
@@ -173,13 +195,14 @@ function pathName(id: string): string {
 
 function replayFiles(
   replays: readonly { readonly finding: Finding; readonly job: PendingJob; readonly fields: Fields }[],
+  question = "is it true",
 ): TextFile[] {
   return [...groupedBy(replays, ({ job }) => job)].flatMap(([pending, own]) => {
     const job = pending.job();
     const folders = new Set(own.map(({ finding }) => finding.scenario.replace(/\/[^/]+$/, "")));
     const scenarios = own.map(({ finding, fields }) => {
       const comments = {
-        [QUESTION]: `is it true that ${finding.title}?`,
+        [QUESTION]: `${question} that ${finding.title}?`,
         "workload.manifests": `a copy of the objects that matter, in ${MANIFESTS_FOLDER}/`,
       };
       const draft = combined([{ spec: { replications: 1 }, comments }, { spec: job.spec }, { spec: fields }]);

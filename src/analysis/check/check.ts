@@ -5,7 +5,7 @@ import type { RunnerOptions } from "../runner/runner.js";
 import { createAssessor } from "./assess.js";
 import type { Edit } from "./fixes/edits.js";
 import { type FixOptions, findFixes } from "./fixes/find.js";
-import type { CheckInput } from "./types.js";
+import type { CheckInput, RepeatedTrials } from "./types.js";
 
 export interface CheckOptions extends Pick<FixOptions, "skip"> {
   /** The results folder, for the commands that replay trials. Nothing is written. */
@@ -22,6 +22,8 @@ export interface CheckOutput {
   readonly files: readonly TextFile[];
   /** The edits of all fixes, for `editInPlace` or `applyEdits`. */
   readonly edits: readonly Edit[];
+  /** Returns the trials of the findings that have a patch, with all patches applied. */
+  fixedTrials(): RepeatedTrials;
 }
 
 export async function runCheck(
@@ -37,7 +39,7 @@ export async function runCheck(
   });
   const assessment = await assess(input);
   hasFindings = true;
-  const { findings, files, edits } = await findFixes(input, assessment, assess, {
+  const { findings, files, edits, fixed } = await findFixes(input, assessment, assess, {
     out,
     skip: fixes ? skip : () => true,
     onProgress: (finished, total) => onProgress?.("fixes", finished, total),
@@ -47,5 +49,6 @@ export async function runCheck(
     result: { name, findings, services, unchecked, trials, runs, assumptions },
     files: [...assessment.replayFiles(), ...files],
     edits,
+    fixedTrials: () => fixed.repeatTrials(findings.filter(({ fix }) => fix?.patch)),
   };
 }

@@ -148,7 +148,7 @@ function severityRank({ severity }: Symptom): number {
 /** Outages of about the same length tie, so that chance does not choose between a zone and one of its nodes. */
 const SAME_OUTAGE_FACTOR = 1.25;
 
-function compareHarm(
+export function compareHarm(
   { figures: a, trial: first }: TrialOutcome,
   { figures: b, trial: second }: TrialOutcome,
 ): number {

@@ -1,5 +1,5 @@
 /** The input of a check, and the interface between the trials and the search for fixes. */
-import type { CheckResult, Severity, TrialOutcome } from "../../base/check/result.js";
+import type { CheckResult, Finding, Severity, TrialOutcome } from "../../base/check/result.js";
 import type { Micros } from "../../base/units/time.js";
 import type { NodeGroup } from "../../kube/read/node-groups.js";
 import type { TextFile } from "../../kube/read/texts.js";
@@ -45,6 +45,14 @@ export interface Assessment extends CheckResult {
   readonly nodeGroups: readonly NodeGroup[];
   /** Returns the scenarios that the findings refer to, with their manifests. */
   replayFiles(): TextFile[];
+  /** Repeats the trials of another input's findings on this input, such as the one with all fixes. */
+  repeatTrials(findings: readonly Finding[]): RepeatedTrials;
+}
+
+export interface RepeatedTrials {
+  /** The scenario for each finding's `id`. A finding is absent if no trial of its kind affects its workloads here. */
+  readonly scenarios: Readonly<Record<string, string>>;
+  readonly files: readonly TextFile[];
 }
 
 /**

@@ -56,14 +56,15 @@ export async function checkManifests(
     if (!reported.has(line)) options.onWarning?.(line);
     reported.add(line);
   };
-  let checked = await checkOnce(paths, { ...options, out, onWarning: warnOnce });
+  const check = () => checkOnce(paths, { ...options, out, onWarning: warnOnce }, () => makeFolder(out));
+  let checked = await check();
   const { files: edited = [], problems = [] } = fix ? applyEdits(checked.input, checked.edits) : {};
   if (fix && problems.length === 0)
     options.onEdited?.(
       edited,
       checked.review.findings.filter((finding) => finding.fix?.patch),
     );
-  if (edited.length > 0) checked = await checkOnce(paths, { ...options, out, onWarning: warnOnce });
+  if (edited.length > 0) checked = await check();
   const { review } = checked;
   for (const line of review.warnings) warnOnce(line);
   const { files, writeErrors } = writeCheckFolder(out, review, checked.files);
@@ -72,9 +73,11 @@ export async function checkManifests(
   return { review, folder: out, files, writeErrors: [...writeErrors, ...editErrors] };
 }
 
-async function checkOnce(
+/** Checks the input without writing anything. `onRead` is called once the input is known to be valid. */
+export async function checkOnce(
   paths: readonly string[],
   options: CheckManifestsOptions & { readonly out: string; readonly onWarning: Warn },
+  onRead: () => void,
 ) {
   const { out, failOn, fixes = true, strict = false, workers, workerHeapMiB, signal, onProgress } = options;
   const warnings = new Set<string>();
@@ -86,8 +89,8 @@ async function checkOnce(
   const { config, baseline } = openCheckFiles(paths, options, from, warn);
   const name = config.name ?? projectName(paths, ".");
   const input = readCheckInput(paths, from, { name, settings: config.settings, strict, warn });
-  makeFolder(out);
-  const { result, files, edits } = await runCheck(input, {
+  onRead();
+  const { result, files, edits, fixedTrials } = await runCheck(input, {
     out,
     runner: { workers, onWarning: warn, ...(signal && { signal }), ...(workerHeapMiB && { workerHeapMiB }) },
     fixes,
@@ -99,6 +102,7 @@ async function checkOnce(
     input,
     files,
     edits,
+    fixedTrials,
     review: reviewCheck(result, { config, baseline, failOn, warnings: [...warnings] }),
   };
 }

@@ -132,7 +132,6 @@ function reportParts({
   warnings,
   skippedPolicies,
 }: ScenarioDetails): RunReportInput {
-  const pools = model.autoscaling?.nodes?.groups ?? [];
   return {
     input: report,
     summary: answer,
@@ -142,8 +141,13 @@ function reportParts({
     files: inputs.files,
     command: (replication) =>
       replication === undefined ? inputs.command : replicationCommand(inputs, replication),
-    prices: Object.fromEntries(pools.map(({ name, price }) => [name, price])),
+    prices: poolPrices(model),
   };
+}
+
+/** The hourly price of one node, by the name of its pool. */
+export function poolPrices({ autoscaling }: Model): Record<string, number> {
+  return Object.fromEntries((autoscaling?.nodes?.groups ?? []).map(({ name, price }) => [name, price]));
 }
 
 export async function openScenarioExperiment(

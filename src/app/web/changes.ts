@@ -3,24 +3,38 @@
 import { FAILURE_KINDS, type FailureKindName } from "../../base/failures/failure-kinds.js";
 import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import { timeText } from "../../report/page/time.js";
+import { SECOND } from "../../base/units/time.js";
 
 export type Change =
   | {
       readonly kind: "fail";
       readonly failure: FailureKindName;
-      /** The target of the failure, in the format of the `scope` field in a scenario file. */
-      readonly scope: Readonly<Record<string, string | readonly string[]>>;
+      /** A key of the `scope` field in a scenario file, such as `zone` or `between`. */
+      readonly scope: string;
+      /** One name, or the two ends of a link. */
+      readonly target: readonly string[];
       readonly atSeconds: number;
       /** null means that the failure is permanent. */
       readonly forSeconds: number | null;
       /** If true, the scenario's failures that start later are removed. */
       readonly skipsLaterFailures: boolean;
     }
+  /** Repairs a failure that is in effect. */
+  | {
+      readonly kind: "restore";
+      /** What is restored, for the description. */
+      readonly target: string;
+      /** The failure's index in `spec.failures`. */
+      readonly entry: number;
+      /** The field in which the entry has its time to repair. */
+      readonly field: RepairField;
+      readonly forSeconds: number;
+      readonly atSeconds: number;
+    }
   | {
       readonly kind: "scale";
-      readonly workload: "deployment" | "statefulSet";
+      /** A workload kind, such as `Deployment`. */
+      readonly workload: string;
       /** In the form `namespace/name`. */
       readonly name: string;
       readonly replicas: number;
@@ -30,68 +44,104 @@ export type Change =
   | { readonly kind: "nodes"; readonly like: string; readonly count: number; readonly atSeconds: number }
   /** Restarts the scheduler with another policy. */
   | { readonly kind: "policy"; readonly policy: string; readonly atSeconds: number }
-  /** Adds policies to the comparison. This change is not tied to a time. */
-  | { readonly kind: "compare"; readonly policies: readonly string[]; readonly atSeconds: null }
   | {
       readonly kind: "timer";
       readonly timer: TimerName;
       readonly seconds: number;
       /** null means that the value applies from the start of the run. */
       readonly atSeconds: number | null;
+    }
+  /** Replaces `removed` lines of a file, starting at `line` (counted from 1). */
+  | {
+      readonly kind: "edit";
+      readonly path: string;
+      readonly line: number;
+      readonly removed: number;
+      readonly added: readonly string[];
     };
+
+export const REPAIR_FIELDS = ["for", "timeToRepair"] as const;
+export type RepairField = (typeof REPAIR_FIELDS)[number];
 
 /** The timeouts that determine how quickly Kubernetes reacts to a lost node. */
 export const TIMERS = {
   nodeMonitorGracePeriod: {
     text: "node-monitor-grace-period",
+    description: "How long kube-controller-manager waits before it marks a silent node NotReady.",
     path: ["spec", "controlPlane", "controllerManager", "nodeMonitorGracePeriod"],
     isDuration: true,
     canChangeDuringRun: true,
   },
   defaultUnreachableTolerationSeconds: {
     text: "default-unreachable-toleration-seconds",
+    description: "The tolerationSeconds of pods that set none: how long they stay on an unreachable node.",
     path: ["spec", "controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
     isDuration: false,
-    /**
-     * This setting cannot take effect during a run, because existing pods keep the toleration that they were
-     * created with.
-     */
+    /** Existing pods keep the toleration that they were created with. */
     canChangeDuringRun: false,
   },
 } as const;
 
 export type TimerName = keyof typeof TIMERS;
 
+/** The keys of a failure's `scope` that are not plain words. */
+const SCOPE_TEXTS: Readonly<Record<string, string>> = {
+  between: "link",
+  etcdMember: "etcd member",
+  apiServer: "API server",
+  controllerManager: "kube-controller-manager",
+  scheduler: "kube-scheduler",
+  containersOf: "every container of",
+};
+
+/** The simulated time at which a change takes effect, or null if it applies from the start. */
+export function timeOf(change: Change): number | null {
+  return change.kind === "edit" ? null : change.atSeconds;
+}
+
+/** Returns the edit that turns `before` into `after`, or undefined if they have the same lines. */
+export function editOf(path: string, before: string, after: string): Change | undefined {
+  const [old, now] = [before.split(/\r?\n/), after.split(/\r?\n/)];
+  const shorter = Math.min(old.length, now.length);
+  let head = 0;
+  while (head < shorter && old[head] === now[head]) head++;
+  if (head === old.length && head === now.length) return undefined;
+  let tail = 0;
+  while (head + tail < shorter && old.at(-1 - tail) === now.at(-1 - tail)) tail++;
+  const added = now.slice(head, now.length - tail);
+  return { kind: "edit", path, line: head + 1, removed: old.length - head - tail, added };
+}
+
 /** Describes the change in a few words. */
 export function changeText(change: Change): string {
+  const seconds = timeOf(change);
+  const at = seconds === null ? "" : ` at ${secondsText(seconds)}`;
   switch (change.kind) {
     case "fail": {
-      const [[scopeKey, target] = ["", ""]] = Object.entries(change.scope);
-      const name =
-        scopeKey === "between"
-          ? `link ${[target].flat().join(" – ")}`
-          : `${scopeKey} ${[target].flat().join(" ")}`;
-      const span = change.forSeconds === null ? "permanently" : `for ${timeText(change.forSeconds)}`;
-      const summary = FAILURE_KINDS[change.failure].summary({
-        text: name,
+      const { failure, scope, target, forSeconds, skipsLaterFailures } = change;
+      const summary = FAILURE_KINDS[failure].summary({
+        text: `${SCOPE_TEXTS[scope] ?? scope} ${target.join(" – ")}`,
         isPlural: false,
-        kinds: [scopeKey === "between" ? "link" : "node"],
+        kinds: [scope === "between" ? "link" : "node"],
       });
-      return `${summary} at ${timeText(change.atSeconds)}, ${span}${change.skipsLaterFailures ? "; later failures are skipped" : ""}`;
+      const span = forSeconds === null ? "permanently" : `for ${secondsText(forSeconds)}`;
+      return `${summary}${at}, ${span}${skipsLaterFailures ? "; later failures are skipped" : ""}`;
     }
+    case "restore":
+      return `${change.target} was restored${at}`;
     case "scale":
-      return `${change.name} is scaled to ${counted(change.replicas, "replica")} at ${timeText(change.atSeconds)}`;
-    case "nodes": {
-      const { count, like, atSeconds } = change;
-      return `${counted(count, "node")} like ${like} ${count === 1 ? "joins" : "join"} at ${timeText(atSeconds)}`;
-    }
+      return `${change.name} was scaled to ${counted(change.replicas, "replica")}${at}`;
+    case "nodes":
+      return `${counted(change.count, "node")} like ${change.like} joined${at}`;
     case "policy":
-      return `the scheduling policy changes to ${change.policy} at ${timeText(change.atSeconds)}`;
-    case "compare":
-      return `policies added to the comparison: ${change.policies.join(", ")}`;
-    case "timer": {
-      const since = change.atSeconds === null ? "" : ` at ${timeText(change.atSeconds)}`;
-      return `${TIMERS[change.timer].text} is set to ${durationText(change.seconds * SECOND, MILLISECOND)}${since}`;
-    }
+      return `the scheduling policy changed to ${change.policy}${at}`;
+    case "timer":
+      return `${TIMERS[change.timer].text} was set to ${secondsText(change.seconds)}${at}`;
+    case "edit":
+      return `${change.path} was edited at line ${change.line}`;
   }
+}
+
+export function secondsText(seconds: number): string {
+  return durationText(seconds * SECOND);
 }

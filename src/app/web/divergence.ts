@@ -1,12 +1,12 @@
-/** Compares two runs event by event to find the time at which they diverge. */
-import { NODE, type Playback } from "./playback.js";
+/** Compares the recordings of two runs to find the time at which they diverge. */
+import type { Recording, States } from "../../base/playback/recording.js";
 
-/** Returns the time of the first difference in seconds, or undefined if the runs are identical. */
-export function divergenceTime(before: Playback, now: Playback): number | undefined {
+/** Returns the time of the first difference in seconds, or undefined if the recordings are identical. */
+export function divergenceTime(before: Recording, now: Recording): number | undefined {
+  const tables = Object.keys(now.changes) as (keyof States)[];
   const times = [
     firstDifference(eventsOf(before), eventsOf(now)),
-    firstDifference(podsOf(before), podsOf(now)),
-    firstDifference(nodesOf(before), nodesOf(now)),
+    ...tables.map((table) => firstDifference(stepsOf(before, table), stepsOf(now, table))),
   ].filter((time) => time !== undefined);
   return times.length === 0 ? undefined : Math.min(...times);
 }
@@ -31,24 +31,29 @@ function firstDifference(before: Iterator<Step>, now: Iterator<Step>): number | 
   }
 }
 
-function* eventsOf({ events }: Playback): Generator<Step, undefined> {
-  for (const { at, kind, subject, detail } of events) yield { at, what: `${kind} ${subject} ${detail}` };
-}
-
-function* podsOf({ podSteps, pods, nodes }: Playback): Generator<Step, undefined> {
-  for (const [step, pod] of podSteps.pod.entries()) {
-    const node = nodes[podSteps.node[step] ?? -1]?.name ?? "";
-    yield { at: podSteps.at[step] ?? 0, what: `${pods.names[pod]} ${podSteps.state[step]} ${node}` };
-  }
+/** The failures, their repairs and the manual actions. */
+function eventsOf({ failures, log }: Recording): Iterator<Step> {
+  return [
+    ...failures.flatMap(({ kind, targets, from, to }) =>
+      [from, ...(to === null ? [] : [to])].map((at) => ({ at, what: JSON.stringify([kind, targets]) })),
+    ),
+    ...log.map(({ seconds, text }) => ({ at: seconds, what: text })),
+  ]
+    .sort((a, b) => a.at - b.at)
+    .values();
 }
 
 /**
- * Yields the state changes of the nodes. The `absent` state is skipped, so a node that is added to one run
- * counts as a difference only once it joins the cluster.
+ * Nodes and pods are compared by name, because a node that is added to one run shifts the indices of others. The
+ * state `absent` is skipped, so that such a node is a difference only once it joins the cluster.
  */
-function* nodesOf({ nodeSteps, nodes }: Playback): Generator<Step, undefined> {
-  for (const [step, node] of nodeSteps.node.entries()) {
-    const state = nodeSteps.state[step];
-    if (state !== NODE.absent) yield { at: nodeSteps.at[step] ?? 0, what: `${nodes[node]?.name} ${state}` };
+function* stepsOf({ changes, nodes, pods }: Recording, table: keyof States): Generator<Step, undefined> {
+  const { seconds, subject, state, states } = changes[table];
+  for (const [row, at] of seconds.entries()) {
+    const [id = -1, index = 0] = [subject[row], state[row]];
+    if (table === "nodes" && changes.nodes.states[index]?.ready === "absent") continue;
+    const isPlaced = table === "pods" && changes.pods.states[index]?.phase !== "pending";
+    const name = table === "nodes" ? nodes.name[id] : table === "pods" ? pods.name[id] : id;
+    yield { at, what: JSON.stringify([name, states[index], isPlaced && nodes.name[pods.node[id] ?? -1]]) };
   }
 }

@@ -8,10 +8,11 @@ import type { Simulation } from "../../analysis/runner/task.js";
 import { errorText } from "../../analysis/runner/worker-messages.js";
 import { present } from "../../base/assert.js";
 import { explainAt, inspectNode } from "./inspect.js";
-import type { EngineReply, EngineRequest } from "./messages.js";
-import { openFiles } from "./open.js";
+import { checkManifests, generateFromManifests } from "./manifests.js";
+import type { EngineOptions, EngineReply, EngineRequest } from "./messages.js";
 import { runFolder } from "./run.js";
-import { outcomeOf, type PoolMessage, setWorkerScript } from "./shims/pool.js";
+import { outcomeOf, type PoolMessage, type PoolReply, setWorkerScript } from "./shims/pool.js";
+import { currentFiles, setUserFiles } from "./shims/user-files.js";
 
 /**
  * The first message that the page sends to this worker. It carries the worker's own script, so that the
@@ -24,12 +25,11 @@ export interface ScriptMessage {
 
 /** The worker's global scope. It is declared here because the DOM library types `self` as a window. */
 interface WorkerScope {
-  postMessage(message: unknown): void;
+  postMessage(message: EngineReply | PoolReply): void;
   onmessage: ((event: MessageEvent<ScriptMessage | PoolMessage | EngineRequest>) => void) | null;
 }
 
 const scope = self as unknown as WorkerScope;
-const reply = (message: EngineReply): void => scope.postMessage(message);
 let simulation: Simulation | undefined;
 
 scope.onmessage = async ({ data }) => {
@@ -41,10 +41,12 @@ scope.onmessage = async ({ data }) => {
       return;
     case "job":
       return scope.postMessage(
-        await outcomeOf(present(simulation, "a simulation precedes its jobs"), data.run),
+        await outcomeOf(present(simulation, "a simulation precedes its jobs"), data.run, (fraction) =>
+          scope.postMessage({ status: "running", fraction }),
+        ),
       );
     default:
-      return reply(await handle(data));
+      return scope.postMessage(await handle(data));
   }
 };
 
@@ -57,25 +59,31 @@ async function handle(request: EngineRequest): Promise<EngineReply> {
   try {
     return await dispatch(request);
   } catch (error) {
-    if (error instanceof BadInput) return { kind: "invalid", lines: error.lines };
+    if (error instanceof BadInput) return { kind: "invalid", lines: error.lines, files: currentFiles() };
     const line = limitReached(error);
     return line === undefined
       ? { kind: "internalError", error: errorText(error) }
-      : { kind: "invalid", lines: [line] };
+      : { kind: "invalid", lines: [line], files: [] };
   }
 }
 
 function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
-  const options = { workers: Math.min(WORKERS_MAX, navigator.hardwareConcurrency || 1), report: reply };
+  const options: EngineOptions = {
+    workers: Math.min(WORKERS_MAX, navigator.hardwareConcurrency || 1),
+    onProgress: (text, fraction) => scope.postMessage({ kind: "progress", text, fraction }),
+  };
+  setUserFiles("files" in request ? request.files : []);
   switch (request.kind) {
-    case "open":
-      return openFiles(request.files, options);
+    case "generate":
+      return generateFromManifests(request.files, options);
+    case "check":
+      return checkManifests(request.files, options);
     case "run":
       return runFolder(request, options);
     case "explain":
-      return explainAt(request);
+      return explainAt(request.run, request.atSeconds);
     case "nodeViews":
-      return inspectNode(request);
+      return inspectNode(request.run, request.node);
   }
 }
 
@@ -84,5 +92,5 @@ function limitReached(error: unknown): string | undefined {
   if (!(error instanceof RangeError)) return undefined;
   return /call stack/i.test(error.message)
     ? "The files are nested too deeply to be read."
-    : "The files are too large for the browser. Use the command line instead: seatrial init";
+    : "The files are too large for the browser. Use the command line instead.";
 }

@@ -1,117 +1,151 @@
-/**
- * The messages between the web page and the Web Worker that runs the simulator. They contain plain data only.
- */
+/** The messages between the web page and the Web Worker that runs the simulator. They contain plain data only. */
 
+import type { RepeatedTrials } from "../../analysis/check/types.js";
+import type { Assumption } from "../../base/assumption.js";
 import type { TextFile } from "../../kube/read/texts.js";
-import type { PageData } from "../../report/page-data.js";
-import type { Summary } from "../../report/summary/types.js";
+import type { DifferenceData } from "../../report/data/chart-types.js";
+import type { CheckReport } from "../../report/data/check.js";
+import type { ReportData } from "../../report/data/report.js";
+import type { ShownRun } from "../../report/data/run-screen.js";
+import type { Lane, RunId, TimelineData } from "../../report/data/timeline-types.js";
+import type { Changeable } from "./changeable.js";
 import type { Change } from "./changes.js";
-import type { Lane } from "./lanes.js";
-import type { Playback } from "./playback.js";
 
-/** A file that the user dropped or selected. */
-export interface InputFile {
-  /** The path within the dropped files and folders, separated by "/". */
-  readonly path: string;
-  readonly bytes: Uint8Array;
-}
-
-/** A scenario with all the files that it refers to. */
+/** A scenario, a study or a folder of layouts, with all the files that it refers to. */
 export interface Folder {
-  /** The path of the scenario file in `files`. */
+  /** Identifies `files`, so that the engine can keep results. It is "" for the examples. */
+  readonly id: string;
+  /** What the command line would be given. */
   readonly path: string;
   readonly files: readonly TextFile[];
 }
 
+/** Stands for all of a scenario's policies in {@link RunChoice}. */
+export const ALL_POLICIES = "*";
+
+/** The path of the scenario that is generated from manifests. */
+export const GENERATED_FILE = "scenario.yaml";
+
+/** The file in which the assumptions of a check can be replaced. */
+export const CHECK_SETTINGS_FILE = "seatrial.yaml";
+
+/** The settings that the command line takes as options. Where one is empty, the file decides. */
 export interface RunChoice {
-  /**
-   * A policy name. "" selects the first policy, like `seatrial run`, and "*" selects all, like `seatrial
-   * compare`.
-   */
-  readonly policy: string;
-  /** The simulated duration of a run, such as "30m", or "" to use the scenario's `horizon`. */
+  /** The first is the baseline. By default, only the scenario's first policy runs. */
+  readonly policies: readonly string[];
+  /** The simulated duration of a run, such as "30m". */
   readonly horizon: string;
-  /** The number of replications, or "" for the scenario's own. */
+  /** The number of replications. */
   readonly runs: string;
+  /** The index of the only variant of a study to run. */
+  readonly variant: string;
+}
+
+export interface RunRequest {
+  readonly kind: "run";
+  readonly folder: Folder;
+  readonly changes: readonly Change[];
+  readonly choice: RunChoice;
+  /** The run to replay, or null for the worst one. */
+  readonly replication: number | null;
+  /** The scenario to compare with if there are no changes, such as the one without a fix. */
+  readonly baseline: Folder | undefined;
+}
+
+/** One run of an experiment. `folder` has the changes applied. */
+export interface RunReference extends RunId {
+  readonly folder: Folder;
+  readonly choice: RunChoice;
 }
 
 export type EngineRequest =
-  | { readonly kind: "open"; readonly files: readonly InputFile[] }
-  | {
-      readonly kind: "run";
-      readonly folder: Folder;
-      readonly changes: readonly Change[];
-      readonly choice: RunChoice;
-    }
-  /** Asks why pods are Pending at the given time of the first run. */
-  | {
-      readonly kind: "explain";
-      readonly folder: Folder;
-      readonly choice: RunChoice;
-      readonly atSeconds: number;
-    }
-  /** Asks how each component sees a node during the first run. */
-  | {
-      readonly kind: "nodeViews";
-      readonly folder: Folder;
-      readonly choice: RunChoice;
-      readonly node: string;
-    };
+  | RunRequest
+  /** Generates a scenario from manifests, as `seatrial init` does. */
+  | { readonly kind: "generate"; readonly files: readonly TextFile[] }
+  | { readonly kind: "check"; readonly files: readonly TextFile[] }
+  /** Asks why pods are Pending at the given time. */
+  | { readonly kind: "explain"; readonly run: RunReference; readonly atSeconds: number }
+  /** Asks how each component sees a node. */
+  | { readonly kind: "nodeViews"; readonly run: RunReference; readonly node: string };
 
-export interface Opened {
-  readonly kind: "opened";
-  readonly folder: Folder;
-  /** Notes on what was ignored or assumed. */
-  readonly notes: readonly string[];
+export interface Progress {
+  readonly kind: "progress";
+  readonly text: string;
+  /** It is 0 while the amount of work is unknown. */
+  readonly fraction: number;
 }
 
-/** What the user can change on the page, apart from injecting failures. */
-export interface Changeable {
-  readonly workloads: readonly {
-    readonly kind: "deployment" | "statefulSet";
-    readonly name: string;
-    readonly replicas: number;
-  }[];
-  /** The nodes that the user can copy to add new nodes. There is one for each node pool of each centre. */
-  readonly templateNodes: readonly string[];
-  /** The available policies: the scenario's own first, then the built-in ones. */
-  readonly policies: readonly string[];
-  /** False if the scenario lists no policies and so uses only the default. */
-  readonly arePoliciesWritten: boolean;
-  /**
-   * The current values of the adjustable timeouts in seconds, keyed by the names in `TIMERS` (changes.ts).
-   */
-  readonly timers: Readonly<Record<string, number>>;
+export interface Generated {
+  readonly kind: "generated";
+  /** The scenario, and the manifests that it refers to. */
+  readonly files: readonly TextFile[];
+  readonly warnings: readonly string[];
+}
+
+export interface Checked {
+  readonly kind: "checked";
+  readonly report: CheckReport;
+  readonly command: string;
+  /** What the command writes: the scenarios of the findings' trials, and the patches. */
+  readonly files: readonly TextFile[];
+  /** The same trials with the fixes applied. */
+  readonly fixed: RepeatedTrials;
 }
 
 export interface RunResult {
   readonly kind: "ran";
-  readonly name: string;
-  readonly question: string;
-  /** The scenario with the changes applied. */
+  readonly report: ReportData;
+  /** The files that were read, with the changes applied. */
   readonly folder: Folder;
-  readonly summary: Summary;
-  readonly data: PageData;
-  readonly playback: Playback;
-  readonly policies: readonly string[];
-  /**
-   * The hash of the first run of each policy. It lets the user check that the command line reproduces the
-   * run.
-   */
-  readonly digests: readonly { readonly policy: string; readonly digest: string }[];
-  readonly replications: number;
+  /** The command that gives the same results. */
+  readonly command: string;
   readonly warnings: readonly string[];
-  readonly changeable: Changeable;
+  readonly assumptions: readonly Assumption[];
+  /** The policies of a scenario that ran. */
+  readonly policies: readonly string[];
+  /** The hash of the first run of each of those policies, as in manifest.json. */
+  readonly digests: readonly { readonly policy: string; readonly digest: string }[];
+  /** The names of a study's variants. */
+  readonly variants: readonly string[];
+  /** Only a Scenario file can be changed by the page's controls. */
+  readonly changeable: Changeable | undefined;
+  /** It is set for a scenario under one policy. */
+  readonly replay: Replay | undefined;
+}
+
+export interface Replay {
+  readonly run: ShownRun;
+  readonly timeline: TimelineData;
+  /** All runs that could be replayed instead. */
+  readonly runs: readonly { readonly replication: number; readonly label: string }[];
+  readonly whatIf: WhatIf | undefined;
+}
+
+/** The names of the two sides of a what-if. */
+export const BEFORE = "Before";
+export const AFTER = "After";
+
+/** The effect of the last change. */
+export interface WhatIf {
+  readonly difference: DifferenceData;
+  /** The time at which the replayed run first differs from the one without the change. It is null if it never does. */
+  readonly divergesAtSeconds: number | null;
 }
 
 export type EngineReply =
-  | { readonly kind: "progress"; readonly text: string; readonly fraction: number }
-  | Opened
+  | Progress
+  | Generated
+  | Checked
   | RunResult
-  /** The same text as `seatrial explain` prints. */
+  /** `text` is what `seatrial explain` prints. */
   | { readonly kind: "explained"; readonly text: string }
   | { readonly kind: "lanes"; readonly lanes: readonly Lane[] }
-  /** Errors in the files or the changes, one per line. */
-  | { readonly kind: "invalid"; readonly lines: readonly string[] }
+  /** Errors in the files or the changes, one per line, and the files that they point into. */
+  | { readonly kind: "invalid"; readonly lines: readonly string[]; readonly files: readonly TextFile[] }
   /** A bug in Seatrial. */
   | { readonly kind: "internalError"; readonly error: string };
+
+export interface EngineOptions {
+  readonly workers: number;
+  readonly onProgress: (text: string, fraction: number) => void;
+}

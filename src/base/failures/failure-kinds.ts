@@ -30,7 +30,7 @@ const KINDS = {
     label: "no power",
     summary: ({ text, isPlural }) => `${text} lost ${isPlural ? "their" : "its"} power`,
     description: "Everything in a node, rack, centre or site stops at once, and boots after the repair.",
-    button: "Turn its power off",
+    button: "Power off",
   },
   isolate: {
     scopes: MACHINES,
@@ -41,7 +41,7 @@ const KINDS = {
     summary: (subject) => `${was(subject)} isolated from the network`,
     description:
       "A network partition separates a node, rack, centre or site from the rest of the cluster. The isolated machines keep running.",
-    button: "Isolate it",
+    button: "Partition",
   },
   crash: {
     scopes: [...PROCESSES, ...PODS, ...MACHINES],
@@ -52,6 +52,7 @@ const KINDS = {
     summary: (subject) => `${was(subject)} killed`,
     description:
       "A process is killed, and restarts after the repair. For a node, rack, centre or site, the effect is the same as `power`. Containers and sandboxes crash once, and the kubelet restarts them. With `for`, the containers also crash at every start until the repair (CrashLoopBackOff), and run again after the next back-off.",
+    button: "Kill",
   },
   terminate: {
     scopes: PROCESSES,
@@ -81,7 +82,7 @@ const KINDS = {
     label: "down",
     summary: (subject) => `${was(subject)} down`,
     description: "A link drops all packets, in one direction or in both.",
-    button: "Take it down",
+    button: "Take down",
   },
   slow: {
     scopes: [...LINKS, "centre", "site", "eachCentre", ...DISK_SCOPES],
@@ -136,7 +137,7 @@ const KINDS = {
     summary: (subject) => `${was(subject)} drained`,
     description:
       "Nodes are drained as by `kubectl drain`, and uncordoned at the repair. Evictions respect PodDisruptionBudgets.",
-    button: "Drain it",
+    button: "Drain",
   },
   clock: {
     scopes: MACHINES,

@@ -148,7 +148,7 @@ function warnOfLatePods(arriving: ArrivalModel, horizonUs: Micros, at: Place, pr
   addProblem(at, [], { message, severity: "warning" }, problems);
 }
 
-const ROLLOUT_KINDS = {
+export const ROLLOUT_KINDS = {
   deployment: "Deployment",
   statefulSet: "StatefulSet",
   daemonSet: "DaemonSet",

@@ -4,9 +4,10 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { changedScenario } from "../../../src/app/web/changed-scenario.js";
-import type { Change } from "../../../src/app/web/changes.js";
+import { changedFolder } from "../../../src/app/web/changed-scenario.js";
+import { type Change, editOf } from "../../../src/app/web/changes.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { readYaml } from "../../../src/kube/read/yaml-reader.js";
 
@@ -16,7 +17,8 @@ const CHANGES: readonly Change[] = [
   {
     kind: "fail",
     failure: "cut",
-    scope: { between: ["a", "b"] },
+    scope: "between",
+    target: ["a", "b"],
     atSeconds: 90,
     forSeconds: 60,
     skipsLaterFailures: false,
@@ -24,29 +26,33 @@ const CHANGES: readonly Change[] = [
   {
     kind: "fail",
     failure: "power",
-    scope: { node: "a-web-0" },
+    scope: "node",
+    target: ["a-web-0"],
     atSeconds: 95,
     forSeconds: null,
     skipsLaterFailures: false,
   },
-  { kind: "scale", workload: "deployment", name: "shop/web", replicas: 3, atSeconds: 100 },
+  { kind: "scale", workload: "Deployment", name: "shop/web", replicas: 3, atSeconds: 100 },
   { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 20, atSeconds: null },
   { kind: "timer", timer: "defaultUnreachableTolerationSeconds", seconds: 30, atSeconds: null },
   { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 60, atSeconds: 110 },
   { kind: "policy", policy: "BestFit", atSeconds: 120 },
   { kind: "nodes", like: "a-web-0", count: 3, atSeconds: 130 },
-  { kind: "compare", policies: ["default", "WorstFit"], atSeconds: null },
 ];
 
 interface Written {
   readonly spec: Readonly<Record<string, unknown>> & {
     readonly failures?: readonly unknown[];
     readonly actors?: readonly unknown[];
-    readonly policies?: readonly unknown[];
     readonly topology?: Readonly<Record<string, unknown>> & { readonly joining?: readonly unknown[] };
     readonly workload?: Readonly<Record<string, unknown>> & { readonly rollouts?: readonly unknown[] };
     readonly controlPlane?: Readonly<Record<string, object>>;
   };
+}
+
+function changedScenario(text: string, changes: readonly Change[]): string {
+  const path = "scenario.yaml";
+  return changedFolder({ id: "", path, files: [{ path, text }] }, changes).files[0]?.text ?? "";
 }
 
 function read(text: string): Written {
@@ -58,7 +64,7 @@ function read(text: string): Written {
 
 /** Returns the expected result: the parsed scenario with the effects of {@link CHANGES} added by hand. */
 function changed({ spec, ...others }: Written) {
-  const { failures = [], workload = {}, controlPlane = {}, actors = [], topology = {}, policies = [] } = spec;
+  const { failures = [], workload = {}, controlPlane = {}, actors = [], topology = {} } = spec;
   const rollout = { at: "100s", deployment: "shop/web", change: { replicas: 3 } };
   return {
     ...others,
@@ -78,7 +84,6 @@ function changed({ spec, ...others }: Written) {
         ...topology,
         joining: [...(topology.joining ?? []), { name: "manual-5", at: "130s", count: 3, like: "a-web-0" }],
       },
-      policies: [...policies, "default", "WorstFit"],
       workload: { ...workload, rollouts: [...(workload.rollouts ?? []), rollout] },
       controlPlane: {
         ...controlPlane,
@@ -136,5 +141,25 @@ describe("a scenario with manual changes", () => {
     const twice = changedScenario(changedScenario("spec: {}\n", [cut]), [cut]);
     const names = read(twice).spec.failures?.map((failure) => (failure as { name: string }).name);
     expect(names).toEqual(["manual-1", "manual-2"]);
+  });
+
+  it("restores a failure by setting its time to repair", () => {
+    const text = "spec:\n  failures:\n    - { name: a, at: 1m }\n    - { name: b, at: 2m, for: 1h }\n";
+    const restore = { kind: "restore", target: "", field: "for", forSeconds: 30, atSeconds: 150 } as const;
+    expect(read(changedScenario(text, [{ ...restore, entry: 1 }])).spec.failures).toEqual([
+      { name: "a", at: "1m" },
+      { name: "b", at: "2m", for: "30s" },
+    ]);
+  });
+
+  it("repeats any edit of a text, and keeps its line endings", () => {
+    const lines = fc.array(fc.constantFrom("", "a", "b", " c"), { minLength: 2, maxLength: 6 });
+    fc.assert(
+      fc.property(lines, lines, fc.constantFrom("\n", "\r\n"), (before, after, end) => {
+        const edit = editOf("scenario.yaml", before.join(end), after.join("\n"));
+        expect(changedScenario(before.join(end), edit === undefined ? [] : [edit])).toBe(after.join(end));
+      }),
+      { seed: 1 },
+    );
   });
 });

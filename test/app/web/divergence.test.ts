@@ -4,15 +4,16 @@
  * behind the node's actual state.
  */
 import { describe, expect, it } from "vitest";
-import { nodePlaces } from "../../../src/analysis/results/report-input.js";
-import { changedScenario } from "../../../src/app/web/changed-scenario.js";
+import { changeableOf } from "../../../src/app/web/changeable.js";
+import { changedFolder } from "../../../src/app/web/changed-scenario.js";
 import type { Change } from "../../../src/app/web/changes.js";
 import { divergenceTime } from "../../../src/app/web/divergence.js";
-import { lanesOf, lanesOfViews, textAt } from "../../../src/app/web/lanes.js";
-import { playbackOf } from "../../../src/app/web/playback.js";
+import { viewLanes } from "../../../src/app/web/view-lanes.js";
+import { present } from "../../../src/base/assert.js";
 import { simulateNodeViews } from "../../../src/cluster/node-views/node-views.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { playbackOf } from "../../../src/report/playback/playback.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
@@ -42,26 +43,41 @@ spec:
     traffic: [{ service: default/web, from: { here: 10/s } }]
 `;
 
-function simulated(changes: readonly Change[]) {
-  const text = changedScenario(SCENARIO, changes);
-  const { study, problems } = loadScenario("s.yaml", withTexts(NO_FILES, "", [{ path: "s.yaml", text }]));
+function compiled(changes: readonly Change[], text = SCENARIO) {
+  const path = "s.yaml";
+  const { files } = changedFolder({ id: "", path, files: [{ path, text }] }, changes);
+  const { study, scenario, problems } = loadScenario(path, withTexts(NO_FILES, "", files));
   const [policy] = study?.policies ?? [];
-  if (study === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
-  const { model } = study;
-  const run = simulate(model, policy, 0, { events: true });
-  return { model, policy, playback: playbackOf(run, model, nodePlaces(model.topology)) };
+  if (study === undefined || scenario === undefined || policy === undefined)
+    throw new Error(JSON.stringify(problems.list()));
+  return { model: study.model, policy, changeable: changeableOf(scenario, study.model) };
 }
 
-const POWER = { kind: "fail", failure: "power", forSeconds: 120, skipsLaterFailures: false } as const;
+function simulated(changes: readonly Change[]) {
+  const { model, policy } = compiled(changes);
+  return {
+    playback: present(playbackOf(simulate(model, policy, 0, { playback: true })), "the run is recorded"),
+  };
+}
+
+const POWER: Change = {
+  kind: "fail",
+  failure: "power",
+  scope: "centre",
+  target: ["b"],
+  atSeconds: 200,
+  forSeconds: 120,
+  skipsLaterFailures: false,
+};
 
 describe("a run with a manual change", () => {
   const before = simulated([]);
 
   it.each<[string, Change]>([
-    ["a failure", { ...POWER, scope: { centre: "b" }, atSeconds: 200 }],
+    ["a failure", POWER],
     [
       "a scaled workload",
-      { kind: "scale", workload: "deployment", name: "default/web", replicas: 9, atSeconds: 200 },
+      { kind: "scale", workload: "Deployment", name: "default/web", replicas: 9, atSeconds: 200 },
     ],
     ["nodes that join", { kind: "nodes", like: "b-web-0", count: 2, atSeconds: 200 }],
     ["another policy", { kind: "policy", policy: "BestFit", atSeconds: 200 }],
@@ -77,29 +93,56 @@ describe("a run with a manual change", () => {
   });
 });
 
-describe("the state lanes", () => {
-  const { model, policy, playback } = simulated([{ ...POWER, scope: { centre: "b" }, atSeconds: 200 }]);
-  const nodeIds = playback.nodes.flatMap(({ centre }, id) => (centre === "b" ? [id] : []));
-
-  it("show the delay with which the node controller notices a power failure and its repair", () => {
-    const [actual, control] = lanesOf(playback, { kind: "centre", name: "b" }, nodeIds);
-    if (actual === undefined || control === undefined) throw new Error("there are two lanes");
-    const at = (seconds: number) => [textAt(actual, seconds), textAt(control, seconds)];
-    expect(at(199)).toEqual(["healthy", "Ready"]);
-    expect(at(210)).toEqual(["no power", "Ready"]);
-    expect(at(300)).toEqual(["no power", "Unknown"]);
-    expect(at(321)).toEqual(["healthy", "Unknown"]);
-    expect(at(719)).toEqual(["healthy", "Ready"]);
-    expect(lanesOf(playback, { kind: "link", name: "a – b" }, [])).toEqual([
-      { observer: "actual state", spans: [{ from: 0, text: "up" }] },
+describe("restoring a failure", () => {
+  it("changes nothing before the time of the repair", () => {
+    const [failure] = compiled([POWER]).changeable.restorable;
+    const { entry, field } = present(failure, "the failure can be restored");
+    const { playback } = simulated([
+      POWER,
+      { kind: "restore", target: "", entry, field, forSeconds: 30, atSeconds: 230 },
     ]);
+    expect(playback.failures).toMatchObject([{ from: 200, to: 230 }]);
+    expect(divergenceTime(simulated([POWER]).playback, playback)).toBe(230);
   });
 
-  it("show each component's view of a node", () => {
-    const lanes = lanesOfViews(simulateNodeViews(model, policy, nodeIds[0] ?? -1, 0));
+  it("is offered only where it affects no other occurrence or target", () => {
+    const failures = `  failures:
+    - { kind: power, scope: { node: a-web-0 }, at: 1m, timeToRepair: 1m }
+    - { name: twice, kind: power, scope: { node: a-web-1 }, at: [1m, 5m], for: 1m }
+    - { name: all, kind: isolate, scope: { eachCentre: true }, at: 7m }
+    - { name: turns, kind: power, scope: { eachCentre: true }, at: 8m, separateRuns: true }
+    - { name: last, kind: drain, scope: { node: c-web-0 }, at: 9m }
+`;
+    const { restorable } = compiled([], SCENARIO + failures).changeable;
+    expect(restorable.map(({ name, entry, field }) => `${entry} ${name} ${field}`)).toEqual([
+      "0 power-node-a-web-0 timeToRepair",
+      "3 turns/a for",
+      "3 turns/b for",
+      "3 turns/c for",
+      "4 last for",
+    ]);
+  });
+});
+
+describe("each component's view of a node", () => {
+  it("lags behind a power failure", () => {
+    const { model, policy } = compiled([POWER]);
+    const node = model.topology.nodes.findIndex(({ name }) => name === "b-web-0");
+    const lanes = viewLanes(simulateNodeViews(model, policy, node, 0), 720);
     const at = (seconds: number) =>
-      Object.fromEntries(lanes.map((lane) => [lane.observer, textAt(lane, seconds)]));
-    expect(at(210)).toMatchObject({ kubelet: "off", "node controller": "Ready", scheduler: "schedulable" });
-    expect(at(300)).toMatchObject({ kubelet: "off", "node controller": "Unknown, NoExecute" });
+      lanes.slice(0, 3).map(({ label, segments }) => {
+        const segment = segments.find(({ from, to }) => from <= seconds && seconds < to);
+        return `${label}: ${segment?.text} (${segment?.health})`;
+      });
+    expect(at(210)).toEqual([
+      "kubelet: off (down)",
+      "node controller: Ready (ok)",
+      "scheduler: schedulable (ok)",
+    ]);
+    expect(at(300)).toEqual([
+      "kubelet: off (down)",
+      "node controller: Unknown, NoExecute (down)",
+      "scheduler: tainted: unreachable (down)",
+    ]);
   });
 });

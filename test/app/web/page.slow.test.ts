@@ -2,167 +2,225 @@
  * Opens seatrial.html from disk in a real browser that is offline, and checks that it gives the same results
  * as the command line.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
-import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { strFromU8, unzipSync } from "fflate";
+import type { Page } from "playwright-core";
+import { afterAll, describe, expect, it } from "vitest";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { versionLine } from "../../../src/report/terminal/version.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { shippedScenarios, shortHorizonUs } from "../../../tools/digests/cases.mjs";
+import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "../../report/browser.js";
 import { deployment, ROOT, Workspace } from "../cli/harness.js";
 
-const browserFile = (process.env.PATH ?? "")
-  .split(delimiter)
-  .flatMap((folder) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)))
-  .find((file) => existsSync(file));
-if (browserFile === undefined) console.warn("seatrial.html is not opened: no Chromium on the PATH");
-
-/**
- * Only one scenario is run by default. `npm run nightly` sets SEATRIAL_SCENARIOS=all to run all shipped
- * scenarios.
- */
+/** `npm run nightly` sets SEATRIAL_SCENARIOS=all to run all shipped scenarios. */
 const SCENARIOS = process.env.SEATRIAL_SCENARIOS === "all" ? shippedScenarios(ROOT) : ["late-service"];
-/** The timeout is generous because the machine may be busy. */
-const TIMEOUT_MS = 150_000;
-const PAGE = `file://${join(ROOT, "dist/seatrial.html")}`;
+const PAGE = join(ROOT, "dist/seatrial.html");
+/** With files that have not been opened, the page starts no simulation. */
+const IDLE = "#files=none";
 
 const expected = JSON.parse(readFileSync(join(ROOT, "test/digests.json"), "utf8")) as Record<
   string,
   { digest: string }
 >;
 
-describe.skipIf(browserFile === undefined)("seatrial.html", { timeout: TIMEOUT_MS }, () => {
+describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
+  const open = useBrowser();
   const workspace = new Workspace();
-  let browser: Browser;
-  let context: BrowserContext;
-  let page: Page;
-  let problems: string[];
+  afterAll(() => workspace.remove());
 
-  beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: browserFile ?? "" });
-  });
-  afterAll(async () => {
-    await browser.close();
-    workspace.remove();
-  });
-  beforeEach(async () => {
-    context = await browser.newContext({ offline: true, viewport: { width: 390, height: 800 } });
-    page = await context.newPage();
-    page.setDefaultTimeout(TIMEOUT_MS);
-    problems = [];
-    page.on("pageerror", (error) => problems.push(String(error)));
-    page.on("console", (message) => problems.push(message.text()));
-    page.on("request", (request) => {
-      if (!/^(?:file|blob):/.test(request.url())) problems.push(`request ${request.url()}`);
+  /** Drops a file or folder from disk through the browser's own drag and drop, as a user does with the mouse. */
+  async function drop(page: Page, path: string): Promise<void> {
+    await settled(page);
+    const session = await page.context().newCDPSession(page);
+    const data = { items: [], files: [join(workspace.folder, path)], dragOperationsMask: 1 };
+    await navigating(page, async () => {
+      for (const type of ["dragEnter", "dragOver", "drop"] as const)
+        await session.send("Input.dispatchDragEvent", { type, x: 100, y: 200, data });
     });
-  });
-  afterEach(async () => {
-    expect(problems).toEqual([]);
-    await context.close();
-  });
-
-  /**
-   * Waits until the page has finished simulating, and returns the digest (a hash of the run) that it shows
-   * for each policy.
-   */
-  async function digests(): Promise<Record<string, string>> {
-    await page.waitForSelector("code[data-policy], .errors", { timeout: 300_000 });
-    expect(await page.locator(".errors").allTextContents()).toEqual([]);
-    return page.evaluate(
-      "Object.fromEntries([...document.querySelectorAll('code[data-policy]')].map((one) => [one.dataset.policy, one.textContent]))",
-    );
   }
 
-  /** Drops files or folders from disk through the browser's own drag and drop, as a user does with the mouse. */
-  async function drop(...files: string[]): Promise<void> {
-    const session = await context.newCDPSession(page);
-    const data = { items: [], files, dragOperationsMask: 1 };
-    for (const type of ["dragEnter", "dragOver", "drop"] as const)
-      await session.send("Input.dispatchDragEvent", { type, x: 100, y: 200, data });
-  }
-
-  it.each(SCENARIOS)("runs %s with the same digests as the command line", async (scenario) => {
-    const { study } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
-    const seconds = study === undefined ? 0 : shortHorizonUs(study.model) / 1e6;
-    await page.goto(`${PAGE}#scenario=${scenario}&until=${seconds}s&runs=1&policy=*`);
-    const policies = Object.entries(expected).filter(([run]) => run.startsWith(`${scenario}/`));
-    expect(await digests()).toEqual(
-      Object.fromEntries(policies.map(([run, { digest }]) => [run.slice(scenario.length + 1), digest])),
-    );
-  }, 600_000);
-
-  it("creates a scenario from manifests, and saves a manual change as a file that the command line reproduces", async () => {
-    await page.goto(`${PAGE}#runs=1`);
-    workspace.write("shop/web.yaml", deployment(3));
-    workspace.write("shop/network/service.yaml", SERVICE);
-    workspace.write("shop/.git/config.yaml", "not: [yaml");
-    await drop(join(workspace.folder, "shop"));
-    const before = await digests();
-    await page.selectOption("select[aria-label='Failure target']", "centre/zone-b");
-    await page.click("text=Turn its power off");
-    await page.waitForSelector("text=With your change");
-    expect(await page.innerText("main")).toMatch(/zone-b lost its power/);
-    expect(await page.textContent("option[value='centre/zone-b']")).toBe("zone zone-b");
-    expect(await page.textContent(".divergence")).toMatch(/^Both runs are identical until \d+m(?: \d+s)?\. /);
-    const after = await digests();
-    expect(after).not.toEqual(before);
+  /** Saves the files that the page offers into the workspace, and runs the printed command on them. */
+  async function repeat(page: Page, folder: string, ...options: string[]) {
     const [download] = await Promise.all([
       page.waitForEvent("download"),
-      page.click("text=Save with all files"),
+      button(page, "Save the files").click(),
     ]);
-    for (const [path, text] of unzipped(readFileSync(await download.path())))
-      workspace.write(`saved/${path}`, text);
-    expect(workspace.list("saved")).toEqual(["scenario.yaml", "shop"]);
-    const run = ["run", "saved/scenario.yaml", "--replication", "0", "--workers", "0", "--out", "out"];
-    const { code, stderr } = await workspace.inProcess(...run);
-    expect({ code, stderr }).toMatchObject({ stderr: "" });
-    const { cells } = JSON.parse(workspace.read("out/manifest.json")) as { cells: { digest: string }[] };
-    expect(cells[0]?.digest).toBe(after.default);
+    for (const [path, bytes] of Object.entries(unzipSync(readFileSync(await download.path()))))
+      workspace.write(`${folder}/${path}`, strFromU8(bytes));
+    const command = await page.innerText("#reproduce pre");
+    const { stdout, stderr } = await workspace.runPrinted(
+      [command, "--json --workers 0", ...options].join(" "),
+      folder,
+    );
+    expect(stdout, stderr).not.toBe("");
+    return { command, output: JSON.parse(stdout) as Output };
+  }
+
+  it.each(SCENARIOS)("runs %s from a released address, with the command line's digests", async (scenario) => {
+    const { study } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
+    const seconds = study === undefined ? 0 : shortHorizonUs(study.model) / 1e6;
+    const hash = `#scenario=${scenario}&until=${seconds}s&runs=1&policy=*`;
+    const page = await open(PAGE, { hash, width: 390, colorScheme: "dark" });
+    const policies = Object.entries(expected).filter(([run]) => run.startsWith(`${scenario}/`));
+    expect(await digests(page)).toEqual(
+      Object.fromEntries(policies.map(([run, { digest }]) => [run.slice(scenario.length + 1), digest])),
+    );
+    expect(await scrollsSideways(page)).toBe(false);
+  }, 600_000);
+
+  it("checks a dropped folder, replays a finding, and compares it with its fix", async () => {
+    workspace.write("shop/web.yaml", deployment(1));
+    workspace.write("shop/network/service.yaml", SERVICE);
+    workspace.write("shop/.git/config.yaml", "not: [yaml");
+    const page = await open(PAGE, { hash: IDLE });
+    await drop(page, "shop");
+    const title = await page.innerText(".check-detail h2");
+    expect(title).toMatch(/web is down for/);
+    const { command, output } = await repeat(page, "checked");
+    expect(command).toBe("npx seatrial check ./shop");
+    expect(output.findings?.[0]).toMatchObject({ title, file: expect.stringContaining("shop/web.yaml") });
+
+    await press(page, "Replay");
+    const without = await digests(page);
+    await expect(button(page, "Copy patch").isVisible()).resolves.toBe(true);
+    await press(page, "Compare with the fix");
+    expect(await digests(page)).not.toEqual(without);
+    expect(await page.innerText(".difference")).toMatch(/better/);
+  });
+
+  it("fails and restores a zone, follows the address, and prints the command that repeats the result", async () => {
+    workspace.write("full/scenario.yaml", FULL);
+    workspace.write("full/web.yaml", `${deployment(9)}---\n${SERVICE}`);
+    const page = await open(PAGE, { hash: IDLE });
+    await drop(page, "full");
+    const original = await digests(page);
+    for (const part of ["Verdict", "Topology", "Timeline"]) {
+      const box = await page.getByRole("region", { name: part, exact: true }).boundingBox();
+      expect((box?.y ?? 0) + (box?.height ?? 901), part).toBeLessThanOrEqual(900);
+    }
+
+    await goTo(page, "&t=100");
+    await button(page, "zone b").click();
+    await page.waitForURL(/select=centre\/b&t=100$/);
+    await press(page, "Power off");
+    expect(page.url()).toContain("change=fail:power:zone:b:100:600:0");
+    expect(await page.innerText(".what-if-changes")).toBe(
+      "Your change: zone b lost its power at 1m 40s, for 10m. Before and after are identical until 1m 40s.",
+    );
+    expect(await page.innerText(".difference")).toMatch(/Before\s+After\s+Difference/);
+    expect(await accessibilityProblems(page)).toEqual([]);
+    const failed = await digests(page);
+    expect(failed).not.toEqual(original);
+
+    await goTo(page, "&select=centre/b&t=130");
+    await press(page, "Restore");
+    expect(await page.innerText(".what-if-changes")).toContain("identical until 2m 10s");
+    await press(page, "Undo");
+    expect(await digests(page)).toEqual(failed);
+
+    await button(page, "Settings").click();
+    await page.getByLabel("BestFit", { exact: true }).check();
+    await page.getByLabel("Replications").fill("2");
+    await press(page, "Run again");
+    const compared = await digests(page);
+    expect(Object.keys(compared)).toEqual(["default", "BestFit"]);
+    const { command, output } = await repeat(page, "saved", "--out out");
+    expect(command).toBe(
+      "npx seatrial compare ./full/scenario.yaml --policy default --policy BestFit --replications 2",
+    );
+    expect(await page.innerText("h1")).toContain(output.answer?.verdict.headline);
+    const { cells } = JSON.parse(workspace.read("saved/out/manifest.json")) as {
+      cells: { digest: string }[];
+    };
+    expect([cells[0]?.digest, cells[2]?.digest]).toEqual(Object.values(compared));
+
+    await navigating(page, () => page.goBack());
+    expect(await digests(page)).toEqual(failed);
   });
 
   it("explains Pending pods and shows each component's view of a node, as the command line does", async () => {
-    await page.goto(`${PAGE}#runs=1`);
-    const text =
-      FULL + deployment(9).replace(/^/gm, "        ").replace("        apiVersion", "      - apiVersion");
-    workspace.write("full.yaml", text);
-    await drop(join(workspace.folder, "full.yaml"));
-    await digests();
-    await page.selectOption("select[aria-label='Failure target']", "node/b-web-0");
-    await page.waitForSelector(".views .observer >> text=node controller");
-    await page.locator("input[type=range]").focus();
-    await page.keyboard.press("PageDown");
-    await page.click("text=Why?");
-    const shownText = await page.textContent("pre:visible");
-    const command = (await page.textContent("text=seatrial explain")) ?? "";
-    const args = command.slice(command.indexOf("explain")).split(" ");
-    const { code, stdout } = await workspace.inProcess(...args, "--quiet");
-    expect({ code, stdout }).toEqual({ code: 0, stdout: `${shownText}\n${versionLine("1.34")}\n` });
-    expect(shownText).toMatch(/^default\/web-\S+: pending/);
-    const observers = await page.locator(".views .observer").allTextContents();
-    const seen = await workspace.inProcess("views", "full.yaml", "b-web-0");
-    for (const one of observers.slice(1)) expect(seen.stdout.split("\n")[0]).toContain(one);
-    expect(observers.length).toBe(6);
+    workspace.write("pending/scenario.yaml", FULL);
+    workspace.write("pending/web.yaml", `${deployment(9)}---\n${SERVICE}`);
+    const page = await open(PAGE, { hash: IDLE });
+    await drop(page, "pending");
+    await goTo(page, "&select=node/b-web-0&t=100");
+    await page.locator(".inspector-lanes").getByText("node controller").waitFor();
+    await page
+      .locator(".topology")
+      .getByRole("button", { name: /Insufficient cpu/ })
+      .click();
+    await button(page, "Why?").click();
+    await page.locator("dialog pre").nth(1).waitFor();
+    const [text, command = ""] = await page.locator("dialog pre").allTextContents();
+    const { stdout } = await workspace.inProcess(...command.split(" ").slice(2), "--quiet");
+    expect(stdout).toBe(`${text}\n${versionLine("1.34")}\n`);
+    expect(text).toMatch(/^default\/web-\S+: pending/);
   });
 
-  it("reports errors with their lines, escapes markup, and rejects input that is nested too deeply", async () => {
-    await page.goto(PAGE);
+  it("lists all errors with their lines, escapes markup, and opens the editor at the line", async () => {
     const hostile = "<img src=x onerror='window.ran = 1'>";
-    const text = deployment(3).replace("replicas: 3", `replicas: "${hostile}"`);
-    const shownText = async (name: string, content: string): Promise<string> => {
-      await page.setInputFiles("input[type=file] >> nth=0", [inputFile(name, content)]);
-      await page.waitForSelector(".errors");
-      return (await page.textContent(".errors")) ?? "";
-    };
+    const text = `${deployment(3).replace("replicas: 3", `replicas: "${hostile}"`)}---\n${SERVICE.replace("selector", "selctor")}`;
     const line = text.split("\n").findIndex((one) => one.includes(hostile)) + 1;
-    const first = await shownText("web.yaml", text);
-    expect(first).toContain(`web.yaml:${line}:`);
-    expect(first).toContain(hostile);
+    workspace.write("web.yaml", text);
+    const page = await open(PAGE, { hash: IDLE });
+    await drop(page, "web.yaml");
+    expect(await page.locator(".problems li > p").allTextContents()).toEqual([
+      expect.stringMatching(new RegExp(`^web.yaml:${line}:.*<img src=x`)),
+      expect.stringContaining("selctor"),
+    ]);
+    await button(page, `Edit line ${line}`).click();
+    await page.waitForFunction("getSelection().toString().includes('<img')");
     expect(await page.evaluate("window.ran")).toBeUndefined();
-    await page.reload();
-    expect(await shownText("deep.yaml", `a: ${"[".repeat(10_000)}`)).toMatch(/nested/);
+    await button(page, "Close").click();
+
+    await button(page, "Open your files").click();
+    await page.getByLabel("YAML or JSON").fill(`a: ${"[".repeat(10_000)}`);
+    await press(page, "Use this text");
+    expect(await page.innerText(".failure")).toMatch(/nested/);
   });
 });
+
+/** The parts of the `--json` output of `compare` and `check` that the tests read. */
+interface Output {
+  readonly answer?: { readonly verdict: { readonly headline: string } };
+  readonly findings?: readonly object[];
+}
+
+function button(page: Page, name: string) {
+  return page.getByRole("button", { name, exact: true });
+}
+
+function press(page: Page, name: string): Promise<void> {
+  return navigating(page, () => button(page, name).click());
+}
+
+/** Replaces the selection and the time in the address. */
+function goTo(page: Page, parameters: string): Promise<void> {
+  return navigating(page, () => page.goto(page.url().replace(/&(?:select|t)=[^&]*/g, "") + parameters));
+}
+
+/** Does something that loads another view, and waits for that view. */
+async function navigating(page: Page, action: () => Promise<unknown>): Promise<void> {
+  const old = await page.locator(".view").first().elementHandle();
+  await action();
+  await old?.waitForElementState("hidden");
+  await settled(page);
+}
+
+async function settled(page: Page): Promise<void> {
+  await page.waitForSelector(":is(#reproduce, .failure):not([inert] *)", { timeout: 300_000 });
+}
+
+/** Returns the digest (a hash of the first run) that the page shows for each policy. */
+async function digests(page: Page): Promise<Record<string, string>> {
+  await settled(page);
+  expect(await page.locator(".failure").allTextContents()).toEqual([]);
+  return page.evaluate(
+    "Object.fromEntries([...document.querySelectorAll('code[data-policy]')].map((one) => [one.dataset.policy, one.textContent]))",
+  );
+}
 
 /** A cluster with capacity for eight pods of 1 CPU. */
 const FULL = `apiVersion: seatrial.dev/v1alpha1
@@ -170,31 +228,17 @@ kind: Scenario
 metadata: { name: full }
 spec:
   horizon: 6m
+  replications: 1
   topology:
     sites:
       - name: here
-        centres:
+        zones:
           - { name: a, nodePools: [{ name: web, count: 2, allocatable: { cpu: "2", memory: 8Gi } }] }
           - { name: b, nodePools: [{ name: web, count: 2, allocatable: { cpu: "2", memory: 8Gi } }] }
   workload:
-    objects:
+    manifests: [web.yaml]
+    traffic: [{ service: default/web, from: { here: 10/s } }]
 `;
 
 const SERVICE =
   "kind: Service\napiVersion: v1\nmetadata: { name: web }\nspec: { selector: { app: web }, ports: [{ port: 80 }] }\n";
-
-function inputFile(name: string, text: string) {
-  return { name, mimeType: "text/plain", buffer: Buffer.from(text) };
-}
-
-/** Reads an uncompressed ZIP archive by its local file headers. */
-function unzipped(zip: Buffer): [path: string, text: string][] {
-  const files: [string, string][] = [];
-  for (let at = 0; zip.readUInt32LE(at) === 0x04034b50; ) {
-    const [size, name] = [zip.readUInt32LE(at + 18), zip.readUInt16LE(at + 26)];
-    const start = at + 30 + name;
-    files.push([zip.toString("utf8", at + 30, start), zip.toString("utf8", start, start + size)]);
-    at = start + size;
-  }
-  return files;
-}

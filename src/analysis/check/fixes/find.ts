@@ -29,6 +29,8 @@ export interface FoundFixes {
   readonly files: readonly TextFile[];
   /** The edits of all fixes, which were simulated together. */
   readonly edits: readonly Edit[];
+  /** The assessment of the input with those edits. */
+  readonly fixed: Assessment;
 }
 
 interface Results {
@@ -44,7 +46,7 @@ export async function findFixes(
   options: FixOptions,
 ): Promise<FoundFixes> {
   const wanted = new Set(assessment.findings.filter((finding) => options.skip?.(finding) !== true));
-  if (wanted.size === 0) return { findings: assessment.findings, files: [], edits: [] };
+  if (wanted.size === 0) return { findings: assessment.findings, files: [], edits: [], fixed: assessment };
   const evaluate = evaluator(input, assessment, assess);
   const original = await evaluate([]);
   const manifests = original.manifests();
@@ -71,7 +73,7 @@ export async function findFixes(
     fix?.patch ? [`${nameText(workload)}: ${fix.summary}.${fix.caveat ? ` ${fix.caveat}` : ""}`] : [],
   );
   const files = kustomizeFiles(manifests.written.changes(edits), [...new Set(summaries)], options.out);
-  return { findings, files, edits };
+  return { findings, files, edits, fixed: fixed.assessment };
 }
 
 async function searchAll(

@@ -2,13 +2,13 @@
  * The page's client for the Web Worker that runs the simulator. It handles one request at a time, reports
  * progress, and can cancel the request.
  */
-import type { EngineReply, EngineRequest } from "../messages.js";
+import type { EngineReply, EngineRequest, Progress } from "../messages.js";
 
 export type FinalReply =
   | Exclude<EngineReply, { readonly kind: "progress" }>
   /** The user pressed Stop, or a new request replaced this one. */
   | { readonly kind: "stopped" };
-export type OnProgress = (text: string, fraction: number) => void;
+export type OnProgress = (progress: Progress) => void;
 
 export class Engine {
   readonly #script: Blob;
@@ -26,7 +26,7 @@ export class Engine {
     return new Promise((resolve) => {
       this.#settle = resolve;
       worker.onmessage = ({ data }: MessageEvent<EngineReply>) => {
-        if (data.kind === "progress") onProgress(data.text, data.fraction);
+        if (data.kind === "progress") onProgress(data);
         else this.#end(data);
       };
       worker.onerror = (event) => {

@@ -1,9 +1,13 @@
 /** Reads the files that the user drops, selects or pastes. They never leave the browser. */
-import type { InputFile } from "../messages.js";
+import { decodeText } from "../../../base/units/text.js";
+import type { TextFile } from "../../../kube/read/texts.js";
+
+/** Files that are being read. Each path is the one within what was dropped, separated by "/". */
+export type Reading = Promise<readonly TextFile[]>;
 
 /** The page cannot accept these files. The message is for the user. */
 export class RejectedFiles extends Error {
-  override readonly name = "Refused";
+  override readonly name = "RejectedFiles";
 }
 
 /** Larger inputs could crash the browser tab. The command line has no such limits. */
@@ -29,7 +33,7 @@ type Entry =
   | { readonly name: string; readonly children: () => AsyncIterable<Entry> };
 
 /** Reads the dropped files, including folders recursively. Throws {@link RejectedFiles}. */
-export async function droppedFiles(transfer: DataTransfer): Promise<InputFile[]> {
+export async function droppedFiles(transfer: DataTransfer): Reading {
   // Every item is accessed before the first `await`, because the browser clears the item list then.
   const entries = await Promise.all([...transfer.items].map(droppedEntry));
   const found: Found[] = [];
@@ -38,7 +42,7 @@ export async function droppedFiles(transfer: DataTransfer): Promise<InputFile[]>
 }
 
 /** Reads the files from a file picker. Throws {@link RejectedFiles}. */
-export function chosenFiles(list: FileList): Promise<InputFile[]> {
+export function chosenFiles(list: FileList): Reading {
   const found = [...list].map((file) => ({ path: file.webkitRelativePath || file.name, file }));
   return contents(
     found.filter(({ path }) => {
@@ -52,8 +56,8 @@ export function chosenFiles(list: FileList): Promise<InputFile[]> {
   );
 }
 
-export function pastedFile(text: string): InputFile {
-  return { path: "pasted.yaml", bytes: new TextEncoder().encode(text) };
+export function pastedFile(text: string): Reading {
+  return Promise.resolve([{ path: "pasted.yaml", text }]);
 }
 
 /** The parts of the File System Access API that TypeScript's DOM library lacks. Only Chromium has them. */
@@ -116,20 +120,23 @@ async function walk(entry: Entry, parent: string, found: Found[]): Promise<void>
   else if (isTopLevel || RELEVANT_FILES.test(entry.name)) found.push({ path, file: await entry.file() });
 }
 
-async function contents(found: readonly Found[]): Promise<InputFile[]> {
+async function contents(found: readonly Found[]): Reading {
   if (found.length === 0) throw new RejectedFiles("No YAML or JSON files were found.");
   if (found.length > FILES_MAX)
     throw new RejectedFiles(
-      `There are more than ${FILES_MAX} files. Choose a folder that contains only the manifests, or use the command line: seatrial init FOLDER`,
+      `There are more than ${FILES_MAX} files. Choose a folder that contains only the manifests, or use the command line: seatrial check FOLDER`,
     );
   const size = found.reduce((sum, { file }) => sum + file.size, 0);
   if (size > BYTES_MAX)
     throw new RejectedFiles(
-      `These files total ${Math.round(size / 1e6)} MB, and this page accepts at most ${BYTES_MAX / 1e6} MB. Use the command line instead: seatrial init FILE`,
+      `These files total ${Math.round(size / 1e6)} MB, and this page accepts at most ${BYTES_MAX / 1e6} MB. Use the command line instead: seatrial check FILE`,
     );
   // Browsers list a folder in no particular order.
   const sorted = found.toSorted((a, b) => (a.path < b.path ? -1 : 1));
   return Promise.all(
-    sorted.map(async ({ path, file }) => ({ path, bytes: new Uint8Array(await file.arrayBuffer()) })),
+    sorted.map(async ({ path, file }) => ({
+      path,
+      text: decodeText(new Uint8Array(await file.arrayBuffer())),
+    })),
   );
 }

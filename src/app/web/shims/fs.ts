@@ -1,15 +1,8 @@
-/** Replaces node:fs in the web page, which has no file system and reads its files through a FileSource. */
+/**
+ * Replaces node:fs in the web page, which has no file system and reads the user's files through user-files.ts. The
+ * build adds all other functions of node:fs as `unavailable`.
+ */
 
-function unavailable(): never {
-  throw new Error("the web page has no file system");
-}
-
-export const accessSync = unavailable;
-export const closeSync = unavailable;
 export const existsSync = (): boolean => false;
-export const openSync = unavailable;
-export const readdirSync = unavailable;
-export const readFileSync = unavailable;
-export const readSync = unavailable;
-export const statSync = unavailable;
-export const constants = { R_OK: 4 };
+export const statSync = (): undefined => undefined;
+export const constants = { R_OK: 4, W_OK: 2 };

@@ -42,6 +42,16 @@ export function basename(path: string): string {
   return trimmed.slice(trimmed.lastIndexOf("/") + 1);
 }
 
+export function extname(path: string): string {
+  return /(?<=.)\.[^.]*$/.exec(basename(path))?.[0] ?? "";
+}
+
+/** Relative paths are resolved against the root, which stands for the folder of the user's files. */
+export function resolve(...paths: readonly string[]): string {
+  const start = Math.max(0, paths.findLastIndex(isAbsolute));
+  return `/${segmentsOf(paths.slice(start).join("/")).join("/")}`;
+}
+
 /** The relative path from `from` to `to`. Both must be relative to the same folder. */
 export function relative(from: string, to: string): string {
   const [start, end] = [segmentsOf(from), segmentsOf(to)];
@@ -56,7 +66,7 @@ function segmentsOf(path: string): string[] {
     .filter((segment) => segment !== "");
 }
 
-export const posix = { sep, isAbsolute, normalize, join, dirname, basename, relative };
+export const posix = { sep, isAbsolute, normalize, join, dirname, basename, extname, resolve, relative };
 /** Only `basename` is ever called with Windows paths. */
 export const win32 = { ...posix, basename: (path: string): string => basename(path.replaceAll("\\", "/")) };
 export default posix;

@@ -1,6 +1,10 @@
 /** The frame of every page: the top bar, the content and the cards within it. */
 import "./page.css";
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext } from "preact/hooks";
+
+/** True for a report inside the web page, which has a top bar and shows the command itself. */
+export const IsEmbedded = createContext(false);
 
 interface TopBarProps {
   /** The name of what the page shows. */
@@ -13,6 +17,7 @@ interface TopBarProps {
 
 /** Stacks its children below a top bar. */
 export function Page({ children, ...bar }: TopBarProps & { readonly children: ComponentChildren }) {
+  if (useContext(IsEmbedded)) return <>{children}</>;
   return (
     <>
       <TopBar {...bar} />

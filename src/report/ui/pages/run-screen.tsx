@@ -30,6 +30,8 @@ interface RunScreenProps {
   /** Pass both to control the time and the selection. Otherwise the screen keeps them itself. */
   readonly view?: RunView;
   readonly onView?: (view: RunView) => void;
+  /** Shown above the result in the side panel. */
+  readonly aside?: ComponentChildren;
   /** Further props, such as the actions that only the web page offers. */
   readonly inspector?: Partial<ComponentProps<typeof Inspector>>;
   readonly timeline?: Partial<ComponentProps<typeof ReplayTimeline>>;
@@ -61,7 +63,12 @@ export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunSc
         <SidePanel
           selection={selection}
           onSelect={onSelect}
-          result={<Highlights highlights={data.highlights} onSelect={onSelect} />}
+          result={
+            <>
+              {props.aside}
+              <Highlights highlights={data.highlights} onSelect={onSelect} />
+            </>
+          }
           inspector={<Inspector {...state} onTime={onTime} {...props.inspector} />}
         />
       }

@@ -1,5 +1,6 @@
 /** The details below the first screen of a run report. */
 import "./run-sections.css";
+import { useContext } from "preact/hooks";
 import { percentText } from "../../../base/metrics/metric-text.js";
 import type { Provenance, RunSectionsData } from "../../data/run.js";
 import type { Cause } from "../../data/run-causes.js";
@@ -8,7 +9,7 @@ import { countText } from "../../words.js";
 import { Badge } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
 import { Details } from "../common/controls.js";
-import { Card, Columns } from "../common/page.js";
+import { Card, Columns, IsEmbedded } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { DataTable } from "../common/table.js";
 import { BreakdownCard } from "./run-breakdown.js";
@@ -108,6 +109,7 @@ function ListCard({ title, items }: { readonly title: string; readonly items: re
 }
 
 function ProvenanceCard({ facts, commands, files }: Provenance) {
+  if (useContext(IsEmbedded)) return null;
   return (
     <Card title="Reproduce these results" note="Run the commands in the scenario's folder.">
       <dl class="run-facts">

@@ -57,6 +57,7 @@ async function search(text: string, podsMax = Number.POSITIVE_INFINITY, skip?: F
       trials: { zoneOutage: 3, zonePartition: 0, nodeFailure: 0, drain: 0, rollout: 0 },
       ...{ name: "app", services: [], unchecked: [], runs: 0, assumptions: [], outcomes: new Map() },
       ...{ zones: ZONES, knowsNodes: true, nodeGroups: [], replayFiles: () => [] },
+      repeatTrials: () => ({ scenarios: {}, files: [] }),
     };
   };
   const documents = readYaml(text, "app.yaml", new Problems());

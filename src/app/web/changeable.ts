@@ -1,0 +1,103 @@
+/** Lists what the user can change in a scenario, with the current values. */
+import { policyNames } from "../../analysis/input/policy-choice.js";
+import { SECOND } from "../../base/units/time.js";
+import type { Model } from "../../cluster/model.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
+import { ROLLOUT_KINDS } from "../../scenario/compile/workload.js";
+import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
+import type { ScenarioFile } from "../../scenario/scenario.js";
+import type { FailureInput } from "../../scenario/schema/failures.js";
+import type { RepairField, TimerName } from "./changes.js";
+
+export interface Changeable {
+  readonly workloads: readonly ScalableWorkload[];
+  /** The nodes that the user can copy to add new nodes. There is one for each node pool of each centre. */
+  readonly templateNodes: readonly string[];
+  /** The policies that the scenario lists. */
+  readonly ownPolicies: readonly string[];
+  /** The built-in policies that it does not list. */
+  readonly otherPolicies: readonly string[];
+  readonly timerSeconds: Readonly<Record<TimerName, number>>;
+  readonly restorable: readonly RestorableFailure[];
+}
+
+export interface ScalableWorkload {
+  readonly kind: string;
+  /** In the form `namespace/name`. */
+  readonly name: string;
+  /** Its name in results, such as `deployment/shop/web`. */
+  readonly subject: string;
+  readonly replicas: number;
+}
+
+/** A failure that occurs once, so that its time to repair can be changed without changing what came before. */
+export interface RestorableFailure {
+  /** Its name in results. */
+  readonly name: string;
+  /** Its index in `spec.failures`. */
+  readonly entry: number;
+  readonly field: RepairField;
+  readonly atSeconds: number;
+}
+
+export function changeableOf(parsed: ScenarioFile, model: Model): Changeable {
+  const { controlPlane, failures = [] } = parsed.scenario.spec;
+  const templates = new Map<string, string>();
+  for (const { name, centre, pool, joinsAtUs } of model.topology.nodes) {
+    const key = `${centre}/${pool}`;
+    if (joinsAtUs === undefined && !templates.has(key)) templates.set(key, name);
+  }
+  const ownPolicies = policyNames(parsed);
+  const builtIn = POLICY_REGISTRY.filter(({ origin }) => origin === "research").map(({ name }) => name);
+  return {
+    workloads: model.objects.flatMap(scalableOf),
+    templateNodes: [...templates.values()],
+    ownPolicies,
+    otherPolicies: [DEFAULT_POLICY, ...builtIn].filter((name) => !ownPolicies.includes(name)),
+    timerSeconds: {
+      nodeMonitorGracePeriod: model.controlPlane.controllerManager.nodeMonitorGracePeriodUs / SECOND,
+      defaultUnreachableTolerationSeconds:
+        controlPlane?.apiServer?.defaultUnreachableTolerationSeconds ??
+        API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds,
+    },
+    restorable: restorableOf(failures, model),
+  };
+}
+
+function scalableOf(object: KubernetesObject): ScalableWorkload[] {
+  const { kind, metadata } = object;
+  if (!isScalable(object) || !Object.values<string>(ROLLOUT_KINDS).includes(kind)) return [];
+  // The ReplicaSet of a Deployment would be scaled back by its owner.
+  if (metadata.ownerReferences.some(({ kind: owner }) => owner === "Deployment")) return [];
+  const name = `${metadata.namespace}/${metadata.name}`;
+  return [{ kind, name, subject: subjectOf(object), replicas: object.replicas }];
+}
+
+/**
+ * The model has one failure for each entry, in order, except that a scope such as `eachZone` gives several. Those
+ * are matched by name, and the unnamed entries after one cannot be matched.
+ */
+function restorableOf(entries: readonly FailureInput[], { failures }: Model): RestorableFailure[] {
+  const firstExpanded = entries.findIndex(({ scope }) =>
+    Object.keys(scope).some((key) => key.startsWith("each")),
+  );
+  return failures.flatMap(({ name, occurrence }, index) => {
+    const isInOrder = firstExpanded < 0 || index < firstExpanded;
+    const entry = isInOrder ? index : entries.findIndex((one) => isNamedBy(one, name));
+    const written = entries[entry];
+    const [atUs, again] = occurrence.kind === "at" ? occurrence.timesUs : [];
+    if (written === undefined || atUs === undefined || again !== undefined) return [];
+    const field = written.timeToRepair === undefined ? "for" : "timeToRepair";
+    return [{ name, entry, field, atSeconds: atUs / SECOND }];
+  });
+}
+
+/** With `separateRuns`, a run has only one of the entry's failures, so restoring that one restores no other. */
+function isNamedBy({ name, separateRuns }: FailureInput, failure: string): boolean {
+  return (
+    name !== undefined && (failure === name || (separateRuns === true && failure.startsWith(`${name}/`)))
+  );
+}

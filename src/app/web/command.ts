@@ -1,0 +1,35 @@
+/** The command line that repeats what the page shows. */
+import type { ExperimentHead } from "../../analysis/experiments/kind.js";
+import { quoted } from "../../base/shell-word.js";
+import { ALL_POLICIES, type RunChoice } from "./messages.js";
+
+/** `file` is the argument that names the scenario, the study or the folder of layouts. */
+export function commandOf(kind: ExperimentHead["kind"], file: string, choice: RunChoice): string {
+  const { policies, horizon, runs, variant } = choice;
+  const named = policies.filter((policy) => policy !== ALL_POLICIES);
+  const option = (name: string, value: string): string[] => (value === "" ? [] : [name, value]);
+  const comparesPolicies = variant === "" && (policies.length > 1 || policies.includes(ALL_POLICIES));
+  const verbs = {
+    Scenario: comparesPolicies ? "compare" : "run",
+    Study: "run",
+    EtcdStudy: "etcd",
+    Layouts: "compare",
+  };
+  const words = [
+    ...["npx", "seatrial", verbs[kind], file],
+    ...option("--variant", variant),
+    ...named.flatMap((policy) => ["--policy", policy]),
+    ...option("--replications", runs),
+    ...option("--horizon", horizon),
+  ];
+  return words.map(quoted).join(" ");
+}
+
+/**
+ * Names a file for a command. An unchanged example is named as it ships, and needs no saved files. Any other path
+ * starts with `./`, so that the command fails, instead of running the example, if the files were not saved.
+ */
+export function fileArgument(path: string, isShipped: boolean): string {
+  const name = path.replace(/\/scenario\.yaml$/, "");
+  return isShipped && !name.includes("/") ? name : `./${path}`;
+}

@@ -1,0 +1,91 @@
+/** Opens and runs an experiment with the code of the command line, and keeps the latest results. */
+import { posix } from "node:path";
+import type { Evaluation, Experiment } from "../../analysis/experiments/kind.js";
+import { type ExperimentDetails, openExperiment } from "../../analysis/experiments/open.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { type RunProgress, runPlan } from "../../analysis/runner/runner.js";
+import { parseDuration } from "../../base/units/time.js";
+import { changedFolder } from "./changed-scenario.js";
+import type { Change } from "./changes.js";
+import { ALL_POLICIES, type EngineOptions, type Folder, type RunChoice } from "./messages.js";
+import { setUserFiles } from "./shims/user-files.js";
+
+export interface Evaluated extends Omit<Evaluation<ExperimentDetails>, "write"> {
+  /** The files that were read, with the changes applied. */
+  readonly folder: Folder;
+}
+
+/** Enough for Undo and Back to be immediate. More would take much memory, because each result has all its runs. */
+const RESULTS_KEPT = 4;
+
+/** The least recently used result comes first. */
+const results = new Map<string, Evaluated>();
+
+/** Throws {@link BadInput}. */
+export async function evaluate(
+  folder: Folder,
+  changes: readonly Change[],
+  choice: RunChoice,
+  options: EngineOptions,
+): Promise<Evaluated> {
+  const key = JSON.stringify([folder.id, folder.path, changes, choice]);
+  const result = results.get(key) ?? (await run(changedFolder(folder, changes), choice, options));
+  results.delete(key);
+  results.set(key, result);
+  for (const old of [...results.keys()].slice(0, -RESULTS_KEPT)) results.delete(old);
+  return result;
+}
+
+/** Throws {@link BadInput}. */
+export function openFolder(
+  { path, files }: Folder,
+  choice: RunChoice,
+): Promise<Experiment<ExperimentDetails>> {
+  setUserFiles(files);
+  const { policies, horizon, runs, variant } = choice;
+  const horizonUs = parseDuration(horizon) || undefined;
+  const errors = [
+    ...(horizon === "" || horizonUs ? [] : [`duration: expected a duration such as 30m, got "${horizon}"`]),
+    ...(/^(?:[1-9]\d{0,4})?$/.test(runs)
+      ? []
+      : [`replications: expected a number from 1 to 99999, got "${runs}"`]),
+    ...(/^\d*$/.test(variant) ? [] : [`variant: expected a whole number, got "${variant}"`]),
+  ];
+  if (errors.length > 0) throw new BadInput(errors);
+  const named = policies.filter((policy) => policy !== ALL_POLICIES);
+  return openExperiment([path], {
+    defaultPolicies: policies.includes(ALL_POLICIES) ? "all" : "first",
+    ...(named.length > 0 && { policy: named }),
+    ...(horizonUs !== undefined && { horizon: horizonUs }),
+    ...(runs !== "" && { replications: Number(runs) }),
+    ...(variant !== "" && { variant: Number(variant) }),
+  });
+}
+
+async function run(
+  folder: Folder,
+  choice: RunChoice,
+  { workers, onProgress }: EngineOptions,
+): Promise<Evaluated> {
+  const { kind, head, setup, plan, source, warnings } = await openFolder(folder, choice);
+  onProgress("Simulating", 0);
+  const report = ({ finished, total, running = 0 }: RunProgress): void =>
+    onProgress(
+      total === 1 ? "Simulating" : `Simulating: ${finished} of ${total} runs finished`,
+      (finished + running) / total,
+    );
+  const outcomes = await runPlan(plan, { workers, onProgress: report, onRunning: report });
+  for (const outcome of outcomes) {
+    if (outcome.status !== "failed") continue;
+    const { repeat, error } = kind.describeFailure(setup, outcome, head);
+    throw new Error(repeat === undefined ? error : `${repeat}: ${error}`);
+  }
+  const evaluation = kind.evaluate(setup, outcomes, head);
+  const read = new Set(source.files.map((path) => posix.normalize(path)));
+  return {
+    details: evaluation.details,
+    verdicts: evaluation.verdicts,
+    warnings: [...new Set([...warnings, ...evaluation.warnings])],
+    folder: { ...folder, files: folder.files.filter(({ path }) => read.has(path)) },
+  };
+}

@@ -1,0 +1,63 @@
+/** What the page does with manifests or a snapshot: it checks them, or generates a scenario from them. */
+
+import { checkOnce } from "../../analysis/experiments/check.js";
+import { projectName } from "../../analysis/import/names.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { quoted } from "../../base/shell-word.js";
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
+import { checkReport } from "../../report/data/check.js";
+import { generateScenario } from "../../scenario/init/generate.js";
+import { CHECK_SETTINGS_FILE, type Checked, type EngineOptions, type Generated } from "./messages.js";
+
+const STAGES = { trials: "Simulating failures, drains and rollouts", fixes: "Trying fixes" };
+
+/** Does what `seatrial check` does. Throws {@link BadInput}. */
+export async function checkManifests(
+  files: readonly TextFile[],
+  { workers, onProgress }: EngineOptions,
+): Promise<Checked> {
+  const paths = topLevelPaths(files);
+  const checked = await checkOnce(
+    paths,
+    {
+      workers,
+      out: "results/check",
+      // The review lists the warnings.
+      onWarning: () => {},
+      onProgress: (stage, finished, total) => onProgress(STAGES[stage], finished / total),
+    },
+    () => onProgress(STAGES.trials, 0),
+  );
+  const words = ["npx", "seatrial", "check", ...paths.map((path) => `./${path}`)];
+  return {
+    kind: "checked",
+    report: checkReport(checked.review),
+    command: words.map(quoted).join(" "),
+    files: checked.files,
+    fixed: checked.fixedTrials(),
+  };
+}
+
+/** Does what `seatrial init` does. Throws {@link BadInput}. */
+export function generateFromManifests(files: readonly TextFile[], { onProgress }: EngineOptions): Generated {
+  const paths = topLevelPaths(files);
+  const warnings: string[] = [];
+  const generated = generateScenario(
+    { paths, name: projectName(paths, "."), out: "" },
+    withTexts(NO_FILES, "", files),
+    {
+      warn: (line) => warnings.push(line),
+      onSource: () => onProgress("Sizing the nodes", 0),
+    },
+  );
+  if ("errors" in generated) throw new BadInput(generated.errors);
+  const kept = files.filter((file) => !generated.files.some(({ path }) => path === file.path));
+  return { kind: "generated", files: [...generated.files, ...kept], warnings };
+}
+
+/** The files and folders that the user dropped. The check finds its settings by itself. */
+function topLevelPaths(files: readonly TextFile[]): string[] {
+  return [...new Set(files.map(({ path }) => path.split("/", 1)[0] ?? path))].filter(
+    (path) => path !== CHECK_SETTINGS_FILE,
+  );
+}

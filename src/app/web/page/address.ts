@@ -1,0 +1,191 @@
+/**
+ * The page's state as a URL fragment, such as `#scenario=link-cut&runs=2&change=nodes:a-web-0:3:130&t=135`. The
+ * address is the only record of what is shown, so a link and the Back button need no code of their own.
+ */
+import { FAILURE_KIND_NAMES } from "../../../base/failures/failure-kinds.js";
+import { type Change, REPAIR_FIELDS, TIMERS } from "../changes.js";
+import type { RunChoice } from "../messages.js";
+
+export interface Address extends RunChoice {
+  /** The name of an example, or "". */
+  readonly scenario: string;
+  /** Identifies files that the user has opened in this tab, or "". The files are not part of the address. */
+  readonly files: string;
+  /** The scenario or study to run among those files, or "" for the default. */
+  readonly file: string;
+  /** The finding of `check` whose trial is replayed, or "". */
+  readonly finding: string;
+  /** Whether that trial is compared with the finding's fix. */
+  readonly fix: boolean;
+  readonly changes: readonly Change[];
+  /** The replication that is replayed, or null for the worst one. */
+  readonly run: number | null;
+  readonly seconds: number | null;
+  /** The selected element as `kind/name`, or "". */
+  readonly select: string;
+}
+
+export const HOME: Address = {
+  scenario: "",
+  files: "",
+  file: "",
+  finding: "",
+  fix: false,
+  variant: "",
+  policies: [],
+  horizon: "",
+  runs: "",
+  changes: [],
+  run: null,
+  seconds: null,
+  select: "",
+};
+
+/** The parameters that hold plain text, by their field. */
+const TEXTS = {
+  scenario: "scenario",
+  files: "files",
+  file: "file",
+  finding: "finding",
+  variant: "variant",
+  horizon: "until",
+  runs: "runs",
+  select: "select",
+} as const;
+
+const PARAMETERS: readonly string[] = [...Object.values(TEXTS), "fix", "policy", "change", "run", "t"];
+
+export function formatAddress(address: Address): string {
+  const { fix, policies, changes, run, seconds } = address;
+  const texts = Object.entries(TEXTS).map(([field, name]) => [name, address[field as keyof typeof TEXTS]]);
+  const parameters = [
+    ...texts.map(([name, text]) => [name, escaped(text ?? "")]),
+    ["fix", fix ? "1" : ""],
+    ...policies.map((policy) => ["policy", escaped(policy)]),
+    ...changes.map((change) => ["change", formatChange(change)]),
+    ["run", String(run ?? "")],
+    ["t", String(seconds ?? "")],
+  ];
+  return `#${parameters.flatMap(([name, value]) => (value === "" ? [] : `${name}=${value}`)).join("&")}`;
+}
+
+/** Returns the address, and an error for each parameter that could not be read. */
+export function parseAddress(fragment: string): { readonly address: Address; readonly errors: string[] } {
+  const errors: string[] = [];
+  const pairs = fragment
+    .replace(/^#/, "")
+    .split("&")
+    .filter((pair) => pair !== "")
+    .map((pair) => ({ name: pair.split("=", 1)[0] ?? "", value: pair.replace(/^[^=]*=?/, "") }));
+  for (const { name } of pairs)
+    if (!PARAMETERS.includes(name))
+      errors.push(`address: expected one of ${PARAMETERS.join(", ")}, got "${name}"`);
+  const all = <Value>(name: string, expected: string, parse: (text: string) => Value | undefined): Value[] =>
+    pairs.flatMap((pair) => {
+      if (pair.name !== name || pair.value === "") return [];
+      const value = parse(pair.value);
+      if (value === undefined) errors.push(`address: ${name}: expected ${expected}, got "${pair.value}"`);
+      return value === undefined ? [] : [value];
+    });
+  const texts = Object.entries(TEXTS).map(([field, name]) => [field, all(name, "text", unescaped)[0] ?? ""]);
+  const address: Address = {
+    ...HOME,
+    ...Object.fromEntries(texts),
+    fix: all("fix", "1 or 0", FLAG.parse)[0] ?? false,
+    policies: all("policy", "text", unescaped),
+    changes: all("change", "a change that was made on this page", parseChange),
+    run: all("run", "a whole number", WHOLE.parse)[0] ?? null,
+    seconds: all("t", "a number of seconds", NUMBER.parse)[0] ?? null,
+  };
+  return { address, errors };
+}
+
+/** Converts one field of a change. `parse` returns undefined if the text is invalid. */
+interface Codec<Value> {
+  format(value: Value): string;
+  parse(text: string): Value | undefined;
+}
+
+const TEXT: Codec<string> = { format: escaped, parse: unescaped };
+const FLAG: Codec<boolean> = {
+  format: (value) => (value ? "1" : "0"),
+  parse: (text) => (/^[01]$/.test(text) ? text === "1" : undefined),
+};
+const WHOLE = matching(/^\d{1,12}$/);
+const NUMBER = matching(/^\d{1,12}(?:\.\d+)?$/);
+const NUMBER_OR_NULL: Codec<number | null> = {
+  format: (value) => String(value ?? ""),
+  parse: (text) => (text === "" ? null : NUMBER.parse(text)),
+};
+/** An empty item is written as `$`, which is otherwise escaped, so that `[""]` differs from `[]`. */
+const LIST: Codec<readonly string[]> = {
+  format: (items) => items.map((item) => escaped(item) || "$").join(","),
+  parse: (text) => {
+    const items = text === "" ? [] : text.split(",").map((item) => (item === "$" ? "" : unescaped(item)));
+    return items.every((item) => item !== undefined) ? items : undefined;
+  },
+};
+
+type Fields<One> = { readonly [Field in Exclude<keyof One, "kind">]: Codec<One[Field]> };
+
+/** A change is written as its kind and then these fields, separated by colons. */
+const CHANGE_FIELDS: { readonly [One in Change as One["kind"]]: Fields<One> } = {
+  fail: {
+    failure: oneOf(FAILURE_KIND_NAMES),
+    scope: TEXT,
+    target: LIST,
+    atSeconds: NUMBER,
+    forSeconds: NUMBER_OR_NULL,
+    skipsLaterFailures: FLAG,
+  },
+  restore: { target: TEXT, entry: WHOLE, field: oneOf(REPAIR_FIELDS), forSeconds: NUMBER, atSeconds: NUMBER },
+  scale: { workload: TEXT, name: TEXT, replicas: WHOLE, atSeconds: NUMBER },
+  nodes: { like: TEXT, count: WHOLE, atSeconds: NUMBER },
+  policy: { policy: TEXT, atSeconds: NUMBER },
+  timer: {
+    timer: oneOf(Object.keys(TIMERS) as (keyof typeof TIMERS)[]),
+    seconds: NUMBER,
+    atSeconds: NUMBER_OR_NULL,
+  },
+  edit: { path: TEXT, line: matching(/^[1-9]\d{0,11}$/), removed: WHOLE, added: LIST },
+};
+
+function fieldsOf(kind: string): [string, Codec<unknown>][] {
+  return Object.hasOwn(CHANGE_FIELDS, kind) ? Object.entries(CHANGE_FIELDS[kind as Change["kind"]]) : [];
+}
+
+function formatChange(change: Change): string {
+  const values: Readonly<Record<string, unknown>> = change;
+  return [change.kind, ...fieldsOf(change.kind).map(([field, { format }]) => format(values[field]))].join(
+    ":",
+  );
+}
+
+function parseChange(text: string): Change | undefined {
+  const [kind = "", ...parts] = text.split(":");
+  const values = fieldsOf(kind).map(([field, { parse }], index) => [field, parse(parts[index] ?? "")]);
+  const isValid = parts.length > 0 && parts.length === values.length;
+  if (!isValid || values.some(([, value]) => value === undefined)) return undefined;
+  return { kind, ...Object.fromEntries(values) } as Change;
+}
+
+function matching(pattern: RegExp): Codec<number> {
+  return { format: String, parse: (text) => (pattern.test(text) ? Number(text) : undefined) };
+}
+
+function oneOf<Name extends string>(names: readonly Name[]): Codec<Name> {
+  return { format: String, parse: (text) => names.find((name) => name === text) };
+}
+
+/** Slashes are left as they are, because most names have them. */
+function escaped(text: string): string {
+  return encodeURIComponent(text).replaceAll("%2F", "/");
+}
+
+function unescaped(text: string): string | undefined {
+  try {
+    return decodeURIComponent(text.replaceAll("+", " "));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,193 @@
+/** The page's frame: the top bar, the view for the current address, the dialogs, and the examples below them. */
+import "./app.css";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { Button } from "../../../report/ui/common/controls.js";
+import { Card, Page } from "../../../report/ui/common/page.js";
+import type { Progress } from "../messages.js";
+import { type Address, HOME } from "./address.js";
+import { CheckView } from "./check-view.js";
+import { Dialog } from "./dialog.js";
+import { DropZone, PasteBox } from "./drop-zone.js";
+import { editableOf } from "./editable.js";
+import { ExperimentView } from "./experiment-view.js";
+import { type FilePosition, FilesDialog } from "./files-dialog.js";
+import { Gallery } from "./gallery.js";
+import { type Reading, RejectedFiles } from "./input-files.js";
+import { addressOfFiles, type Navigation, navigationOf, titleOf } from "./navigation.js";
+import { Problems } from "./problems.js";
+import type { FailedView, Session } from "./session.js";
+import { SettingsDialog } from "./settings-dialog.js";
+import { useAddress } from "./use-address.js";
+import { useDroppedFiles } from "./use-dropped-files.js";
+import { type Shown, useView } from "./use-view.js";
+import { ViewChoices } from "./view-choices.js";
+
+type OpenDialog =
+  | { readonly kind: "examples" | "settings" }
+  | { readonly kind: "open"; readonly error?: string }
+  | { readonly kind: "files"; readonly position?: FilePosition };
+
+export function App({ session }: { readonly session: Session }) {
+  const [location, navigate] = useAddress();
+  const { shown, progress } = useView(session, location);
+  const [dialog, setDialog] = useState<OpenDialog>();
+  const content = useRef<HTMLDivElement>(null);
+  /** The view writes the selected time here. It changes with every frame, so it is not state. */
+  const cursor = useRef<Pick<Address, "seconds" | "select">>(HOME);
+  const navigation = shown && navigationOf(session, shown, cursor, navigate);
+  const onFiles = (reading: Reading): void => {
+    reading.then(
+      (files) => navigate(addressOfFiles(session.addFiles(files), location.address)),
+      (error: unknown) => setDialog({ kind: "open", error: rejectionText(error) }),
+    );
+  };
+  const onEdit = (position?: FilePosition): void =>
+    setDialog({ kind: "files", ...(position && { position }) });
+  const isOver = useDroppedFiles(onFiles);
+  const title = shown && titleOf(shown.view);
+  useEffect(() => setDialog(undefined), [location]);
+  useEffect(() => {
+    document.title = title ? `${title} – Seatrial` : "Seatrial";
+    if (shown === undefined || shown.key === 1) return;
+    // The control that the user pressed was removed with the previous view.
+    if (document.activeElement === document.body) content.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [shown, title]);
+  const view = shown?.view;
+  const origin = view?.kind === "failed" ? undefined : view?.origin;
+  const gallery = (
+    <Gallery themes={session.themes} current={origin?.kind === "example" ? origin.example.name : undefined} />
+  );
+  const progressCard = progress && <ProgressCard progress={progress} onStop={() => session.stop()} />;
+  const close = (): void => setDialog(undefined);
+  return (
+    <Page
+      name={title}
+      controls={shown && navigation && <ViewChoices shown={shown} navigation={navigation} />}
+      actions={
+        <>
+          {shown && shown.address.changes.length > 0 && <Button onClick={navigation?.undo}>Undo</Button>}
+          {view?.kind === "experiment" && (
+            <Button onClick={() => setDialog({ kind: "settings" })}>Settings</Button>
+          )}
+          {origin && (
+            <Button onClick={() => onEdit()}>
+              {view && editableOf(view).assumptions.length > 0 ? "Edit assumptions" : "Edit files"}
+            </Button>
+          )}
+          <Button onClick={() => setDialog({ kind: "examples" })}>Examples</Button>
+          <Button primary onClick={() => setDialog({ kind: "open" })}>
+            Open your files
+          </Button>
+        </>
+      }
+    >
+      {shown && navigation && (
+        <div class="view" key={shown.key} ref={content} tabIndex={-1} inert={progress !== undefined}>
+          <ShownView
+            {...{ session, shown, navigation, onEdit, onFiles }}
+            isPaused={progress !== undefined || dialog !== undefined}
+          />
+        </div>
+      )}
+      {shown === undefined && (
+        <section class="card intro">
+          <h1>What breaks when a node, a link or a zone fails?</h1>
+          <p class="muted">
+            Seatrial simulates a Kubernetes cluster in your browser, and shows for how long requests fail and
+            why.
+          </p>
+          {progressCard}
+        </section>
+      )}
+      <div class="view no-print">
+        <DropZone onFiles={onFiles} />
+        <Card title="Examples" note="Each one runs in your browser, and you can change it.">
+          {gallery}
+        </Card>
+      </div>
+      {shown && progressCard}
+      {isOver && <div class="drop-overlay">Drop your files or folder</div>}
+      {dialog?.kind === "examples" && (
+        <Dialog title="Examples" isWide onClose={close}>
+          {gallery}
+        </Dialog>
+      )}
+      {dialog?.kind === "open" && (
+        <Dialog title="Open your files" onClose={close}>
+          {dialog.error && <p role="alert">{dialog.error}</p>}
+          <DropZone onFiles={onFiles} />
+          <PasteBox onFiles={onFiles} />
+        </Dialog>
+      )}
+      {dialog?.kind === "settings" && view?.kind === "experiment" && navigation && (
+        <SettingsDialog
+          choice={view.choice}
+          changeable={view.result.changeable}
+          atSeconds={navigation.changeSeconds()}
+          onChange={navigation.change}
+          onChoice={navigation.choose}
+          onClose={close}
+        />
+      )}
+      {dialog?.kind === "files" && view && navigation && (
+        <FilesDialog {...editableOf(view, dialog.position)} onApply={navigation.edit} onClose={close} />
+      )}
+    </Page>
+  );
+}
+
+export interface ViewProps {
+  readonly session: Session;
+  readonly shown: Shown;
+  readonly navigation: Navigation;
+  /** True while the view is covered, so that its time must not move. */
+  readonly isPaused: boolean;
+  readonly onEdit: (position?: FilePosition) => void;
+  readonly onFiles: (reading: Reading) => void;
+}
+
+function ShownView(props: ViewProps) {
+  const { view } = props.shown;
+  switch (view.kind) {
+    case "experiment":
+      return <ExperimentView {...props} view={view} />;
+    case "check":
+      return <CheckView {...props} view={view} />;
+    case "failed":
+      return <Failure {...props} view={view} />;
+  }
+}
+
+function Failure({ view, shown, navigation, onEdit }: ViewProps & { readonly view: FailedView }) {
+  return (
+    <section class="card failure" data-health="down" role="alert">
+      <h1>{view.title}</h1>
+      {view.lines.length > 0 && <Problems lines={view.lines} files={view.files} onEdit={onEdit} />}
+      <div class="row">
+        {shown.key > 1 && <Button onClick={() => history.back()}>Go back</Button>}
+        {view.files.length > 0 && <Button onClick={() => onEdit()}>Edit files</Button>}
+        {view.lines.length === 0 && <Button onClick={() => navigation.go({})}>Run again</Button>}
+      </div>
+    </section>
+  );
+}
+
+function ProgressCard({ progress, onStop }: { readonly progress: Progress; readonly onStop: () => void }) {
+  const { text, fraction } = progress;
+  return (
+    <div class="card progress">
+      <b role="status">{text} …</b>
+      {fraction > 0 ? (
+        <progress key="known" aria-label="Progress" value={fraction} />
+      ) : (
+        <progress key="unknown" aria-label="Progress" />
+      )}
+      <Button onClick={onStop}>Stop</Button>
+    </div>
+  );
+}
+
+function rejectionText(error: unknown): string {
+  return error instanceof RejectedFiles ? error.message : `The files could not be read (${String(error)}).`;
+}

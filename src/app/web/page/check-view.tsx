@@ -1,0 +1,34 @@
+/** The findings of `seatrial check` for the user's manifests. */
+import { Button } from "../../../report/ui/common/controls.js";
+import { download } from "../../../report/ui/common/download.js";
+import { CheckView as Findings } from "../../../report/ui/pages/check.js";
+import { GENERATED_FILE } from "../messages.js";
+import { zipOf } from "../zip.js";
+import type { ViewProps } from "./app.js";
+import { Reproduce } from "./reproduce.js";
+import type { CheckView as View } from "./session.js";
+
+export function CheckView({ view, navigation }: ViewProps & { readonly view: View }) {
+  const { report, command, files } = view.checked;
+  return (
+    <>
+      <Findings
+        data={report}
+        onReplay={({ id }) => navigation.open({ finding: id })}
+        onCompare={({ id }) => navigation.open({ finding: id, fix: true })}
+      />
+      <Reproduce name={report.name} command={command} files={view.files}>
+        <div class="row">
+          {files.length > 0 && (
+            <Button onClick={() => download(`${report.name}-check.zip`, zipOf(files), "application/zip")}>
+              Save the patches and trials
+            </Button>
+          )}
+          <Button onClick={() => navigation.open({ file: GENERATED_FILE })}>
+            Simulate the whole cluster
+          </Button>
+        </div>
+      </Reproduce>
+    </>
+  );
+}

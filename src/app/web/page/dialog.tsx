@@ -1,0 +1,31 @@
+import "./dialog.css";
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { Button } from "../../../report/ui/common/controls.js";
+
+interface DialogProps {
+  readonly title: string;
+  readonly isWide?: boolean;
+  readonly onClose: () => void;
+  readonly children: ComponentChildren;
+}
+
+/** A modal dialog that is open for as long as it is rendered. */
+export function Dialog({ title, isWide = false, onClose, children }: DialogProps) {
+  const ref = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const dialog = ref.current;
+    if (dialog === null) return;
+    dialog.setAttribute("closedby", "any");
+    dialog.showModal();
+  }, []);
+  return (
+    <dialog class="dialog" data-wide={isWide} aria-label={title} ref={ref} onClose={onClose}>
+      <div class="dialog-head">
+        <h2>{title}</h2>
+        <Button onClick={() => ref.current?.close()}>Close</Button>
+      </div>
+      <div class="dialog-body">{children}</div>
+    </dialog>
+  );
+}

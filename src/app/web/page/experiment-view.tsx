@@ -1,0 +1,50 @@
+/** The results of a scenario or a study: the replay of one run or else the report, and how to repeat them. */
+
+import { Difference } from "../../../report/ui/charts/difference.js";
+import { IsEmbedded } from "../../../report/ui/common/page.js";
+import { NotesCard } from "../../../report/ui/pages/notes.js";
+import { ReportPage } from "../../../report/ui/pages/pages.js";
+import { RunSections } from "../../../report/ui/pages/run-sections.js";
+import type { ViewProps } from "./app.js";
+import { ReplayScreen } from "./replay-screen.js";
+import { Reproduce } from "./reproduce.js";
+import type { ExperimentView as View } from "./session.js";
+import { ChangeList } from "./what-if.js";
+
+export function ExperimentView(props: ViewProps & { readonly view: View }) {
+  const { view, shown } = props;
+  const { report, replay, folder, command, digests } = view.result;
+  const { warnings } = view;
+  const { changes } = shown.address;
+  return (
+    <IsEmbedded.Provider value={true}>
+      {report.kind === "run" && replay !== undefined ? (
+        <>
+          <ReplayScreen {...props} report={report} replay={replay} />
+          {replay.whatIf && <Difference data={replay.whatIf.difference} />}
+          <RunSections data={{ ...report.sections, warnings }} />
+        </>
+      ) : (
+        <>
+          {changes.length > 0 && <ChangeList changes={changes} />}
+          <ReportPage data={report} />
+        </>
+      )}
+      {report.kind !== "run" && report.kind !== "compare" && (
+        <NotesCard title="Warnings about the input" notes={warnings.map((text) => ({ text }))} />
+      )}
+      <Reproduce name={report.name} command={command} files={folder.files} mainPath={folder.path}>
+        {digests.length > 0 && (
+          <p class="muted">
+            Digest of the first run, as in manifest.json:
+            {digests.map(({ policy, digest }, index) => (
+              <span key={policy}>
+                {index === 0 ? "" : ","} {policy} <code data-policy={policy}>{digest}</code>
+              </span>
+            ))}
+          </p>
+        )}
+      </Reproduce>
+    </IsEmbedded.Provider>
+  );
+}

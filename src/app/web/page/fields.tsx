@@ -1,0 +1,84 @@
+/** The form fields of the settings and of the inspector's actions. */
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { Button } from "../../../report/ui/common/controls.js";
+import type { ScalableWorkload } from "../changeable.js";
+import type { Change } from "../changes.js";
+
+/** What a control needs to make a change at the selected time. */
+export interface ChangeProps {
+  /** In whole seconds. It is undefined at the end of the run, when a change could have no effect. */
+  readonly atSeconds: number | undefined;
+  readonly onChange: (change: Change) => void;
+}
+
+interface NumberFormProps {
+  readonly label: ComponentChildren;
+  readonly initial: number;
+  readonly min: number;
+  /** Each button submits the number. One without `onSubmit` is disabled. */
+  readonly buttons: readonly {
+    readonly text: string;
+    readonly onSubmit: ((value: number) => void) | undefined;
+  }[];
+  /** Further controls, after the number. */
+  readonly children?: ComponentChildren;
+}
+
+/** A whole number that the browser validates before it is submitted. */
+export function NumberForm({ label, initial, min, buttons, children }: NumberFormProps) {
+  const [text, setText] = useState(String(initial));
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    buttons.find((button) => button.text === event.submitter?.textContent)?.onSubmit?.(Number(text));
+  };
+  return (
+    <form class="row" onSubmit={submit}>
+      <label class="field">
+        {label}
+        <input
+          type="number"
+          required
+          min={min}
+          step={1}
+          value={text}
+          onInput={({ currentTarget }) => setText(currentTarget.value)}
+        />
+      </label>
+      {children}
+      {buttons.map((button) => (
+        <Button key={button.text} type="submit" disabled={button.onSubmit === undefined}>
+          {button.text}
+        </Button>
+      ))}
+    </form>
+  );
+}
+
+/** Returns the handler of a button that makes a change at the selected time, or undefined if it cannot. */
+export function changeAt(
+  { atSeconds, onChange }: ChangeProps,
+  changeOf: (value: number, atSeconds: number) => Change,
+): ((value: number) => void) | undefined {
+  return atSeconds === undefined ? undefined : (value) => onChange(changeOf(value, atSeconds));
+}
+
+export function ReplicasForm({ workload, ...props }: ChangeProps & { readonly workload: ScalableWorkload }) {
+  const { kind, name, subject, replicas } = workload;
+  const onSubmit = changeAt(props, (value, atSeconds) => ({
+    kind: "scale",
+    workload: kind,
+    name,
+    replicas: value,
+    atSeconds,
+  }));
+  return (
+    <NumberForm
+      key={subject}
+      label={<code>replicas</code>}
+      initial={replicas}
+      min={0}
+      buttons={[{ text: "Scale", onSubmit }]}
+    />
+  );
+}

@@ -1,0 +1,80 @@
+/** Lists the assumptions beside an editor for the files in which they can be changed. */
+import { useState } from "preact/hooks";
+import type { Assumption } from "../../../base/assumption.js";
+import type { TextFile } from "../../../kube/read/texts.js";
+import { Button, Select } from "../../../report/ui/common/controls.js";
+import { Dialog } from "./dialog.js";
+import { Editor } from "./editor.js";
+
+export interface FilePosition {
+  readonly path: string;
+  readonly line?: number | undefined;
+}
+
+interface FilesDialogProps {
+  readonly files: readonly TextFile[];
+  readonly start: FilePosition;
+  readonly assumptions: readonly Assumption[];
+  /** Receives the files that differ. */
+  readonly onApply: (edited: readonly TextFile[]) => void;
+  readonly onClose: () => void;
+}
+
+/** A text area becomes unusable with more characters than this. */
+const EDITABLE_LENGTH = 2_000_000;
+
+export function FilesDialog({ files, start, assumptions, onApply, onClose }: FilesDialogProps) {
+  const [position, setPosition] = useState(start);
+  const [drafts, setDrafts] = useState<ReadonlyMap<string, string>>(new Map());
+  const { path } = position;
+  // A text area has only line feeds.
+  const savedText = (name: string) => files.find((file) => file.path === name)?.text.replaceAll("\r\n", "\n");
+  const text = drafts.get(path) ?? savedText(path) ?? "";
+  const edited = [...drafts].flatMap(([name, draft]) =>
+    draft === savedText(name) ? [] : { path: name, text: draft },
+  );
+  return (
+    <Dialog title={assumptions.length > 0 ? "Assumptions and files" : "Files"} isWide onClose={onClose}>
+      <div class="files">
+        {assumptions.length > 0 && (
+          <ul class="files-assumptions" aria-label="Assumptions">
+            {assumptions.map(({ text: assumed, file, line }) => (
+              <li key={assumed}>
+                {assumed}{" "}
+                {files.some((one) => one.path === file) && (
+                  <button type="button" class="link" onClick={() => setPosition({ path: file, line })}>
+                    Edit {file.split("/").at(-1)}
+                    {line === undefined ? "" : `:${line}`}
+                  </button>
+                )}
+              </li>
+            ))}
+          </ul>
+        )}
+        <div class="files-editor">
+          <div class="row">
+            <Select
+              label="File"
+              value={path}
+              options={files.map((file) => ({ value: file.path, label: file.path }))}
+              onChange={(chosen) => setPosition({ path: chosen })}
+            />
+            <Button primary disabled={edited.length === 0} onClick={() => onApply(edited)}>
+              Apply and run
+            </Button>
+          </div>
+          {text.length > EDITABLE_LENGTH ? (
+            <p>This file is too large to edit here.</p>
+          ) : (
+            <Editor
+              label={path}
+              text={text}
+              target={position}
+              onText={(draft) => setDrafts(new Map(drafts).set(path, draft))}
+            />
+          )}
+        </div>
+      </div>
+    </Dialog>
+  );
+}

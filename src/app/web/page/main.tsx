@@ -1,0 +1,13 @@
+/** The entry point of the web page. */
+import "../../../report/ui/theme.css";
+import { render } from "preact";
+import type { TextFile } from "../../../kube/read/texts.js";
+import { App } from "./app.js";
+import { Session } from "./session.js";
+
+function embedded<Data>(id: string): Data {
+  return JSON.parse(document.getElementById(id)?.textContent ?? "null") as Data;
+}
+
+const session = new Session(embedded<string>("engine"), embedded<readonly TextFile[]>("scenarios"));
+render(<App session={session} />, document.getElementById("app") ?? document.body);

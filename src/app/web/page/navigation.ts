@@ -1,0 +1,92 @@
+/** Turns what the user does in a view into the next address. */
+import type { TextFile } from "../../../kube/read/texts.js";
+import { type Change, editOf, timeOf } from "../changes.js";
+import type { RunChoice } from "../messages.js";
+import { type Address, HOME } from "./address.js";
+import { editableOf } from "./editable.js";
+import { MAIN_EXAMPLE } from "./examples.js";
+import type { Session, View } from "./session.js";
+import type { Cursor } from "./use-address.js";
+import type { Shown } from "./use-view.js";
+
+export interface Navigation {
+  /** The selected time and element of the view. */
+  readonly cursor: { current: Cursor };
+  /** Goes to another view of the same experiment, at the same time and selection. */
+  go(patch: Partial<Address>): void;
+  /** Goes to another experiment of the same files. Changes, settings and the selection are left behind. */
+  open(patch: Partial<Address>): void;
+  change(change: Change): void;
+  undo(): void;
+  choose(choice: RunChoice): void;
+  /** `edited` holds the new text of each file that differs. */
+  edit(edited: readonly TextFile[]): void;
+  /** The time at which a change would take effect, or undefined if no time before the end of a run is selected. */
+  changeSeconds(): number | undefined;
+}
+
+export function navigationOf(
+  session: Session,
+  { address, view }: Shown,
+  cursor: { current: Cursor },
+  navigate: (address: Address) => void,
+): Navigation {
+  const replay = view.kind === "experiment" ? view.result.replay : undefined;
+  const { files } = address;
+  const scenario = files === "" ? address.scenario || MAIN_EXAMPLE : "";
+  const { runs } = view.kind === "experiment" ? view.choice : address;
+  const go = (patch: Partial<Address>): void =>
+    navigate({ ...address, scenario, runs, ...(replay && cursor.current), ...patch });
+  // The worst run may be another one after a change, but the user wants to see this one continue differently. Without a
+  // selection, the side panel shows the difference.
+  const addChanges = (added: readonly Change[], seconds: number | null = null): void =>
+    go({
+      changes: [...address.changes, ...added],
+      seconds,
+      select: "",
+      run: replay?.run.playback.replication ?? address.run,
+    });
+  return {
+    cursor,
+    go,
+    open: (patch) => navigate({ ...HOME, scenario, files, ...patch }),
+    change: (change) => addChanges([change], timeOf(change)),
+    undo: () => go({ changes: address.changes.slice(0, -1) }),
+    choose: ({ policies, horizon, runs }) => go({ policies, horizon, runs, run: null, seconds: null }),
+    edit(edited) {
+      if (view.kind === "check" || (view.kind === "failed" && view.isOfInput)) {
+        const kept = view.files.filter((file) => !edited.some(({ path }) => path === file.path));
+        const after = [...kept, ...edited].sort((a, b) => (a.path < b.path ? -1 : 1));
+        navigate({ ...address, files: session.addFiles(after) });
+      } else {
+        const before = editableOf(view).files;
+        const textOf = (path: string): string => before.find((file) => file.path === path)?.text ?? "";
+        addChanges(edited.flatMap(({ path, text }) => editOf(path, textOf(path), text) ?? []));
+      }
+    },
+    changeSeconds: () =>
+      replay && changeSecondsOf(cursor.current.seconds ?? 0, replay.run.playback.endSeconds),
+  };
+}
+
+/** Whole seconds are easy to read in the scenario file. */
+export function changeSecondsOf(seconds: number, endSeconds: number): number | undefined {
+  const whole = Math.max(1, Math.round(seconds));
+  return whole < endSeconds ? whole : undefined;
+}
+
+/**
+ * The address for newly opened files. If the current address refers to the same files, as after a reload, it stays.
+ * If it names neither files nor an example, such as `#runs=1`, its settings apply to the files.
+ */
+export function addressOfFiles(files: string, current: Address): Address {
+  if (current.files === files) return current;
+  const { policies, horizon, runs } = current.files === "" && current.scenario === "" ? current : HOME;
+  return { ...HOME, files, policies, horizon, runs };
+}
+
+export function titleOf(view: View): string | undefined {
+  if (view.kind === "failed") return undefined;
+  if (view.origin.kind === "example") return view.origin.example.title;
+  return view.kind === "check" ? view.checked.report.name : view.result.report.name;
+}

@@ -1,0 +1,45 @@
+/** The command that repeats what the page shows, and the files that it needs. */
+import type { ComponentChildren } from "preact";
+import type { TextFile } from "../../../kube/read/texts.js";
+import { CodeBlock, CopyButton } from "../../../report/ui/common/code.js";
+import { Button } from "../../../report/ui/common/controls.js";
+import { download } from "../../../report/ui/common/download.js";
+import { Card } from "../../../report/ui/common/page.js";
+import { zipOf } from "../zip.js";
+
+interface ReproduceProps {
+  readonly name: string;
+  readonly command: string;
+  readonly files: readonly TextFile[];
+  /** The file that has a button to copy it. */
+  readonly mainPath?: string;
+  readonly children?: ComponentChildren;
+}
+
+export function Reproduce({ name, command, files, mainPath, children }: ReproduceProps) {
+  const main = files.find(({ path }) => path === mainPath);
+  const [only] = files.length === 1 ? files.filter(({ path }) => !path.includes("/")) : [];
+  const save = (): void =>
+    only === undefined
+      ? download(`${name}.zip`, zipOf(files), "application/zip")
+      : download(only.path, only.text, "text/yaml");
+  const where = command.includes("./")
+    ? `Save the files${only ? "" : ", unpack them"} and run this command in their folder. `
+    : "";
+  return (
+    <Card
+      title="Repeat this on the command line"
+      id="reproduce"
+      note={`${where}It gives the same results.`}
+      actions={
+        <>
+          {main && <CopyButton text={main.text} label={`Copy ${main.path.split("/").at(-1)}`} />}
+          <Button onClick={save}>Save the files</Button>
+        </>
+      }
+    >
+      <CodeBlock text={command} />
+      {children}
+    </Card>
+  );
+}

@@ -1,0 +1,228 @@
+/** Finds the files that an address refers to, and asks the engine for what the page has to show. */
+import type { Finding } from "../../../base/check/result.js";
+import type { TextFile } from "../../../kube/read/texts.js";
+import {
+  ALL_POLICIES,
+  type Checked,
+  type EngineRequest,
+  type Folder,
+  GENERATED_FILE,
+  type Generated,
+  type RunChoice,
+  type RunResult,
+} from "../messages.js";
+import type { Address } from "./address.js";
+import { Engine, type FinalReply, type OnProgress } from "./engine-client.js";
+import { type Example, MAIN_EXAMPLE, OPENING_RUNS, type Theme, themesOf } from "./examples.js";
+import { experimentFiles } from "./input-kind.js";
+
+/** Files that the user has opened. What was computed from them is kept, so that Back is immediate. */
+interface Input {
+  readonly files: readonly TextFile[];
+  /** The scenarios and studies among them. */
+  readonly experiments: readonly string[];
+  checked?: Checked;
+  generated?: Generated;
+}
+
+/** Where the files of a view come from. */
+export type Origin =
+  | { readonly kind: "example"; readonly example: Example }
+  | { readonly kind: "experiments"; readonly paths: readonly string[] }
+  | {
+      readonly kind: "manifests";
+      readonly findings: readonly Finding[];
+      readonly finding?: Finding;
+      readonly canCompare?: boolean;
+    };
+
+export interface ExperimentView {
+  readonly kind: "experiment";
+  readonly origin: Origin;
+  readonly choice: RunChoice;
+  readonly result: RunResult;
+  readonly warnings: readonly string[];
+}
+
+export interface CheckView {
+  readonly kind: "check";
+  readonly origin: Origin;
+  readonly files: readonly TextFile[];
+  readonly checked: Checked;
+}
+
+export interface FailedView {
+  readonly kind: "failed";
+  readonly title: string;
+  readonly lines: readonly string[];
+  /** The files that the errors point into. */
+  readonly files: readonly TextFile[];
+  /** True if those are the files as the user opened them, and not a scenario with changes. */
+  readonly isOfInput: boolean;
+}
+
+export type View = ExperimentView | CheckView | FailedView;
+
+/** Ends a load early with the view that says why. */
+class LoadFailure extends Error {
+  readonly view: FailedView;
+
+  constructor(view: FailedView) {
+    super(view.title);
+    this.view = view;
+  }
+}
+
+export class Session {
+  readonly themes: readonly Theme[];
+  /** Questions about the shown run have workers of their own, because a new request cancels the current one. */
+  readonly inspectors: Readonly<Record<"explain" | "nodeViews", Engine>>;
+  readonly #engine: Engine;
+  readonly #shipped: readonly TextFile[];
+  readonly #inputs = new Map<string, Input>();
+
+  /** `script` is the text of the engine's script, and `shipped` holds all files in scenarios/. */
+  constructor(script: string, shipped: readonly TextFile[]) {
+    this.#engine = new Engine(script);
+    this.inspectors = { explain: new Engine(script), nodeViews: new Engine(script) };
+    this.#shipped = shipped;
+    this.themes = themesOf(shipped);
+  }
+
+  /** Returns the identifier of the files in an address. The same files get the same one in any tab. */
+  addFiles(files: readonly TextFile[]): string {
+    const id = fingerprintOf(files);
+    if (!this.#inputs.has(id)) this.#inputs.set(id, { files, experiments: experimentFiles(files) });
+    return id;
+  }
+
+  /** Cancels the load in progress, if there is one. */
+  async load(address: Address, onProgress: OnProgress): Promise<View> {
+    this.stop();
+    try {
+      return await (address.files === ""
+        ? this.#example(address, onProgress)
+        : this.#own(address, onProgress));
+    } catch (error) {
+      if (error instanceof LoadFailure) return error.view;
+      throw error;
+    }
+  }
+
+  stop(): void {
+    this.#engine.stop();
+  }
+
+  #example(address: Address, onProgress: OnProgress): Promise<View> {
+    const examples = this.themes.flatMap((theme) => theme.examples);
+    const example = examples.find(({ name }) => name === (address.scenario || MAIN_EXAMPLE));
+    if (example === undefined)
+      throw invalidAddress(`scenario: expected one of the examples, got "${address.scenario}"`);
+    const isCompared = example.kind === "Comparison" && address.policies.length === 0;
+    const folder = { id: "", path: address.file || example.path, files: this.#shipped };
+    const policies = isCompared ? [ALL_POLICIES] : address.policies;
+    const runs = address.runs || (address.scenario === "" ? OPENING_RUNS : "");
+    return this.#run({ kind: "example", example }, folder, { ...address, policies, runs }, onProgress);
+  }
+
+  async #own(address: Address, onProgress: OnProgress): Promise<View> {
+    const input = this.#inputs.get(address.files);
+    if (input === undefined)
+      throw failure("Open your files again", [
+        "This address refers to files that are not part of it. Drop the same files on this page, and it shows the same view.",
+      ]);
+    const { files, experiments } = input;
+    const [first] = experiments;
+    if (first !== undefined) {
+      const folder = { id: address.files, path: address.file || first, files };
+      return this.#run({ kind: "experiments", paths: experiments }, folder, address, onProgress);
+    }
+    if (address.file !== GENERATED_FILE) return this.#check(input, address, onProgress);
+    input.generated ??= await this.#ask({ kind: "generate", files }, "generated", onProgress);
+    const origin = {
+      kind: "manifests",
+      findings: input.checked === undefined ? [] : findingsOf(input.checked),
+    } as const;
+    const folder = { id: `${address.files}/init`, path: GENERATED_FILE, files: input.generated.files };
+    const view = await this.#run(origin, folder, address, onProgress);
+    return { ...view, warnings: [...new Set([...input.generated.warnings, ...view.warnings])] };
+  }
+
+  async #check(input: Input, address: Address, onProgress: OnProgress): Promise<View> {
+    const { files } = input;
+    input.checked ??= await this.#ask({ kind: "check", files }, "checked", onProgress);
+    const { checked } = input;
+    const findings = findingsOf(checked);
+    if (address.finding === "")
+      return { kind: "check", origin: { kind: "manifests", findings }, files, checked };
+    const finding = findings.find(({ id }) => id === address.finding);
+    if (finding === undefined)
+      throw invalidAddress(`finding: expected a finding of these files, got "${address.finding}"`);
+    const fixed = checked.fixed.scenarios[finding.id];
+    const origin = { kind: "manifests", findings, finding, canCompare: fixed !== undefined } as const;
+    const trial = { id: `${address.files}/check`, path: finding.scenario, files: checked.files };
+    return fixed === undefined || !address.fix
+      ? this.#run(origin, trial, address, onProgress)
+      : this.#run(origin, { ...trial, path: fixed, files: checked.fixed.files }, address, onProgress, trial);
+  }
+
+  async #run(
+    origin: Origin,
+    folder: Folder,
+    address: Address,
+    onProgress: OnProgress,
+    baseline?: Folder,
+  ): Promise<ExperimentView> {
+    const { policies, horizon, runs, variant, changes, run } = address;
+    const choice = { policies, horizon, runs, variant };
+    const request = { kind: "run", folder, changes, choice, replication: run, baseline } as const;
+    const result = await this.#ask(request, "ran", onProgress);
+    return { kind: "experiment", origin, choice, result, warnings: result.warnings };
+  }
+
+  async #ask<Kind extends FinalReply["kind"]>(
+    request: EngineRequest,
+    kind: Kind,
+    onProgress: OnProgress,
+  ): Promise<Extract<FinalReply, { readonly kind: Kind }>> {
+    const reply = await this.#engine.request(request, onProgress);
+    if (reply.kind === kind) return reply as Extract<FinalReply, { readonly kind: Kind }>;
+    if (reply.kind === "internalError")
+      throw failure("This is a bug in Seatrial, not an error in your files", [reply.error]);
+    if (reply.kind !== "invalid") throw failure("Stopped", []);
+    const { lines, files } = reply;
+    throw new LoadFailure({
+      ...failedView("The input has errors", lines),
+      files,
+      isOfInput: request.kind !== "run",
+    });
+  }
+}
+
+function findingsOf({ report: { review } }: Checked): readonly Finding[] {
+  return [...review.findings, ...review.accepted];
+}
+
+export function failedView(title: string, lines: readonly string[]): FailedView {
+  return { kind: "failed", title, lines, files: [], isOfInput: false };
+}
+
+function failure(title: string, lines: readonly string[]): LoadFailure {
+  return new LoadFailure(failedView(title, lines));
+}
+
+function invalidAddress(line: string): LoadFailure {
+  return failure("The address has errors", [`address: ${line}`]);
+}
+
+/** Two 32-bit multiplicative hashes of the paths and texts, with the constants of FNV-1a and MurmurHash2. */
+function fingerprintOf(files: readonly TextFile[]): string {
+  let [first, second] = [0x811c9dc5, 0];
+  for (const part of files.flatMap(({ path, text }) => [path, "\0", text, "\0"])) {
+    for (let index = 0; index < part.length; index++) {
+      first = Math.imul(first ^ part.charCodeAt(index), 0x01000193);
+      second = Math.imul(second ^ (second >>> 15) ^ part.charCodeAt(index), 0x5bd1e995);
+    }
+  }
+  return [first, second].map((hash) => (hash >>> 0).toString(36)).join("");
+}

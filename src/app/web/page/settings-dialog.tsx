@@ -1,0 +1,181 @@
+/** The settings: what to run, and the changes that are not made at an element of the topology. */
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { Button, Select } from "../../../report/ui/common/controls.js";
+import type { Changeable } from "../changeable.js";
+import { secondsText, TIMERS, type TimerName } from "../changes.js";
+import { ALL_POLICIES, type RunChoice } from "../messages.js";
+import { Dialog } from "./dialog.js";
+import { type ChangeProps, changeAt, NumberForm, ReplicasForm } from "./fields.js";
+
+interface SettingsProps extends ChangeProps {
+  readonly choice: RunChoice;
+  /** It is undefined for studies and layouts, whose files have to be edited instead. */
+  readonly changeable: Changeable | undefined;
+  readonly onChoice: (choice: RunChoice) => void;
+  readonly onClose: () => void;
+}
+
+type SectionProps = ChangeProps & { readonly changeable: Changeable };
+
+export function SettingsDialog(props: SettingsProps) {
+  const { changeable, atSeconds, onChange } = props;
+  const section = changeable && { changeable, atSeconds, onChange };
+  return (
+    <Dialog title="Settings" onClose={props.onClose}>
+      <Runs {...props} />
+      {section && (
+        <>
+          <Section title="Timers">
+            {(Object.keys(TIMERS) as TimerName[]).map((timer) => (
+              <Timer key={timer} timer={timer} {...section} />
+            ))}
+          </Section>
+          <Section
+            title={
+              atSeconds === undefined ? "Changes during the run" : `Changes at ${secondsText(atSeconds)}`
+            }
+          >
+            {atSeconds === undefined && (
+              <p class="muted">Replay a run and select a time before its end to make these changes.</p>
+            )}
+            <Replicas {...section} />
+            <Nodes {...section} />
+            <SchedulerPolicy {...section} />
+            <p class="muted">
+              A new policy or timer restarts its component, which then does no work until it has a leader
+              again.
+            </p>
+          </Section>
+        </>
+      )}
+    </Dialog>
+  );
+}
+
+function Section({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
+  return (
+    <section class="settings-section">
+      <h3>{title}</h3>
+      {children}
+    </section>
+  );
+}
+
+function Runs({ choice, changeable, onChoice }: SettingsProps) {
+  const { ownPolicies = [], otherPolicies = [] } = changeable ?? {};
+  const chosen = choice.policies.length > 0 ? choice.policies : ownPolicies.slice(0, 1);
+  const [draft, setDraft] = useState({
+    ...choice,
+    policies: chosen.includes(ALL_POLICIES) ? ownPolicies : chosen,
+  });
+  const toggle = (policy: string): void => {
+    const others = draft.policies.filter((name) => name !== policy);
+    setDraft({ ...draft, policies: others.length < draft.policies.length ? others : [...others, policy] });
+  };
+  const field = (label: string, key: "runs" | "horizon", placeholder: string) => (
+    <label class="field">
+      {label}
+      <input
+        value={draft[key]}
+        placeholder={placeholder}
+        onInput={({ currentTarget }) => setDraft({ ...draft, [key]: currentTarget.value.trim() })}
+      />
+    </label>
+  );
+  return (
+    <Section title="Runs">
+      {changeable && (
+        <fieldset class="row">
+          <legend class="muted">
+            Scheduling policies. Select several to compare them with the one selected first.
+          </legend>
+          {[...ownPolicies, ...otherPolicies].map((policy) => (
+            <label key={policy} class="field">
+              <input
+                type="checkbox"
+                checked={draft.policies.includes(policy)}
+                onChange={() => toggle(policy)}
+              />
+              {policy}
+            </label>
+          ))}
+        </fieldset>
+      )}
+      <div class="row">
+        {field("Replications", "runs", "as in the file")}
+        {field("Duration", "horizon", "such as 30m")}
+        <Button primary onClick={() => onChoice(draft)}>
+          Run again
+        </Button>
+      </div>
+    </Section>
+  );
+}
+
+function Timer({ timer, changeable, ...props }: SectionProps & { readonly timer: TimerName }) {
+  const { text, description, canChangeDuringRun } = TIMERS[timer];
+  const fromStart = (seconds: number): void =>
+    props.onChange({ kind: "timer", timer, seconds, atSeconds: null });
+  const onSubmit = changeAt(props, (seconds, atSeconds) => ({ kind: "timer", timer, seconds, atSeconds }));
+  const during =
+    canChangeDuringRun && props.atSeconds !== undefined
+      ? [{ text: `Apply at ${secondsText(props.atSeconds)}`, onSubmit }]
+      : [];
+  return (
+    <div>
+      <NumberForm
+        label={<code>{text}</code>}
+        initial={changeable.timerSeconds[timer]}
+        min={1}
+        buttons={[{ text: "Apply from the start", onSubmit: fromStart }, ...during]}
+      >
+        s
+      </NumberForm>
+      <p class="muted">{description}</p>
+    </div>
+  );
+}
+
+function Replicas({ changeable: { workloads }, ...props }: SectionProps) {
+  const [workload, setWorkload] = useState(workloads[0]);
+  if (workload === undefined) return null;
+  const options = workloads.map((value) => ({ value, label: `${value.kind} ${value.name}` }));
+  return (
+    <div class="row">
+      <Select label="Workload" value={workload} options={options} onChange={setWorkload} />
+      <ReplicasForm workload={workload} {...props} />
+    </div>
+  );
+}
+
+function Nodes({ changeable: { templateNodes }, ...props }: SectionProps) {
+  const [like, setLike] = useState(templateNodes[0]);
+  if (like === undefined) return null;
+  const onSubmit = changeAt(props, (count, atSeconds) => ({ kind: "nodes", like, count, atSeconds }));
+  return (
+    <NumberForm label="New nodes" initial={1} min={1} buttons={[{ text: "Add nodes", onSubmit }]}>
+      <Select label="like" value={like} options={optionsOf(templateNodes)} onChange={setLike} />
+    </NumberForm>
+  );
+}
+
+function SchedulerPolicy({ changeable, atSeconds, onChange }: SectionProps) {
+  const names = [...changeable.ownPolicies, ...changeable.otherPolicies];
+  const [policy, setPolicy] = useState(names[0] ?? "");
+  return (
+    <div class="row">
+      <Select label="kube-scheduler policy" value={policy} options={optionsOf(names)} onChange={setPolicy} />
+      <Button
+        disabled={atSeconds === undefined}
+        onClick={() => onChange({ kind: "policy", policy, atSeconds: atSeconds ?? 0 })}
+      >
+        Switch policy
+      </Button>
+    </div>
+  );
+}
+
+function optionsOf(names: readonly string[]) {
+  return names.map((name) => ({ value: name, label: name }));
+}

@@ -1,0 +1,40 @@
+/** Loads the view for the current address. The previous view stays until the new one is ready. */
+import { useEffect, useState } from "preact/hooks";
+import type { Progress } from "../messages.js";
+import type { Address } from "./address.js";
+import { failedView, type Session, type View } from "./session.js";
+import type { Location } from "./use-address.js";
+
+export interface Shown {
+  readonly address: Address;
+  readonly view: View;
+  /** Counts the views, so that each one starts with fresh state. */
+  readonly key: number;
+}
+
+const STARTING: Progress = { kind: "progress", text: "Reading the files", fraction: 0 };
+
+/** `progress` is set while a view is loading. */
+export function useView(
+  session: Session,
+  location: Location,
+): { readonly shown: Shown | undefined; readonly progress: Progress | undefined } {
+  const [loaded, setLoaded] = useState<Shown & { readonly location: Location }>();
+  const [progress, setProgress] = useState(STARTING);
+  useEffect(() => {
+    const { address, errors } = location;
+    let isCurrent = true;
+    const show = (view: View): void => {
+      if (!isCurrent) return;
+      setLoaded((previous) => ({ location, address, view, key: (previous?.key ?? 0) + 1 }));
+    };
+    setProgress(STARTING);
+    if (errors.length > 0) show(failedView("The address has errors", errors));
+    else void session.load(address, setProgress).then(show);
+    return () => {
+      isCurrent = false;
+      session.stop();
+    };
+  }, [session, location]);
+  return { shown: loaded, progress: loaded?.location === location ? undefined : progress };
+}

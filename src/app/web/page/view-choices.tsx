@@ -1,0 +1,126 @@
+/** The top bar's lists, which choose among the files, findings, variants, policies and runs. */
+import { Button, Select } from "../../../report/ui/common/controls.js";
+import { ALL_POLICIES, GENERATED_FILE } from "../messages.js";
+import type { Address } from "./address.js";
+import type { Navigation } from "./navigation.js";
+import type { ExperimentView, Origin } from "./session.js";
+import type { Shown } from "./use-view.js";
+
+interface ChoiceProps {
+  readonly address: Address;
+  readonly navigation: Navigation;
+}
+
+type ExperimentProps = ChoiceProps & { readonly view: ExperimentView };
+
+export function ViewChoices({
+  shown: { address, view },
+  navigation,
+}: {
+  readonly shown: Shown;
+  readonly navigation: Navigation;
+}) {
+  if (view.kind === "failed") return null;
+  const props = { address, navigation };
+  return (
+    <>
+      <Subject {...props} origin={view.origin} />
+      {view.kind === "experiment" && (
+        <>
+          <Variant {...props} view={view} />
+          <Policy {...props} view={view} />
+          <Run {...props} view={view} />
+        </>
+      )}
+    </>
+  );
+}
+
+function Subject({ address, navigation, origin }: ChoiceProps & { readonly origin: Origin }) {
+  const subjects = subjectsOf(origin);
+  if (subjects.length < 2) return null;
+  const current = subjects.find(
+    ({ file = "", finding = "" }) => file === address.file && finding === address.finding,
+  );
+  return (
+    <Select
+      label="View"
+      hideLabel
+      value={current ?? subjects[0]}
+      options={subjects.map((value) => ({ value, label: value.label }))}
+      onChange={(subject) => navigation.open({ file: subject?.file ?? "", finding: subject?.finding ?? "" })}
+    />
+  );
+}
+
+function subjectsOf(
+  origin: Origin,
+): { readonly label: string; readonly file?: string; readonly finding?: string }[] {
+  switch (origin.kind) {
+    case "example":
+      return [
+        { label: "All layouts" },
+        ...origin.example.layouts.map((file) => ({ file, label: file.replace(/^.*\/|\.yaml$/g, "") })),
+      ];
+    case "experiments":
+      return origin.paths.map((file) => ({ file, label: file }));
+    case "manifests":
+      return [
+        { label: "All findings" },
+        ...origin.findings.map(({ id, title }) => ({ finding: id, label: title })),
+        { file: GENERATED_FILE, label: "Whole cluster: each zone fails" },
+      ];
+  }
+}
+
+function Variant({ view, navigation }: ExperimentProps) {
+  const { variants } = view.result;
+  const open = (variant: string): void => navigation.go({ variant, policies: [], run: null, seconds: null });
+  if (view.choice.variant !== "") return <Button onClick={() => open("")}>Compare all variants</Button>;
+  if (variants.length === 0) return null;
+  return (
+    <Select
+      label="Variant"
+      value=""
+      options={[
+        { value: "", label: "All, compared" },
+        ...variants.map((label, index) => ({ value: String(index), label })),
+      ]}
+      onChange={open}
+    />
+  );
+}
+
+function Policy({ view, navigation }: ExperimentProps) {
+  const { policies, changeable, replay } = view.result;
+  const names = [...new Set([...policies, ...(changeable?.ownPolicies ?? [])])];
+  if (names.length < 2) return null;
+  const isComparison = policies.length > 1;
+  const compared = isComparison && policies.length < names.length ? policies.join(", ") : "All";
+  const choose = (policy: string): void => navigation.go({ policies: [policy], run: null });
+  return (
+    <Select
+      label="Policy"
+      value={replay?.run.playback.policy ?? ALL_POLICIES}
+      options={[
+        { value: ALL_POLICIES, label: `${compared}, compared` },
+        ...names.map((name) => ({ value: name, label: name })),
+      ]}
+      onChange={choose}
+    />
+  );
+}
+
+function Run({ view, navigation }: ExperimentProps) {
+  const { replay } = view.result;
+  if (replay === undefined || replay.runs.length < 2) return null;
+  return (
+    <Select
+      label="Run"
+      hideLabel
+      value={replay.run.playback.replication}
+      options={replay.runs.map(({ replication, label }) => ({ value: replication, label }))}
+      onChange={(run) => navigation.go({ run })}
+    />
+  );
+}

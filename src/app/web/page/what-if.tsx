@@ -1,0 +1,68 @@
+/** The user's changes and their effect, as far as they fit on the first screen. */
+import "./what-if.css";
+import { changeText as amountText, meanText } from "../../../report/data/chart-text.js";
+import type { DifferenceData } from "../../../report/data/chart-types.js";
+import { OUTCOME_HEALTH } from "../../../report/ui/charts/marks.js";
+import { HealthIcon } from "../../../report/ui/common/badge.js";
+import { capitalised } from "../../../report/words.js";
+import { type Change, changeText, secondsText } from "../changes.js";
+import type { WhatIf } from "../messages.js";
+
+export function ChangeList({
+  changes,
+  whatIf,
+}: {
+  readonly changes: readonly Change[];
+  readonly whatIf?: WhatIf | undefined;
+}) {
+  return (
+    <p class="what-if-changes">
+      <b>{changes.length === 1 ? "Your change:" : "Your changes:"}</b>{" "}
+      {changes.map(changeText).join(". Then ")}. {whatIf && divergenceText(whatIf)}
+    </p>
+  );
+}
+
+function divergenceText({ divergesAtSeconds }: WhatIf): string {
+  return divergesAtSeconds === null
+    ? "The replay shows no effect of the last change."
+    : `Before and after are identical until ${secondsText(divergesAtSeconds)}.`;
+}
+
+const ROWS_SHOWN = 4;
+
+/** The first rows of the table that follows the screen. */
+export function DifferenceSummary({ data }: { readonly data: DifferenceData }) {
+  const runs = Math.max(...data.rows.map(({ after }) => after.runCount));
+  return (
+    <table class="what-if-summary">
+      <caption>Effect of the change {runs > 1 && <span class="muted">means of {runs} runs</span>}</caption>
+      <thead>
+        <tr>
+          <td />
+          <th scope="col">{data.before}</th>
+          <th scope="col">{data.after}</th>
+          <th scope="col">Difference</th>
+        </tr>
+      </thead>
+      <tbody>
+        {data.rows.slice(0, ROWS_SHOWN).map((row) => {
+          const health = OUTCOME_HEALTH[row.outcome];
+          return (
+            <tr key={row.label}>
+              <th scope="row">{capitalised(row.label)}</th>
+              <td>{meanText(row.before, row)}</td>
+              <td>{meanText(row.after, row)}</td>
+              <td data-health={health}>
+                {row.difference && row.outcome !== "same" && <p>{amountText(row.difference.mean, row)}</p>}
+                <small>
+                  {health !== "unknown" && <HealthIcon health={health} />} {row.outcomeText}
+                </small>
+              </td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}

@@ -1,0 +1,18 @@
+/** Replaces node:crypto, node:url, node:util and node:v8 in the web page. */
+
+/** Only files on disk are hashed. */
+export { unavailable as createHash } from "./unavailable.js";
+
+export function fileURLToPath(url: URL): string {
+  return url.pathname;
+}
+
+/** It only has to format thrown values. */
+export function inspect(value: unknown): string {
+  return typeof value === "object" ? JSON.stringify(value) : String(value);
+}
+
+/** A worker cannot ask for its heap limit. Desktop browsers allow at least 2 GiB. */
+export function getHeapStatistics(): { readonly heap_size_limit: number } {
+  return { heap_size_limit: 2 ** 31 };
+}

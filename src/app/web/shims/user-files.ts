@@ -1,0 +1,23 @@
+/**
+ * Replaces analysis/input/files.ts in the web page. The user's files are those that the page has sent, so the
+ * page opens an experiment with the same code as the command line.
+ */
+import type { FileSource } from "../../../kube/read/file-source.js";
+import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
+
+export { recorded, withTexts } from "../../../kube/read/texts.js";
+export { unavailable as refuseToOverwrite, unavailable as writeFiles } from "./unavailable.js";
+
+let current: readonly TextFile[] = [];
+
+export function setUserFiles(files: readonly TextFile[]): void {
+  current = files;
+}
+
+export function currentFiles(): readonly TextFile[] {
+  return current;
+}
+
+export function userFiles(): FileSource {
+  return withTexts(NO_FILES, "", current);
+}

@@ -1,0 +1,62 @@
+import { describe, expect, it } from "vitest";
+import { type Address, formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.js";
+
+describe("the address of the web page", () => {
+  it("reads the addresses of version 0.1.0", () => {
+    expect(parseAddress("#scenario=link-cut&until=12m&runs=1&policy=*")).toEqual({
+      address: { ...HOME, scenario: "link-cut", horizon: "12m", runs: "1", policies: ["*"] },
+      errors: [],
+    });
+    expect(parseAddress("")).toEqual({ address: HOME, errors: [] });
+  });
+
+  it("keeps every field and every kind of change, whatever characters they contain", () => {
+    const odd = "a:b,c&d=e%f+g #$ é/";
+    const address: Address = {
+      scenario: odd,
+      files: "1x",
+      file: odd,
+      finding: "single-replica:deployment/shop/cart",
+      fix: true,
+      variant: "0",
+      policies: ["default", odd],
+      horizon: "1h30m",
+      runs: "3",
+      changes: [
+        {
+          kind: "fail",
+          failure: "cut",
+          scope: "between",
+          target: ["a", odd],
+          atSeconds: 90,
+          forSeconds: null,
+          skipsLaterFailures: true,
+        },
+        { kind: "restore", target: odd, entry: 0, field: "timeToRepair", forSeconds: 5, atSeconds: 95 },
+        { kind: "scale", workload: "StatefulSet", name: "shop/db", replicas: 0, atSeconds: 100 },
+        { kind: "nodes", like: "a-web-0", count: 3, atSeconds: 130 },
+        { kind: "policy", policy: "BestFit", atSeconds: 120 },
+        { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 20, atSeconds: null },
+        { kind: "edit", path: odd, line: 3, removed: 1, added: [] },
+        { kind: "edit", path: odd, line: 3, removed: 0, added: [""] },
+        { kind: "edit", path: odd, line: 3, removed: 0, added: ["$", "", odd] },
+      ],
+      run: 0,
+      seconds: 0.25,
+      select: "node/a-web-0",
+    };
+    const { hash } = new URL(`file:///seatrial.html${formatAddress(address)}`);
+    expect(parseAddress(hash)).toEqual({ address, errors: [] });
+  });
+
+  it("reports every parameter that it cannot read", () => {
+    const { errors } = parseAddress("#scenaro=x&t=soon&change=nodes:a:-1:5&change=constructor:1&select=%E0");
+    expect(errors).toEqual([
+      expect.stringMatching(/^address: expected one of scenario, .* got "scenaro"$/),
+      'address: select: expected text, got "%E0"',
+      'address: change: expected a change that was made on this page, got "nodes:a:-1:5"',
+      'address: change: expected a change that was made on this page, got "constructor:1"',
+      'address: t: expected a number of seconds, got "soon"',
+    ]);
+  });
+});
