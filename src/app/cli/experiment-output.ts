@@ -16,6 +16,7 @@ import { joinedSections, type Line } from "../../report/terminal/styles.js";
 import { verdictLines } from "../../report/terminal/summary.js";
 import { variantVerdictLines } from "../../report/terminal/variant-verdicts.js";
 import { headedBlocks, wrapped } from "../../report/terminal/wrap.js";
+import { listText } from "../../report/words.js";
 
 export function resultLines(
   execution: Execution<ExperimentDetails>,
@@ -50,13 +51,11 @@ export function resultLines(
   }
 }
 
+/** The verdict names the layouts that survive the most failures. This chooses among them, if the results can. */
 function recommendationLines(view: LayoutsView, width: number): string[] {
-  const { chosen, sentences } = recommendationOf(view);
-  if (sentences.length === 0) return [];
-  return [
-    ...wrapped(`Recommended: ${chosen.map(({ name }) => name).join(" or ")}. The report says why.`, width),
-    "",
-  ];
+  const { chosen, merits } = recommendationOf(view);
+  const names = chosen.map(({ name }) => name).join(" or ");
+  return merits.length === 0 ? [] : [...wrapped(`Recommended for ${listText(merits)}: ${names}.`, width), ""];
 }
 
 export function jsonDocument({

@@ -33,7 +33,8 @@ export function worstText({ runs: [worst], censored }: Estimate, quantity: Quant
 export function spreadNote(estimate: Estimate, quantity: Quantity): string {
   const { runCount, censored } = estimate;
   if (censored > 0) return runCount === 1 ? "not reached" : `not reached in ${censored} of ${runCount} runs`;
-  return runCount > 1 && estimate.runs.length > 0 ? `worst run ${worstText(estimate, quantity)}` : "";
+  const worst = worstText(estimate, quantity);
+  return estimate.runs.length > 1 && worst !== meanText(estimate, quantity) ? `worst run ${worst}` : "";
 }
 
 /** For example `+0.12 pp` or `−1m 05s`. Fractions differ by percentage points. */
@@ -45,8 +46,8 @@ export function changeText(amount: number, quantity: Quantity): string {
 /** Like {@link changeText}, with the half-width of the 95 % confidence interval. */
 export function differenceText({ mean, halfWidth }: RankedDifference, quantity: Quantity): string {
   if (!halfWidth) return changeText(mean, quantity);
-  // Digits beyond the second of the half-width would only be noise.
-  const step = Number(`1e${Math.floor(Math.log10(halfWidth)) - 1}`);
+  // Decimals beyond the second digit of the half-width would only be noise.
+  const step = Math.min(1, Number(`1e${Math.floor(Math.log10(halfWidth)) - 1}`));
   const rounded = (amount: number): number => Math.round(amount / step) * step;
   return `${changeText(rounded(mean), quantity)} ± ${sizeText(rounded(halfWidth), quantity).replace(" pp", "")}`;
 }

@@ -113,6 +113,8 @@ export interface HeatRow {
   readonly name: string;
   /** A second, smaller line below the name. */
   readonly note?: string;
+  /** A sentence for the tooltip of the name. */
+  readonly detail?: string;
   readonly cells: readonly (HeatCell | null)[];
 }
 

@@ -3,7 +3,9 @@ import type { ReportInput } from "../report-input.js";
 import { isHarmed } from "../summary/services.js";
 import { PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Summary } from "../summary/types.js";
+import { listText } from "../words.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
+import type { LargeNumber } from "./report.js";
 import { isolationResults, type RuleResult, serviceState } from "./run-facts.js";
 
 /** One policy's part of a comparison. */
@@ -51,7 +53,7 @@ export function isolationMatrix(policies: readonly PolicySummary[]): AnyChart[] 
     {
       type: "heatMap",
       title: "Isolation rules",
-      note: "Each cell describes the worst run.",
+      note: "For a broken rule, the time in violation in the worst run.",
       rowTitle: "rule",
       states: { ok: "held in every run", degraded: "preferred, and partly satisfied", down: "broken" },
       columns: policies.map(({ name }) => name),
@@ -59,6 +61,27 @@ export function isolationMatrix(policies: readonly PolicySummary[]): AnyChart[] 
         name,
         cells: results.map((own) => ruleCell(own.find(({ rule }) => rule === name))),
       })),
+    },
+  ];
+}
+
+/** The most required rules that any policy kept in every run. */
+export function isolationNumber(policies: readonly PolicySummary[]): LargeNumber[] {
+  const counts = policies.map(({ name, input }) => {
+    const results = new PolicyResults(input, name);
+    const rules = results.subjects("violation");
+    const held = rules.filter((of) => results.spread({ metric: "violation", of })?.worst.value === 0);
+    return { name, rules: rules.length, held: held.length };
+  });
+  const [best] = counts.toSorted((a, b) => b.held - a.held);
+  if (best === undefined || best.rules === 0) return [];
+  const names = counts.filter(({ held }) => held === best.held).map(({ name }) => name);
+  return [
+    {
+      label: "Required rules that held",
+      value: `${best.held} of ${best.rules}`,
+      notes: [`with ${listText(names, 2)}`],
+      health: best.held === best.rules ? "ok" : "degraded",
     },
   ];
 }
@@ -71,7 +94,9 @@ function serviceCell(service: ServiceRow | undefined): HeatCell | null {
   const hasRecovery = recovery !== null && (recovery.worst.value > 0 || recovery.worst.censored);
   return {
     health,
-    text: hasRecovery ? runValueText(recovery.worst, "s") : text,
+    text: hasRecovery
+      ? runValueText(recovery.worst, "s")
+      : `${runValueText(failedRequests.worst, "requests")} failed`,
     value: recovery?.worst.value ?? null,
     note: lowestSuccess ? `low of ${runValueText(lowestSuccess.worst, "share")}` : undefined,
     details: [`Failed requests in the worst run: ${runValueText(failedRequests.worst, "requests")}`],

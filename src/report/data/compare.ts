@@ -8,11 +8,11 @@ import { closeAmountText, metricTitle } from "../summary/spread.js";
 import { summaryOf } from "../summary/summary.js";
 import { countText, listText } from "../words.js";
 import type { AnyChart } from "./chart-types.js";
-import { isolationMatrix, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
+import { isolationMatrix, isolationNumber, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
 import { differenceOf, furtherRankings } from "./difference.js";
 import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
-import { type RankingSource, rankingChart, rankingNumbers, varies } from "./ranking-chart.js";
-import type { Note, ReportBase } from "./report.js";
+import { bestNumbers, type RankingSource, rankingChart, rankingNumbers, varies } from "./ranking-chart.js";
+import type { LargeNumber, Note, ReportBase } from "./report.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
 import { areObjectivesAssumed, verdictOf } from "./verdict.js";
 
@@ -43,27 +43,17 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     name,
     report: runReportOf({
       ...parts,
+      skippedPolicies: 0,
       input: own,
       summary: ofPolicy,
       runs: runs.filter(({ policy }) => policy === name),
     }),
   }));
-  const counts = areObjectivesAssumed(input) ? [] : objectiveNumber(candidates, "Policies");
-  const ranked = rankingNumbers(rankings.map((ranking) => sourceOf(input, ranking)));
-  // A verdict that describes the baseline's runs gets their numbers.
-  const described = summary.baseline === "" ? (reports[0]?.report.verdict.numbers.slice(0, 2) ?? []) : [];
-  const own = described.map((number) => ({
-    ...number,
-    notes: [`with ${summary.policy}`, ...number.notes.slice(0, 1)],
-  }));
-  const others =
-    own.length === 0 ? ranked : ranked.filter(({ label }) => !own.some((one) => one.label === label));
-  const numbers = [...[...own, ...others].slice(0, 4 - counts.length), ...counts];
   const baseline = summary.baseline && `With ${summary.policy}: ${summary.baseline}`;
   return {
     kind: "compare",
     name: input.name,
-    verdict: verdictOf(summary, numbers, summary.assumptions),
+    verdict: verdictOf(summary, numbersOf(parts, policies, reports[0]?.report), summary.assumptions),
     text: [
       baseline,
       ...rankings.map(rankingText),
@@ -81,6 +71,33 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     warnings: [...new Set([...parts.warnings, ...runs.flatMap((run) => run.warnings)])],
     method: methodOf(parts, constant),
   };
+}
+
+/** The numbers follow the verdict, which is about isolation rules, the ranking, or the baseline's runs. */
+function numbersOf(
+  { input, summary }: RunReportInput,
+  policies: readonly PolicySummary[],
+  baseline: RunReport | undefined,
+): LargeNumber[] {
+  const sources = (input.rankings ?? []).map((ranking) => sourceOf(input, ranking));
+  const described = (summary.baseline === "" ? (baseline?.verdict.numbers.slice(0, 2) ?? []) : []).map(
+    (number) => ({
+      ...number,
+      notes: [`with ${summary.policy}`, ...number.notes.slice(0, 1)],
+    }),
+  );
+  const leading = [...isolationNumber(policies), ...described];
+  const ranked =
+    leading.length === 0
+      ? rankingNumbers(sources)
+      : bestNumbers(sources).filter(({ label }) => !leading.some((one) => one.label === label));
+  const counts = areObjectivesAssumed(input)
+    ? []
+    : objectiveNumber(
+        groupedBy(input.objectives, ({ policy }) => policy),
+        "Policies",
+      );
+  return [...[...leading, ...ranked].slice(0, 4 - counts.length), ...counts];
 }
 
 /** Summarises one policy as if it had been run alone. */
@@ -114,7 +131,8 @@ function mainCharts(
       ? [
           {
             type: "difference",
-            ...differenceOf([before, after], input.summary, [...rankings, ...further], 1),
+            ...differenceOf([before, after], input.summary, [...rankings, ...further], rankings.length),
+            title: `${after} against ${before}`,
           },
         ]
       : [];

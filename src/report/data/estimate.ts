@@ -46,7 +46,8 @@ export function outcomeOf(metric: string, difference: RankedDifference | null): 
 /** Whether a change by `amount` is an improvement. */
 export function directionOf(metric: string, amount: number): Outcome {
   const better = betterOf(metric);
-  if (better === "neither") return "changed";
+  // Replacements count as scheduled pods too, so more of them can be the result of more harm.
+  if (better === "neither" || metric === "podsPlaced") return "changed";
   return amount > 0 === (better === "higher") ? "better" : "worse";
 }
 

@@ -19,6 +19,8 @@ export interface Recommendation {
   readonly ranked: readonly RatedLayout[];
   /** The best layouts, which the results do not separate. */
   readonly chosen: readonly RatedLayout[];
+  /** What sets them apart from the others that survive as many failures, such as "the fastest writes". */
+  readonly merits: readonly string[];
   /** The first one is the recommendation. There are none if no layout is better than another. */
   readonly sentences: readonly string[];
 }
@@ -63,7 +65,8 @@ const CRITERIA: readonly Criterion[] = [
 export function recommendationOf(view: LayoutsView): Recommendation {
   const rated = ratedLayouts(view);
   const [first] = rated;
-  if (first === undefined || first.survived === 0) return { ranked: rated, chosen: [], sentences: [] };
+  if (first === undefined || first.survived === 0)
+    return { ranked: rated, chosen: [], merits: [], sentences: [] };
   const leaders = rated.filter(
     ({ survived, fatal }) => survived === first.survived && fatal.length === first.fatal.length,
   );
@@ -78,6 +81,7 @@ export function recommendationOf(view: LayoutsView): Recommendation {
   return {
     ranked,
     chosen,
+    merits: [...merits],
     sentences: [...choiceSentences(chosen, [...merits], rated.length), ...tradeOff(chosen, leaders)],
   };
 }

@@ -103,6 +103,7 @@ function matrixOf(
     rows: view.layouts.map((layout, index) => ({
       name: layout.name,
       note: noteOf(layout.name),
+      detail: layout.question,
       cells: [
         ...failures.map((failure) => cellOf(resultOf(layout, failure))),
         {

@@ -92,7 +92,7 @@ export function verdictValueText({ value, missedRuns, unit, objective }: Evaluat
 function objectiveTitle(verdicts: readonly EvaluatedObjective[]): string {
   const verdict = verdicts.find(({ unit }) => unit !== "") ?? verdicts[0];
   return verdict
-    ? `${objectiveSubject(verdict.objective)} ${boundText(verdict.objective, verdict.unit)}`
+    ? `${objectiveSubject(verdict.objective)}: ${boundText(verdict.objective, verdict.unit)}`
     : "";
 }
 

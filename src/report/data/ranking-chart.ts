@@ -4,14 +4,7 @@ import type { MetricSummary } from "../report-input.js";
 import { showsDifference } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
 import { listText } from "../words.js";
-import {
-  changeText,
-  differenceText,
-  meanText,
-  quantityText,
-  significanceText,
-  spreadNote,
-} from "./chart-text.js";
+import { differenceText, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
 import type { AnyChart, Estimate, Limit } from "./chart-types.js";
 import { betterOf, estimateOf, outcomeOf } from "./estimate.js";
 import type { LargeNumber } from "./report.js";
@@ -36,6 +29,7 @@ export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle:
     isRated ? `${ranking.better === "lower" ? "Lower" : "Higher"} is better.` : "The highest comes first.",
     runs > 1 ? `Mean and 95 % interval of ${runs} runs; small dots are runs.` : "One run each.",
     ...(rows.some(isBehind) ? ["Grey is behind the first."] : []),
+    ...(rows.some(({ censored }) => censored > 0) ? ["Red rings are runs that ended first."] : []),
     ...(limit && !isLimitDrawn ? [`The ${limit.label.replace(":", " is")}.`] : []),
     ...(shown.length < rows.length ? [`summary.csv has ${rows.length - shown.length} more.`] : []),
   ];
@@ -59,9 +53,15 @@ export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle:
 /** Returns the best value of the deciding metric, its difference from the baseline, and the best values of the others. */
 export function rankingNumbers([first, ...others]: readonly RankingSource[]): LargeNumber[] {
   if (first === undefined) return [];
-  const varying = others.filter(({ ranking }) => varies(ranking));
-  varying.sort((a, b) => Number(showsDifference(b.ranking)) - Number(showsDifference(a.ranking)));
-  return [...bestNumber(first), ...contrastNumber(first), ...varying.flatMap(bestNumber)];
+  return [...bestNumber(first), ...contrastNumber(first), ...bestNumbers(others)];
+}
+
+/** Returns the best value of each metric that varies. Those with a significant difference come first. */
+export function bestNumbers(sources: readonly RankingSource[]): LargeNumber[] {
+  return sources
+    .filter(({ ranking }) => varies(ranking))
+    .sort((a, b) => Number(showsDifference(b.ranking)) - Number(showsDifference(a.ranking)))
+    .flatMap(bestNumber);
 }
 
 /** Whether the candidates' values do not all read the same. */
@@ -124,12 +124,12 @@ function contrastNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
   const { difference } = other;
   const outcome = outcomeOf(metric, difference);
   if (outcome === "same") return [];
-  const interval = differenceText(difference, ranking).split(" ± ")[1];
+  const [value = "", interval] = differenceText(difference, ranking).split(" ± ");
   return [
     {
       label: `${other === rows[0] ? "Against" : `${shortName(other.name)} against`} ${shortName(baseline.name)}`,
-      value: changeText(difference.mean, ranking),
-      notes: [...(interval === undefined ? [] : [`± ${interval}`]), significanceText(difference)],
+      value,
+      notes: [`${interval === undefined ? "" : `± ${interval}, `}${significanceText(difference)}`],
       ...(outcome === "better" && { health: "ok" }),
     },
   ];

@@ -95,9 +95,14 @@ function Drawing({
           )),
         )}
       </g>
-      {rows.map(({ name, note, cells: own }, row) => (
+      {rows.map(({ name, note, detail = "", cells: own }, row) => (
         <g key={name} transform={`translate(0 ${top + row * rowHeight})`}>
-          <text class="chart-strong" x={2} y={(rowHeight - GAP) / 2 - (note ? 8 : 0)} {...tip([name])}>
+          <text
+            class="chart-strong"
+            x={2}
+            y={(rowHeight - GAP) / 2 - (note ? 8 : 0)}
+            {...tip([name, detail])}
+          >
             {fittedText(name, nameWidth - 14, 13, 600)}
           </text>
           {note && (

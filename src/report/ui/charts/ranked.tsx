@@ -31,13 +31,26 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
   const { rows, limit, unit } = data;
   const texts = rows.map((row) => textsOf(row, data));
   const { isStacked, nameWidth, left, right, valueEnd, rowHeight } = layoutOf(data, texts, width);
+
   const estimates = rows.map(({ estimate }) => estimate);
   // A value that was not simulated has no spread to zoom in on.
   const others = [
     ...(limit ? [limit.value] : []),
     ...(estimates.every(({ runCount }) => runCount === 0) ? [0] : []),
   ];
-  const axis = estimatesAxis(estimates, others, unit, (right - left) / 95);
+  const axis = estimatesAxis(
+    estimates,
+    others,
+    unit,
+    (right - left) /
+      Math.max(
+        70,
+        widestText(
+          texts.map(({ value }) => value),
+          12,
+        ) + 30,
+      ),
+  );
   const x = scaleOf(axis, left, right);
   const top = limit ? 18 : 0;
   const bottom = top + rows.length * rowHeight;
@@ -74,7 +87,7 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
       {rows.map(({ name, estimate, isLeading }, index) => {
         const { value, valueNote, change, changeNote } = texts[index] ?? NO_TEXTS;
         const y = isStacked ? rowHeight - 14 : rowHeight / 2;
-        const [first, second] = isStacked || valueNote || changeNote ? [13, 29] : [y, y];
+        const [first, second] = [13, 29];
         const versus = change && changeNote ? `Against ${data.baseline}: ${change}, ${changeNote}` : "";
         return (
           <g
@@ -110,7 +123,7 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
             {estimate.mean !== null && estimate.runCount > 0 && (
               <circle class="chart-mean" cx={x(estimate.mean)} cy={y} r={6} />
             )}
-            <text class="chart-strong chart-end" x={valueEnd} y={first}>
+            <text class="chart-strong chart-end" x={valueEnd} y={isStacked || valueNote ? first : y}>
               {value}
             </text>
             <text class="chart-small chart-end" x={valueEnd} y={second}>
@@ -119,7 +132,7 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
             <text
               class={isStacked ? "chart-small" : "chart-end"}
               x={isStacked ? 2 : width - 2}
-              y={isStacked ? second : first}
+              y={isStacked ? second : changeNote ? first : y}
             >
               {isStacked && change && rows[index]?.difference
                 ? `${change}${rows[index].difference.significant ? "" : " (n.s.)"}`

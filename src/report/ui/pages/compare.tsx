@@ -27,7 +27,8 @@ export function ComparePage({ data }: { readonly data: CompareReport }) {
   const { name, verdict, baseline, charts, furtherCharts, warnings, method } = data;
   return (
     <Page name={name} controls={views} actions={<PrintButton />}>
-      <Verdict {...verdict}>{baseline && <p class="verdict-detail">{baseline}</p>}</Verdict>
+      <Verdict {...verdict} />
+      {baseline && <p class="card compare-baseline">{baseline}</p>}
       <ChartGrid charts={charts} />
       <AllPolicies policies={data.policies} />
       {furtherCharts.length > 0 && <SectionTitle>Other metrics</SectionTitle>}

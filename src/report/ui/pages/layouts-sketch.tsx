@@ -19,6 +19,16 @@ export function sketchWidth(sketch: LayoutSketch): number {
   );
 }
 
+/** Explains the marks that occur in these sketches. */
+export function sketchLegend(sketches: readonly LayoutSketch[]): string {
+  const centres = sketches.flatMap(({ sites }) => sites.flatMap((site) => site.centres));
+  return [
+    ...(centres.some(({ voters }) => voters > 0) ? ["● etcd"] : []),
+    ...(centres.some(({ learners }) => learners > 0) ? ["○ learner"] : []),
+    ...(centres.some(({ data }) => data.length > 0) ? ["■ data, □ copy"] : []),
+  ].join(", ");
+}
+
 export function Sketch({ sketch }: { readonly sketch: LayoutSketch }) {
   const step = centreStep(sketch);
   let end = 0;

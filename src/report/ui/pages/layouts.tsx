@@ -5,13 +5,13 @@ import type { LayoutsReport } from "../../data/layouts.js";
 import { type CellIndex, HeatMap } from "../charts/heat-map.js";
 import { Card, Columns, Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
-import { SKETCH_HEIGHT, Sketch, sketchWidth } from "./layouts-sketch.js";
+import { SKETCH_HEIGHT, Sketch, sketchLegend, sketchWidth } from "./layouts-sketch.js";
 import { Notes, PrintButton } from "./notes.js";
 import { BreakdownCard } from "./run-breakdown.js";
 
 export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
   const { name, verdict, matrix, layouts } = data;
-  const [selected, setSelected] = useState<CellIndex>();
+  const [selected, setSelected] = useState(firstHarm(data));
   const details = useRef<HTMLDivElement>(null);
   const select = (cell: CellIndex): void => {
     setSelected(cell);
@@ -19,7 +19,7 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
   };
   const width = Math.max(0, ...layouts.map(({ sketch }) => (sketch ? sketchWidth(sketch) : 0)));
   const picture = {
-    title: "● etcd, ○ learner, ■ data, □ copy",
+    title: sketchLegend(layouts.flatMap(({ sketch }) => sketch ?? [])),
     width,
     height: SKETCH_HEIGHT,
     draw: (row: number) => layouts[row]?.sketch && <Sketch sketch={layouts[row].sketch} />,
@@ -33,6 +33,13 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
       </div>
     </Page>
   );
+}
+
+/** The page opens on the first failure that the best layout does not survive. */
+function firstHarm({ matrix: { rows } }: LayoutsReport): CellIndex | undefined {
+  const column =
+    rows[0]?.cells.findIndex((cell) => cell?.health === "down" || cell?.health === "degraded") ?? -1;
+  return column < 0 ? undefined : { row: 0, column };
 }
 
 function Details({ data: { matrix, layouts }, row, column }: CellIndex & { readonly data: LayoutsReport }) {

@@ -1,0 +1,148 @@
+/** Tests the data of the charts and of the before-and-after table, using hand-made runs. */
+import { describe, expect, it } from "vitest";
+import { summarise } from "../../src/analysis/statistics/summary.js";
+import { measurement } from "../../src/base/metrics/metric-table.js";
+import { valueNearBoundText } from "../../src/base/metrics/metric-text.js";
+import { axisOf, estimatesAxis } from "../../src/report/data/chart-axis.js";
+import { differenceText, meanText, spreadNote } from "../../src/report/data/chart-text.js";
+import { whatIfDifference } from "../../src/report/data/difference.js";
+import { estimateOf } from "../../src/report/data/estimate.js";
+import { recommendationOf } from "../../src/report/data/layouts-recommendation.js";
+import { outcomeText } from "../../src/report/layouts.js";
+import { inputOf, runOf } from "./hand-made-runs.js";
+
+function estimate(metric: "rto" | "availability" | "utilisationAtEnd", values: readonly number[]) {
+  const of = { rto: "deployment/a/b", availability: "cluster", utilisationAtEnd: "resource/cpu" }[metric];
+  const runs = values.map((value, replication) => ({
+    policy: "p",
+    replication,
+    metrics: [measurement(metric, of, value)],
+  }));
+  return estimateOf(summarise(["p"], runs).rows[0]);
+}
+
+describe("an estimate", () => {
+  it("limits its interval to the values that the metric can have", () => {
+    expect(estimate("availability", [0.5, 0.99]).interval).toEqual([0, 1]);
+  });
+
+  it("keeps the worst and the best of many runs", () => {
+    const { runs, runCount } = estimate(
+      "rto",
+      Array.from({ length: 500 }, (_, index) => (index * 37) % 500),
+    );
+    expect([runCount, runs.length, runs[0]?.value, runs.at(-1)?.value]).toEqual([500, 40, 499, 0]);
+  });
+
+  it("calls the lowest allocation the worst, as the ranking does", () => {
+    expect(spreadNote(estimate("utilisationAtEnd", [0.9, 0.8]), { unit: "share" })).toBe("worst run 80 %");
+  });
+});
+
+describe("an axis", () => {
+  it("has round ticks, which for times are whole minutes", () => {
+    expect(axisOf(0, 400, "s", 4).ticks).toEqual([0, 120, 240, 360, 480]);
+    expect(axisOf(0.9841, 0.9938, "share", 3).ticks).toEqual([0.98, 0.985, 0.99, 0.995]);
+    expect(axisOf(0, 0, "pods", 1).ticks).toEqual([0, 1]);
+  });
+
+  it("zooms in on close values, and is not stretched by a wide interval", () => {
+    const { min, max } = estimatesAxis(
+      [estimate("rto", [100, 104]), estimate("rto", [108, 110])],
+      [],
+      "s",
+      5,
+    );
+    expect([min, max]).toEqual([95, 115]);
+    expect(estimatesAxis([estimate("rto", [20, 21]), estimate("rto", [100, 101])], [], "s", 5).min).toBe(0);
+  });
+});
+
+describe("the texts of values", () => {
+  it("have only the digits that tell a value from its objective", () => {
+    expect(valueNearBoundText(0.9911113, 0.99, "share")).toBe("99.11 %");
+    expect(valueNearBoundText(0.989996, 0.99, "share")).toBe("98.9996 %");
+    expect(valueNearBoundText(70.2, 70, "s")).toBe("1m 10.2s");
+  });
+
+  it("give the difference of two fractions in percentage points", () => {
+    expect(differenceText({ mean: -0.07581, halfWidth: 0.01234, significant: true }, { unit: "share" })).toBe(
+      "−7.6 pp ± 1.2",
+    );
+  });
+});
+
+describe("a what-if", () => {
+  const side = (name: string, seconds: readonly number[], isLasting = false) => ({
+    name,
+    runs: seconds.map((one, replication) => runOf(replication, [{ name: "cart", seconds: one, isLasting }])),
+  });
+  const recovery = (...sides: Parameters<typeof whatIfDifference>) =>
+    whatIfDifference(...sides).rows.find(({ label }) => label === "Recovery time (RTO) of shop/cart");
+
+  it("pairs the runs by replication, so that a steady gain shows among large variations", () => {
+    const row = recovery(side("Before", [100, 300, 500, 700]), side("After", [80, 279, 481, 680]));
+    expect(row).toMatchObject({
+      before: { mean: 400 },
+      after: { mean: 380 },
+      difference: { mean: -20 },
+      outcome: "better",
+    });
+  });
+
+  it("claims nothing that the runs do not support", () => {
+    expect(recovery(side("a", [100, 300]), side("b", [200, 290]))).toMatchObject({
+      outcome: "unclear",
+      outcomeText: "not significant",
+    });
+    expect(recovery(side("a", [100, 300]), side("b", [100, 300]))?.outcome).toBe("same");
+    expect(recovery(side("a", [100]), side("b", [400]))?.outcomeText).toBe("worse in this run");
+    expect(recovery(side("a", [100]), side("b", [101]))?.outcome).toBe("unclear");
+  });
+
+  it("shows a recovery that never happened as a lower bound, and not as a mean", () => {
+    const row = recovery(side("a", [900, 900], true), side("b", [60, 70]));
+    expect(row).toMatchObject({ before: { mean: null }, difference: null, outcome: "better" });
+    expect(row && meanText(row.before, row)).toBe("> 15m");
+  });
+});
+
+describe("the recommended layout", () => {
+  /** Each layout survives `zone`, and does not recover from `region`, where it loses `lost` writes. */
+  function layout(name: string, latencyMs: number, lost: number, seconds = 60) {
+    const region = runOf(0, [{ name: "web", seconds: 900, isLasting: true }]);
+    const metrics = [...region.metrics, measurement("writesLost", "statefulset/shop/db", lost)];
+    const cells = [
+      { failure: "zone", result: inputOf([runOf(0, [{ name: "web", seconds }])]) },
+      { failure: "region", result: inputOf([{ ...region, metrics }]) },
+    ];
+    return { name, question: "", latencies: [{ centre: "a", medianUs: 1_000 * latencyMs }], cells };
+  }
+  const recommend = (...layouts: ReturnType<typeof layout>[]) =>
+    recommendationOf({ layouts, replications: 1 });
+
+  it("loses the least data, and the faster alternative is named with its price", () => {
+    const { chosen, sentences } = recommend(layout("near", 4, 120), layout("far", 35, 0));
+    expect(chosen.map(({ name }) => name)).toEqual(["far"]);
+    expect(sentences.at(-1)).toBe(
+      "If you can accept more data loss, choose near: the etcd write latency is 4ms instead of 35ms.",
+    );
+  });
+
+  it("is not chosen by a difference that is only noise", () => {
+    const { chosen } = recommend(
+      layout("a", 35, 120, 66),
+      layout("b", 34, 121, 65),
+      layout("slow", 35, 120, 300),
+    );
+    expect(chosen.map(({ name }) => name)).toEqual(["a", "b"]);
+    expect(recommend(layout("a", 35, 120), layout("b", 34, 121)).sentences).toEqual([]);
+  });
+
+  it("does not count a failure without a finished run as survived", () => {
+    expect(outcomeText({ ...inputOf([]), policies: ["default"] })).toMatchObject({
+      text: "not run",
+      survives: false,
+    });
+  });
+});
