@@ -95,6 +95,11 @@ describe("the verdict", () => {
     expect(numbersWith(62 * SECOND)).toEqual([]);
   });
 
+  it("says so if some runs did not finish", () => {
+    const input = inputOf(SOMETIMES_DOWN, [], { replications: 8 });
+    expect(runVerdict({ input, summary: summaryOf(input) }).scope).toBe("Incomplete: 5 of 8 runs finished.");
+  });
+
   it("says so if the scenario has policies that were not simulated", () => {
     const input = inputOf(SOMETIMES_DOWN);
     const { scope } = runVerdict({ input, summary: summaryOf(input), skippedPolicies: 2 });

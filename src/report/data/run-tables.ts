@@ -136,9 +136,10 @@ function objectiveTable(input: ReportInput): ResultTable {
     .map((verdict) => ({ verdict, health: objectiveHealth(verdict, areAssumed) }))
     .sort((a, b) => WORST_FIRST.indexOf(a.health) - WORST_FIRST.indexOf(b.health))
     .map(({ verdict, health }) => {
-      const { policy, of, objective, unit, runs, missedRuns } = verdict;
+      const { policy, of, objective, runs, missedRuns } = verdict;
+      const { label = objective.metric, unit = "" } = METRICS.Scenario.find(objective.metric) ?? {};
       return [
-        metricTitle(METRICS.Scenario.find(objective.metric)?.label ?? objective.metric, of),
+        metricTitle(label, of),
         ...(hasPolicies ? [policy] : []),
         { text: objectiveResultText(verdict), health },
         boundText(objective, unit),

@@ -87,13 +87,19 @@ export function runVerdict(
 ): VerdictData {
   const { input, summary, skippedPolicies = 0 } = parts;
   const verdict = verdictOf(summary, largeNumbersOf(summary, input), summary.assumptions);
-  const scope = `Policy ${summary.policy} only. seatrial compare runs all ${skippedPolicies + 1} policies.`;
+  const planned = input.replications * input.policies.length;
+  const scope = [
+    ...(input.runs.length < planned ? [`Incomplete: ${input.runs.length} of ${planned} runs finished.`] : []),
+    ...(skippedPolicies > 0
+      ? [`Policy ${summary.policy} only. seatrial compare runs all ${skippedPolicies + 1} policies.`]
+      : []),
+  ].join(" ");
   return {
     ...verdict,
     ...(showsAllObjectives(summary) && {
       detail: verdict.detail.replace(objectiveNote(summary.objectives, input.objectives), "").trim(),
     }),
-    ...(skippedPolicies > 0 && { scope }),
+    ...(scope !== "" && { scope }),
   };
 }
 

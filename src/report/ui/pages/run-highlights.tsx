@@ -37,8 +37,8 @@ function Row({ label, value, health, fraction, stage, selection, onSelect }: Hig
       <span class="highlights-label">
         {health && <HealthIcon health={health} />}
         {selection ? (
-          <button type="button" onClick={() => onSelect(selection)}>
-            {label}
+          <button type="button" class="clipped-start" title={label} onClick={() => onSelect(selection)}>
+            <bdi>{label}</bdi>
           </button>
         ) : (
           label

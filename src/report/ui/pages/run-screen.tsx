@@ -44,9 +44,11 @@ export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunSc
     return (
       <>
         {verdict}
-        <Card title="Timeline">
-          <Timeline data={data.timeline} />
-        </Card>
+        {data.timeline.series.length > 0 && (
+          <Card title="Timeline">
+            <Timeline data={data.timeline} />
+          </Card>
+        )}
       </>
     );
   }

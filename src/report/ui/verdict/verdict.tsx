@@ -55,7 +55,12 @@ function KeyFigure({ label, subject, value, notes, health }: LargeNumber) {
   return (
     <div data-health={health}>
       <dt>
-        {label} {subject && <span title={subject}>{subject}</span>}
+        {label}{" "}
+        {subject && (
+          <span class="clipped-start" title={subject}>
+            <bdi>{subject}</bdi>
+          </span>
+        )}
       </dt>
       <dd class="verdict-value" data-long={value.length + (health ? 2 : 0) > LONG_VALUE}>
         <span>
