@@ -23,8 +23,7 @@ const executablePath = (process.env.PATH ?? "")
 if (executablePath === undefined) throw new Error("Chromium is not on the PATH");
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-pictures-"));
-// Grey edges of letters compress better than coloured ones, and suit any screen.
-const browser = await chromium.launch({ executablePath, args: ["--disable-lcd-text"] });
+const browser = await chromium.launch({ executablePath });
 try {
   cpSync(join(root, "docs/examples/bookshop"), join(folder, "bookshop"), { recursive: true });
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, colorScheme: "light" });
