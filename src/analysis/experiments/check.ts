@@ -2,6 +2,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import type { Finding } from "../../base/check/result.js";
 import type { FailOn } from "../../base/check/review.js";
+import type { FileSource } from "../../kube/read/file-source.js";
 import { type CheckOptions, runCheck } from "../check/check.js";
 import type { Edit } from "../check/fixes/edits.js";
 import { editInPlace } from "../check/fixes/in-place.js";
@@ -22,6 +23,8 @@ export interface CheckManifestsOptions
   extends CheckFileOptions,
     PoolOptions,
     Pick<CheckOptions, "onProgress"> {
+  /** Where the input is read. Default: the file system and the standard input. */
+  readonly from?: FileSource;
   readonly failOn?: FailOn;
   /** The results folder. Default: results/check. */
   readonly out?: string;
@@ -85,7 +88,7 @@ export async function checkOnce(
     warnings.add(line);
     options.onWarning(line);
   };
-  const from = withoutCheckResults(userFiles());
+  const from = withoutCheckResults(options.from ?? userFiles());
   const { config, baseline } = openCheckFiles(paths, options, from, warn);
   const name = config.name ?? projectName(paths, ".");
   const input = readCheckInput(paths, from, { name, settings: config.settings, strict, warn });

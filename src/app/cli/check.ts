@@ -5,6 +5,7 @@ import {
   type CheckManifestsOptions,
   checkManifests,
 } from "../../analysis/experiments/check.js";
+import { userFiles } from "../../analysis/input/files.js";
 import { formatCheck } from "../../analysis/results/check-folder.js";
 import { REPORT_FILE } from "../../report/html.js";
 import { checkLines, editedLines } from "../../report/terminal/check.js";
@@ -22,11 +23,15 @@ export function checkAndShow(
   options: Options,
   terminal: Terminal,
 ): Promise<number> {
+  const from = userFiles();
+  // Waiting for the standard input blocks the thread, so it must come before the handler of Ctrl-C is installed.
+  if (paths.includes("-") && options.fix !== true) from.readFile("-");
   return interruptible(async ({ signal, exitCode }) => {
     try {
       const execution = await checkManifests(paths, {
         ...options,
         ...poolOf(options),
+        from,
         signal,
         onWarning: warningsTo(terminal, options),
         ...(options.quiet !== true && observers(options, terminal)),

@@ -1,5 +1,11 @@
 /** The data of the report on a check. */
-import { type Finding, type Severity, TRIAL_KINDS, type TrialKind } from "../../base/check/result.js";
+import {
+  type Finding,
+  SEVERITIES,
+  type Severity,
+  TRIAL_KINDS,
+  type TrialKind,
+} from "../../base/check/result.js";
 import type { CheckReview } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
 import { uncheckedTexts } from "../check/groups.js";
@@ -114,26 +120,29 @@ function matrixOf({ findings, accepted, services, trials }: CheckReview): Servic
   const kinds = TRIAL_KINDS.filter((kind) => trials[kind] > 0);
   const checked = new Set(services);
   const rows = new Map<string, (MatrixCell | null)[]>();
-  // The findings are ranked, so the first one that reaches a cell is the most harmful.
-  for (const finding of [...findings, ...accepted]) {
-    const { id, severity, subject, affected, otherTrials } = finding;
-    for (const service of new Set([subject, ...affected].filter((name) => checked.has(name)))) {
-      const cells = rows.get(service) ?? kinds.map(() => null);
-      rows.set(service, cells);
-      for (const { trial, figures } of [finding, ...otherTrials]) {
-        const text = service === subject ? harmText(figures) : `fails with ${nameText(subject)}`;
-        // Pods that never start are missing in every trial.
-        for (const [column, kind] of kinds.entries())
-          if (trial.kind === kind || trial.kind === "start")
-            cells[column] ??= { text, severity, findingId: id };
-      }
+  const entries = [...findings, ...accepted].flatMap((finding) =>
+    [...new Set([finding.subject, ...finding.affected])]
+      .filter((service) => checked.has(service))
+      .map((service) => ({ service, finding, isOwn: service === finding.subject })),
+  );
+  // The first entry that reaches a cell fills it: the most severe, and a Service's own finding before a dependency's.
+  const rank = ({ finding, isOwn }: (typeof entries)[number]): number =>
+    2 * SEVERITIES.indexOf(finding.severity) + (isOwn ? 0 : 1);
+  const rowOf = (service: string): (MatrixCell | null)[] => {
+    const cells = rows.get(service) ?? kinds.map(() => null);
+    rows.set(service, cells);
+    return cells;
+  };
+  for (const { service, finding, isOwn } of entries.sort((a, b) => rank(a) - rank(b))) {
+    const cells = rowOf(service);
+    for (const { trial, figures } of [finding, ...finding.otherTrials]) {
+      const text = isOwn ? harmText(figures) : `fails with ${nameText(finding.subject)}`;
+      // Pods that never start are missing in every trial.
+      for (const [column, kind] of kinds.entries())
+        if (trial.kind === kind || trial.kind === "start")
+          cells[column] ??= { text, severity: finding.severity, findingId: finding.id };
     }
   }
-  for (const service of services)
-    if (!rows.has(service))
-      rows.set(
-        service,
-        kinds.map(() => null),
-      );
+  for (const service of services) rowOf(service);
   return { kinds, rows: [...rows].map(([service, cells]) => ({ service, cells })) };
 }

@@ -243,8 +243,8 @@ describe("the data of the report", () => {
     expect(verdict.numbers.map(({ value }) => value)).toEqual(["1", "1", "3 of 4", "6m 27s"]);
     expect(matrix.rows.map(({ service, cells }) => [service, cells[0]?.text, cells[1]?.text])).toEqual([
       ["service/shop/cart", "down for 6m 27s", undefined],
-      ["service/shop/frontend", "fails with shop/cart", undefined],
       ["service/shop/wiki", "down for 6m 27s", undefined],
+      ["service/shop/frontend", "fails with shop/cart", undefined],
       ["service/shop/web", undefined, undefined],
     ]);
   });
