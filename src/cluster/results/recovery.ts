@@ -278,7 +278,9 @@ export class RecoveryTracker {
     this.#settle(now);
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
-      if (loss?.lost.has(pod.id) === true) loss.markReturned(pod, now - open.atUs, repairedAfter(open));
+      if (loss?.lost.has(pod.id) !== true) continue;
+      loss.markReturned(pod, now - open.atUs, repairedAfter(open));
+      if (loss.lost.size === 0) this.#checkShortfall(open, loss, now);
     }
   }
 
@@ -336,8 +338,9 @@ export class RecoveryTracker {
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
       loss?.reach(pod.id, stage, now - open.atUs);
-      if (loss !== undefined && stage === "started" && --loss.shortfallMin <= 0)
-        this.#checkShortfall(open, loss, now);
+      if (loss === undefined || stage !== "started") continue;
+      loss.shortfallFellUs = now;
+      if (--loss.shortfallMin <= 0) this.#checkShortfall(open, loss, now);
     }
   }
 
@@ -351,6 +354,7 @@ export class RecoveryTracker {
   }
 
   #checkShortfall(open: Occurrence, loss: WorkloadLoss, now: Micros): void {
+    loss.shortfallFellUs = now;
     if (loss.lacksReadyPods) loss.setShortfall(this.#shortfallOf(loss), now - open.atUs);
   }
 
@@ -557,10 +561,13 @@ export class RecoveryTracker {
       first.settled = true;
       first.lostLeaders.clear();
       for (const loss of first.workloads.values()) {
+        if (loss.lost.size === 0) continue;
         for (const pod of [...loss.lost.values()]) {
           // This runs at the first change after `settledUs`, which may be the one that made the pod Ready again.
           if (pod.ready && pod.readyChangedUs < settledUs) loss.markStillReady(pod, repairedAfter(first));
         }
+        // Earlier checks did not count the pods that have now turned out to be in service all along.
+        if (loss.lost.size === 0) this.#checkShortfall(first, loss, loss.shortfallFellUs ?? settledUs);
       }
     }
   }

@@ -56,6 +56,8 @@ export class WorkloadLoss {
   readonly lostNodes = new Set<number>();
   /** At least this many more pods must become Ready before the workload can have all that it wants. */
   shortfallMin = 0;
+  /** The latest time at which the shortfall can have fallen. */
+  shortfallFellUs: Micros | undefined;
 
   readonly #becomesEndpoint: (pod: PodRecord) => boolean;
 
