@@ -101,7 +101,8 @@ function withoutSuperseded(changes: readonly Change[]): Change[] {
 }
 
 function caveatOf(changes: readonly Change[]): string {
-  return [...new Set(withoutSuperseded(changes).flatMap(({ caveat }) => caveat ?? []))].join(" ");
+  const own = withoutSuperseded(changes).flatMap(({ caveat }) => caveat ?? []);
+  return [...new Set([...changes.flatMap(({ restartCaveat }) => restartCaveat ?? []), ...own])].join(" ");
 }
 
 function mitigationText({ changes, remaining }: Mitigation, finding: Finding): string {
@@ -121,11 +122,15 @@ function effectOn(
   const remaining = findings.find(({ id }) => id === finding.id);
   const own = worstOfEachKind(finding.workloads.flatMap((workload) => outcomes.get(workload) ?? []));
   const outcome = own.find(({ trial }) => trial.kind === finding.trial.kind);
+  const unmeasured =
+    finding.rule === "pods-pending" || finding.rule === "insufficient-capacity"
+      ? "every pod gets a node"
+      : "the finding is gone";
   const figures = (remaining ?? outcome)?.figures;
   return {
     resolves: remaining === undefined,
     figures: figures ?? NO_HARM,
-    result: figures === undefined ? "every pod gets a node" : resultText(finding, figures),
+    result: figures === undefined ? unmeasured : resultText(finding, figures),
   };
 }
 

@@ -52,6 +52,11 @@ export function keyOfManifest(manifest: Mapping): string {
   return manifestKey(groupOf(manifest.apiVersion), String(manifest.kind), String(namespace), String(name));
 }
 
+/** Only a change to the pod template replaces the running pods. */
+export function changesPods(edit: Edit): boolean {
+  return edit.op !== "create" && edit.path[1] === "template";
+}
+
 /** Returns the changed documents. A changed document keeps the positions of its original. */
 export function applyEdits(documents: readonly YamlDocument[], edits: readonly Edit[]): YamlDocument[] {
   return editDocuments(documents, edits).flatMap(({ original, data, created }) => [

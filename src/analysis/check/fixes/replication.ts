@@ -7,7 +7,7 @@ import { ROLES } from "../../../cluster/applications/rules/model.js";
 import type { AccessMode } from "../../../kube/api/objects.js";
 import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
 import { workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { detectApplications } from "../../../scenario/applications/detect.js";
+import { detectApplications, type FoundApplication } from "../../../scenario/applications/detect.js";
 import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.js";
 import { workloadsOf } from "../../../scenario/applications/workloads.js";
 import type { Target } from "./targets.js";
@@ -41,6 +41,8 @@ export function whyNotScalable(target: Target): string | undefined {
   if (manager !== undefined && target.paths.pod === undefined) return undefined;
   const volume = whyVolumeIsExclusive(target);
   if (volume !== undefined) return volume;
+  if (isOnlyArbiter(target))
+    return "A MongoDB replica set should have only one arbiter. Replace it with a member that holds data.";
   if (isDeclaredInterchangeable(target) || votersOf(target) !== undefined) return undefined;
   const singleton = whySingleton(target);
   if (singleton !== undefined || workload.kind !== "StatefulSet") return singleton;
@@ -73,23 +75,53 @@ export function holdsData(target: Target): boolean {
   return dataStoreOf(target) !== undefined || target.workload.kind === "StatefulSet";
 }
 
+/** Returns the warning for a change that replaces the only pod of a data store without a persistent volume. */
+export function restartCaveat(target: Target): string | undefined {
+  const { workload, name } = target;
+  const isPersistent =
+    hasClaimTemplate(target) ||
+    whyVolumeIsExclusive(target) !== undefined ||
+    workload.template.spec.volumes.some(({ claimName }) => claimName !== undefined);
+  return !isPersistent && workloadSize(workload) === 1 && dataStoreOf(target) !== undefined
+    ? `Applying it replaces the pod of ${name}, whose data is not on a persistent volume and is lost.`
+    : undefined;
+}
+
 export function hasClaimTemplate({ workload }: Target): boolean {
   return workload.template.spec.volumes.some(({ volumeClaimTemplate }) => volumeClaimTemplate !== undefined);
 }
 
 /** Returns the number of voting members if the workload belongs to a replicated application. */
-export function votersOf({ workload, neighbours, manifests }: Target): number | undefined {
+export function votersOf(target: Target): number | undefined {
+  const { workload } = target;
   const size = workloadSize(workload) ?? 0;
-  const workloads = workloadsOf(neighbours, manifests.configuration);
-  const services = neighbours.filter((object) => object.kind === "Service");
-  const members = detectApplications(workloads, services, BUILT_IN_PROFILES)
-    .map((application) => application.members)
-    .find((all) => all.some((member) => member.workload.object === workload));
+  const members = applicationOf(target)?.members;
   if (members === undefined)
     return size > 1 && ANNOTATION_APPLICATION in workload.metadata.annotations ? size : undefined;
   // A primary that has its replicas in another workload would become two primaries.
   if (size === 1 && members.some(({ role }) => role === "replica")) return undefined;
   return members.reduce((sum, one) => sum + (ROLES[one.role].votes ? one.workload.replicas : 0), 0);
+}
+
+export function applicationOf({
+  workload,
+  neighbours,
+  manifests,
+}: Target): Omit<FoundApplication, "place"> | undefined {
+  const workloads = workloadsOf(neighbours, manifests.configuration);
+  const services = neighbours.filter((object) => object.kind === "Service");
+  return detectApplications(workloads, services, BUILT_IN_PROFILES).find(({ members }) =>
+    members.some((member) => member.workload.object === workload),
+  );
+}
+
+/** A MongoDB replica set should have at most one arbiter. Sentinels have the same role, but any number can run. */
+function isOnlyArbiter(target: Target): boolean {
+  const { profile, members = [] } = applicationOf(target) ?? {};
+  return (
+    profile?.name === "mongodb" &&
+    members.some(({ workload, role }) => workload.object === target.workload && role === "arbiter")
+  );
 }
 
 /** Whether the configuration lists the members by name, and lacks the last one of `replicas`. */

@@ -5,7 +5,7 @@
 import type { Finding } from "../../../base/check/result.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
-import { applyEdits, type Edit } from "./edits.js";
+import { applyEdits, changesPods, type Edit } from "./edits.js";
 import type { Change, Outcome, Search, State } from "./search.js";
 import { Manifests } from "./targets.js";
 
@@ -44,11 +44,6 @@ export function evaluator(input: CheckInput, original: Assessment, assess: Asses
 
 export function editsOf(changes: readonly Change[]): Edit[] {
   return changes.flatMap(({ edits }) => edits);
-}
-
-/** Only a change to the pod template replaces the running pods. */
-function changesPods(edit: Edit): boolean {
-  return edit.op !== "create" && edit.path[1] === "template";
 }
 
 /** Groups the findings that share a workload, or an object that a remedy may edit. */

@@ -6,8 +6,10 @@
  */
 import { type Finding, SEVERITIES } from "../../../base/check/result.js";
 import { worsening } from "../baseline.js";
+import { changesPods } from "./edits.js";
 import type { ClusterTraits, Step } from "./remedies/remedy.js";
 import { type Candidate, TREATMENTS } from "./remedies/table.js";
+import { restartCaveat } from "./replication.js";
 import type { Manifests } from "./targets.js";
 
 /**
@@ -23,6 +25,8 @@ const HARM_FRACTION_MAX = 0.6;
 /** A step, with the workload that it was made for. */
 export interface Change extends Step {
   readonly workload: string;
+  /** A warning about the rollout that applying the change starts. */
+  readonly restartCaveat: string | undefined;
 }
 
 /** The input with some changes applied, and the findings that the search is responsible for. */
@@ -105,7 +109,12 @@ export function regressions(before: readonly Finding[], after: readonly Finding[
   const earlier = new Map(before.map((finding) => [finding.id, finding]));
   return after.filter((finding) => {
     const old = earlier.get(finding.id);
-    return old === undefined || worsening(old, finding) !== undefined;
+    if (old === undefined) return true;
+    if (worsening(old, finding) === undefined) return false;
+    // A trial is blamed on one cause only. Its harm moves to this finding if a fix removes another cause.
+    const related = before.filter(({ workloads }) => workloads.some((one) => old.workloads.includes(one)));
+    const otherTrials = [old, ...related].flatMap((one) => [one, ...one.otherTrials]);
+    return worsening({ ...old, otherTrials }, finding) !== undefined;
   });
 }
 
@@ -205,9 +214,16 @@ function changesFor(
     const main = first(target, cluster);
     if (main !== undefined && "obstacle" in main) obstacles.add(main.obstacle);
     if (main === undefined || "obstacle" in main) return [];
-    const steps = [main, ...others.map((remedy) => remedy(target, cluster))];
+    const steps = [main, ...others.map((remedy) => remedy(target, cluster))].filter(
+      (step): step is Step => step !== undefined && !("obstacle" in step),
+    );
+    const caveat = restartCaveat(target);
     return [
-      steps.flatMap((step) => (step === undefined || "obstacle" in step ? [] : [{ ...step, workload }])),
+      steps.map((step) => ({
+        ...step,
+        workload,
+        restartCaveat: step.edits.some(changesPods) && !step.isAdvice ? caveat : undefined,
+      })),
     ];
   });
   if (perWorkload.length <= 1) return perWorkload;

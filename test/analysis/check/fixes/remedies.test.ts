@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { oneAtATime, surgeFirst } from "../../../../src/analysis/check/fixes/remedies/disruptions.js";
-import { requireSpread, unpin } from "../../../../src/analysis/check/fixes/remedies/placement.js";
+import {
+  requireSpread,
+  spreadAllMembers,
+  unpin,
+} from "../../../../src/analysis/check/fixes/remedies/placement.js";
 import {
   preStopSleep,
   readinessProbe,
@@ -85,6 +89,31 @@ describe("more replicas", () => {
     expect(apply(oddMembers, members(), STATEFUL)).toMatchObject([{ spec: { replicas: 5 } }]);
     expect(apply(oddMembers, members({ args: ["--peers=a-0,a-1,a-2,a-3"] }), STATEFUL)).toContain(
       "lists its members",
+    );
+  });
+
+  it("are refused for a MongoDB arbiter, which is spread together with the other members", () => {
+    const part = (name: string, replicas: number, mode: string): string => {
+      const labels = { app: "mongo", part: name };
+      const env = [
+        { name: "MONGODB_REPLICA_SET_MODE", value: mode },
+        { name: "MONGODB_REPLICA_SET_NAME", value: "rs0" },
+      ];
+      const template = {
+        metadata: { labels },
+        spec: { containers: [{ name, image: "bitnami/mongodb", env }] },
+      };
+      return document("apps/v1", "StatefulSet", name, {
+        replicas,
+        selector: { matchLabels: labels },
+        template,
+      });
+    };
+    const text = part("a", 1, "arbiter") + part("data", 2, "primary");
+    expect(apply(oddMembers, text, STATEFUL)).toContain("only one arbiter");
+    expect(apply(spreadAllMembers, text, STATEFUL)).toHaveProperty(
+      "0.spec.template.spec.topologySpreadConstraints.0.labelSelector",
+      { matchLabels: { app: "mongo" } },
     );
   });
 

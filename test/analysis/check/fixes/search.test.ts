@@ -12,10 +12,10 @@ import { application } from "./applications.js";
 
 const ZONES = ["a", "b", "c"];
 
-function finding(rule: RuleName, name?: string): Finding {
+function finding(rule: RuleName, name?: string, downSeconds = 300): Finding {
   const workloads = name === undefined ? [] : [`deployment/default/${name}`];
   const subject = workloads[0] ?? "cluster";
-  const harm = { downSeconds: 300, degradedSeconds: 300, lowestSuccessRate: 0, failedRequests: 3000 };
+  const harm = { downSeconds, degradedSeconds: downSeconds, lowestSuccessRate: 0, failedRequests: 3000 };
   return {
     ...{
       id: `${rule}:${subject}`,
@@ -38,7 +38,8 @@ function scriptedFindings(deployments: readonly Deployment[], podsMax: number): 
     const isSpread = template.spec.topologySpreadConstraints.some(
       (one) => one.whenUnsatisfiable === "DoNotSchedule",
     );
-    if (replicas === 1) return [finding("single-replica", metadata.name)];
+    if (replicas === 1)
+      return [finding("single-replica", metadata.name, template.spec.tolerations.length > 0 ? 90 : 300)];
     return isSpread ? [] : [finding("replicas-not-spread", metadata.name)];
   });
   const pods = deployments.reduce((sum, { replicas }) => sum + replicas, 0);
@@ -100,6 +101,14 @@ describe("the search for fixes", () => {
   it("finds the fewest spare nodes", async () => {
     const { findings } = await search(application("big", { spec: { replicas: 20 } }), 6);
     expect(findings.at(-1)?.fix).toMatchObject({ cost: { nodes: 15 }, patch: "", resolves: true });
+  });
+
+  it("only describes a shorter toleration for a data store, whose data it would put at risk", async () => {
+    const { findings, edits } = await search(application("cache", { container: { image: "redis:7" } }));
+    expect(findings[0]?.noFix).toMatch(
+      /image redis.*tolerationSeconds 300 -> 30, it is down for 1m.*data is lost/,
+    );
+    expect(edits).toEqual([]);
   });
 
   it("leaves an accepted finding alone", async () => {

@@ -1,7 +1,7 @@
 /** Remedies that change where pods may run. */
 import { isMapping, valueAt } from "../../../../base/units/plain-data.js";
-import type { PodAffinityTerm } from "../../../../kube/api/objects.js";
-import { compileLabelSelector } from "../../../../kube/api/selectors.js";
+import type { Labels, PodAffinityTerm } from "../../../../kube/api/objects.js";
+import { compileLabelSelector, compileMatchLabels } from "../../../../kube/api/selectors.js";
 import {
   LABEL_HOSTNAME,
   LABEL_POD_TEMPLATE_HASH,
@@ -9,8 +9,9 @@ import {
   LABEL_ZONE_BETA,
 } from "../../../../kube/api/well-known.js";
 import type { Mapping } from "../../../../kube/read/operators/manifest.js";
-import { workloadSize } from "../../../../kube/rules/workload-kinds.js";
-import { hasClaimTemplate, whyVolumeIsExclusive } from "../replication.js";
+import { controllerOf } from "../../../../kube/rules/snapshot/controllers.js";
+import { isScalable, workloadSize } from "../../../../kube/rules/workload-kinds.js";
+import { applicationOf, hasClaimTemplate, whyVolumeIsExclusive } from "../replication.js";
 import type { Target } from "../targets.js";
 import {
   type ClusterTraits,
@@ -39,6 +40,27 @@ export const requireSpread: Remedy = (target, cluster) =>
 
 export const requireSpreadOverNodes: Remedy = (target, cluster) =>
   spread(target, cluster, "DoNotSchedule", "DoNotSchedule");
+
+/** Spreads the members of an application that consists of several workloads, by the labels that they share. */
+export const spreadAllMembers: Remedy = (target, cluster) => {
+  const members = (applicationOf(target)?.members ?? []).map(({ workload }) => workload);
+  const shared = Object.entries(selectorOf(target).matchLabels ?? {}).filter(([key, value]) =>
+    members.every(({ labels }) => labels[key] === value),
+  );
+  const matchLabels: Labels = Object.fromEntries(shared);
+  const selected = target.neighbours.filter(
+    (one) =>
+      isScalable(one) &&
+      controllerOf(one.metadata) === undefined &&
+      compileMatchLabels(matchLabels)(one.template.labels),
+  );
+  if (members.length < 2 || shared.length === 0 || selected.length !== members.length) return undefined;
+  const { workload } = target;
+  if (!isScalable(workload) || workload.template.spec.topologySpreadConstraints.length > 0) return undefined;
+  const selector = { matchLabels, matchExpressions: [] };
+  const step = requireSpread({ ...target, workload: { ...workload, selector } }, cluster);
+  return step && "edits" in step ? { ...step, summary: `${step.summary}, counting all members` } : step;
+};
 
 function spread(
   target: Target,

@@ -45,10 +45,19 @@ export const readinessProbe: Remedy = (target) => {
   const { source, paths, workload } = target;
   const { containers } = workload.template.spec;
   if (source === undefined || paths.pod === undefined) return undefined;
-  for (const port of servedPorts(target)) {
+  // A probe on a port that the server has not opened would keep it from ever being Ready. A port that another
+  // probe uses is certain to be open.
+  const probed = containers.flatMap(({ livenessProbe, startupProbe }) => [
+    livenessProbe?.port,
+    startupProbe?.port,
+  ]);
+  const served = [...new Set(servedPorts(target))].sort(
+    (a, b) => Number(probed.includes(b)) - Number(probed.includes(a)),
+  );
+  for (const port of served) {
     const declares = ({ ports }: Container): boolean =>
       ports.some(({ name, containerPort }) => name === port || containerPort === port);
-    const isUndeclared = typeof port === "number" && !containers.some(declares);
+    const isUndeclared = typeof port === "number" && served.length === 1 && !containers.some(declares);
     const index = isUndeclared && containers.length === 1 ? 0 : containers.findIndex(declares);
     if (index < 0 || containers[index]?.readinessProbe !== undefined) continue;
     const probe = { tcpSocket: { port }, periodSeconds: 5 };

@@ -8,6 +8,7 @@ import {
   relaxAntiAffinity,
   requireSpread,
   requireSpreadOverNodes,
+  spreadAllMembers,
   unpin,
 } from "./placement.js";
 import { higherPriority, preStopSleep, readinessProbe, shorterTolerations } from "./pods.js";
@@ -73,7 +74,7 @@ export const TREATMENTS: Readonly<Record<RuleName, Treatment>> = {
       "A majority survives the loss of any zone only with an odd number of members in at least three zones.",
   },
   "quorum-not-spread": {
-    candidates: [...SPREAD, [unpin, requireSpread], [oddMembers, requireSpread]],
+    candidates: [[spreadAllMembers], ...SPREAD, [unpin, requireSpread], [oddMembers, requireSpread]],
     advice: "Spread the members over at least three zones, so that no zone has half of them.",
   },
   "no-failover": {
@@ -81,7 +82,13 @@ export const TREATMENTS: Readonly<Record<RuleName, Treatment>> = {
     advice: "Add automatic failover, for example with an operator, Patroni or Sentinel.",
   },
   "operator-unavailable": {
-    candidates: [[secondReplica, preferSpread], ...SPREAD],
+    candidates: [
+      [secondReplica, preferSpread],
+      [secondReplica, requireSpread, oneAtATime],
+      [oneAtATime],
+      ...SPREAD,
+      [requireSpread, oneAtATime],
+    ],
     mitigation: shorterTolerations,
     changes: "operator",
     advice: "Run two replicas of the operator with leader election, in different zones.",
