@@ -12,7 +12,7 @@ import type { Assessment } from "../types.js";
 import { patchText } from "./kustomize.js";
 import { TREATMENTS } from "./remedies/table.js";
 import { editsOf } from "./rounds.js";
-import type { Change, Failure, Mitigation, Solution, State } from "./search.js";
+import type { Change, Failure, Mitigation, Rejection, Solution, State } from "./search.js";
 import type { SpareNodes } from "./spare-nodes.js";
 import type { Manifests } from "./targets.js";
 
@@ -23,11 +23,11 @@ export function describeFix(
   fixed: Assessment,
   original: Manifests,
 ): Fix {
-  const { before, after, alternative } = solution;
+  const { before, after, alternative, rejected } = solution;
   const changes = after.changes.slice(before.changes.length);
   const edits = editsOf(changes);
   const { file, line } = edits.map((edit) => original.written.locate(edit)).find(Boolean) ?? finding;
-  const caveat = caveatOf(changes);
+  const caveat = [rejected && rejectionText(rejected, finding), caveatOf(changes)].filter(Boolean).join(" ");
   return {
     file,
     line,
@@ -62,8 +62,7 @@ export function describeFailure(finding: Finding, failure: Failure, original: Ma
   const target = original.target(finding.workloads[0] ?? "");
   const isFailure = ["zoneOutage", "zonePartition", "nodeFailure"].includes(finding.trial.kind);
   const sentences = [
-    rejected &&
-      `"${summaryOf(rejected.changes, finding)}" is not offered, because then ${rejected.harm.title}.`,
+    rejected && rejectionText(rejected, finding),
     obstacle === undefined &&
       rejected === undefined &&
       tried.length > 0 &&
@@ -80,7 +79,7 @@ export function describeFailure(finding: Finding, failure: Failure, original: Ma
 }
 
 /** Names the workload of a change unless it is the finding's own. */
-export function summaryOf(changes: readonly Change[], { workloads }: Finding): string {
+function summaryOf(changes: readonly Change[], { workloads }: Finding): string {
   const names = new Map<string, string[]>();
   for (const { summary, workload } of withoutSuperseded(changes))
     names.set(summary, [...(names.get(summary) ?? []), workload]);
@@ -103,6 +102,10 @@ function withoutSuperseded(changes: readonly Change[]): Change[] {
 function caveatOf(changes: readonly Change[]): string {
   const own = withoutSuperseded(changes).flatMap(({ caveat }) => caveat ?? []);
   return [...new Set([...changes.flatMap(({ restartCaveat }) => restartCaveat ?? []), ...own])].join(" ");
+}
+
+function rejectionText({ changes, harm }: Rejection, finding: Finding): string {
+  return `"${summaryOf(changes, finding)}" is not offered, because then ${harm.title}.`;
 }
 
 function mitigationText({ changes, remaining }: Mitigation, finding: Finding): string {

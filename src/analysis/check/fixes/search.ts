@@ -48,6 +48,14 @@ export interface Solution {
   readonly before: State;
   readonly after: State;
   readonly alternative?: Mitigation | undefined;
+  /** For a mitigation: the change that would have removed the finding. */
+  readonly rejected?: Rejection | undefined;
+}
+
+/** A change that removed a finding, with the finding that it caused or made worse. */
+export interface Rejection {
+  readonly changes: readonly Change[];
+  readonly harm: Finding;
 }
 
 /** What the search learned about a finding that it could not fix. */
@@ -55,8 +63,7 @@ export interface Failure {
   readonly obstacles: Set<string>;
   /** The candidates that left the finding in place. */
   readonly ineffective: (readonly Change[])[];
-  /** The candidates that removed it, with the finding that each of them caused or made worse. */
-  readonly harmful: { readonly changes: readonly Change[]; readonly harm: Finding }[];
+  readonly harmful: Rejection[];
   advice?: Mitigation;
 }
 
@@ -150,7 +157,7 @@ function* fixOne(
   const alternative = helps ? { changes, remaining } : undefined;
   if (resolved !== undefined) return { before, after: resolved, alternative };
   if (alternative === undefined) return undefined;
-  if (!changes.some(({ isAdvice }) => isAdvice)) return { before, after };
+  if (!changes.some(({ isAdvice }) => isAdvice)) return { before, after, rejected: failure.harmful[0] };
   failure.advice = alternative;
   return undefined;
 }

@@ -91,11 +91,11 @@ describe("the search for fixes", () => {
 
   it("drops and reports the fixes that do harm only together with the others", async () => {
     const { findings, edits } = await search(applications(4), 6);
-    expect(findings.map(({ fix }) => fix !== undefined)).toEqual([true, true, false, false]);
-    expect(findings[3]?.noFix).toMatch(
+    expect(findings.map(({ fix }) => fix?.resolves)).toEqual([true, true, false, false]);
+    expect(findings[3]?.fix?.caveat).toMatch(
       /"replicas 1 -> 2.*" is not offered, because then cluster has insufficient/,
     );
-    expect(new Set(edits.map(({ object }) => object)).size).toBe(2);
+    expect(edits.filter((edit) => "path" in edit && edit.path[1] === "replicas")).toHaveLength(2);
   });
 
   it("finds the fewest spare nodes", async () => {

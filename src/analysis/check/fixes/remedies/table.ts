@@ -84,6 +84,7 @@ export const TREATMENTS: Readonly<Record<RuleName, Treatment>> = {
   "operator-unavailable": {
     candidates: [
       [secondReplica, preferSpread],
+      [secondReplica, unpin, preferSpread],
       [secondReplica, requireSpread, oneAtATime],
       [oneAtATime],
       ...SPREAD,
