@@ -1,1 +1,2 @@
+/** The name of every report in its results folder. */
 export const REPORT_FILE = "report.html";

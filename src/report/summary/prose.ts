@@ -68,11 +68,3 @@ export function proseOf(summary: Summary): { paragraphs: string[]; items: string
   );
   return { paragraphs: paragraphs.filter((text) => text !== ""), items: [...causes, ...findings] };
 }
-
-/** The CSS class of an objective's sentence on the pages. */
-export const STATUS_CLASSES: Readonly<Record<Status, string>> = {
-  pass: "met",
-  warn: "doubtful",
-  fail: "missed",
-  none: "",
-};
