@@ -145,8 +145,6 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:module": ["kube/read/lazy-dependencies.ts"],
   // Bundled into the web page, so it is not a dependency of the package.
   fflate: ["app/web"],
-  // Bundled into the report page, so it is not a dependency of the package.
-  "@observablehq/plot": ["report/page"],
   // Bundled into the pages, so it is not a dependency of the package.
   preact: PAGES,
   "preact/hooks": PAGES,

@@ -1,8 +1,6 @@
 /** Converts the result of an experiment into the input of the reports. */
 import type { ScenarioModel } from "../../cluster/model.js";
-import type { NodePlace } from "../../report/node-place.js";
 import type { ReportInput } from "../../report/report-input.js";
-import type { Topology } from "../../topology/topology.js";
 import type { CompactResult } from "../runner/experiment.js";
 import type { Verdict } from "../runner/objectives.js";
 import { policyRankings } from "./rankings.js";
@@ -27,14 +25,4 @@ export function reportInputOf(
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = failures.filter(({ separateRuns }) => separateRuns).map(({ name }) => name);
   return { ...study, question, terms, ...tables, declaredMetrics, assumptions, separateFailures };
-}
-
-/** Lists each node with the names of its site, centre and rack. */
-export function nodePlaces({ sites, centres, racks, nodes }: Topology): NodePlace[] {
-  return nodes.map(({ name, centre, rack }) => ({
-    name,
-    site: sites[centres[centre]?.site ?? -1]?.name ?? "",
-    centre: centres[centre]?.name ?? "",
-    rack: racks[rack]?.name ?? "",
-  }));
 }

@@ -7,7 +7,13 @@ import { quoted } from "../../base/shell-word.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { checkReport } from "../../report/data/check.js";
 import { generateScenario } from "../../scenario/init/generate.js";
-import { CHECK_SETTINGS_FILE, type Checked, type EngineOptions, type Generated } from "./messages.js";
+import {
+  CHECK_SETTINGS_FILE,
+  CHECK_SETTINGS_PATH,
+  type Checked,
+  type EngineOptions,
+  type Generated,
+} from "./messages.js";
 
 const STAGES = { trials: "Simulating failures, drains and rollouts", fixes: "Trying fixes" };
 
@@ -41,7 +47,11 @@ export async function checkManifests(
 /** Does what `seatrial init` does. Throws {@link BadInput}. */
 export function generateFromManifests(files: readonly TextFile[], { onProgress }: EngineOptions): Generated {
   const paths = topLevelPaths(files);
-  const warnings: string[] = [];
+  const warnings = files.flatMap(({ path }) =>
+    CHECK_SETTINGS_PATH.test(path)
+      ? `${path}: warning: these settings apply only to the check, not to this scenario`
+      : [],
+  );
   const generated = generateScenario(
     { paths, name: projectName(paths, "."), out: "" },
     withTexts(NO_FILES, "", files),

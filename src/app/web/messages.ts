@@ -28,6 +28,8 @@ export const GENERATED_FILE = "scenario.yaml";
 
 /** The file in which the assumptions of a check can be replaced. */
 export const CHECK_SETTINGS_FILE = "seatrial.yaml";
+/** The check also finds that file in a folder that was dropped. */
+export const CHECK_SETTINGS_PATH = /^(?:[^/]+\/)?seatrial\.ya?ml$/;
 
 /** The settings that the command line takes as options. Where one is empty, the file decides. */
 export interface RunChoice {

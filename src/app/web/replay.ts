@@ -2,11 +2,13 @@
 import { poolPrices, type ScenarioDetails } from "../../analysis/experiments/scenario.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { present } from "../../base/assert.js";
+import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { whatIfDifference } from "../../report/data/difference.js";
 import type { RunReport } from "../../report/data/run.js";
 import { timelineOf } from "../../report/data/timeline.js";
 import { runTimelineOf } from "../../report/data/timeline-run.js";
+import type { RunTimeline, TimeRange } from "../../report/data/timeline-types.js";
 import { openingSeconds } from "../../report/playback/moments.js";
 import { type Playback, playbackOf } from "../../report/playback/playback.js";
 import { divergenceTime } from "./divergence.js";
@@ -20,7 +22,9 @@ export function replayOf(
   before: ScenarioDetails | undefined,
 ): Replay {
   const runs = now.result.replications;
-  const replication = wanted ?? screen.runs[0]?.playback.replication ?? 0;
+  // A change can lower the number of runs, so that the one that was replayed before it no longer exists.
+  const isGone = before !== undefined && wanted !== null && wanted >= runs.length;
+  const replication = (isGone ? null : wanted) ?? screen.runs[0]?.playback.replication ?? 0;
   const run = runs.find((one) => one.replication === replication);
   if (run === undefined)
     throw new BadInput([`run: expected a replication from 0 to ${runs.length - 1}, got ${replication}`]);
@@ -39,18 +43,27 @@ export function replayOf(
     firstSeries: screen.timeline.series[0]?.id,
   });
   const labelOf = (index: number): string =>
-    screen.runs.find((one) => one.playback.replication === index)?.label ?? `Replication ${index}`;
+    screen.runs.find((one) => one.playback.replication === index)?.label ?? `Run ${index}`;
   return {
     run: {
       label: labelOf(replication),
       playback,
-      timeline: runTimelineOf(run, timeline.extent),
+      timeline: runTimeline(run, earlier, timeline.extent),
       openingSeconds: openingSeconds(playback),
     },
     timeline,
     runs: runs.map((one) => ({ replication: one.replication, label: labelOf(one.replication) })),
     whatIf: before && earlier && whatIfOf(before, now, recorded(earlier), playback),
   };
+}
+
+/** In a what-if, the timeline opens on the incidents of both sides. */
+function runTimeline(run: CompactRun, earlier: CompactRun | undefined, extent: TimeRange): RunTimeline {
+  const own = runTimelineOf(run, extent);
+  const other = earlier && runTimelineOf(earlier, extent).focus;
+  if (other === undefined) return own;
+  const { from, to } = own.focus ?? other;
+  return { ...own, focus: { from: Math.min(from, other.from), to: Math.max(to, other.to) } };
 }
 
 function whatIfOf(
@@ -63,12 +76,15 @@ function whatIfOf(
     metric,
     of,
   }));
+  // The success rates of whole runs cannot be compared if the runs have different lengths.
+  const isComparable = ({ metric }: MetricRef): boolean =>
+    metric !== "availability" || before.model.horizonUs === now.model.horizonUs;
+  const runsOf = ({ result }: ScenarioDetails) =>
+    result.replications.map((run) => ({ ...run, metrics: run.metrics.filter(isComparable) }));
   return {
-    difference: whatIfDifference(
-      { name: BEFORE, runs: before.result.replications },
-      { name: AFTER, runs: now.result.replications },
-      [...new Map(keyMetrics.map((one) => [`${one.metric} ${one.of}`, one])).values()],
-    ),
+    difference: whatIfDifference({ name: BEFORE, runs: runsOf(before) }, { name: AFTER, runs: runsOf(now) }, [
+      ...new Map(keyMetrics.map((one) => [`${one.metric} ${one.of}`, one])).values(),
+    ]),
     divergesAtSeconds: divergenceTime(earlier, playback) ?? null,
   };
 }

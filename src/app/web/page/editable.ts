@@ -1,7 +1,7 @@
 /** Chooses the files and assumptions that the editor offers. */
 import type { Assumption } from "../../../base/assumption.js";
 import type { TextFile } from "../../../kube/read/texts.js";
-import { CHECK_SETTINGS_FILE } from "../messages.js";
+import { CHECK_SETTINGS_FILE, CHECK_SETTINGS_PATH } from "../messages.js";
 import type { FilePosition } from "./files-dialog.js";
 import type { View } from "./session.js";
 
@@ -36,8 +36,10 @@ spec:
   #   regions:
   #     - name: region
   #       zones:
-  #         - { name: zone-a, nodePools: [{ name: general, count: 3, allocatable: { cpu: "8", memory: 32Gi } }] }
-  #         - { name: zone-b, nodePools: [{ name: general, count: 3, allocatable: { cpu: "8", memory: 32Gi } }] }
+  #         - name: zone-a
+  #           nodePools: &pools
+  #             - { name: general, count: 3, allocatable: { cpu: "8", memory: 32Gi } }
+  #         - { name: zone-b, nodePools: *pools }
   # workload:
   #   timings:
   #     - { of: deployment/shop/web, listen: 20s }
@@ -47,6 +49,6 @@ spec:
 
 /** Offers a settings file if the user has none. It becomes one of the user's files only when it is edited. */
 function withSettings(files: readonly TextFile[]): readonly TextFile[] {
-  const hasSettings = files.some(({ path }) => /^(?:[^/]+\/)?seatrial\.ya?ml$/.test(path));
+  const hasSettings = files.some(({ path }) => CHECK_SETTINGS_PATH.test(path));
   return hasSettings ? files : [{ path: CHECK_SETTINGS_FILE, text: SETTINGS_TEMPLATE }, ...files];
 }

@@ -24,9 +24,6 @@ export function FixPanel({ finding: { id, why, fix, noFix }, canCompare, isAppli
         </p>
       ) : (
         <>
-          <p>
-            With the fix, {fix.result}. {costText(fix)} {fix.caveat}
-          </p>
           <div class="row">
             {canCompare && (
               <Button primary={!isApplied} onClick={() => navigation.open({ finding: id, fix: !isApplied })}>
@@ -35,6 +32,9 @@ export function FixPanel({ finding: { id, why, fix, noFix }, canCompare, isAppli
             )}
             {fix.patch !== "" && <CopyButton text={fix.patch} label="Copy patch" />}
           </div>
+          <p>
+            With the fix, {fix.result}. {costText(fix)} {fix.caveat}
+          </p>
           {fix.patch !== "" && (
             <>
               <p class="muted">{locationText(fix)}</p>

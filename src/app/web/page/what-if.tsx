@@ -1,7 +1,7 @@
 /** The user's changes and their effect, as far as they fit on the first screen. */
 import "./what-if.css";
 import { changeText as amountText, meanText } from "../../../report/data/chart-text.js";
-import type { DifferenceData } from "../../../report/data/chart-types.js";
+import type { DifferenceData, DifferenceRow } from "../../../report/data/chart-types.js";
 import { OUTCOME_HEALTH } from "../../../report/ui/charts/marks.js";
 import { HealthIcon } from "../../../report/ui/common/badge.js";
 import { capitalised } from "../../../report/words.js";
@@ -36,7 +36,9 @@ export function DifferenceSummary({ data }: { readonly data: DifferenceData }) {
   const runs = Math.max(...data.rows.map(({ after }) => after.runCount));
   return (
     <table class="what-if-summary">
-      <caption>Effect of the change {runs > 1 && <span class="muted">means of {runs} runs</span>}</caption>
+      <caption>
+        Effect of the change <span class="muted">{runs > 1 ? `means of ${runs} runs` : "in one run"}</span>
+      </caption>
       <thead>
         <tr>
           <td />
@@ -53,10 +55,10 @@ export function DifferenceSummary({ data }: { readonly data: DifferenceData }) {
               <th scope="row">{capitalised(row.label)}</th>
               <td>{meanText(row.before, row)}</td>
               <td>{meanText(row.after, row)}</td>
-              <td data-health={health}>
+              <td data-health={health} title={row.outcomeText}>
                 {row.difference && row.outcome !== "same" && <p>{amountText(row.difference.mean, row)}</p>}
                 <small>
-                  {health !== "unknown" && <HealthIcon health={health} />} {row.outcomeText}
+                  {health !== "unknown" && <HealthIcon health={health} />} {shortOutcome(row)}
                 </small>
               </td>
             </tr>
@@ -65,4 +67,8 @@ export function DifferenceSummary({ data }: { readonly data: DifferenceData }) {
       </tbody>
     </table>
   );
+}
+
+function shortOutcome({ outcome }: DifferenceRow): string {
+  return outcome === "same" ? "unchanged" : outcome;
 }
