@@ -73,7 +73,8 @@ else await measure(executablePath);
 async function measure(executablePath: string): Promise<void> {
   const browser = await chromium.launch({ executablePath });
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
-  await page.goto(packageFile("dist/seatrial.html").href);
+  // With files that have not been opened, the page starts no simulation.
+  await page.goto(`${packageFile("dist/seatrial.html").href}#files=none`);
   /** Returns the frames per second and the duration of the longest frame in ms. */
   const frames = (): Promise<[number, number]> =>
     page.evaluate(`new Promise((resolve) => {
@@ -96,10 +97,13 @@ async function measure(executablePath: string): Promise<void> {
     { ...file("scenario.yaml", scenario), buffer: Buffer.from(asYaml(scenario)) },
     file("scheduler.yaml", scheduler),
   ]);
-  await page.waitForSelector("code[data-policy], .errors", { timeout: 900_000 });
-  const errors = await page.locator(".errors").allTextContents();
+  await page.waitForSelector("code[data-policy], .failure:not(:has-text('Open your files'))", {
+    timeout: 900_000,
+  });
+  const errors = await page.locator(".failure").allTextContents();
   if (errors.length > 0) throw new Error(errors.join("\n"));
-  await page.click('button:text-is("Play")');
+  await page.getByLabel("Speed").selectOption({ label: "60×" });
+  await page.getByRole("button", { name: "Play", exact: true }).click();
   const [framesPerSecond, longest] = await frames();
   console.log(
     `${formatNumber(framesPerSecond)} frames a second, the longest took ${formatNumber(longest)} ms; an empty page has ${formatNumber(empty)}`,

@@ -1,5 +1,4 @@
 /** Opens and runs an experiment with the code of the command line, and keeps the latest results. */
-import { posix } from "node:path";
 import type { Evaluation, Experiment } from "../../analysis/experiments/kind.js";
 import { type ExperimentDetails, openExperiment } from "../../analysis/experiments/open.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
@@ -8,6 +7,7 @@ import { parseDuration } from "../../base/units/time.js";
 import { changedFolder } from "./changed-scenario.js";
 import type { Change } from "./changes.js";
 import { ALL_POLICIES, type EngineOptions, type Folder, type RunChoice } from "./messages.js";
+import { normalize } from "./shims/path.js";
 import { setUserFiles } from "./shims/user-files.js";
 
 export interface Evaluated extends Omit<Evaluation<ExperimentDetails>, "write"> {
@@ -81,7 +81,7 @@ async function run(
     throw new Error(repeat === undefined ? error : `${repeat}: ${error}`);
   }
   const evaluation = kind.evaluate(setup, outcomes, head);
-  const read = new Set(source.files.map((path) => posix.normalize(path)));
+  const read = new Set(source.files.map((path) => normalize(path)));
   return {
     details: evaluation.details,
     verdicts: evaluation.verdicts,

@@ -4,6 +4,7 @@ import { scenarioReport } from "../../analysis/experiments/scenario.js";
 import { labelsOf } from "../../analysis/experiments/study-plan.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { kindOfFile } from "../../analysis/input/file-kind.js";
+import { openStudyFile } from "../../analysis/input/open-study.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { etcdReport } from "../../report/data/etcd.js";
 import { layoutsReport } from "../../report/data/layouts.js";
@@ -11,10 +12,12 @@ import type { ReportData } from "../../report/data/report.js";
 import { studyReport } from "../../report/data/study.js";
 import { parseScenario } from "../../scenario/scenario.js";
 import { type Changeable, changeableOf } from "./changeable.js";
+import { changedFolder } from "./changed-scenario.js";
 import { commandOf, fileArgument } from "./command.js";
 import { type Evaluated, evaluate } from "./experiment.js";
 import type { EngineOptions, RunRequest, RunResult } from "./messages.js";
 import { replayOf } from "./replay.js";
+import { setUserFiles } from "./shims/user-files.js";
 
 export async function runFolder(request: RunRequest, options: EngineOptions): Promise<RunResult> {
   const { changes, choice, replication } = request;
@@ -37,7 +40,7 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
     digests: (scenario?.result.replications ?? []).flatMap(({ policy, replication: index, digest }) =>
       index === 0 ? [{ policy, digest }] : [],
     ),
-    variants: details.kind === "Study" ? labelsOf(details.head).map((labels) => labels.join(", ")) : [],
+    variants: await variantsOf(evaluated, request),
     changeable: changeableIn(evaluated),
     replay: isReplayed
       ? replayOf(scenario, report, replication, before?.kind === "Scenario" ? before : undefined)
@@ -83,4 +86,15 @@ function changeableIn({ details, folder: { path, files } }: Evaluated): Changeab
   if (details.kind !== "Scenario" || kindOfFile(path, from) !== "Scenario") return undefined;
   const { scenario } = parseScenario(path, from);
   return scenario && changeableOf(scenario, details.model);
+}
+
+/** Names the variants of a study, also if only one of them has run. */
+async function variantsOf(
+  { details }: Evaluated,
+  { folder, changes, choice }: RunRequest,
+): Promise<string[]> {
+  if (details.kind !== "Study" && (details.kind !== "Scenario" || choice.variant === "")) return [];
+  setUserFiles(changedFolder(folder, changes).files);
+  const plan = details.kind === "Study" ? details.head : (await openStudyFile(folder.path, {})).plan;
+  return labelsOf(plan).map((labels) => labels.join(", "));
 }

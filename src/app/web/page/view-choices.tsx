@@ -1,5 +1,5 @@
 /** The top bar's lists, which choose among the files, findings, variants, policies and runs. */
-import { Button, Select } from "../../../report/ui/common/controls.js";
+import { Select } from "../../../report/ui/common/controls.js";
 import { ALL_POLICIES, GENERATED_FILE } from "../messages.js";
 import type { Address } from "./address.js";
 import type { Navigation } from "./navigation.js";
@@ -76,12 +76,11 @@ function subjectsOf(
 function Variant({ view, navigation }: ExperimentProps) {
   const { variants } = view.result;
   const open = (variant: string): void => navigation.go({ variant, policies: [], run: null, seconds: null });
-  if (view.choice.variant !== "") return <Button onClick={() => open("")}>Compare all variants</Button>;
   if (variants.length === 0) return null;
   return (
     <Select
       label="Variant"
-      value=""
+      value={view.choice.variant}
       options={[
         { value: "", label: "All, compared" },
         ...variants.map((label, index) => ({ value: String(index), label })),
