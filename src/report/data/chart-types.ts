@@ -50,7 +50,7 @@ export interface RankedChartRow {
   readonly name: string;
   readonly estimate: Estimate;
   readonly difference?: RankedDifference | null;
-  /** Draws the row in the accent colour. In a ranking, it marks those that no other is shown to beat. */
+  /** Draws the row in the accent colour. In a ranking, it marks the rows before the first that is shown to be behind. */
   readonly isLeading: boolean;
 }
 

@@ -84,7 +84,7 @@ function numbersOf({ report, terms }: MultiPoolPlan, money: Money): LargeNumber[
         : [`${changeText(money.shown(cost) - money.shown(before), quantity)} against today`],
   };
   const margin = withoutLosses && {
-    label: `To survive ${lossesText(report.survive, terms)}`,
+    label: `Extra to survive the loss of ${lossesText(report.survive, terms)}`,
     value: changeText(money.shown(Math.max(0, cost - withoutLosses.cost)), quantity),
     notes: [`${counted(withoutLosses.nodes, "node")} would do without it`],
   };

@@ -28,7 +28,7 @@ export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle:
   const notes = [
     isRated ? `${ranking.better === "lower" ? "Lower" : "Higher"} is better.` : "The highest comes first.",
     runs > 1 ? `Mean and 95 % interval of ${runs} runs; small dots are runs.` : "One run each.",
-    ...(rows.some(isBehind) ? ["Grey is behind the first."] : []),
+    ...(rows.some(isBehind) ? ["Blue marks the best and its ties."] : []),
     ...(rows.some(({ censored }) => censored > 0) ? ["Red rings are runs that ended first."] : []),
     ...(limit && !isLimitDrawn ? [`The ${limit.label.replace(":", " is")}.`] : []),
     ...(shown.length < rows.length ? [`summary.csv has ${rows.length - shown.length} more.`] : []),
@@ -41,11 +41,11 @@ export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle:
     rowTitle,
     baseline: rows.find(({ isBaseline }) => isBaseline)?.name,
     limit: isLimitDrawn ? limit : undefined,
-    rows: shown.map((row) => ({
+    rows: shown.map((row, rank) => ({
       name: row.name,
       estimate: estimateOf(rowOf(row.name)),
       difference: row.difference,
-      isLeading: row.mean !== null && !isBehind(row),
+      isLeading: row.mean !== null && !shown.slice(0, rank + 1).some(isBehind),
     })),
   };
 }

@@ -134,9 +134,7 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
               x={isStacked ? 2 : width - 2}
               y={isStacked ? second : changeNote ? first : y}
             >
-              {isStacked && change && rows[index]?.difference
-                ? `${change}${rows[index].difference.significant ? "" : " (n.s.)"}`
-                : change}
+              {isStacked && changeNote ? `${change}, ${changeNote}` : change}
             </text>
             {!isStacked && (
               <text class="chart-small chart-end" x={width - 2} y={second}>
