@@ -96,6 +96,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "policies/load.ts",
   ],
   "node:path": [
+    "app/web/experiment.ts",
     "app/cli",
     "analysis/capacity",
     "analysis/import",
