@@ -266,6 +266,23 @@ describe("the summary of a comparison", () => {
     expect(rankings.map(({ metric }) => metric)).toEqual(["cost", "availability"]);
   });
 
+  it("says in the headline that the best policy misses an objective", () => {
+    const objective = { metric: "availability", of: "cluster", atLeast: 0.9999 };
+    const missed = {
+      policy: "packing",
+      of: "cluster",
+      met: false,
+      value: 0.999,
+      unit: "share",
+      runs: 4,
+      missedRuns: 4,
+      objective,
+    };
+    expect(
+      compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { objectives: [missed] }).verdict.headline,
+    ).toMatch(/^packing has the lowest node cost: .*, but misses an objective\.$/);
+  });
+
   it("names the policy that needs fewer nodes in every run, even if the runs are too few for significance", () => {
     const textOf = (used: Readonly<Record<string, readonly number[]>>): string => {
       const runs = Object.entries(used).flatMap(([policy, values]) =>

@@ -39,6 +39,8 @@ export class PathDiagnosis {
   readonly #losses: PodLosses;
   readonly #workloadsOf: (service: number) => readonly string[];
   readonly #known = new Map<string, Blame>();
+  /** The keys of `#known` that the current search has added. */
+  readonly #searched: string[] = [];
 
   constructor(
     core: ClusterCore,
@@ -111,13 +113,24 @@ export class PathDiagnosis {
   #ofService(service: number, origin: Origin): Blame {
     const { from, centre, node, retryPolicy } = origin;
     const key = `${service}/${centre}/${node}/${retryPolicy.tries}/${from}`;
-    let blame = this.#known.get(key);
-    if (blame !== undefined) return blame;
-    blame = new Blame();
+    const known = this.#known.get(key);
+    if (known !== undefined) return known;
+    const blame = new Blame();
     this.#known.set(key, blame);
+    const isOutermost = this.#searched.push(key) === 1;
+    this.#search(blame, service, origin);
+    // In a cycle of calls, an answer is empty if it only led back to a Service that was still being searched.
+    if (isOutermost)
+      for (const one of this.#searched.splice(0))
+        if (this.#known.get(one)?.total === 0) this.#known.delete(one);
+    return blame;
+  }
+
+  #search(blame: Blame, service: number, origin: Origin): void {
+    const { centre, node } = origin;
     if (this.#outcomes.discovery?.isCreated(service) === false) {
       blame.add({ kind: "serviceMissing", object: this.#nameOf(service), effect: "direct" }, 1);
-      return blame;
+      return;
     }
     for (const { pods, fraction, balancer } of this.#outcomes.endpointGroups(
       service,
@@ -131,7 +144,6 @@ export class PathDiagnosis {
         this.#addPod(own, service, this.#core.store.pod(id), origin, fraction / pods.length);
       blame.addAll(own, own.total, (cause) => behindBalancer(cause, balancer));
     }
-    return blame;
   }
 
   /** Explains requests for which a load balancer had no target in rotation. */

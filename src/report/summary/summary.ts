@@ -38,7 +38,7 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
   const needsNote = (status === "pass" || status === "fail") && !sentences[0]?.startsWith(MISSED_OBJECTIVE);
   const note = needsNote ? [objectiveNote(objectives, input.objectives)] : [];
   return {
-    verdict: verdictOf(status, [...sentences, ...note]),
+    verdict: verdictOf(status, [...withLeadersMiss(sentences, input), ...note]),
     question,
     rankings,
     policy: results.policy,
@@ -58,6 +58,15 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
 
 const NOTHING_FINISHED = { sentences: ["No run finished."], baseline: "" };
 const MISSED_OBJECTIVE = "Objective";
+
+/** A headline must not praise a policy that misses an objective without saying so. */
+function withLeadersMiss(
+  [headline = "", ...others]: readonly string[],
+  { objectives }: ReportInput,
+): string[] {
+  const misses = objectives.some((one) => isMissed(one) && headline.startsWith(`${one.policy} has the `));
+  return [misses ? `${headline.slice(0, -1)}, but misses an objective.` : headline, ...others];
+}
 
 function incidentText(input: ReportInput, results: PolicyResults): string {
   const incidents = incidentsOf(input);

@@ -550,6 +550,23 @@ describe("the main cause of failed requests", () => {
     expect(causes.filter(({ ongoing }) => ongoing)).toMatchObject([{ kind: "noQuorum" }]);
   });
 
+  it("is known for a second Service that reaches the fault only through a cycle of calls", () => {
+    const { causes = [] } = run({
+      objects: [
+        ...app("web", { service: PUBLISHING, resources: "" }),
+        ...app("db", { resources: "" }),
+        "{ apiVersion: v1, kind: Service, metadata: { name: other }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }",
+      ],
+      traffic: "from: { a: 50/s } }, { service: default/other, from: { a: 0.001/s }",
+      workload: [
+        "calls: [{ from: deployment/default/web, to: default/db }, { from: deployment/default/db, to: default/web, fraction: 0.2 }]",
+        "rollouts: [{ at: 2m, deployment: default/web, change: { ready: false } }]",
+      ],
+    });
+    const other = causes.filter(({ of }) => of === "service/default/other");
+    expect(other.at(-1)).toMatchObject({ kind: "notReadyPublished", via: "service/default/web" });
+  });
+
   it("is imagePullPolicy: Always if a cached image needs a registry that is down", () => {
     const result = run({
       objects: app("web", { replicas: 3, container: `${READINESS}, imagePullPolicy: Always` }),

@@ -65,8 +65,10 @@ spec:
   const result = simulate(model, policy, 0);
   const { sent, answered, failed, waiting } = totalsOf(result);
   expect(answered + failed + waiting).toBeCloseTo(sent, 4);
-  expect(result.causes?.reduce((sum, row) => sum + row.failedRequests, 0)).toBeCloseTo(failed, 4);
-  expect(result.metrics.find(({ metric }) => metric === "requestsLost")?.value).toBe(failed);
+  const { of } = totalsOf(result);
+  const own = result.causes?.filter((row) => row.of === of);
+  expect(own?.reduce((sum, row) => sum + row.failedRequests, 0)).toBeCloseTo(failed, 4);
+  expect(result.metrics.find((one) => one.metric === "requestsLost" && one.of === of)?.value).toBe(failed);
   for (const { lostRequests } of result.failures) expect(lostRequests).toBeLessThanOrEqual(failed + 1e-6);
   expect(result.causes?.filter((row) => row.kind === "unknown" && row.failedRequests > 1e-3)).toEqual([]);
   return result;
