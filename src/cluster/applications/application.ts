@@ -23,7 +23,7 @@ export class Application {
   /** The pods of the application's operator. */
   readonly operators = new Set<PodRecord>();
   /** The pods that are part of the working application. */
-  serving: readonly PodRecord[] = [];
+  serving: ReadonlySet<PodRecord> = new Set();
   /** The leader's pod while it is in office. */
   primary: PodRecord | undefined;
   /** The pod that has the primary's label in the API. */
@@ -39,8 +39,8 @@ export class Application {
   readonly #onLabelled: () => void;
   #isLabelling = false;
   #labelRetryUs: Micros = Infinity;
-  /** When the members that have stopped serving are no longer advertised. */
-  #dropsUs: Micros = Infinity;
+  /** For each advertised pod that has stopped serving, when its loss is detected. */
+  #dropsUs: ReadonlyMap<number, Micros> = new Map();
   #hasServed = false;
 
   /** `onLabelled` is called when the API has answered a write of the leader's label. */
@@ -64,7 +64,7 @@ export class Application {
   /** When {@link update} must be called even if nothing else changes. */
   get nextUs(): Micros {
     const { waitsUntilUs } = this.#replication;
-    return Math.min(this.#leadership.nextUs, waitsUntilUs, this.#dropsUs, this.#labelRetryUs);
+    return Math.min(this.#leadership.nextUs, waitsUntilUs, this.#labelRetryUs, ...this.#dropsUs.values());
   }
 
   update(): void {
@@ -73,7 +73,7 @@ export class Application {
     members.refresh();
     const serving =
       this.model.serves === "quorum" ? members.running.filter((one) => members.hasQuorum(one)) : this.#led();
-    this.serving = serving.map(({ pod }) => pod);
+    this.serving = new Set(serving.map(({ pod }) => pod));
     this.#hasServed ||= serving.length > 0;
     this.outage = this.#hasServed && serving.length === 0 ? this.whyNotServing() : undefined;
     this.#advertise();
@@ -88,7 +88,7 @@ export class Application {
   whyNotServing(): Outage {
     const { serves, election } = this.model;
     const condition = serves === "primary" ? "noPrimary" : "noQuorum";
-    if (this.serving.length > 0) return { condition, cause: "membersCutOff" };
+    if (this.serving.size > 0) return { condition, cause: "membersCutOff" };
     if (this.#leadership.isInOffice) return { condition: "noPrimary", cause: "noSyncReplica" };
     const obstacle = serves === "quorum" ? "tooFewMembers" : this.#election.obstacle();
     if (obstacle === "tooFewMembers") {
@@ -119,23 +119,26 @@ export class Application {
 
   /** A member that joins is advertised at once. One that is lost stays until its loss has been detected. */
   #advertise(): void {
-    const { sim, noise, store } = this.#core;
-    const { serves, services, name, detectionUs, handover } = this.model;
+    const { serves, services } = this.model;
     if (!services.some(({ endpoints }) => endpoints === "direct")) return;
-    let pods = this.serving.map(({ id }) => id);
-    if (serves === "primary") pods = this.primary === undefined ? [...this.advertised] : [this.primary.id];
-    else {
-      const lost = this.advertised.filter(
-        (id) => !pods.includes(id) && !(handover && store.pod(id).deletingUs >= 0),
-      );
-      if (lost.length === 0 || sim.now >= this.#dropsUs) this.#dropsUs = Infinity;
-      else {
-        if (this.#dropsUs === Infinity) this.#dropsUs = sim.now + noise.us(`detection/${name}`, detectionUs);
-        pods.push(...lost);
-      }
-    }
-    pods.sort((a, b) => a - b);
+    if (serves !== "primary") this.#detectLosses();
+    else if (this.primary === undefined) return;
+    const serving = serves === "primary" && this.primary !== undefined ? [this.primary] : [...this.serving];
+    const pods = [...serving.map(({ id }) => id), ...this.#dropsUs.keys()].sort((a, b) => a - b);
     if (pods.join() !== this.advertised.join()) this.advertised = pods;
+  }
+
+  #detectLosses(): void {
+    const { sim, noise, store } = this.#core;
+    const { name, detectionUs, handover } = this.model;
+    const dropsUs = new Map<number, Micros>();
+    for (const id of this.advertised) {
+      const pod = store.pod(id);
+      if (this.serving.has(pod) || (handover && pod.deletingUs >= 0)) continue;
+      const atUs = this.#dropsUs.get(id) ?? sim.now + noise.us(`detection/${name}`, detectionUs);
+      if (atUs > sim.now) dropsUs.set(id, atUs);
+    }
+    this.#dropsUs = dropsUs;
   }
 
   /** Moves the primary's label, which needs a write to the API. */

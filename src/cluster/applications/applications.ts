@@ -102,7 +102,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     const needs = service === undefined ? "member" : (entry.services.get(service)?.needs ?? "running");
     if (needs === "running") return true;
     const { serving, primary } = entry.application;
-    return serving.includes(pod) && (needs === "member" || pod === primary);
+    return serving.has(pod) && (needs === "member" || pod === primary);
   }
 
   applicationOutage(pod: PodRecord, service?: number): Outage | undefined {
@@ -110,7 +110,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     if (application === undefined || !this.#kubelets.isServing(pod) || this.isServing(pod, service))
       return undefined;
     // A working replica refuses writes until its clients have found the new primary.
-    const isReplica = application.serving.includes(pod) && application.primary !== undefined;
+    const isReplica = application.serving.has(pod) && application.primary !== undefined;
     return isReplica ? { condition: "noPrimary", cause: "failover" } : application.whyNotServing();
   }
 
@@ -220,13 +220,11 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
         now.advertised.filter((pod) => store.pod(pod).services.includes(id)),
       );
     }
-    const hasResumed =
-      now.serving.length > 0 && (before.serving.length === 0 || now.primary !== before.primary);
+    const hasResumed = now.serving.size > 0 && (before.serving.size === 0 || now.primary !== before.primary);
     if (hasResumed || now.advertised.length < before.advertised.length)
       observer.failedOver([...services.keys()]);
     for (const pod of new Set([...before.serving, ...now.serving])) {
-      const isSame =
-        before.serving.includes(pod) === now.serving.includes(pod) && now.primary === before.primary;
+      const isSame = before.serving.has(pod) === now.serving.has(pod) && now.primary === before.primary;
       if (!isSame) for (const listener of this.#servingListeners) listener(pod);
     }
     for (const id of redirected) {

@@ -4,7 +4,7 @@ import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { Member, Members } from "./members.js";
 import type { ApplicationModel } from "./rules/model.js";
-import { majorityOf, reachesQuorum, winsElection } from "./rules/quorum.js";
+import { winsElection } from "./rules/quorum.js";
 
 export interface Election {
   /** Whether the running leader still has what it needs to stay in office. If not, it steps down. */
@@ -28,11 +28,12 @@ export function createElection(
   const byMembers: Election = {
     isConfirmed: (leader) => members.hasQuorum(leader),
     // With a quorum below a majority, a leader that is cut off stays confirmed while the others replace it.
-    isSuspected: (leader, isConfirmed) => !isConfirmed || isOutvoted(leader, members),
+    isSuspected: (leader, isConfirmed) => !isConfirmed || members.isOnLosingSide(leader),
     isElectable: (candidate) =>
-      model.serves === "majority"
-        ? winsElection(candidate, members.running, members.reaches, members.quorum)
-        : members.hasQuorum(candidate),
+      members.hasQuorum(candidate) &&
+      !members.isOnLosingSide(candidate) &&
+      (model.serves !== "majority" ||
+        winsElection(candidate, members.running, members.reaches, members.quorum)),
     obstacle: () => (members.running.some((one) => members.hasQuorum(one)) ? undefined : "tooFewMembers"),
     labellingCentre: ({ pod }) => (members.reachesApi(pod) ? members.centreOf(pod) : -1),
   };
@@ -102,12 +103,6 @@ function byOperator(
       return operator === undefined ? -1 : members.centreOf(operator);
     },
   };
-}
-
-function isOutvoted(leader: Member, { running, reaches, voters }: Members): boolean {
-  const majority = majorityOf(voters);
-  const hasMajority = (one: Member): boolean => reachesQuorum(one, running, reaches, majority);
-  return !hasMajority(leader) && running.some((other) => !reaches(leader, other) && hasMajority(other));
 }
 
 function anyReachesApi(members: Members): boolean {

@@ -24,6 +24,7 @@ export class Leadership {
   #phaseEndsUs: Micros = Infinity;
   #stepsDownUs: Micros = Infinity;
   #isHandover = false;
+  #installedUs: Micros = 0;
 
   constructor(
     core: ClusterCore,
@@ -85,7 +86,8 @@ export class Leadership {
     }
     if (this.#phase !== "promoting") this.#enter("promoting", noise.us(`promotion/${name}`, promotionUs));
     if (sim.now < this.#phaseEndsUs) return;
-    if (candidate !== leader) this.#replication.promote(candidate, this.#isHandover);
+    if (candidate !== leader && this.#model.election !== "none")
+      this.#replication.promote(candidate, this.#isHandover);
     this.#install(candidate);
   }
 
@@ -114,6 +116,7 @@ export class Leadership {
   #install(leader: Member): void {
     this.leader = leader;
     this.isInOffice = true;
+    this.#installedUs = this.#core.sim.now;
     this.#stepsDownUs = Infinity;
     this.#enter("led", Infinity);
   }
@@ -125,12 +128,25 @@ export class Leadership {
     const { election, replication } = this.#model;
     return this.#electable()
       .filter((one) => one !== leader || !this.isInOffice)
-      .filter((one) => election !== "none" || leader === undefined || one === leader)
-      .filter((one) => replication.promoteAsync || missingUs(one) === 0)
+      .filter((one) =>
+        election === "none" ? this.#standsForLeader(one) : replication.promoteAsync || missingUs(one) === 0,
+      )
       .sort(
         (a, b) =>
           missingUs(a) - missingUs(b) || this.#preferenceOf(a) - this.#preferenceOf(b) || a.rank - b.rank,
       )[0];
+  }
+
+  /** A Deployment replaces the leader's pod under a new name, which is a restart and not a failover. */
+  #standsForLeader(member: Member): boolean {
+    if (this.leader === undefined || member === this.leader) return true;
+    const { owner, workload, deletingUs, removed, phase } = this.leader.pod;
+    return (
+      owner.kind === "ReplicaSet" &&
+      (deletingUs >= 0 || removed || phase === "Failed") &&
+      member.pod.workload === workload &&
+      member.pod.createdUs > this.#installedUs
+    );
   }
 
   #electable(): Member[] {

@@ -18,6 +18,14 @@ export interface Member {
   syncedUs: Micros;
 }
 
+interface VotingWorkload {
+  readonly workload: string;
+  readonly initial: number;
+  /** Its record in the store, if it can be scaled. */
+  readonly scaled: { readonly replicas: number } | undefined;
+  voters: number;
+}
+
 export class Members {
   /** The members whose processes ran at the last {@link refresh}. */
   running: readonly Member[] = [];
@@ -25,8 +33,9 @@ export class Members {
   readonly #model: ApplicationModel;
   readonly #isRunning: (pod: PodRecord) => boolean;
   readonly #byName = new Map<string, Member>();
-  /** The voting workloads, each with its record in the store if it can be scaled. */
-  readonly #voting: readonly { initial: number; scaled: { readonly replicas: number } | undefined }[];
+  readonly #voting: readonly VotingWorkload[];
+  /** The results of {@link hasQuorum} since the last refresh. All members of a centre reach the same others. */
+  readonly #hasQuorumIn = new Map<number, boolean>();
 
   constructor(core: ClusterCore, model: ApplicationModel, isRunning: (pod: PodRecord) => boolean) {
     this.#core = core;
@@ -36,7 +45,9 @@ export class Members {
     this.#voting = model.members
       .filter(({ role }) => ROLES[role].votes)
       .map(({ workload, replicas }) => ({
+        workload,
         initial: replicas,
+        voters: replicas,
         scaled: scalable.find((one) => one.workload === workload),
       }));
   }
@@ -60,18 +71,23 @@ export class Members {
       if (pod.removed && pod.owner.kind === "ReplicaSet" && !this.#isRunning(pod)) this.#byName.delete(name);
     }
     this.running = [...this.#byName.values()].filter(({ pod }) => pod.node >= 0 && this.#isRunning(pod));
+    this.#hasQuorumIn.clear();
+    for (const one of this.#voting) {
+      const started = this.running.filter(({ pod }) => pod.workload === one.workload).length;
+      one.voters = Math.max(one.initial, Math.min(one.scaled?.replicas ?? 0, Math.max(one.voters, started)));
+    }
   }
 
   runs(member: Member): boolean {
     return this.running.includes(member);
   }
 
-  /** Scaling up adds voters. Scaling down removes none, because the others still expect them. */
+  /**
+   * A pod that scaling adds becomes a voter when it has started. Scaling below the initial size removes no voter,
+   * because the others still expect it.
+   */
   get voters(): number {
-    return this.#voting.reduce(
-      (sum, { initial, scaled }) => sum + Math.max(initial, scaled?.replicas ?? 0),
-      0,
-    );
+    return this.#voting.reduce((sum, { voters }) => sum + voters, 0);
   }
 
   get quorum(): number {
@@ -82,7 +98,33 @@ export class Members {
     this.#core.network.nodesConnected(a.pod.node, b.pod.node);
 
   hasQuorum(member: Member): boolean {
-    return reachesQuorum(member, this.running, this.reaches, this.quorum);
+    const centre = this.centreOf(member.pod);
+    const hasQuorum =
+      this.#hasQuorumIn.get(centre) ?? reachesQuorum(member, this.running, this.reaches, this.quorum);
+    if (centre >= 0) this.#hasQuorumIn.set(centre, hasQuorum);
+    return hasQuorum;
+  }
+
+  /**
+   * With a quorum below a majority, both sides of a network partition can have one. The primary is then on the
+   * side with more centres, where most clients are, or else on the side with more voters.
+   */
+  isOnLosingSide(member: Member): boolean {
+    if (this.quorum >= majorityOf(this.voters)) return false;
+    const others = this.running.filter((other) => !this.reaches(member, other) && this.hasQuorum(other));
+    const votersOf = (one: Member): number =>
+      this.running.filter((other) => other.votes && this.reaches(one, other)).length;
+    return others.some(
+      (other) =>
+        (this.#centresReached(other) - this.#centresReached(member) || votersOf(other) - votersOf(member)) >
+        0,
+    );
+  }
+
+  #centresReached({ pod }: Member): number {
+    const { model, network } = this.#core;
+    const own = this.centreOf(pod);
+    return own < 0 ? 0 : model.topology.centres.filter(({ id }) => network.connected(own, id)).length;
   }
 
   /** Returns the centre from which the pod can send requests, or -1 if its node is off the network. */

@@ -23,7 +23,8 @@ export class Replication {
   #confirming: readonly Member[] = [];
   /** The members that have confirmed the last acknowledged write, including its leader. */
   #confirmed: readonly Member[] = [];
-  #shortSinceUs: Micros | undefined;
+  /** When writes stop waiting for the replicas that are missing. */
+  #resumesUs: Micros = 0;
   #lastWriteUs: Micros = -1;
   #latencyUs: Micros = 0;
   #hasFailureBegun = false;
@@ -70,7 +71,6 @@ export class Replication {
   follow(leader: Member | undefined): void {
     if (leader === undefined) {
       this.#receiving = [];
-      this.#shortSinceUs = undefined;
       this.isWritable = false;
       this.waitsUntilUs = Infinity;
       return;
@@ -87,10 +87,13 @@ export class Replication {
       .filter((one) => one !== leader && receives(one) && members.reaches(leader, one))
       .sort((a, b) => members.roundTripUs(leader, a) - members.roundTripUs(leader, b));
     const confirming = replicas.filter(({ votes }) => votes || !isByMajority).slice(0, needed);
-    this.#shortSinceUs = confirming.length < needed ? (this.#shortSinceUs ?? now) : undefined;
-    const resumesUs = this.#shortSinceUs === undefined ? now : this.#shortSinceUs + timeoutUs;
-    this.isWritable = resumesUs <= now;
-    this.waitsUntilUs = this.isWritable ? Infinity : resumesUs;
+    if (confirming.length >= needed) this.#resumesUs = now;
+    else if (timeoutUs === Infinity) this.#resumesUs = Infinity;
+    // A new primary adds replicas as they connect (Patroni's process_sync_replication_prepromote).
+    else if (leader !== this.#receiving[0]) this.#resumesUs = now;
+    else if (1 + confirming.length < this.#confirming.length) this.#resumesUs = now + timeoutUs;
+    this.isWritable = this.#resumesUs <= now;
+    this.waitsUntilUs = this.isWritable ? Infinity : this.#resumesUs;
     this.#receiving = [leader, ...replicas];
     this.#latencyUs = Math.max(0, ...confirming.map((one) => members.roundTripUs(leader, one)));
     this.#confirming = [leader, ...confirming];

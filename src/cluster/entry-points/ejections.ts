@@ -28,7 +28,7 @@ export class Ejections {
   readonly #context: EntryPointContext;
   /** Returns the number of proxy instances. Each one counts failures separately. */
   readonly #proxyCount: () => number;
-  readonly #failsAfterMs: (entry: number, pod: PodRecord) => number;
+  readonly #failsAfterMs: (entry: number, pod: PodRecord, service: number) => number;
   /** The number of nodes in nginx's upstream group. */
   readonly #nodeCount: number;
   /**
@@ -47,7 +47,7 @@ export class Ejections {
     health: PassiveHealth,
     context: EntryPointContext,
     proxyCount: () => number,
-    failsAfterMs: (entry: number, pod: PodRecord) => number,
+    failsAfterMs: (entry: number, pod: PodRecord, service: number) => number,
   ) {
     this.#model = model;
     this.#health = health;
@@ -66,7 +66,7 @@ export class Ejections {
   activePods(service: number, entry: number, pods: readonly number[]): readonly number[] {
     const { store } = this.#context.core;
     const rate = this.#ratePerProxy(service);
-    const failsMs = new Map(pods.map((id) => [id, this.#failsAfterMs(entry, store.pod(id))]));
+    const failsMs = new Map(pods.map((id) => [id, this.#failsAfterMs(entry, store.pod(id), service)]));
     const failing = [...failsMs.values()].filter((ms) => ms < Infinity);
     if (this.#model.kind === "nginx") {
       const refused = pods.length === 0 ? 1 : failing.length / pods.length;

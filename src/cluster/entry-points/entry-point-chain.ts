@@ -282,8 +282,9 @@ export class EntryPointChain {
         : undefined;
     const count = (): number =>
       service === undefined ? model.hosts.length : proxies.endpoints(service.id, 0).length;
-    const failsAfterMs = (entry: number, pod: PodRecord): number => {
-      if (this.#answers.reaches(entry, pod) || !this.#answers.isRetried(next, entry, pod)) return Infinity;
+    const failsAfterMs = (entry: number, pod: PodRecord, target: number): number => {
+      if (this.#answers.reaches(entry, pod, target) || !this.#answers.isRetried(next, entry, pod))
+        return Infinity;
       return this.#answers.isRetried(RETRY_ON_REFUSAL, entry, pod) ? 0 : model.connectTimeoutUs / MILLISECOND;
     };
     const ejections = new Ejections(model, model.passive, this.#contextOf(position), count, failsAfterMs);

@@ -219,7 +219,7 @@ export class TargetGroup {
     if (!this.#isUp(node)) return "silent";
     const passes =
       this.#rules.targets === "pods"
-        ? serving.isServing(core.store.pod(id))
+        ? serving.isServing(core.store.pod(id), this.#service)
         : !this.#isLocal || this.#nodesWithPods[centre]?.has(node) === true;
     return passes ? "passes" : "fails";
   }

@@ -354,7 +354,7 @@ export class Load {
     const centreOf = ({ node }: PodRecord): number => model.topology.nodes[node]?.centre ?? -1;
     const { outcomes } = this.#routing;
     const isTried = (pod: PodRecord): boolean =>
-      outcomes.reaches(entry, pod) || !outcomes.isRetried(retryPolicy, entry, pod);
+      outcomes.reaches(entry, pod, target.service) || !outcomes.isRetried(retryPolicy, entry, pod);
     const tried = retryPolicy.onRefusal ? pods.filter((id) => isTried(store.pod(id))) : pods;
     if (tried.length === 0) {
       target.failed += requests;
@@ -370,7 +370,7 @@ export class Load {
       const centre = centreOf(pod);
       // With a timeout, lost packets delay a request instead, and the timeout decides whether it fails.
       const loss = delays === undefined ? outcomes.routes.loss(entry, centre) : 0;
-      const arriving = outcomes.reaches(entry, pod) ? each * (1 - loss) : 0;
+      const arriving = outcomes.reaches(entry, pod, target.service) ? each * (1 - loss) : 0;
       target.failed += each - arriving;
       if (arriving <= 0) continue;
       const part = this.pods.partOf(this.pods.of(pod, this.#core.sim.now), target.service);

@@ -227,7 +227,7 @@ export class RequestOutcomes {
       if (this.isStandby(entry)) return zeros.with(entry, 1);
       const pods = this.endpointsFor(service, entry, true);
       // Reuse the previous centre's result if its proxies have the same endpoint list, as they usually do.
-      if (pods !== tried) serving = this.#servingByCentre(pods);
+      if (pods !== tried) serving = this.#servingByCentre(service, pods);
       tried = pods;
       return serving.map((fraction, centre) =>
         fraction > 0 && this.routes.connected(entry, centre) ? fraction : 0,
@@ -239,12 +239,12 @@ export class RequestOutcomes {
    * Returns, for each centre, the fraction of `pods` that are in that centre and serving. Partitions between
    * centres are ignored.
    */
-  #servingByCentre(pods: readonly number[]): readonly number[] {
+  #servingByCentre(service: number, pods: readonly number[]): readonly number[] {
     const { store, model } = this.#core;
     const fractions = model.topology.centres.map(() => 0);
     for (const id of pods) {
       const pod = store.pod(id);
-      if (!this.#serves(pod)) continue;
+      if (!this.#serves(pod, service)) continue;
       const centre = this.#centreOfNode[pod.node] ?? -1;
       fractions[centre] = (fractions[centre] ?? 0) + 1 / pods.length;
     }
@@ -293,18 +293,18 @@ export class RequestOutcomes {
     return this.#serving.isServing(pod, service);
   }
 
-  /** Whether the pod is serving and reachable from the entry centre. */
-  reaches(entry: number, pod: PodRecord): boolean {
-    return this.#serves(pod) && this.routes.connected(entry, this.#centreOfNode[pod.node] ?? -1);
+  /** Whether the pod is serving and reachable from the entry centre. For `service`, see {@link ServingPods}. */
+  reaches(entry: number, pod: PodRecord, service?: number): boolean {
+    return this.#serves(pod, service) && this.routes.connected(entry, this.#centreOfNode[pod.node] ?? -1);
   }
 
   /** Whether the pod would serve user requests that reach its centre. */
-  #serves(pod: PodRecord): boolean {
+  #serves(pod: PodRecord, service: number | undefined): boolean {
     return (
       this.discovery?.denies(this.#usersFrom, pod.workload) !== true &&
       pod.node >= 0 &&
       this.routes.reachesNode(pod.node) &&
-      this.#serving.isServing(pod)
+      this.#serving.isServing(pod, service)
     );
   }
 

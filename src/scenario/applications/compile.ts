@@ -36,6 +36,13 @@ const RULES_USING: Partial<Record<keyof ApplicationSettings, readonly Applicatio
   primaryIn: ["primary", "majority"],
 };
 
+/** The settings of `replication` that only some modes use. */
+const MODES_USING = [
+  ["replicas", ["sync", "semiSync"]],
+  ["timeout", ["semiSync"]],
+  ["promoteAsync", ["async", "sync", "semiSync"]],
+] as const;
+
 export function compileApplications(
   { found, workloads }: FoundApplications,
   { objects, services }: ResolvedServices,
@@ -50,6 +57,7 @@ export function compileApplications(
     const firstPrimary = labelledPod(application, settings, objects);
     const election = serves === "quorum" ? "none" : (settings.election ?? "members");
     checkSettings(application, settings, problems);
+    checkReplication(application, problems);
     const model: ApplicationModel = {
       name: (members.find(({ role }) => ROLES[role].canLead) ?? members[0])?.workload.subject ?? "",
       ...(profile === undefined ? {} : { profile: profile.name }),
@@ -82,12 +90,19 @@ export function compileApplications(
 
 function checkSettings(
   { own, members, place }: FoundApplication,
-  { serves, election }: ApplicationSettings,
+  { serves, election = "members", replication }: ApplicationSettings,
   problems: Problems,
 ): void {
+  const electionsUsing: Partial<Record<keyof ApplicationSettings, string>> = {
+    failsafe: "lease",
+    operator: "operator",
+    operatorImage: "operator",
+    ...(serves === "primary" &&
+      replication?.mode !== "majority" && { quorum: "members", tolerates: "members" }),
+  };
   for (const key of keysGiven(own) as (keyof ApplicationSettings)[]) {
     const rules = RULES_USING[key];
-    const needed = key === "failsafe" ? "lease" : key.startsWith("operator") ? "operator" : election;
+    const needed = electionsUsing[key] ?? election;
     if (rules?.includes(serves) === false)
       addProblem(
         place,
@@ -100,11 +115,23 @@ function checkSettings(
   }
   if (!members.some(({ role }) => ROLES[role].canLead) || !members.some(({ role }) => ROLES[role].votes))
     addProblem(place, [], { message: "expected a workload that votes and one that can lead" }, problems);
+}
+
+function checkReplication(
+  { own: { replication }, members, place }: FoundApplication,
+  problems: Problems,
+): void {
+  if (replication === undefined) return;
+  const { mode, replicas: needed = 1 } = replication;
+  for (const [key, modes] of MODES_USING) {
+    if (replication[key] === undefined || modes.some((one) => one === mode)) continue;
+    const message = `expected ${key} only with mode: ${modes.join(" or ")}`;
+    addProblem(place, ["replication", key], { message }, problems);
+  }
   const replicas = members.reduce(
     (sum, { workload, role }) => sum + (ROLES[role].holdsData ? workload.replicas : 0),
     -1,
   );
-  const { mode, replicas: needed = 1 } = own.replication ?? {};
   if (mode === "sync" && needed > replicas) {
     const message = `expected at most ${replicas} synchronous replicas, the number of pods besides the primary`;
     addProblem(place, ["replication"], { message, value: needed }, problems);
@@ -112,14 +139,17 @@ function checkSettings(
 }
 
 function quorumOf(
-  { members, place }: FoundApplication,
-  { quorum, tolerates }: ApplicationSettings,
+  { own, members, place }: FoundApplication,
+  settings: ApplicationSettings,
   problems: Problems,
 ): number | undefined {
+  // The user's `tolerates` also overrides the profile's `quorum`.
+  const { quorum, tolerates } = own.tolerates === undefined ? settings : own;
   const voters = members.reduce(
     (sum, { workload, role }) => sum + (ROLES[role].votes ? workload.replicas : 0),
     0,
   );
+  if (quorum === "half") return Math.ceil(voters / 2);
   if (quorum !== undefined && quorum > voters) {
     const message = `expected at most ${voters}, the number of voting members`;
     addProblem(place, ["quorum"], { message, value: quorum }, problems);

@@ -28,7 +28,7 @@ const replication = z.strictObject({
   ),
   timeout: optional(
     duration,
-    "For `semiSync`: how long writes wait for a missing replica.",
+    "For `semiSync`: how long writes wait for a replica that was lost. A new primary does not wait.",
     APPLICATION_DEFAULTS.timeout,
   ),
   promoteAsync: optional(
@@ -44,8 +44,10 @@ const settings = z.strictObject({
     "When a pod serves. `any`: while it runs. `majority`: while it reaches an elected leader that reaches a majority. `quorum`: while it reaches `quorum` members, without a leader. `primary`: one pod accepts the writes.",
   ),
   quorum: optional(
-    wholeNumber(1, 1000),
-    "The number of voting members that must reach each other. Default: more than half.",
+    z.union([wholeNumber(1, 1000), z.literal("half")], {
+      error: "expected a whole number from 1 to 1000, or half",
+    }),
+    "The number of voting members that must reach each other, or `half` for at least half of them. Default: more than half.",
   ),
   tolerates: optional(
     wholeNumber(0, 1000),

@@ -37,6 +37,17 @@ describe("the rule majority", () => {
     expect(run(PLAIN, spec(majority, [lost("b")])).outageSeconds()).toBeCloseTo(20 / 3, 3);
   });
 
+  it("detects the loss of each follower separately", () => {
+    const rule = { ...majority, quorum: 1, primaryIn: ["c"] };
+    const { outageSeconds } = run(PLAIN, spec(rule, [lost("a"), lost("b", { at: "5m15s" })]));
+    expect(outageSeconds()).toBeCloseTo(15 / 3 + (5 * 2) / 3 + 15 / 2, 3);
+  });
+
+  it("does not count the added members that have not started", () => {
+    const actors = [{ name: "grow", at: "5m", do: [{ scale: { of: DB, replicas: 7 } }] }];
+    expect(run(PLAIN, spec(majority, [], { actors })).outageSeconds()).toBeCloseTo(0, 6);
+  });
+
   it("serves nothing without a majority, although a pod runs", () => {
     const { outageSeconds, causes } = run(PLAIN, spec(majority, [lost("a"), lost("b")]));
     expect(outageSeconds()).toBeCloseTo(900, 3);
@@ -83,6 +94,13 @@ describe("the rule primary", () => {
     expect(result.failures[0]?.users?.map(({ stage }) => stage)).toContain("failover");
   });
 
+  it("keeps serving reads without a primary under a load model", () => {
+    const traffic = [{ service: "reads", from: { c: "10/s" }, timeout: "1s" }];
+    const workload = { objects: LABELLED, traffic };
+    const rule = { ...primary, ...LABELS, election: "none" };
+    expect(run(LABELLED, spec(rule, [lost("a")], { workload })).outageSeconds("reads")).toBeLessThan(1);
+  });
+
   it("cannot move the label while the API is down", () => {
     const failures = [lost("a"), lost("control", { for: "5m" })];
     expect(run(LABELLED, spec({ ...primary, ...LABELS }, failures)).outageSeconds()).toBeGreaterThan(300);
@@ -102,6 +120,28 @@ describe("the rule primary", () => {
     const { outageSeconds, causes } = run(PLAIN, spec({ ...primary, election: "none" }, [lost("a")]));
     expect(outageSeconds()).toBeCloseTo(900, 3);
     expect(causes).toEqual(["noPrimary/noFailover"]);
+  });
+
+  it("resumes with the pod that replaces a Deployment's primary, although nothing promotes a replica", () => {
+    const objects = [workload("db", ["a"], { kind: "Deployment" }), service("db", { app: "db" })];
+    const of = "deployment/default/db";
+    const actors = [{ name: "restart", at: "5m", do: [{ deletePods: { of } }] }];
+    const { outageSeconds, metric } = run(
+      objects,
+      spec({ ...primary, of, election: "none" }, [], { actors }),
+    );
+    expect(outageSeconds()).toBeLessThan(90);
+    expect(metric("rpo", of).value).toBe(0);
+  });
+
+  it.each([
+    ["alone", [workload("db", ["a", "b"])]],
+    ["with the most up-to-date replica", [workload("db", ["a", "b", "c"]), workload("db2", ["a"])]],
+  ])("replaces a primary that needs no majority and is cut off %s", (_, sets) => {
+    const members = sets.map(({ metadata }) => `statefulset/default/${metadata.name}`);
+    const isolated = ["b", "c", "control"].map((other) => cut("a", other));
+    const { primaries } = run(sets, spec({ ...primary, of: members, quorum: 1 }, isolated), []);
+    expect(primaries.map(({ atUs }) => atUs / SECOND)).toEqual([325]);
   });
 
   describe("with an operator", () => {
@@ -173,10 +213,15 @@ describe("replication", () => {
     const both = [lost("a"), lost("b")];
     const promoted = replicated({ mode: "semiSync" }, both);
     expect(promoted.metric("rpo").value).toBe(1);
-    expect(promoted.outageSeconds()).toBeCloseTo(25 + 10, 0);
+    expect(promoted.outageSeconds()).toBeCloseTo(25, 0);
     const refused = replicated({ mode: "semiSync", promoteAsync: false }, both);
     expect(refused.causes).toContain("noPrimary/noCandidate");
     expect(refused.outageSeconds()).toBeCloseTo(900, 3);
+  });
+
+  it("waits for each semi-synchronous replica that it loses", () => {
+    const { metric } = replicated({ mode: "semiSync", replicas: 2 }, [lost("b"), lost("c", { at: "10m" })]);
+    expect(metric("writesStopped").value).toBe(2 * 10);
   });
 
   it("blocks writes while too few synchronous replicas are left", () => {

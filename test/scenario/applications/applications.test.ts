@@ -80,6 +80,31 @@ describe("detection", () => {
     expect(profilesOf([object], DETECT)).toEqual([]);
   });
 
+  it("recognises OpenSearch's cluster managers", () => {
+    const managers = running("opensearchproject/opensearch:3", { "node.roles": "cluster_manager,data" });
+    expect(profilesOf([managers], DETECT)).toEqual(["elasticsearch"]);
+  });
+
+  it.each([
+    [2, 1],
+    [3, 2],
+    [4, 2],
+  ])("needs most of the standbys for a failover of %i repmgr nodes", (replicas, quorum) => {
+    const set = running("bitnami/postgresql-repmgr");
+    set.spec.replicas = replicas;
+    expect(compiled([set], DETECT).model.applications?.[0]).toMatchObject({ quorum, stepDownUs: Infinity });
+  });
+
+  it("keeps two subcharts of one release apart", () => {
+    const sets = ["orders", "users"].map((name) => {
+      const set = workload(name, ZONES, { container: { image: "mongo", args: ["--replSet", "rs0"] } });
+      const labels = { app: name, "app.kubernetes.io/instance": "shop", "helm.sh/chart": `${name}-16.5.0` };
+      set.spec.template.metadata.labels = labels;
+      return set;
+    });
+    expect(profilesOf(sets, DETECT)).toEqual(["mongodb", "mongodb"]);
+  });
+
   it("is off unless the scenario asks for it, and can be switched off for a profile or a workload", () => {
     expect(profilesOf([zookeeper()])).toEqual([]);
     expect(profilesOf([zookeeper()], { ...DETECT, without: ["zookeeper"] })).toEqual([]);
@@ -123,6 +148,12 @@ describe("declarations", () => {
     [[zookeeper()], { rules: [{ of: "statefulset/default/bd", serves: "majority" }] }, /expected a workload/],
     [[zookeeper()], { rules: [{ of: DB, quorum: 4 }] }, /expected at most 3/],
     [[zookeeper()], { rules: [{ of: DB, election: "lease" }] }, /only with serves: primary/],
+    [[running("patroni")], { rules: [{ of: DB, quorum: 2 }] }, /quorum only with election: members/],
+    [
+      [running("patroni")],
+      { rules: [{ of: DB, replication: { mode: "sync", timeout: "5s" } }] },
+      /timeout only with mode: semiSync/,
+    ],
     [[running("web")], { rules: [{ of: DB, detection: "1s" }] }, /expected serves or profile/],
   ])("rejects invalid input %#", (objects, applications, message) => {
     expect(() => compiled(objects, applications)).toThrow(message);

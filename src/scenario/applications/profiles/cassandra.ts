@@ -4,6 +4,7 @@
  * The time that clients need to notice a silent node is an estimate.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { CHART_NAME } from "./labels.js";
 
 export const CASSANDRA: ApplicationProfile = {
   name: "cassandra",
@@ -11,6 +12,9 @@ export const CASSANDRA: ApplicationProfile = {
   sources: ["https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html"],
   assumes: "requests use QUORUM, and a failure takes at most one of a row's three replicas",
   workloads: [{ image: "(^|/)(cassandra|cass-management-api|scylla(db)?)$" }],
-  groupBy: ["^label (?:cassandra.datastax.com/cluster|scylla/cluster|app.kubernetes.io/instance|app)=(.*)"],
+  groupBy: [
+    "^label (?:cassandra.datastax.com/cluster|scylla/cluster|app.kubernetes.io/instance|app)=(.*)",
+    CHART_NAME,
+  ],
   rule: { serves: "quorum", clients: "direct" },
 };

@@ -17,7 +17,7 @@ export const ELASTICSEARCH: ApplicationProfile = {
     {
       image: "(^|/)(elasticsearch(-oss)?|opensearch)$",
       when: [
-        "^label elasticsearch.k8s.elastic.co/node-master=false|^node.master=false|^\\s*\\w*node[._]roles\\s*(=|: *\\[)(?!.*(master|\\$))",
+        "^label elasticsearch.k8s.elastic.co/node-master=false|^node.master=false|^\\s*\\w*node[._]roles\\s*(=|: *\\[)(?!.*(master|cluster_manager|\\$))",
       ],
       role: "replica",
       deployment: true,

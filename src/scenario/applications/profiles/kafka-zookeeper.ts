@@ -4,6 +4,7 @@
  * promotion time is an estimate.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { CHART_NAME } from "./labels.js";
 
 export const KAFKA_ZOOKEEPER: ApplicationProfile = {
   name: "kafka-zookeeper",
@@ -13,7 +14,7 @@ export const KAFKA_ZOOKEEPER: ApplicationProfile = {
   workloads: [
     { image: "kafka$|cp-server$", when: ["zookeeper[._]connect\\W+\\w|^label strimzi.io/name=.*-kafka$"] },
   ],
-  groupBy: ["^label (?:strimzi.io/cluster|app.kubernetes.io/instance|app)=(.*)"],
+  groupBy: ["^label (?:strimzi.io/cluster|app.kubernetes.io/instance|app)=(.*)", CHART_NAME],
   rule: {
     serves: "majority",
     sharded: true,

@@ -4,6 +4,7 @@
  * partitions wait for the fencing.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { CHART_NAME } from "./labels.js";
 
 export const KAFKA: ApplicationProfile = {
   name: "kafka",
@@ -24,7 +25,7 @@ export const KAFKA: ApplicationProfile = {
       role: "replica",
     },
   ],
-  groupBy: ["^label (?:strimzi.io/cluster|app.kubernetes.io/instance)=(.*)"],
+  groupBy: ["^label (?:strimzi.io/cluster|app.kubernetes.io/instance)=(.*)", CHART_NAME],
   rule: {
     serves: "majority",
     sharded: true,

@@ -3,6 +3,7 @@
  * whole failover is under 12 s. The default write concern is `majority`, except with an arbiter, where it is 1.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { CHART_NAME } from "./labels.js";
 
 export const MONGODB: ApplicationProfile = {
   name: "mongodb",
@@ -26,6 +27,7 @@ export const MONGODB: ApplicationProfile = {
   groupBy: [
     "^label (?:app.kubernetes.io/instance|release)=(.*)",
     "(?:^MONGODB_REPLICA_SET_NAME=|--replSet[= ]|replSetName\\W+)([\\w-]+)",
+    CHART_NAME,
   ],
   rule: {
     serves: "primary",

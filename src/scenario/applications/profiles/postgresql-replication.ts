@@ -11,5 +11,8 @@ export const POSTGRESQL_REPLICATION: ApplicationProfile = {
   ],
   groupBy: ["^label (?:app.kubernetes.io/instance|release)=(.*)", "^label app.kubernetes.io/name=(.*)"],
   rule: { serves: "primary", election: "none" },
-  overrides: [{ when: "^POSTGRES(QL)?_NUM_SYNCHRONOUS_REPLICAS=[1-9]", replication: { mode: "sync" } }],
+  overrides: [1, 2, 3].map((replicas) => ({
+    when: `^POSTGRES(QL)?_NUM_SYNCHRONOUS_REPLICAS=[${replicas}-9]`,
+    replication: { mode: "sync", replicas },
+  })),
 };

@@ -4,17 +4,19 @@
  * promotion time is an estimate.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { CHART_NAME } from "./labels.js";
 
 export const REDIS_CLUSTER: ApplicationProfile = {
   name: "redis-cluster",
   title: "Redis Cluster",
   sources: ["https://github.com/redis/redis: redis.conf"],
-  assumes: "a failure spares most masters and one pod of every shard, which Redis does not arrange by itself",
+  assumes:
+    "optimistic: shards are not simulated, and two pods in one zone or node can be two masters or a whole shard, whose loss stops the cluster",
   workloads: [
     { image: "(^|/)(redis|valkey)-cluster$" },
     { image: "(^|/)(redis|valkey)$", when: ["cluster-enabled\\W+yes"] },
   ],
-  groupBy: ["^label (?:app.kubernetes.io/instance|release|app)=(.*)"],
+  groupBy: ["^label (?:app.kubernetes.io/instance|release|app)=(.*)", CHART_NAME],
   rule: {
     serves: "majority",
     sharded: true,

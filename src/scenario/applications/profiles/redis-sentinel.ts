@@ -4,6 +4,7 @@
  * cut off keeps accepting writes unless `min-replicas-to-write` is set.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { CHART_NAME } from "./labels.js";
 
 export const REDIS_SENTINEL: ApplicationProfile = {
   name: "redis-sentinel",
@@ -40,7 +41,7 @@ export const REDIS_SENTINEL: ApplicationProfile = {
       deployment: true,
     },
   ],
-  groupBy: ["^label (?:app.kubernetes.io/instance|release)=(.*)"],
+  groupBy: ["^label (?:app.kubernetes.io/instance|release)=(.*)", CHART_NAME],
   rule: {
     serves: "primary",
     detection: "30s",

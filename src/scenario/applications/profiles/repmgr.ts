@@ -1,25 +1,33 @@
 /**
  * PostgreSQL with repmgr, as in Bitnami's postgresql-ha chart. A standby promotes itself after
- * `reconnect_attempts` times `reconnect_interval`, and needs no majority. Each attempt can also wait for a
- * connection timeout. The upper bound and the promotion time are estimates.
+ * `reconnect_attempts` times `reconnect_interval`. Each attempt can also wait for a connection timeout. The
+ * upper bound and the promotion time are estimates.
+ *
+ * The standby must reach more than half of the nodes other than the primary, which is at least half of all nodes.
+ * The primary itself never steps down.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { CHART_NAME } from "./labels.js";
 
 export const REPMGR: ApplicationProfile = {
   name: "repmgr",
   title: "PostgreSQL with repmgr",
-  sources: ["https://github.com/bitnami/charts: bitnami/postgresql-ha"],
+  sources: [
+    "https://github.com/bitnami/charts: bitnami/postgresql-ha",
+    "https://github.com/EnterpriseDB/repmgr: repmgrd-physical.c (do_election)",
+  ],
   workloads: [
     { image: "(^|/)postgresql-repmgr$", when: ["^REPMGR_NODE_TYPE=witness"], role: "arbiter" },
     { image: "(^|/)postgresql-repmgr$" },
     { image: "(^|/)pgpool$", role: "proxy", deployment: true },
   ],
-  groupBy: ["^label (?:app.kubernetes.io/instance|release)=(.*)"],
+  groupBy: ["^label (?:app.kubernetes.io/instance|release)=(.*)", CHART_NAME],
   rule: {
     serves: "primary",
-    quorum: 1,
+    quorum: "half",
     detection: { uniform: { min: "6s", max: "21s" } },
     promotion: { uniform: { min: "2s", max: "5s" } },
+    stepDown: "never",
     handover: false,
   },
   detectionScales: [
