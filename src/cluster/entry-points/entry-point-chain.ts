@@ -72,6 +72,8 @@ export class EntryPointChain {
   readonly #descriptions = new Map<EntryPoint, string>();
   readonly #retryPolicy: RetryPolicy;
   readonly #hasTargetGroups: boolean;
+  /** The requests of all clients outside the cluster. */
+  readonly #offeredPerSecond: number;
   /** Whether a change of an entry point can change which pods get the requests that enter at a centre. */
   readonly choosesPods: boolean;
 
@@ -86,6 +88,9 @@ export class EntryPointChain {
     this.#answers = answers;
     this.#models = models;
     this.#paths = new ServicePaths(core, models);
+    this.#offeredPerSecond = core.model.traffic
+      .flatMap(({ ratePerSecond, inCluster }) => (inCluster ? [] : ratePerSecond))
+      .reduce((sum, rate) => sum + rate, 0);
     this.#serving = serving;
     this.#proxies = proxies;
     this.#views = new DelayedViews(core, "entry-point-view");
@@ -379,9 +384,8 @@ export class EntryPointChain {
     const model = this.#models[position];
     if (model?.hostCapacity === undefined) return 1;
     const used = model.kind === "vrrp" ? 1 : model.hosts.filter((host) => this.#isUp(host)).length;
-    const rates = this.#core.model.traffic.flatMap(({ ratePerSecond }) => ratePerSecond);
-    const offered = rates.reduce((sum, rate) => sum + rate, 0);
-    return Math.min(1, (model.hostCapacity * used) / offered);
+    const capacity = model.hostCapacity * used;
+    return capacity >= this.#offeredPerSecond ? 1 : capacity / this.#offeredPerSecond;
   }
 
   #changed(position: number, change: PathChange): void {

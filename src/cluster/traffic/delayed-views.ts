@@ -28,7 +28,7 @@ export class DelayedViews {
    * The views that are scheduled for an update, by the time of the update. An update may have been cancelled
    * since, so `applyDue` checks each view's `dueUs` again.
    */
-  readonly #due = new Map<Micros, View[]>();
+  readonly #due = new Map<Micros, Set<View>>();
 
   /** The handler of `event` must call {@link applyDue}. */
   constructor(core: ClusterCore, event: "entry-point-view" | "route-view") {
@@ -77,7 +77,7 @@ export class DelayedViews {
   /** Updates all views that are due now, and only then calls their listeners. */
   applyDue(): void {
     const { now } = this.#core.sim;
-    const due = (this.#due.get(now) ?? []).filter(({ dueUs }) => dueUs === now);
+    const due = [...(this.#due.get(now) ?? [])].filter(({ dueUs }) => dueUs === now);
     this.#due.delete(now);
     for (const view of due) {
       view.isObservedUp = view.isUp;
@@ -93,10 +93,10 @@ export class DelayedViews {
     view.dueUs = dueUs;
     const others = this.#due.get(dueUs);
     if (others !== undefined) {
-      others.push(view);
+      others.add(view);
       return;
     }
-    this.#due.set(dueUs, [view]);
+    this.#due.set(dueUs, new Set([view]));
     sim.schedule(dueUs, sim.kinds[this.#event], 0);
   }
 

@@ -46,13 +46,22 @@ const BALANCER: EntryPointModel = {
  * Builds a cluster with all users in the production centre and all pods in the remote centre. The tests do
  * not fail the remote centre, so only the entry points affect the success rate.
  */
-function setUp(entryPoints: readonly EntryPointModel[], seed = "1") {
+function setUp(entryPoints: readonly EntryPointModel[], seed = "1", internalPerSecond = 0) {
+  const internal = {
+    namespace: "shop",
+    service: "api",
+    ratePerSecond: [internalPerSecond, 0, 0],
+    inCluster: true,
+  } as const;
   const harness = new Harness({
     seed,
     doors: entryPoints,
-    objects: [service("web"), deployment("web", 3)],
+    objects: [service("web"), service("api"), deployment("web", 3)],
     nodes: [2, 2, 1],
-    traffic: [{ namespace: "shop", service: "web", ratePerSecond: [1, 0, 0] }],
+    traffic: [
+      { namespace: "shop", service: "web", ratePerSecond: [1, 0, 0] },
+      ...(internalPerSecond > 0 ? [internal] : []),
+    ],
     nodeSpec: (name) => ({ unschedulable: !name.startsWith("remote") }),
   });
   const proxies = new Proxies(harness);
@@ -105,6 +114,10 @@ describe("a VRRP address", () => {
   it("has the capacity of one host, whereas a BGP address has that of all hosts", () => {
     expect(setUp([{ ...VRRP, hostCapacity: 0.4 }]).traffic.successRate(0)).toBeCloseTo(0.4, 12);
     expect(setUp([{ ...BGP, hostCapacity: 0.4 }]).traffic.successRate(0)).toBeCloseTo(0.8, 12);
+  });
+
+  it("uses none of its capacity for clients inside the cluster", () => {
+    expect(setUp([{ ...VRRP, hostCapacity: 2 }], "1", 100).traffic.successRate(0)).toBe(1);
   });
 
   it("is black-holed for 23 to 57 s in about 39 % of cases when a partitioned master rejoins", () => {
