@@ -28,16 +28,7 @@ import { WholePath } from "./whole-path.js";
 /** The parts of the traffic model that determine where users enter and how failed requests are retried. */
 export type LoadRouting = Pick<
   Traffic,
-  | "entriesOf"
-  | "retryPolicyOf"
-  | "outcomes"
-  | "requests"
-  | "successRate"
-  | "divertSpans"
-  | "endSpan"
-  | "keepAlivePolicyOf"
-  | "hungFraction"
-  | "onPathsChanged"
+  "clients" | "flows" | "outcomes" | "requests" | "successRate" | "onPathsChanged"
 >;
 
 /** The load state of one Service: its settings, and the results of the last step. */
@@ -132,7 +123,7 @@ export class Load {
     this.#byId = new Map(this.services.map((target) => [target.service, target]));
     const parts = { pods: this.pods, hops: this.#hops, services: this.services };
     this.#wholePath = new WholePath(core, routing, parts, isReference);
-    routing.divertSpans((service, span) => this.#byId.get(service)?.outcomes.addPathSpan(span));
+    routing.flows.divertSpans((service, span) => this.#byId.get(service)?.outcomes.addPathSpan(span));
     serving.onServing((pod) => {
       // When a pod's containers terminate, all its requests in flight fail.
       if (!serving.isServing(pod)) this.#failInFlight(pod);
@@ -281,14 +272,14 @@ export class Load {
     for (const [home, rate] of target.rates.entries()) {
       const requests = (all * rate) / base;
       let lost = 1;
-      for (const { centre, fraction } of this.#routing.entriesOf(home, target.service)) {
+      for (const { centre, fraction } of this.#routing.clients.entriesOf(home, target.service)) {
         entering[centre] = (entering[centre] ?? 0) + requests * fraction;
         lost -= fraction;
         target.delays?.addEntry(this.#crossesLink(home, centre) ? home : centre, centre, requests * fraction);
       }
       if (lost > 0) target.failed += requests * lost;
     }
-    const retryPolicy = this.#routing.retryPolicyOf(target.service);
+    const retryPolicy = this.#routing.clients.retryPolicyOf(target.service);
     for (const [entry, requests] of entering.entries()) {
       if (requests <= 0) continue;
       const kept = requests * target.keepAliveFraction;
@@ -299,8 +290,8 @@ export class Load {
           requests * (1 - target.keepAliveFraction),
         );
       if (kept === 0) continue;
-      const hung = kept * this.#routing.hungFraction(target.service, entry);
-      const keptPolicy = this.#routing.keepAlivePolicyOf(target.service);
+      const hung = kept * this.#routing.clients.hungFraction(target.service, entry);
+      const keptPolicy = this.#routing.clients.keepAlivePolicyOf(target.service);
       target.failed += hung;
       this.#enter(target, { entry, retryPolicy: keptPolicy, isKeepAlive: true }, kept - hung);
     }
@@ -318,7 +309,7 @@ export class Load {
    */
   #settleEarlierPaths(target: ServiceLoad, attempts: number): number {
     const { service, outcomes } = target;
-    this.#routing.endSpan(service, this.#core.sim.now);
+    this.#routing.flows.endSpan(service, this.#core.sim.now);
     const mean = outcomes.meanPathSuccessRate(this.#stepUs);
     const last = Math.min(1, this.#routing.successRate(service));
     if (Math.abs(mean - last) < 1e-12) return attempts;

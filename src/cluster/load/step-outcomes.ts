@@ -5,7 +5,7 @@ import { Blame } from "../requests/blame.js";
 import { type WorstQueue, whyOverloaded } from "../requests/overload-diagnosis.js";
 import type { Requests } from "../requests/requests.js";
 import type { PodRecord } from "../store/records.js";
-import type { FlowSpan } from "../traffic/traffic.js";
+import type { FlowSpan } from "../traffic/flows.js";
 import type { AttemptTotals } from "./rules/attempts.js";
 
 /**

@@ -111,7 +111,7 @@ export class TrafficChanges {
         lost -= fraction;
       }
       if (lost < FRACTION_MIN) continue;
-      for (const loss of traffic.entryLossesOf(home, service))
+      for (const loss of traffic.clients.entryLossesOf(home, service))
         if ("centre" in loss && loss.centre >= 0) enter(loss.centre, rate * loss.fraction, 0);
     }
     return flow;

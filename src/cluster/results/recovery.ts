@@ -18,79 +18,34 @@
  * stages whose durations add up to the total.
  */
 
-import type { FailureTrait } from "../../base/failures/failure-kind.js";
-import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.js";
-import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
-import {
-  type FailureRow,
-  type InjectedFailure,
-  STAGES,
-  type StageName,
-} from "../../base/metrics/replication.js";
-import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import type { FailureRow, InjectedFailure, StageName } from "../../base/metrics/replication.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isActive } from "../controllers/pods.js";
-import { controlCentresOf, nameOf, nodesOf } from "../failures/failure-targets.js";
 import type { FailureModel, FailureTarget, Model } from "../model.js";
-import type { SuccessHistory } from "../requests/success-history.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import { describeFailure, failureRows, type RowContext } from "./failure-rows.js";
 import { gracePeriodsOf } from "./grace-periods.js";
-import { recoveryAfterNotice } from "./recovery-after-notice.js";
-import type { FaultTimes } from "./recovery-causes.js";
 import {
-  differingRecoveries,
-  type Recovery,
-  recoveryOf,
-  type WorkloadHistory,
-  workloadHistory,
-} from "./recovery-time.js";
+  createOccurrence,
+  hasTaken,
+  hasTraitOf,
+  type Injection,
+  indexByService,
+  isClosed,
+  type Occurrence,
+  repairedAfter,
+  SETTLE_US,
+} from "./occurrence.js";
 import { shortfallOf } from "./shortfall.js";
 import { WorkloadLoss } from "./workload-loss.js";
 
-/**
- * Effects are attributed to a failure until the node monitor grace period plus this time has passed since its
- * repair.
- */
-const SETTLE_US = MINUTE;
 /**
  * If etcd has no leader for longer than this, it counts as a control plane outage and not as a normal
  * election.
  */
 const CONTROL_PLANE_OUTAGE_MIN_US = 10 * SECOND;
-
-/** One occurrence of one failure. */
-interface Occurrence {
-  readonly failure: number;
-  readonly occurrence: number;
-  readonly targets: readonly FailureTarget[];
-  readonly atUs: Micros;
-  endedUs: Micros | null;
-  readonly repairDueUs: Micros | undefined;
-  readonly affectedNodes: ReadonlySet<number>;
-  /**
-   * For each component whose leader the fault affected, the time at which a new leader was elected, in µs
-   * after the fault.
-   */
-  readonly leaders: Partial<Record<StageName, Micros>>;
-  /**
-   * The times at which the control plane resumed after an outage of any cause, in µs after the fault. They
-   * matter because a new controller manager restarts the grace period of every node.
-   */
-  readonly resumptionsUs: Micros[];
-  /** The components whose leader was in an affected centre, and may therefore have been lost. */
-  readonly lostLeaders: Set<StageName>;
-  /**
-   * Whether so much time has passed since the repair that new effects are no longer attributed to this
-   * failure.
-   */
-  settled: boolean;
-  readonly workloads: Map<string, WorkloadLoss>;
-  /** For each affected node, the entries of `workloads` that had pods on it. */
-  readonly byNode: ReadonlyMap<number, ReadonlySet<WorkloadLoss>>;
-  /** For each service, the entries of `workloads` whose lost or new pods back it. */
-  readonly byService: Map<number, Set<WorkloadLoss>>;
-}
 
 export interface ActiveFailure {
   readonly model: FailureModel;
@@ -100,13 +55,6 @@ export interface ActiveFailure {
 }
 
 type ServicesOf = (pod: number) => readonly number[];
-
-/** For each component, the stage of the recovery that is reached when it elects a new leader. */
-export const LEADER_STAGES = {
-  etcd: "etcdLeader",
-  "kube-controller-manager": "kcmLeader",
-  "kube-scheduler": "schedulerLeader",
-} as const satisfies Record<string, StageName>;
 
 export class RecoveryTracker {
   readonly #model: Model;
@@ -123,14 +71,13 @@ export class RecoveryTracker {
   readonly #trafficWorkloads: readonly string[];
   /** The pods whose containers have stopped and not started again, whatever their status in the API. */
   readonly #stopped = new IdSet();
+  readonly #becomesEndpoint: (pod: PodRecord) => boolean;
   #etcdLeaderlessUs: Micros | undefined;
 
   /**
    * `trafficWorkloads` are the workloads that receive traffic. They get a row for every failure, even if they
    * lose no pod.
    */
-  readonly #becomesEndpoint: (pod: PodRecord) => boolean;
-
   constructor(model: Model, store: ClusterStore, trafficWorkloads: readonly string[]) {
     this.#store = store;
     this.#longestGraceUs = Math.max(...gracePeriodsOf(model));
@@ -155,29 +102,15 @@ export class RecoveryTracker {
    * `leaderCentres` has the centre of each component's current leader.
    */
   begin(
-    {
-      failure,
-      occurrence,
-      targets,
-      repairDueUs,
-    }: Pick<Occurrence, "failure" | "occurrence" | "targets" | "repairDueUs">,
+    injected: Injection,
     now: Micros,
     livePods: Iterable<PodRecord>,
     leaderCentres: Partial<Record<StageName, number>>,
   ): void {
     this.#settle(now);
     this.#open = this.#open.filter((open) => !isClosed(open));
-    const lost = targetsAtRisk((this.#model.failures[failure] as FailureModel).kind, targets);
-    const affectedNodes = new Set(lost.flatMap((target) => nodesOf(this.#model.topology, target)));
-    const affectedCentres = new Set(lost.flatMap((target) => controlCentresOf(this.#model, target)));
-    const lostLeaders = new Set<StageName>();
-    for (const stage of Object.values(LEADER_STAGES)) {
-      const centre = leaderCentres[stage];
-      if (centre !== undefined && affectedCentres.has(centre)) lostLeaders.add(stage);
-    }
-    const workloads = new Map<string, WorkloadLoss>();
-    const byNode = new Map<number, Set<WorkloadLoss>>();
-    const byService = new Map<number, Set<WorkloadLoss>>();
+    const record = createOccurrence(this.#model, injected, now, leaderCentres);
+    const { affectedNodes, workloads, byNode, byService } = record;
     for (const name of this.#trafficWorkloads) workloads.set(name, new WorkloadLoss(this.#becomesEndpoint));
     for (const pod of livePods) {
       if (pod.node < 0 || !affectedNodes.has(pod.node)) continue;
@@ -193,22 +126,6 @@ export class RecoveryTracker {
       byNode.set(pod.node, (byNode.get(pod.node) ?? new Set<WorkloadLoss>()).add(loss));
       indexByService(byService, pod, loss);
     }
-    const record: Occurrence = {
-      failure,
-      occurrence,
-      targets,
-      atUs: now,
-      endedUs: null,
-      repairDueUs,
-      affectedNodes,
-      leaders: {},
-      resumptionsUs: [],
-      lostLeaders,
-      settled: false,
-      workloads,
-      byNode,
-      byService,
-    };
     this.#occurrences.push(record);
     this.#open.push(record);
   }
@@ -360,7 +277,7 @@ export class RecoveryTracker {
 
   #shortfallOf(loss: WorkloadLoss): number {
     const disruptive = this.#open.filter(
-      (open) => open.endedUs === null && this.#hasTrait(open, "disruptsPods"),
+      (open) => open.endedUs === null && hasTraitOf(this.#model, open, "disruptsPods"),
     );
     const isHealthy = (pod: PodRecord): boolean =>
       pod.ready && isActive(pod) && !loss.lost.has(pod.id) && !disruptive.some((open) => hasTaken(open, pod));
@@ -392,7 +309,7 @@ export class RecoveryTracker {
   /** Whether an active failure has stopped the node that the pod was bound to. */
   isStopped(pod: PodRecord): boolean {
     return this.#open.some(
-      (open) => open.endedUs === null && hasTaken(open, pod) && this.#hasTrait(open, "stopsNodes"),
+      (open) => open.endedUs === null && hasTaken(open, pod) && hasTraitOf(this.#model, open, "stopsNodes"),
     );
   }
 
@@ -409,14 +326,15 @@ export class RecoveryTracker {
   isDisrupted(node: number, now: Micros): boolean {
     this.#settle(now);
     return this.#open.some(
-      (open) => !open.settled && open.affectedNodes.has(node) && this.#hasTrait(open, "disruptsPods"),
+      (open) =>
+        !open.settled && open.affectedNodes.has(node) && hasTraitOf(this.#model, open, "disruptsPods"),
     );
   }
 
   /** Whether an active or recently repaired failure skews the node's clock. */
   isClockSkewed(node: number): boolean {
     return this.#open.some(
-      (open) => !open.settled && open.affectedNodes.has(node) && this.#hasTrait(open, "skewsClocks"),
+      (open) => !open.settled && open.affectedNodes.has(node) && hasTraitOf(this.#model, open, "skewsClocks"),
     );
   }
 
@@ -429,7 +347,8 @@ export class RecoveryTracker {
   /** Whether an active failure keeps the node from running. */
   isDown(node: number): boolean {
     return this.#open.some(
-      (open) => open.endedUs === null && open.affectedNodes.has(node) && this.#hasTrait(open, "stopsNodes"),
+      (open) =>
+        open.endedUs === null && open.affectedNodes.has(node) && hasTraitOf(this.#model, open, "stopsNodes"),
     );
   }
 
@@ -444,97 +363,29 @@ export class RecoveryTracker {
       }));
   }
 
-  /**
-   * Returns the rows of failures.csv. `historiesOf` returns the success rate over time of each Service with
-   * traffic that a workload backs. `userBreakdownOf` splits the recovery time that users saw (`rtoUs`) into stages.
-   */
+  /** Returns the rows of failures.csv. */
   rows(
-    historiesOf: (workload: string) => ReadonlyMap<string, SuccessHistory>,
-    userBreakdownOf: (workload: string, fault: FaultTimes, rtoUs: Micros) => readonly StageSpan<UserStage>[],
+    historiesOf: RowContext["historiesOf"],
+    userBreakdownOf: RowContext["userBreakdownOf"],
     horizonUs: Micros,
   ): FailureRow[] {
-    const nodeMonitorGracePeriodUs = this.#longestGraceUs;
-    const histories = new Map<string, WorkloadHistory | undefined>();
-    const historyOf = (workload: string): WorkloadHistory | undefined => {
-      if (!histories.has(workload))
-        histories.set(workload, workloadHistory([...historiesOf(workload).values()]));
-      return histories.get(workload);
-    };
     this.#settle(horizonUs);
-    return this.#occurrences.flatMap((open, index) => {
-      if (!this.#hasTrait(open, "disruptsPods"))
-        for (const loss of open.workloads.values()) loss.excludeReadyPods();
-      // A drop in the success rate that begins after the next failure is not attributed to this one.
-      const nextUs = this.#occurrences[index + 1]?.atUs ?? horizonUs;
-      const impactDeadlineUs = (faultUs: Micros): Micros =>
-        Math.min(nextUs, faultUs + nodeMonitorGracePeriodUs + SETTLE_US);
-      const noticeUs = this.#model.failures[open.failure]?.spot?.noticeUs ?? 0;
-      const leaders = controlPlaneMilestones(open);
-      const recoveryIn = (history: WorkloadHistory): Recovery =>
-        recoveryAfterNotice(open.atUs + noticeUs < horizonUs ? noticeUs : 0, (delayUs) => {
-          const faultUs = open.atUs + delayUs;
-          return recoveryOf(history, faultUs, horizonUs, this.#model.metrics, impactDeadlineUs(faultUs));
-        });
-      return [...open.workloads].map(([workload, loss]) => {
-        const history = historyOf(workload);
-        const recovery = history && recoveryIn(history);
-        const services = differingRecoveries(historiesOf(workload), recoveryIn);
-        const stages = Object.fromEntries(
-          STAGES.map((stage) => [stage, open.leaders[stage] ?? loss.reached[stage] ?? null]),
-        ) as Record<StageName, Micros | null>;
-        stages.recovered = recovery?.rtoUs ?? null;
-        return {
-          ...this.#describe(open),
-          workload,
-          stages,
-          rtoUs: recovery?.rtoUs ?? null,
-          censored: recovery !== undefined && recovery.censoredAtUs !== null,
-          ...(recovery === undefined || recovery.censoredAtUs === null
-            ? {}
-            : { rtoAtLeastUs: recovery.censoredAtUs }),
-          lostRequests: recovery?.lostRequests ?? 0,
-          preShare: recovery?.preShare ?? 0,
-          minShare: recovery?.minShare ?? 0,
-          ...(services && { services }),
-          users:
-            recovery?.rtoUs == null
-              ? []
-              : userBreakdownOf(
-                  workload,
-                  { ...open, leaders, milestonesOfPod: (pod) => loss.milestonesOfPod(pod) },
-                  recovery.rtoUs,
-                ),
-          capacity: loss.capacity(leaders, loss.isRecovered ? 0 : this.#shortfallOf(loss)),
-        };
-      });
-    });
+    const context = {
+      model: this.#model,
+      longestGraceUs: this.#longestGraceUs,
+      horizonUs,
+      historiesOf,
+      userBreakdownOf,
+      shortfallOf: (loss: WorkloadLoss) => this.#shortfallOf(loss),
+    };
+    return failureRows(this.#occurrences, context);
   }
 
   /** Returns the occurrences that affected no workload and therefore have no row. */
   failuresWithoutImpact(): InjectedFailure[] {
     return this.#occurrences
       .filter(({ workloads }) => workloads.size === 0)
-      .map((one) => this.#describe(one));
-  }
-
-  #describe(open: Occurrence): InjectedFailure {
-    return {
-      failure: this.#nameOf(open),
-      kind: (this.#model.failures[open.failure] as FailureModel).kind,
-      scope: open.targets.map((target) => nameOf(this.#model, target)).join(" "),
-      atUs: open.atUs,
-      endedUs: open.endedUs,
-      ...(open.repairDueUs === undefined ? {} : { repairDueUs: open.repairDueUs }),
-    };
-  }
-
-  #hasTrait({ failure }: Occurrence, trait: FailureTrait): boolean {
-    return hasTrait((this.#model.failures[failure] as FailureModel).kind, trait);
-  }
-
-  #nameOf({ failure, occurrence }: Occurrence): string {
-    const { name } = this.#model.failures[failure] as FailureModel;
-    return occurrence === 0 ? name : `${name}#${occurrence + 1}`;
+      .map((one) => describeFailure(this.#model, one));
   }
 
   #onNode(node: number, stage: StageName, now: Micros): void {
@@ -573,14 +424,6 @@ export class RecoveryTracker {
   }
 }
 
-function indexByService(byService: Map<number, Set<WorkloadLoss>>, pod: PodRecord, loss: WorkloadLoss): void {
-  for (const service of pod.services) {
-    const losses = byService.get(service);
-    if (losses === undefined) byService.set(service, new Set([loss]));
-    else losses.add(loss);
-  }
-}
-
 function containsSorted(id: number, ascending: readonly number[]): boolean {
   let low = 0;
   let high = ascending.length;
@@ -590,38 +433,4 @@ function containsSorted(id: number, ascending: readonly number[]): boolean {
     else high = middle;
   }
   return ascending[low] === id;
-}
-
-/**
- * Whether tracking can end, because no new effects are attributed to the occurrence and all its lost pods are
- * back or replaced.
- */
-function isClosed({ settled, workloads }: Occurrence): boolean {
-  if (!settled) return false;
-  for (const loss of workloads.values()) if (!loss.isRecovered) return false;
-  return true;
-}
-
-/** Returns the time of the repair, in µs after the fault. */
-function repairedAfter({ atUs, endedUs }: Occurrence): Micros | undefined {
-  return endedUs === null ? undefined : endedUs - atUs;
-}
-
-/**
- * Returns the stages that the control plane went through until it worked again. The repair is one of them if
- * the new leaders were elected only after it.
- */
-function controlPlaneMilestones(open: Occurrence): Milestone<"repaired" | "controlPlane">[] {
-  const { etcdLeader, kcmLeader } = open.leaders;
-  const electedUs = Math.max(etcdLeader ?? 0, kcmLeader ?? 0);
-  const repairedUs = repairedAfter(open) ?? Number.POSITIVE_INFINITY;
-  return [
-    ...(repairedUs <= electedUs ? [{ stage: "repaired", atUs: repairedUs } as const] : []),
-    ...[electedUs, ...open.resumptionsUs].map((atUs) => ({ stage: "controlPlane", atUs }) as const),
-  ];
-}
-
-/** A Ready pod that was bound after the failure runs on a new instance, which has the name of a terminated one. */
-function hasTaken({ affectedNodes, atUs }: Occurrence, { node, boundUs }: PodRecord): boolean {
-  return affectedNodes.has(node) && boundUs <= atUs;
 }

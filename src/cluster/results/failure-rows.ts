@@ -1,0 +1,120 @@
+/** Turns the tracked occurrences of failures into the rows of failures.csv, with their recovery breakdowns. */
+import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
+import {
+  type FailureRow,
+  type InjectedFailure,
+  STAGES,
+  type StageName,
+} from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
+import { nameOf } from "../failures/failure-targets.js";
+import type { FailureModel, Model } from "../model.js";
+import type { SuccessHistory } from "../requests/success-history.js";
+import { hasTraitOf, type Occurrence, repairedAfter, SETTLE_US } from "./occurrence.js";
+import { recoveryAfterNotice } from "./recovery-after-notice.js";
+import type { FaultTimes } from "./recovery-causes.js";
+import {
+  differingRecoveries,
+  type Recovery,
+  recoveryOf,
+  type WorkloadHistory,
+  workloadHistory,
+} from "./recovery-time.js";
+import type { WorkloadLoss } from "./workload-loss.js";
+
+export interface RowContext {
+  readonly model: Model;
+  /** The longest node monitor grace period. */
+  readonly longestGraceUs: Micros;
+  readonly horizonUs: Micros;
+  /** Returns the success rate over time of each Service with traffic that a workload backs. */
+  historiesOf(workload: string): ReadonlyMap<string, SuccessHistory>;
+  /** Splits the recovery time that users saw (`rtoUs`) into stages. */
+  userBreakdownOf(workload: string, fault: FaultTimes, rtoUs: Micros): readonly StageSpan<UserStage>[];
+  shortfallOf(loss: WorkloadLoss): number;
+}
+
+export function failureRows(
+  occurrences: readonly Occurrence[],
+  { model, longestGraceUs, horizonUs, historiesOf, userBreakdownOf, shortfallOf }: RowContext,
+): FailureRow[] {
+  const histories = new Map<string, WorkloadHistory | undefined>();
+  const historyOf = (workload: string): WorkloadHistory | undefined => {
+    if (!histories.has(workload))
+      histories.set(workload, workloadHistory([...historiesOf(workload).values()]));
+    return histories.get(workload);
+  };
+  return occurrences.flatMap((open, index) => {
+    if (!hasTraitOf(model, open, "disruptsPods"))
+      for (const loss of open.workloads.values()) loss.excludeReadyPods();
+    // A drop in the success rate that begins after the next failure is not attributed to this one.
+    const nextUs = occurrences[index + 1]?.atUs ?? horizonUs;
+    const impactDeadlineUs = (faultUs: Micros): Micros =>
+      Math.min(nextUs, faultUs + longestGraceUs + SETTLE_US);
+    const noticeUs = model.failures[open.failure]?.spot?.noticeUs ?? 0;
+    const leaders = controlPlaneMilestones(open);
+    const recoveryIn = (history: WorkloadHistory): Recovery =>
+      recoveryAfterNotice(open.atUs + noticeUs < horizonUs ? noticeUs : 0, (delayUs) => {
+        const faultUs = open.atUs + delayUs;
+        return recoveryOf(history, faultUs, horizonUs, model.metrics, impactDeadlineUs(faultUs));
+      });
+    return [...open.workloads].map(([workload, loss]) => {
+      const history = historyOf(workload);
+      const recovery = history && recoveryIn(history);
+      const services = differingRecoveries(historiesOf(workload), recoveryIn);
+      const stages = Object.fromEntries(
+        STAGES.map((stage) => [stage, open.leaders[stage] ?? loss.reached[stage] ?? null]),
+      ) as Record<StageName, Micros | null>;
+      stages.recovered = recovery?.rtoUs ?? null;
+      return {
+        ...describeFailure(model, open),
+        workload,
+        stages,
+        rtoUs: recovery?.rtoUs ?? null,
+        censored: recovery !== undefined && recovery.censoredAtUs !== null,
+        ...(recovery === undefined || recovery.censoredAtUs === null
+          ? {}
+          : { rtoAtLeastUs: recovery.censoredAtUs }),
+        lostRequests: recovery?.lostRequests ?? 0,
+        preShare: recovery?.preShare ?? 0,
+        minShare: recovery?.minShare ?? 0,
+        ...(services && { services }),
+        users:
+          recovery?.rtoUs == null
+            ? []
+            : userBreakdownOf(
+                workload,
+                { ...open, leaders, milestonesOfPod: (pod) => loss.milestonesOfPod(pod) },
+                recovery.rtoUs,
+              ),
+        capacity: loss.capacity(leaders, loss.isRecovered ? 0 : shortfallOf(loss)),
+      };
+    });
+  });
+}
+
+export function describeFailure(model: Model, open: Occurrence): InjectedFailure {
+  const { name, kind } = model.failures[open.failure] as FailureModel;
+  return {
+    failure: open.occurrence === 0 ? name : `${name}#${open.occurrence + 1}`,
+    kind,
+    scope: open.targets.map((target) => nameOf(model, target)).join(" "),
+    atUs: open.atUs,
+    endedUs: open.endedUs,
+    ...(open.repairDueUs === undefined ? {} : { repairDueUs: open.repairDueUs }),
+  };
+}
+
+/**
+ * Returns the stages that the control plane went through until it worked again. The repair is one of them if
+ * the new leaders were elected only after it.
+ */
+function controlPlaneMilestones(open: Occurrence): Milestone<"repaired" | "controlPlane">[] {
+  const { etcdLeader, kcmLeader } = open.leaders;
+  const electedUs = Math.max(etcdLeader ?? 0, kcmLeader ?? 0);
+  const repairedUs = repairedAfter(open) ?? Number.POSITIVE_INFINITY;
+  return [
+    ...(repairedUs <= electedUs ? [{ stage: "repaired", atUs: repairedUs } as const] : []),
+    ...[electedUs, ...open.resumptionsUs].map((atUs) => ({ stage: "controlPlane", atUs }) as const),
+  ];
+}

@@ -1,0 +1,124 @@
+/** The record that the recovery tracker (recovery.ts) keeps for each occurrence of a failure. */
+import type { FailureTrait } from "../../base/failures/failure-kind.js";
+import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.js";
+import type { StageName } from "../../base/metrics/replication.js";
+import { MINUTE, type Micros } from "../../base/units/time.js";
+import { controlCentresOf, nodesOf } from "../failures/failure-targets.js";
+import type { FailureModel, FailureTarget, Model } from "../model.js";
+import type { PodRecord } from "../store/records.js";
+import type { WorkloadLoss } from "./workload-loss.js";
+
+/**
+ * Effects are attributed to a failure until the node monitor grace period plus this time has passed since its
+ * repair.
+ */
+export const SETTLE_US = MINUTE;
+
+/** For each component, the stage of the recovery that is reached when it elects a new leader. */
+export const LEADER_STAGES = {
+  etcd: "etcdLeader",
+  "kube-controller-manager": "kcmLeader",
+  "kube-scheduler": "schedulerLeader",
+} as const satisfies Record<string, StageName>;
+
+/** One occurrence of one failure. */
+export interface Occurrence {
+  readonly failure: number;
+  readonly occurrence: number;
+  readonly targets: readonly FailureTarget[];
+  readonly atUs: Micros;
+  endedUs: Micros | null;
+  readonly repairDueUs: Micros | undefined;
+  readonly affectedNodes: ReadonlySet<number>;
+  /**
+   * For each component whose leader the fault affected, the time at which a new leader was elected, in µs
+   * after the fault.
+   */
+  readonly leaders: Partial<Record<StageName, Micros>>;
+  /**
+   * The times at which the control plane resumed after an outage of any cause, in µs after the fault. They
+   * matter because a new controller manager restarts the grace period of every node.
+   */
+  readonly resumptionsUs: Micros[];
+  /** The components whose leader was in an affected centre, and may therefore have been lost. */
+  readonly lostLeaders: Set<StageName>;
+  /**
+   * Whether so much time has passed since the repair that new effects are no longer attributed to this
+   * failure.
+   */
+  settled: boolean;
+  readonly workloads: Map<string, WorkloadLoss>;
+  /** For each affected node, the entries of `workloads` that had pods on it. */
+  readonly byNode: Map<number, Set<WorkloadLoss>>;
+  /** For each service, the entries of `workloads` whose lost or new pods back it. */
+  readonly byService: Map<number, Set<WorkloadLoss>>;
+}
+
+export type Injection = Pick<Occurrence, "failure" | "occurrence" | "targets" | "repairDueUs">;
+
+/** Returns a record without any lost pods yet. `leaderCentres` has the centre of each component's current leader. */
+export function createOccurrence(
+  model: Model,
+  { failure, occurrence, targets, repairDueUs }: Injection,
+  now: Micros,
+  leaderCentres: Partial<Record<StageName, number>>,
+): Occurrence {
+  const lost = targetsAtRisk((model.failures[failure] as FailureModel).kind, targets);
+  const affectedCentres = new Set(lost.flatMap((target) => controlCentresOf(model, target)));
+  const lostLeaders = Object.values(LEADER_STAGES).filter((stage) => {
+    const centre = leaderCentres[stage];
+    return centre !== undefined && affectedCentres.has(centre);
+  });
+  return {
+    failure,
+    occurrence,
+    targets,
+    atUs: now,
+    endedUs: null,
+    repairDueUs,
+    affectedNodes: new Set(lost.flatMap((target) => nodesOf(model.topology, target))),
+    leaders: {},
+    resumptionsUs: [],
+    lostLeaders: new Set(lostLeaders),
+    settled: false,
+    workloads: new Map(),
+    byNode: new Map(),
+    byService: new Map(),
+  };
+}
+
+export function hasTraitOf({ failures }: Model, { failure }: Occurrence, trait: FailureTrait): boolean {
+  return hasTrait((failures[failure] as FailureModel).kind, trait);
+}
+
+export function indexByService(
+  byService: Map<number, Set<WorkloadLoss>>,
+  pod: PodRecord,
+  loss: WorkloadLoss,
+): void {
+  for (const service of pod.services) {
+    const losses = byService.get(service);
+    if (losses === undefined) byService.set(service, new Set([loss]));
+    else losses.add(loss);
+  }
+}
+
+/**
+ * Whether tracking can end, because no new effects are attributed to the occurrence and all its lost pods are
+ * back or replaced.
+ */
+export function isClosed({ settled, workloads }: Occurrence): boolean {
+  if (!settled) return false;
+  for (const loss of workloads.values()) if (!loss.isRecovered) return false;
+  return true;
+}
+
+/** Returns the time of the repair, in µs after the fault. */
+export function repairedAfter({ atUs, endedUs }: Occurrence): Micros | undefined {
+  return endedUs === null ? undefined : endedUs - atUs;
+}
+
+/** A Ready pod that was bound after the failure runs on a new instance, which has the name of a terminated one. */
+export function hasTaken({ affectedNodes, atUs }: Occurrence, { node, boundUs }: PodRecord): boolean {
+  return affectedNodes.has(node) && boundUs <= atUs;
+}

@@ -1,0 +1,158 @@
+/** The clients of each Service: where their requests enter the cluster, how they are retried, and how many succeed. */
+import type { Micros } from "../../base/units/time.js";
+import type { ClusterCore } from "../core.js";
+import type { CentreFraction, RetryPolicy } from "../entry-points/entry-point.js";
+import { type EntryLoss, EntryPointChain } from "../entry-points/entry-point-chain.js";
+import type { TrafficModel } from "../model.js";
+import type { Flow, Flows } from "./flows.js";
+import { IN_CLUSTER, inClusterEntries } from "./in-cluster-clients.js";
+import { patienceUs } from "./patience.js";
+import { KEEP_ALIVE, NO_RETRY, type RequestOutcomes } from "./request-outcomes.js";
+import type { UserEntries } from "./user-entry.js";
+
+/** The name under which the keep-alive connections of a Service's users are tracked. */
+export const USERS = "users";
+/** These entry points do not terminate connections. */
+const PACKET_FORWARDERS: readonly string[] = ["dns", "vrrp", "bgp", "nodePort"];
+
+export class Clients {
+  readonly #core: ClusterCore;
+  readonly #outcomes: RequestOutcomes;
+  readonly #entries: UserEntries | EntryPointChain;
+  readonly #flows: Flows;
+  /** The Services whose clients are pods of the cluster. */
+  readonly #inCluster = new Set<number>();
+  /** How long the users of each Service wait for a pod that does not respond. */
+  readonly #patienceUs = new Map<number, Micros>();
+  /** Whether no proxy is in the way, so that the connections of external users end at the pods. */
+  readonly #isDirect: boolean;
+
+  constructor(
+    core: ClusterCore,
+    outcomes: RequestOutcomes,
+    entries: UserEntries | EntryPointChain,
+    flows: Flows,
+  ) {
+    this.#core = core;
+    this.#outcomes = outcomes;
+    this.#entries = entries;
+    this.#flows = flows;
+    this.#isDirect = core.model.network.doors?.every(({ kind }) => PACKET_FORWARDERS.includes(kind)) ?? true;
+  }
+
+  add(service: number, users: TrafficModel): void {
+    const { ratePerSecond, kept: keepAliveFraction = 0, inCluster, deadConnectionUs: deadAfterUs } = users;
+    if (inCluster) this.#inCluster.add(service);
+    this.#flows.addRates(service, ratePerSecond, keepAliveFraction);
+    this.#patienceUs.set(service, patienceUs(this.#core.model, users));
+    if (deadAfterUs !== undefined && this.keepAlivePolicyOf(service) === KEEP_ALIVE)
+      this.#outcomes.hung.track({ service, from: USERS, isExternal: !inCluster, deadAfterUs });
+  }
+
+  isInCluster(service: number): boolean {
+    return this.#inCluster.has(service);
+  }
+
+  /**
+   * Returns where the users of `home` currently enter. If the fractions sum to less than 1, the remainder
+   * fails before reaching the cluster.
+   */
+  entriesOf(home: number, service = -1): readonly CentreFraction[] {
+    const { shifts } = this.#outcomes;
+    if (!this.#inCluster.has(service)) {
+      return shifts.isActive
+        ? shifts.entries(home, (centre) => this.#entries.entriesOf(centre, service))
+        : this.#entries.entriesOf(home, service);
+    }
+    const { network } = this.#core;
+    return inClusterEntries(home, this.#flows.of(service).rates, (centre) => network.isCentrePowered(centre));
+  }
+
+  /** Returns where the requests fail that {@link entriesOf} leaves out. */
+  entryLossesOf(home: number, service: number): EntryLoss[] {
+    const homes = this.externalHomes(home, service);
+    return homes
+      .flatMap((centre) => this.#entries.lossesOf(centre, service))
+      .map((loss) => ({ ...loss, fraction: loss.fraction / homes.length }));
+  }
+
+  /** Returns the centres whose entry points the users of `home` use. Clients inside the cluster use none. */
+  externalHomes(home: number, service: number): readonly number[] {
+    return this.#inCluster.has(service) ? [] : this.#outcomes.shifts.homesOf(home);
+  }
+
+  /**
+   * The retry policy of the last proxy before the pods, which decides whether a request that fails at a pod
+   * is retried.
+   */
+  retryPolicyOf(service: number): RetryPolicy {
+    return this.of(service).retryPolicy;
+  }
+
+  /** A proxy picks a pod for each request, so behind one it makes no difference that users keep their connections. */
+  keepAlivePolicyOf(service: number): RetryPolicy {
+    return this.#isDirect || this.#inCluster.has(service) ? KEEP_ALIVE : this.retryPolicyOf(service);
+  }
+
+  /** Returns the fraction of the users' keep-alive requests that hang, of those that enter at a centre. */
+  hungFraction(service: number, centre: number): number {
+    return this.#outcomes.hung.fractionOf(service, centre, USERS);
+  }
+
+  of(service: number): { readonly retryPolicy: RetryPolicy; readonly from?: string } {
+    if (this.#inCluster.has(service)) return { retryPolicy: NO_RETRY, from: IN_CLUSTER };
+    const policy = this.#entries instanceof EntryPointChain ? this.#entries.retryPolicyOf(service) : NO_RETRY;
+    const onTimeout = (policy.connectTimeoutUs ?? Infinity) < (this.#patienceUs.get(service) ?? 0);
+    return { retryPolicy: onTimeout === policy.onTimeout ? policy : { ...policy, onTimeout } };
+  }
+
+  /** Updates the success rates of the flow at all centres, and returns the one over all users. */
+  computeSuccessRate(service: number, flow: Flow): number {
+    const { keepAliveFraction, successRateAt } = flow;
+    const { retryPolicy, from } = this.of(service);
+    const newConnections = this.#outcomes.successRates(service, retryPolicy, from);
+    const keptAlive =
+      keepAliveFraction === 0
+        ? newConnections
+        : this.#outcomes.successRates(service, this.keepAlivePolicyOf(service), from);
+    for (let centre = 0; centre < successRateAt.length; centre++) {
+      successRateAt[centre] = withKeepAlive(
+        keepAliveFraction,
+        newConnections[centre] ?? 0,
+        (keptAlive[centre] ?? 0) * (1 - this.hungFraction(service, centre)),
+      );
+    }
+    return this.weightedSuccessRate(service, flow);
+  }
+
+  successRateFrom(service: number, { keepAliveFraction }: Flow, centre: number): number {
+    const { retryPolicy, from } = this.of(service);
+    const newConnections = this.#outcomes.successRateFrom(service, centre, retryPolicy, from);
+    return withKeepAlive(
+      keepAliveFraction,
+      newConnections,
+      keepAliveFraction === 0
+        ? newConnections
+        : this.#outcomes.successRateFrom(service, centre, this.keepAlivePolicyOf(service), from) *
+            (1 - this.hungFraction(service, centre)),
+    );
+  }
+
+  weightedSuccessRate(service: number, flow: Flow): number {
+    if (flow.total === 0) return 0;
+    let answered = 0;
+    for (let home = 0; home < flow.rates.length; home++) {
+      for (const { centre, fraction } of this.entriesOf(home, service)) {
+        answered += (flow.rates[home] ?? 0) * fraction * (flow.successRateAt[centre] ?? 0);
+      }
+    }
+    return answered / flow.total;
+  }
+}
+
+/** Combines the success rates of new connections and keep-alive connections. */
+function withKeepAlive(keepAliveFraction: number, newConnections: number, keptAlive: number): number {
+  return keepAliveFraction === 0
+    ? newConnections
+    : (1 - keepAliveFraction) * newConnections + keepAliveFraction * keptAlive;
+}

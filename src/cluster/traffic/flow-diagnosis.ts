@@ -1,0 +1,99 @@
+/** Keeps the causes of each flow's failures up to date. */
+import type { Cause } from "../../base/metrics/causes.js";
+import type { ClusterCore } from "../core.js";
+import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
+import { Blame } from "../requests/blame.js";
+import type { PathDiagnosis } from "../requests/path-diagnosis.js";
+import { type Clients, USERS } from "./clients.js";
+import { FAILURE_RATE_MIN, type Flow, type Flows } from "./flows.js";
+import type { UserEntries } from "./user-entry.js";
+
+export class FlowDiagnosis {
+  readonly #core: ClusterCore;
+  readonly #flows: Flows;
+  readonly #clients: Clients;
+  readonly #entries: UserEntries | EntryPointChain;
+  /** The Services whose failures have to be explained anew, and those that fail for want of Ready pods. */
+  readonly #undiagnosed = new Set<number>();
+  readonly #lackingPods = new Set<number>();
+  /** Whether an endpoint can outlast its pod's readiness: under publishNotReadyAddresses, or in an application. */
+  readonly #keepsDeadEndpoints: boolean;
+
+  constructor(core: ClusterCore, flows: Flows, clients: Clients, entries: UserEntries | EntryPointChain) {
+    this.#core = core;
+    this.#flows = flows;
+    this.#clients = clients;
+    this.#entries = entries;
+    this.#keepsDeadEndpoints =
+      core.model.applications !== undefined ||
+      core.store.services.some((service) => service.publishNotReadyAddresses);
+  }
+
+  podStatusChanged(): void {
+    for (const service of this.#lackingPods) this.request(service);
+  }
+
+  /**
+   * Schedules the search for the causes of a Service's failures. It runs after the other events of this instant,
+   * and not during the warm-up, whose requests are not counted.
+   */
+  request(service: number): void {
+    const { sim, model } = this.#core;
+    if (1 - this.#flows.of(service).successRate < FAILURE_RATE_MIN) {
+      this.#lackingPods.delete(service);
+      return;
+    }
+    if (this.#undiagnosed.size === 0)
+      sim.schedule(Math.max(sim.now, model.warmUpUs), sim.kinds["diagnose-requests"], 0);
+    this.#undiagnosed.add(service);
+  }
+
+  diagnose(diagnosis: PathDiagnosis): void {
+    for (const service of this.#undiagnosed) {
+      const flow = this.#flows.of(service);
+      this.#flows.endSpan(service, this.#core.sim.now);
+      flow.blame = this.#blameOf(service, flow, diagnosis);
+      if (flow.blame.some((cause) => this.#dependsOnPodStatus(cause))) this.#lackingPods.add(service);
+      else this.#lackingPods.delete(service);
+    }
+    this.#undiagnosed.clear();
+  }
+
+  /** Whether a change of a pod's status can replace the cause, without a change of the success rate. */
+  #dependsOnPodStatus({ effect, kind }: Cause): boolean {
+    if (effect === "noReadyPod" || ["noQuorum", "noPrimary", "staleEndpoints"].includes(kind)) return true;
+    return (
+      this.#keepsDeadEndpoints &&
+      (effect === "deadEndpoint" || kind === "notReadyPublished" || kind === "exitedEarly")
+    );
+  }
+
+  #blameOf(
+    service: number,
+    { rates, successRateAt, keepAliveFraction }: Flow,
+    diagnosis: PathDiagnosis,
+  ): Blame {
+    const blame = new Blame();
+    const { retryPolicy, from } = this.#clients.of(service);
+    for (const [home, rate] of rates.entries()) {
+      if (rate === 0) continue;
+      const homes = this.#clients.externalHomes(home, service);
+      for (const loss of homes.flatMap((centre) => this.#entries.lossesOf(centre, service)))
+        blame.addAll(diagnosis.ofEntry(loss), (rate * loss.fraction) / homes.length);
+      for (const { centre, fraction } of this.#clients.entriesOf(home, service)) {
+        const hung = keepAliveFraction * this.#clients.hungFraction(service, centre);
+        if (hung > 0) blame.addAll(diagnosis.ofHung(service, centre, USERS), rate * fraction * hung);
+        const failing = 1 - (successRateAt[centre] ?? 0) - hung;
+        if (failing < FAILURE_RATE_MIN) continue;
+        blame.addAll(diagnosis.ofUsers(service, centre, retryPolicy, from), rate * fraction * failing);
+      }
+    }
+    // Clients inside the cluster have no entry losses, but none of them is left if all their centres are down.
+    if (blame.total === 0 && this.#clients.isInCluster(service))
+      return diagnosis.ofEntry(
+        { kind: "centre", centre: rates.findIndex((rate) => rate > 0), fraction: 1 },
+        false,
+      );
+    return blame;
+  }
+}
