@@ -306,7 +306,11 @@ describe("a Service's traffic settings", () => {
 describe("endpoints", () => {
   it("are the ready pods or, if there are none, the terminating pods that are still serving", () => {
     const listeners: ((change: object) => void)[] = [];
-    const store = { livePods: [], listen: (listener: (change: object) => void) => listeners.push(listener) };
+    const store = {
+      livePods: [],
+      service: () => ({ publishNotReadyAddresses: false }),
+      listen: (listener: (change: object) => void) => listeners.push(listener),
+    };
     const index = new EndpointIndex(store as unknown as ClusterStore);
     const notify = (id: number, ready: boolean, deletingUs = -1): void => {
       const pod = { id, services: [0], removed: false, node: 0, phase: "Running", ready, deletingUs };

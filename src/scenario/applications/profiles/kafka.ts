@@ -13,7 +13,8 @@ export const KAFKA: ApplicationProfile = {
     "https://kafka.apache.org/documentation/: broker.session.timeout.ms, broker.heartbeat.interval.ms, controller.quorum.election.timeout.ms",
     "https://github.com/strimzi/strimzi-kafka-operator: Labels.java",
   ],
-  assumes: "every partition keeps min.insync.replicas",
+  assumes:
+    "every partition keeps min.insync.replicas; every request needs the controllers, although only a change of leader does",
   workloads: [
     {
       image: "kafka$|cp-server$",
