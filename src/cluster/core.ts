@@ -32,7 +32,7 @@ export interface ClusterCore {
   readonly api: Api;
   readonly observer: Observer;
   /** The admission webhooks that API servers call before creating a pod; undefined if there are none. */
-  readonly webhooks?: { admit(pod: NewPod, centre: number): WebhookAnswer } | undefined;
+  readonly webhooks?: { admit(pod: NewPod, location: number): WebhookAnswer } | undefined;
   /** Assigns exclusive CPU cores (the static CPU manager policy); undefined if no pod gets any. */
   readonly cores?: { admit(pod: PodRecord): boolean; release(pod: PodRecord): void } | undefined;
   /** The labels that mark the primaries of applications; undefined if the scenario has no applications. */

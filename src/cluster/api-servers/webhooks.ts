@@ -12,6 +12,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Webhook, WebhookConfiguration } from "../../kube/api/objects.js";
 import { compileLabelSelector, type LabelsMatcher } from "../../kube/api/selectors.js";
 import type { ClusterCore, WebhookAnswer } from "../core.js";
+import { centreAt } from "../network/rules/locations.js";
 import type { NewPod } from "../store/writes.js";
 import type { RequestOutcomes } from "../traffic/request-outcomes.js";
 
@@ -81,10 +82,11 @@ export class Webhooks {
   }
 
   /**
-   * Calls the webhooks for a pod that an API server in `centre` is creating. Returns whether the pod is
+   * Calls the webhooks for a pod that an API server at `location` is creating. Returns whether the pod is
    * rejected, and how long the server waits for unresponsive webhooks.
    */
-  admit(pod: NewPod, centre: number): WebhookAnswer {
+  admit(pod: NewPod, location: number): WebhookAnswer {
+    const centre = this.#entryCentre(location);
     let mutatingUs = 0;
     let validatingUs = 0;
     let rejecting: Webhook | undefined;
@@ -101,6 +103,14 @@ export class Webhooks {
     }
     this.#report(pod.workload, rejecting);
     return { isRefused: rejecting !== undefined, afterUs: mutatingUs + validatingUs };
+  }
+
+  /** The centre in which the calls of an API server enter the pod network. A managed one uses any that it reaches. */
+  #entryCentre(location: number): number {
+    const { model, network } = this.#core;
+    const { centres } = model.topology;
+    const own = centres[centreAt(model, location)];
+    return (own ?? centres.find(({ id }) => network.connected(location, id)))?.id ?? 0;
   }
 
   #wasReady(service: number): boolean {

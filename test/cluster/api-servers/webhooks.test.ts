@@ -8,13 +8,14 @@ interface Setup {
   readonly more?: string;
   readonly failures?: string;
   readonly actors?: string;
+  readonly controlPlane?: string;
 }
 
 /**
  * Builds a cluster with two Deployments. `guard` is a single pod that serves a webhook for pod creations.
  * `shop` is scaled from 1 to 2 replicas at minute 6.
  */
-function cluster({ policy = "Fail", more = "", failures = "", actors = "" }: Setup) {
+function cluster({ policy = "Fail", more = "", failures = "", actors = "", controlPlane = "{}" }: Setup) {
   const deployment = (name: string, replicas: number) => `
 apiVersion: apps/v1
 kind: Deployment
@@ -32,6 +33,7 @@ metadata: { name: webhooks }
 spec:
   horizon: 30m
   topology: { sites: [{ name: m, centres: [{ name: dc, nodePools: [{ name: w, count: 3, allocatable: { cpu: "4", memory: 8Gi } }] }] }] }
+  controlPlane: ${controlPlane}
   workload: { manifests: [all.yaml] }
   actors:
     - { name: growth, at: 6m, do: [{ scale: { of: deployment/shop/shop, replicas: 2 } }] }
@@ -76,6 +78,14 @@ const DELETE_WEBHOOK_PODS =
   "    - { name: slip, at: 5m, do: [{ deletePods: { of: deployment/guard/guard, force: true } }] }";
 
 describe("an admission webhook", () => {
+  it.each([
+    "{ managed: true }",
+    "{ nodes: [dc-w-1] }",
+  ])("answers the API servers of the control plane %s", (controlPlane) => {
+    const { ready, refused } = cluster({ controlPlane });
+    expect(ready(10)).toEqual([1, 2]);
+    expect(refused()).toEqual([]);
+  });
   it("that intercepts its own pods blocks their replacement, and therefore all new pods", () => {
     const { ready, refused } = cluster({ actors: DELETE_WEBHOOK_PODS });
     expect(ready(4.9)).toEqual([1, 1]);
