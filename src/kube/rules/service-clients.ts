@@ -30,13 +30,17 @@ export function serviceClients(objects: readonly KubernetesObject[]): Map<string
     .map((service) => ({ service, backends: backendsOf(service) }));
   const reachedOtherwise = new Set(
     services.flatMap(({ service, backends }) =>
-      mayBeForPeers(service) || isForMetrics(service) || isNamedForPeers(service) ? [] : backends,
+      mayBeForPeers(service) || isForMetrics(service) || isForOnePod(service) ? [] : backends,
     ),
+  );
+  const reachedAsWhole = new Set(
+    services.flatMap(({ service, backends }) => (isForOnePod(service) ? [] : backends)),
   );
   return new Map(
     services.map(({ service, backends }): [string, ServiceClients] => {
       const name = `${service.metadata.namespace}/${service.metadata.name}`;
       if (backends.length === 0) return [name, "noPods"];
+      if (isForOnePod(service) && backends.every((one) => reachedAsWhole.has(one))) return [name, "peers"];
       if (routed.has(name)) return [name, "outside"];
       if (isForMetrics(service)) return [name, "metrics"];
       if (service.type !== "ClusterIP") return [name, "outside"];
@@ -117,6 +121,11 @@ function isForMetrics({ metadata, ports }: Service): boolean {
 /** Such a Service is for peers if clients have another way to its pods. */
 function mayBeForPeers({ headless, publishNotReadyAddresses }: Service): boolean {
   return headless || publishNotReadyAddresses;
+}
+
+/** Brokers and replica sets advertise each member under a Service of its own. Clients use whichever member is up. */
+function isForOnePod({ selector = {} }: Service): boolean {
+  return "statefulset.kubernetes.io/pod-name" in selector || "apps.kubernetes.io/pod-index" in selector;
 }
 
 function isNamedForPeers(service: Service): boolean {

@@ -41,9 +41,7 @@ export function entryPointsPart({ objects, nodes, zones }: ClusterFacts): Contri
   const provider = hasBalancer ? providerOf(all, nodes) : undefined;
   const ingress = isRouted ? ingressController(objects, all) : undefined;
   // Without a load balancer that checks the nodes, a Local Service would lose the requests of zones that have no pod.
-  const hasLocal = all.some(
-    ({ service }) => service.type === "LoadBalancer" && service.routing?.externalLocal,
-  );
+  const hasLocal = all.some(({ service }) => service.type !== "ClusterIP" && service.routing?.externalLocal);
   if (provider === undefined && ingress === undefined && !hasLocal) return {};
   const generic = [
     { name: "dns", kind: "dns" },
