@@ -101,7 +101,11 @@ export const WEAKNESSES = {
     severity: "critical",
     change: ({ name }) => ({ replicas: 3, pod: { affinity: { podAffinity: required(name, ZONE) } } }),
   },
-  noSpread: { rule: "replicas-not-spread", severity: "warning", change: () => ({ replicas: 2, pod: {} }) },
+  noSpread: {
+    rule: "replicas-not-spread",
+    severity: "warning",
+    change: ({ random }) => ({ replicas: pick(random, [2, 3]), pod: {} }),
+  },
   onlyHostSpread: {
     rule: "replicas-not-spread",
     severity: "critical",

@@ -6,11 +6,13 @@ import { quoted } from "../../base/shell-word.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { serviceClients } from "../../kube/rules/service-clients.js";
+import { listText } from "../../report/words.js";
 import { combined, type Fields } from "../../scenario/init/part.js";
 import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
 import { QUESTION, scenarioText } from "../../scenario/init/text.js";
 import { type RunnerOptions, runPlan } from "../runner/runner.js";
 import { type CheckedCluster, describeCluster, fieldsAt, SETTINGS_FILE } from "./cluster.js";
+import { dependentFinder } from "./dependents.js";
 import { compareHarm, mergeSymptoms, missedObjectives, worstOfEachKind } from "./findings.js";
 import { groupsOf } from "./groups.js";
 import { jobsOf, type PendingJob } from "./jobs.js";
@@ -43,8 +45,9 @@ export function createAssessor(options: AssessorOptions): Assess {
     );
     const observations = results.flatMap((part) => part.observations);
     const symptoms = results.flatMap((part) => part.symptoms);
-    const missed = missedObjectives(observations, symptoms, input.settings.objectives);
-    const merged = mergeSymptoms([...symptoms, ...missed], cluster, grouping, input);
+    const withDependents = dependentFinder(cluster, grouping);
+    const missed = missedObjectives(observations, symptoms, input.settings.objectives, withDependents);
+    const merged = mergeSymptoms([...symptoms, ...missed], cluster, withDependents, input);
     const replays = merged.map(({ finding, main }) => {
       const job = jobByReplay.get(main.replay) ?? fail("every symptom comes from a job");
       const scenario = `trials/${folderOf(job, finding.id)}/${fileNameOf(finding.id, job)}.yaml`;
@@ -115,7 +118,7 @@ function coverageOf(
   return {
     name,
     services: sortTexts(results.flatMap(({ checked }) => checked)),
-    unchecked: [...results.flatMap(({ unchecked }) => unchecked), ...servicesWithoutPods(cluster)],
+    unchecked: [...results.flatMap(({ unchecked }) => unchecked), ...servicesWithoutTraffic(cluster)],
     trials: {
       zoneOutage: zones,
       zonePartition: zones,
@@ -134,11 +137,15 @@ function coverageOf(
   };
 }
 
-function ownAssumptions({ facts, knowsNodes, isSnapshot, own }: CheckedCluster): string[] {
+function ownAssumptions({ facts, model, knowsNodes, isSnapshot, own }: CheckedCluster): string[] {
+  const scraped = [...serviceClients(model.objects)].flatMap(([name, clients]) =>
+    clients === "metrics" ? name : [],
+  );
   const { zones } = facts;
   return [
     ...(knowsNodes ? [] : [`${zones.length} zones with enough nodes for all pods`]),
     ...(zones.length > 1 ? [] : [`the only zone, ${zones[0]}, does not fail`]),
+    ...(scraped.length === 0 ? [] : [`no user depends on the metrics of ${listText(scraped)}`]),
     ...(isSnapshot ? [] : ["other pods fill the nodes unevenly, which decides where replicas go"]),
     ...("timings" in fieldsAt(own, "workload")
       ? []
@@ -146,10 +153,17 @@ function ownAssumptions({ facts, knowsNodes, isSnapshot, own }: CheckedCluster):
   ];
 }
 
-function servicesWithoutPods({ model }: CheckedCluster): UncheckedService[] {
+function servicesWithoutTraffic({ model }: CheckedCluster): UncheckedService[] {
   const clients = serviceClients(model.objects);
   return model.objects.flatMap((object): UncheckedService[] => {
     const name = `${object.metadata.namespace}/${object.metadata.name}`;
+    if (clients.get(name) === "nodeLocal" && object.kind === "Service")
+      return [
+        {
+          service: `service/${name}`,
+          reason: "with internalTrafficPolicy: Local, the outcome depends on each client's node",
+        },
+      ];
     if (object.kind !== "Service" || clients.get(name) !== "noPods") return [];
     // Without a selector, a Service points to something outside the cluster.
     if (object.type === "ExternalName" || Object.keys(object.selector ?? {}).length === 0) return [];

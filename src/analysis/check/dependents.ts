@@ -7,11 +7,9 @@ import type { Grouping } from "./groups.js";
 
 const CLUSTER_DNS = "service/kube-system/kube-dns";
 
-/** Returns a function that lists the given Services, followed by all that depend on them, the nearest first. */
-export function dependentFinder(
-  { model, facts }: CheckedCluster,
-  { backends }: Grouping,
-): (services: readonly string[]) => string[] {
+/** Lists the given Services, followed by all that depend on them, the nearest first. */
+export type Dependents = (services: readonly string[]) => string[];
+export function dependentFinder({ model, facts }: CheckedCluster, { backends }: Grouping): Dependents {
   const requested = new Set(model.traffic.map(({ namespace, service }) => `service/${namespace}/${service}`));
   const selections = [...backends].flatMap(([service, workloads]) =>
     requested.has(service) ? workloads.map((workload) => ({ service, workload })) : [],

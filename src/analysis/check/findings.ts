@@ -15,8 +15,8 @@ import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { listText, nameText } from "../../report/words.js";
 import type { CheckedCluster } from "./cluster.js";
-import { dependentFinder } from "./dependents.js";
-import type { Grouping } from "./groups.js";
+import type { Dependents } from "./dependents.js";
+import { scaleTargetOf } from "./groups.js";
 import { titleOf } from "./titles.js";
 import { findingId, type Observation, type Symptom } from "./trials/types.js";
 import type { CheckInput, CheckObjective } from "./types.js";
@@ -30,10 +30,9 @@ export interface Merged {
 export function mergeSymptoms(
   symptoms: readonly Symptom[],
   cluster: CheckedCluster,
-  grouping: Grouping,
+  withDependents: Dependents,
   input: CheckInput,
 ): Merged[] {
-  const withDependents = dependentFinder(cluster, grouping);
   const locate = locator(cluster, input);
   const outside = new Set(
     cluster.model.traffic.flatMap((one) => (one.inCluster ? [] : `service/${one.namespace}/${one.service}`)),
@@ -104,29 +103,29 @@ export function worstOfEachKind(outcomes: readonly TrialOutcome[]): TrialOutcome
   );
 }
 
-/** Finds the Services that recover too slowly, unless a finding of at least that severity already explains it. */
+/**
+ * Finds the Services that recover too slowly for an objective of their own, or of a Service that depends on them. It
+ * leaves out those that a finding of at least that severity already explains.
+ */
 export function missedObjectives(
   observations: readonly Observation[],
   symptoms: readonly Symptom[],
   objectives: readonly CheckObjective[],
+  withDependents: Dependents,
 ): Symptom[] {
   const known = groupedBy(symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
   return objectives.flatMap(({ of, atMostUs, severity }) => {
     const pattern = namePattern(of);
     return observations.flatMap((one): Symptom[] => {
-      if (
-        one.service === undefined ||
-        !pattern.test(one.service) ||
-        one.figures.degradedSeconds * SECOND <= atMostUs
-      )
-        return [];
-      if (
-        known
-          .get(`${one.service} ${one.trial.kind}`)
-          ?.some((other) => severityRank(other) <= SEVERITIES.indexOf(severity))
-      )
-        return [];
-      const why = `The objective allows ${durationText(atMostUs)}.`;
+      if (one.service === undefined || one.figures.degradedSeconds * SECOND <= atMostUs) return [];
+      const isExplained = known
+        .get(`${one.service} ${one.trial.kind}`)
+        ?.some((other) => severityRank(other) <= SEVERITIES.indexOf(severity));
+      const owner = isExplained
+        ? undefined
+        : withDependents([one.service]).find((service) => pattern.test(service));
+      if (owner === undefined) return [];
+      const why = `The objective of ${nameText(owner)} allows ${durationText(atMostUs)}.`;
       return [{ ...one, workloads: one.involved, rule: "objective-missed", severity, why, field: [] }];
     });
   });
@@ -187,7 +186,14 @@ function locator(
     );
     return pod && manifests.get(subjectOf(pod));
   };
-  return ({ object, workloads: [workload], field: path }) => {
+  const autoscalers = new Map([...fields.keys()].map((one) => [scaleTargetOf(one), subjectOf(one)]));
+  return (symptom) => {
+    const [workload] = symptom.workloads;
+    const autoscaler =
+      workload && symptom.field.at(-1) === "replicas" ? autoscalers.get(workload) : undefined;
+    const { object, field: path } = autoscaler
+      ? { object: autoscaler, field: ["spec", "minReplicas"] }
+      : symptom;
     const [node] = facts.nodes;
     const manifest = workload === undefined ? node && fields.get(node) : manifests.get(object ?? workload);
     let field = manifest ?? firstPodOf(workload);

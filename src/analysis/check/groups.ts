@@ -61,6 +61,13 @@ export function groupsOf({ objects, applications = [] }: Model): Grouping {
   return { groups, backends };
 }
 
+/** Returns the workload that a HorizontalPodAutoscaler scales, or undefined for any other object. */
+export function scaleTargetOf(object: KubernetesObject): string | undefined {
+  if (object.kind !== "HorizontalPodAutoscaler") return undefined;
+  const { kind, name } = object.spec.scaleTargetRef;
+  return subjectOf({ kind, metadata: { namespace: object.metadata.namespace, name } });
+}
+
 function keepsRunning(object: KubernetesObject): boolean {
   if (object.kind === "Pod")
     return object.spec.restartPolicy === "Always" || object.status.phase === "Running";
@@ -76,10 +83,8 @@ function relatedWorkloads(object: KubernetesObject, index: WorkloadIndex): strin
         : index.matching([namespace], { matchLabels: object.selector ?? {}, matchExpressions: [] });
     case "PodDisruptionBudget":
       return index.matching([namespace], object.selector);
-    case "HorizontalPodAutoscaler": {
-      const { kind, name } = object.spec.scaleTargetRef;
-      return [subjectOf({ kind, metadata: { namespace, name } })].filter((one) => index.has(one));
-    }
+    case "HorizontalPodAutoscaler":
+      return [scaleTargetOf(object) ?? ""].filter((one) => index.has(one));
     default:
       return [];
   }

@@ -3,7 +3,7 @@ import { namePattern } from "../../base/name-pattern.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { scenarioName } from "../../scenario/init/name.js";
 import { type ClusterFacts, combined, type Fields, isFields, type Part } from "../../scenario/init/part.js";
 import { controlPlanePart } from "../../scenario/init/parts/control-plane.js";
@@ -17,8 +17,8 @@ import { versionPart } from "../../scenario/init/parts/version.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.js";
 import { fullReference } from "../../scenario/scalars.js";
 import { type CheckedCluster, fieldsAt, listAt, withOwnFields } from "./cluster.js";
-import { GROUPED_KINDS, type Group } from "./groups.js";
-import { estimatedNodes, namedNodes } from "./nodes.js";
+import { GROUPED_KINDS, type Group, scaleTargetOf } from "./groups.js";
+import { estimatedNodes, estimatedTopology, namedNodes, withNodesFor } from "./nodes.js";
 import type { TrialJob, TrialScope } from "./trials/types.js";
 
 export interface PendingJob {
@@ -32,7 +32,10 @@ export interface PendingJob {
 /** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
 const PARTS: readonly Part[] = [
   versionPart,
-  topologyPart,
+  (facts) =>
+    facts.layout
+      ? { spec: { topology: estimatedTopology(facts.objects, facts.layout) } }
+      : topologyPart(facts),
   controlPlanePart,
   controlPlaneFlagsPart,
   placeholdersPart,
@@ -80,10 +83,14 @@ export function jobsOf(cluster: CheckedCluster, groups: readonly Group[], exhaus
 /** Joins the groups of each namespace that has a ResourceQuota, because they all use it. */
 function quotaGroups(objects: readonly KubernetesObject[], groups: readonly Group[]): Group[] {
   const quotas = objects.filter(({ kind }) => kind === "ResourceQuota");
-  return [...groupedBy(quotas, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => {
-    const names = groups.flatMap((group) => group.own.filter((name) => name.split("/")[1] === namespace));
-    return { own: [...new Set([...own.map(subjectOf), ...names])], supporting: [] };
-  });
+  const names = groupedBy(
+    groups.flatMap(({ own }) => own),
+    (name) => name.split("/")[1],
+  );
+  return [...groupedBy(quotas, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => ({
+    own: [...new Set([...own.map(subjectOf), ...(names.get(namespace) ?? [])])],
+    supporting: [],
+  }));
 }
 
 /** Returns a function that lists the named objects, and those that any workload of their namespaces may need. */
@@ -124,11 +131,13 @@ function jobFor(
     ...PARTS.map((part) => part(facts)),
     nodes.length === 0 ? {} : { spec: { workload: { objects: nodes } } },
   ]);
-  const spec = withOwnFields(
+  const full = withOwnFields(
     guessed.spec,
     ownFieldsFor(cluster, topLevelObjects(facts.objects).map(subjectOf)),
   );
-  const raw = objects.map((object) => fields.get(object)?.value).filter(isFields);
+  const spec = scope === "sampled" && knowsNodes ? withNodesFor(full, objects) : full;
+  const written = objects.map((object) => fields.get(object)?.value).filter(isFields);
+  const raw = scope === "sampled" ? atMinimumScale(objects, written) : written;
   const parts = isWhole ? 2 + facts.zones.length : 1;
   const rest = { ...settings, spec, knowsNodes, parts };
   return {
@@ -140,13 +149,30 @@ function jobFor(
   };
 }
 
-function groupFacts({ facts }: CheckedCluster, objects: readonly KubernetesObject[]): ClusterFacts {
-  const own = { ...facts, objects, given: objects };
-  if (facts.layout === undefined) return own;
-  return {
-    ...own,
-    layout: { ...estimatedNodes(objects), region: facts.layout.region, zones: facts.layout.zones },
-  };
+/** An autoscaled workload has only `minReplicas` pods whenever its load is low, whatever its manifest says. */
+function atMinimumScale(objects: readonly KubernetesObject[], manifests: readonly Fields[]): Fields[] {
+  const minimums = new Map(
+    objects.flatMap((one) =>
+      one.kind === "HorizontalPodAutoscaler" ? [[scaleTargetOf(one), one.spec.minReplicas]] : [],
+    ),
+  );
+  return manifests.map((manifest, index) => {
+    const object = objects[index];
+    const replicas =
+      object && isScalable(object) && object.replicas > 0 ? minimums.get(subjectOf(object)) : undefined;
+    return replicas === undefined
+      ? manifest
+      : { ...manifest, spec: { ...fieldsAt(manifest, "spec"), replicas: Math.max(1, replicas) } };
+  });
+}
+
+function groupFacts({ facts, own }: CheckedCluster, objects: readonly KubernetesObject[]): ClusterFacts {
+  const alone = { ...facts, objects, given: objects };
+  if (facts.layout === undefined) return alone;
+  // The zones that other workloads name must not change this group's cluster, unless the control plane is in them.
+  const { region, zones } = facts.layout;
+  const layout = { ...estimatedNodes(objects), ...(own.controlPlane !== undefined && { region, zones }) };
+  return { ...alone, layout, zones: layout.zones };
 }
 
 /** Returns the user's fields and the applications' rules, without the items that concern other workloads. */

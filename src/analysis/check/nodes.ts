@@ -2,7 +2,7 @@
 import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject, Node, NodeSelectorTerm } from "../../kube/api/objects.js";
 import type { Field } from "../../kube/read/field.js";
-import { placeOf } from "../../kube/read/snapshot.js";
+import { OLD_REGION, OLD_ZONE, placeOf } from "../../kube/read/snapshot.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { isWorkload, podSpecOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { type ClusterLayout, estimateLayout } from "../../scenario/init/nodes.js";
@@ -14,18 +14,67 @@ const PODS_PER_NODE = 70;
 /** Pods that may only use some zones get this many times the nodes, so that one zone holds them with a rollout's surge. */
 const PINNED_SCALE = 3;
 
+/** A zone has at least this many nodes, so that the replicas of a small workload can all be in it on separate nodes. */
+const NODES_PER_ZONE_MIN = 3;
+const ZONE_LABELS = [LABEL_ZONE, OLD_ZONE];
+const REGION_LABELS = [LABEL_REGION, OLD_REGION];
+
 /** Estimates nodes on which the workloads never lack capacity, so that no finding comes from the estimate. */
 export function estimatedNodes(objects: readonly KubernetesObject[]): ClusterLayout {
-  const layout = estimateLayout(objects, namedValues(objects, LABEL_ZONE).length > 0 ? PINNED_SCALE : 1);
-  const pods = objects.reduce(
-    (sum, object) => sum + (isWorkload(object) ? (workloadSize(object) ?? 0) : 0),
+  const isPinned = ZONE_LABELS.some((label) => namedValues(objects, label).length > 0);
+  const layout = estimateLayout(objects, isPinned ? PINNED_SCALE : 1);
+  const zones = [...new Set([...namedValues(objects, OLD_ZONE), ...layout.zones])].slice(
     0,
+    layout.zones.length,
   );
-  const countMin = Math.ceil(pods / PODS_PER_NODE / (layout.zones.length - 1));
+  const workloads = objects
+    .filter(isWorkload)
+    .map((one) => ({ spec: one.template.spec, pods: workloadSize(one) ?? 0 }));
+  const needed = workloads.map(({ spec, pods }) =>
+    // A hard spread over nodes blocks a drain unless some node has no pod.
+    spec.topologySpreadConstraints.some(
+      (one) => one.topologyKey === LABEL_HOSTNAME && one.whenUnsatisfiable === "DoNotSchedule",
+    )
+      ? pods
+      : 0,
+  );
+  const pods = workloads.reduce((sum, one) => sum + one.pods, 0);
+  const nodes = needed.reduce((most, one) => Math.max(most, one), pods / PODS_PER_NODE);
+  const countMin = Math.max(NODES_PER_ZONE_MIN, Math.ceil(nodes / (zones.length - 1)));
   return {
     ...layout,
+    zones,
     pools: layout.pools.map((pool) => ({ ...pool, count: Math.max(pool.count, countMin) })),
   };
+}
+
+/**
+ * Writes estimated nodes as a scenario's topology. Each label over which pods are spread gets the zone's name as its
+ * value, because a node without the label would accept none of those pods.
+ */
+export function estimatedTopology(
+  objects: readonly KubernetesObject[],
+  { region, zones, pools }: ClusterLayout,
+): Fields {
+  const used = objects.flatMap((object) => {
+    const { topologySpreadConstraints = [], affinity } = podSpecOf(object) ?? {};
+    const terms = [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((rules) => [
+      ...(rules?.required ?? []),
+      ...(rules?.preferred ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
+    ]);
+    return [...topologySpreadConstraints, ...terms].map(({ topologyKey }) => topologyKey);
+  });
+  const keys = used.filter((key) => ![LABEL_HOSTNAME, LABEL_ZONE, ...REGION_LABELS].includes(key));
+  const poolsIn = (zone: string) =>
+    pools.map(({ name, count, allocatable, labels }) => {
+      const all = {
+        ...Object.fromEntries(keys.map((key) => [key, zone])),
+        ...labels,
+        ...(OLD_ZONE in labels && { [OLD_ZONE]: zone }),
+      };
+      return { name, count, allocatable, ...(Object.keys(all).length > 0 && { labels: all }) };
+    });
+  return { regions: [{ name: region, zones: zones.map((name) => ({ name, nodePools: poolsIn(name) })) }] };
 }
 
 /** Returns a Node for each host that the objects name, since no estimated node has such a name. */
@@ -37,11 +86,18 @@ export function namedNodes(
     ...namedValues(objects, LABEL_HOSTNAME),
     ...objects.flatMap((one) => podSpecOf(one)?.nodeName ?? []),
   ]);
-  return [...names].map((name, index) => ({
+  const estimated = zones.flatMap((zone) =>
+    pools.flatMap((pool) =>
+      Array.from({ length: pool.count }, (_, index) => `${zone}-${pool.name}-${index + 1}`),
+    ),
+  );
+  const nodeNames = new Map([...names].map((name) => [name.toLowerCase().replaceAll("_", "-"), name]));
+  for (const name of estimated) nodeNames.delete(name.toLowerCase());
+  return [...nodeNames].map(([nodeName, name], index) => ({
     apiVersion: "v1",
     kind: "Node",
     metadata: {
-      name: name.toLowerCase().replaceAll("_", "-"),
+      name: nodeName,
       labels: {
         ...pools[0]?.labels,
         "kubernetes.io/os": "linux",
@@ -81,16 +137,37 @@ export function spareNodeDocuments(
 
 /** Enlarges the pool with the most nodes in each zone of the user's topology. */
 export function withSpareNodes(own: Fields, perZone: number): Fields {
-  const enlarged = (value: unknown, key: string): unknown => {
-    if (isFields(value))
-      return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, enlarged(one, name)]));
-    if (!Array.isArray(value)) return value;
-    if (key !== "nodePools") return value.map((item) => enlarged(item, ""));
-    const pools = value.filter(isFields);
+  if (perZone === 0) return own;
+  return withPools(own, (pools) => {
     const largest = pools.toSorted((a, b) => Number(b.count) - Number(a.count))[0];
     return pools.map((pool) => (pool === largest ? { ...pool, count: Number(pool.count) + perZone } : pool));
+  });
+}
+
+/** Leaves out the nodes of a pool that a group by itself cannot use, so that its cost does not grow with the cluster. */
+export function withNodesFor(spec: Fields, objects: readonly KubernetesObject[]): Fields {
+  const namesNodes =
+    namedValues(objects, LABEL_HOSTNAME).length > 0 || objects.some((one) => podSpecOf(one)?.nodeName);
+  if (namesNodes || !(isFields(spec.controlPlane) && spec.controlPlane.managed)) return spec;
+  const pods = objects.reduce(
+    (sum, object) => sum + (isWorkload(object) ? (workloadSize(object) ?? 0) : Number(object.kind === "Pod")),
+    0,
+  );
+  // A rollout can run every pod twice.
+  const countMax = Math.max(NODES_PER_ZONE_MIN, 2 * pods);
+  return withPools(spec, (pools) =>
+    pools.map((pool) => (Number(pool.count) > countMax ? { ...pool, count: countMax } : pool)),
+  );
+}
+
+function withPools(spec: Fields, change: (pools: Fields[]) => Fields[]): Fields {
+  const changed = (value: unknown, key: string): unknown => {
+    if (isFields(value))
+      return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, changed(one, name)]));
+    if (!Array.isArray(value)) return value;
+    return key === "nodePools" ? change(value.filter(isFields)) : value.map((item) => changed(item, ""));
   };
-  return perZone === 0 || own.topology === undefined ? own : { ...own, topology: enlarged(own.topology, "") };
+  return spec.topology === undefined ? spec : { ...spec, topology: changed(spec.topology, "") };
 }
 
 function namedValues(objects: readonly KubernetesObject[], label: string): string[] {

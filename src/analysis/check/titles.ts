@@ -22,7 +22,7 @@ export function titleOf(
     case "rollout-stuck":
       return `a rollout of ${name} never finishes`;
     case "pods-pending":
-      return `${name} has ${counted(figures.missingPods, "Pending pod")} without any failure`;
+      return `${name} ${figures.missingPods > 0 ? `has ${counted(figures.missingPods, "Pending pod")}` : "lacks pods"} without any failure`;
     case "replacement-blocked":
       return `${name} stays ${pods} short while a zone is down`;
     case "insufficient-capacity":
@@ -32,6 +32,7 @@ export function titleOf(
     case "objective-missed":
       return `${name} loses requests for ${secondsText(figures.degradedSeconds)} ${when}`;
     default:
+      if (rule === "rollout-outage" && figures.downSeconds < 1) return `${name} has no Ready pod ${when}`;
       if (figures.untilRepair) return `${name} is down for as long as ${lastingText(trial, isSampled)}`;
       return `${name} ${harmText(figures)} ${when}`;
   }

@@ -24,8 +24,8 @@ import type { YamlDocument } from "./yaml-document.js";
 import { readYaml } from "./yaml-reader.js";
 
 /** The topology labels from before Kubernetes 1.17, which old clusters still have. */
-const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";
-const OLD_REGION = "failure-domain.beta.kubernetes.io/region";
+export const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";
+export const OLD_REGION = "failure-domain.beta.kubernetes.io/region";
 /** The zone and region that are assumed for nodes without topology labels. */
 export const UNLABELLED_ZONE = "zone-1";
 export const UNLABELLED_REGION = "region-1";

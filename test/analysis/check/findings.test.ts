@@ -45,10 +45,58 @@ spec: { selector: { app: ${name} }, ports: [{ port: 80 }] }
 `;
 }
 
+function withPodField(manifests: string, field: string): string {
+  return manifests.replace("      containers:", `      ${field}\n      containers:`);
+}
+
+function object(apiVersion: string, kind: string, name: string, body: string): string {
+  return `---\n{ apiVersion: ${apiVersion}, kind: ${kind}, metadata: { name: ${name}, namespace: shop }, ${body} }\n`;
+}
+
+describe("a well-built application", () => {
+  it("gets no finding with an admission webhook, a Local NodePort or a spread over racks", async () => {
+    const rules = '[{ operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods] }]';
+    const hook = `{ name: a.example.com, clientConfig: { service: { name: hook, namespace: shop } }, rules: ${rules}, sideEffects: None, admissionReviewVersions: [v1] }`;
+    const result = await assessed(
+      web("hook") +
+        object(
+          "admissionregistration.k8s.io/v1",
+          "ValidatingWebhookConfiguration",
+          "hook",
+          `webhooks: [${hook}]`,
+        ) +
+        web("port", { replicas: 2 }).replace(
+          "ports: [{ port: 80 }]",
+          "type: NodePort, externalTrafficPolicy: Local, $&",
+        ) +
+        web("rack", { topologyKey: "example.com/rack" }).replace(
+          "ScheduleAnyway",
+          "DoNotSchedule, nodeTaintsPolicy: Honor",
+        ),
+    );
+    expect(verdicts(result).filter((one) => !one.startsWith("info"))).toEqual([]);
+    expect(result.services).toHaveLength(3);
+  });
+});
+
 describe("a finding", () => {
+  it("points to the autoscaler that can scale a workload down to one pod", async () => {
+    const target = "scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: cart }";
+    const autoscaler = object(
+      "autoscaling/v2",
+      "HorizontalPodAutoscaler",
+      "cart",
+      `spec: { ${target}, minReplicas: 1, maxReplicas: 9 }`,
+    );
+    expect((await assessed(autoscaler + web("cart"))).findings).toMatchObject([
+      { rule: "single-replica", line: 2 },
+    ]);
+  });
   it("is one for each root cause, with its line and the Services that depend on it", async () => {
     const caller = web("front", { env: '[{ name: CART_URL, value: "http://cart:80" }]' });
-    const { findings, services } = await assessed(web("cart", { replicas: 1 }) + caller + web("other"));
+    const { findings, services } = await assessed(web("cart", { replicas: 1 }) + caller + web("other"), {
+      cluster: { workload: { timings: [{ of: "deployment/shop/cart", start: "5s", ready: "5s" }] } },
+    });
     expect(services).toHaveLength(3);
     expect(findings).toMatchObject([
       {
@@ -61,9 +109,9 @@ describe("a finding", () => {
         trial: { kind: "zoneOutage" },
       },
     ]);
-    // 40 to 55 s until the node is NotReady, 300 s of toleration, and the start of the new pod.
-    expect(findings[0]?.figures.downSeconds).toBeGreaterThan(340);
-    expect(findings[0]?.figures.downSeconds).toBeLessThan(380);
+    // 40 to 55 s until the node is NotReady, 300 s of toleration, and 10 s for the new pod.
+    expect(findings[0]?.figures.downSeconds).toBeGreaterThan(350);
+    expect(findings[0]?.figures.downSeconds).toBeLessThan(370);
     expect(findings[0]?.otherTrials.map(({ trial }) => trial.kind)).toEqual([
       "zonePartition",
       "nodeFailure",
@@ -75,9 +123,10 @@ describe("a finding", () => {
     const result = await assessed(web("cart", { replicas: 2, topologyKey: "kubernetes.io/hostname" }));
     const [finding] = result.findings;
     expect(finding?.rule).toBe("replicas-not-spread");
-    // The second replica goes to one of five other nodes, of which one is in the same zone.
-    expect(finding?.likelihood?.placements).toBeGreaterThan(10);
-    expect(finding?.likelihood?.placements).toBeLessThan(30);
+    // The second replica goes to one of eight other nodes, of which two are in the same zone. With the ten samples
+    // that have a new zone, 32.5 are expected, with a standard deviation of 4.1.
+    expect(finding?.likelihood?.placements).toBeGreaterThan(20);
+    expect(finding?.likelihood?.placements).toBeLessThan(45);
     const { study } = loadScenario(finding?.scenario ?? "", withTexts(NO_FILES, "", result.replayFiles()));
     const policy = study?.policies[0];
     const [requests] = (study && policy && simulate(study.model, policy, 0).requests) ?? [];
@@ -87,7 +136,12 @@ describe("a finding", () => {
 
   it("does not change when unrelated manifests are added", async () => {
     const own = web("cart", { replicas: 1 });
-    const others = manifestText(generateApplication("1", "other", undefined, 40).manifests);
+    const zones =
+      "[{ key: topology.kubernetes.io/zone, operator: In, values: [east-1, east-2, east-3, east-4] }]";
+    const affinity = `{ nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: ${zones} }] } } }`;
+    const others =
+      manifestText(generateApplication("1", "other", undefined, 40).manifests) +
+      withPodField(web("east"), `affinity: ${affinity}`);
     const [before, after] = [await assessed(own), await assessed(own + others)];
     expect(before.findings).toHaveLength(1);
     expect(after.findings).toEqual(before.findings);
@@ -100,6 +154,7 @@ describe("a finding", () => {
     const stuck = { rule: "rollout-stuck", object: "resourcequota/shop/all" };
     expect(findings).toMatchObject([stuck, stuck]);
     expect(verdicts(await assessed(quota(8)))).toEqual([]);
+    expect((await assessed(quota(2))).findings.map(({ rule }) => rule)).toContain("pods-pending");
   });
 
   it("reports a recovery that is slower than an objective", async () => {
@@ -119,8 +174,11 @@ describe("a check with known nodes", () => {
 
   it("finds that two zones cannot hold the pods, although each workload fits by itself", async () => {
     const { findings } = await assessed(nodes + workloads);
+    // No node can hold a third pod, so the rollouts cannot start a new one either.
     expect(findings).toMatchObject([
       { rule: "insufficient-capacity", subject: "cluster", figures: { missingPods: 2 } },
+      { rule: "rollout-stuck" },
+      { rule: "rollout-stuck" },
     ]);
     expect(verdicts(await assessed(nodes + workloads, { spareNodesPerZone: 1 }))).toEqual([]);
   });
@@ -128,17 +186,14 @@ describe("a check with known nodes", () => {
   it("finds a control plane that is in one zone", async () => {
     const cluster = { controlPlane: { nodes: ["node-a1"] } };
     expect(verdicts(await assessed(nodes + web("a"), { cluster }))).toEqual([
-      "critical control-plane-lost:cluster",
+      "warning control-plane-lost:cluster",
     ]);
   });
 });
 
 describe("a Service that cannot be checked", () => {
   it("is listed with the reason, and is no finding", async () => {
-    const unscheduled = web("cart").replace(
-      "      containers:",
-      "      schedulerName: other\n      containers:",
-    );
+    const unscheduled = withPodField(web("cart"), "schedulerName: other");
     const orphan = web("old").split("---\n")[2];
     const { findings, unchecked, services } = await assessed(`${unscheduled}---\n${orphan}`);
     expect([findings, services]).toEqual([[], []]);

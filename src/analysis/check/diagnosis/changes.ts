@@ -5,10 +5,12 @@ import type { IntOrPercent, PodDisruptionBudget } from "../../../kube/api/object
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 import { isWorkload, managedBy, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { listText, nameText, subjectText } from "../../../report/words.js";
+import { lacksCapacity } from "../../snapshot/binding.js";
 import { causesBetween } from "../trials/causes.js";
 import { undrained } from "../trials/measure.js";
 import { isManagedByOperator } from "../trials/plans.js";
-import type { Setting } from "../trials/setting.js";
+import { podsAt, type Setting } from "../trials/setting.js";
+import { quotaOf } from "./cluster.js";
 import type { Explanation, Outcome } from "./diagnose.js";
 import { allPodsLost, causeText, lostOperator, lostQuorum, missingFailover, singlePoint } from "./outages.js";
 import { pendingPods, reasonText } from "./replacements.js";
@@ -62,14 +64,8 @@ function outageInRollout(outcome: Outcome): Explanation {
     const why = `${subjectText(workload)} has the strategy Recreate, which stops all old pods before it starts new ones.`;
     return { ...base, why, field: STRATEGY };
   }
-  const replicas = initialPods(setting, workload).length;
-  if (
-    deployment !== undefined &&
-    resolveIntOrPercent(deployment.strategy.maxUnavailable, replicas, "down") >= replicas
-  ) {
-    const why = `${subjectText(workload)} has maxUnavailable: ${limitText(deployment.strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout may stop all of them at once.`;
-    return { ...base, why, field: [...STRATEGY, "rollingUpdate", "maxUnavailable"] };
-  }
+  const [unlimited] = unlimitedRollout(outcome);
+  if (unlimited !== undefined) return unlimited;
   const unprobed = droppedRequests(outcome).find(({ rule }) => rule === "missing-readiness-probe");
   return (
     unprobed ?? {
@@ -78,6 +74,29 @@ function outageInRollout(outcome: Outcome): Explanation {
       field: deployment ? STRATEGY : ["spec", "updateStrategy"],
     }
   );
+}
+
+/**
+ * Finds a rollout that may terminate all pods at once. Even if they outlast the simulated start of the new ones, a
+ * slower start is an outage, and so is any proxy that uses only Ready pods.
+ */
+export function unlimitedRollout({ setting, timed, target }: Outcome): Explanation[] {
+  const workload = timed.trial.target;
+  const object = setting.workloads.get(workload);
+  const strategy = object && isWorkload(object) ? managedBy("Deployment", object)?.strategy : undefined;
+  if (strategy?.type !== "RollingUpdate" || target.service === undefined || target.backends.length > 1)
+    return [];
+  const replicas = initialPods(setting, workload).length;
+  if (resolveIntOrPercent(strategy.maxUnavailable, replicas, "down") < replicas) return [];
+  const why = `${subjectText(workload)} has maxUnavailable: ${limitText(strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout terminates all its pods before a new one is Ready.`;
+  return [
+    {
+      rule: "rollout-outage",
+      workloads: [workload],
+      why,
+      field: [...STRATEGY, "rollingUpdate", "maxUnavailable"],
+    },
+  ];
 }
 
 /** Explains the few requests that fail in a rollout. The clients of a database or broker reconnect by themselves. */
@@ -98,7 +117,14 @@ export function droppedRequests({ setting, run, timed, target }: Outcome): Expla
     found.push({ ...base, rule: "missing-readiness-probe", why });
   }
   if (kinds.has("exitedEarly") || kinds.has("lateDeregistration")) {
-    const sender = kinds.has("lateDeregistration") ? "the load balancer has" : "the proxies have";
+    const isHeadless = setting.objects
+      .get("Service")
+      ?.some((one) => one.kind === "Service" && one.headless && subjectOf(one) === service);
+    const sender = kinds.has("lateDeregistration")
+      ? "the load balancer has"
+      : isHeadless
+        ? "clients with cached DNS answers have"
+        : "the proxies have";
     const why = `${hook}. A pod that exits on SIGTERM is gone before ${sender} stopped sending to it.`;
     found.push({ ...base, rule: "missing-prestop", why });
   }
@@ -132,12 +158,14 @@ function blockedDrain(outcome: Outcome, workload: string): Explanation[] {
       `The PodDisruptionBudgets ${names} select the same pods of ${name}. The API server refuses to evict a pod with several budgets.`,
     );
   }
-  const [pending] = pendingPods(outcome, workload);
-  if (pending !== undefined)
-    return explain(
-      first,
-      `${budgetText(first)} waits for a pod of ${name} that stays Pending: ${reasonText(pending)}.`,
-    );
+  const wait = newPodProblem(outcome, workload);
+  if (wait !== undefined) {
+    const why = `${budgetText(first)} waits for the new pod of ${name}, but ${wait.text}.`;
+    return explain(first, why).map((one) => ({
+      ...one,
+      ...(wait.needsWholeCluster && { needsWholeCluster: true }),
+    }));
+  }
   const { length } = podsOf(outcome, [workload]).all;
   return explain(
     first,
@@ -146,35 +174,53 @@ function blockedDrain(outcome: Outcome, workload: string): Explanation[] {
 }
 
 function stuckRollout(outcome: Outcome, workload: string): Explanation {
-  const { setting, run } = outcome;
-  const base = { rule: "rollout-stuck", workloads: [workload], field: STRATEGY } as const;
-  const waits = `The rollout of ${subjectText(workload)} keeps the old pods until a new one is Ready`;
-  const [pending] = pendingPods(outcome, workload);
-  if (pending !== undefined)
-    return { ...base, why: `${waits}, but the new pod stays Pending: ${reasonText(pending)}.` };
-  const rejection = run.result.conditions?.find(
-    ({ condition, of }) => condition === "overQuota" && of === workload,
-  );
-  if (rejection !== undefined) {
-    const quota = /quota: ([^,:\s]+)/.exec(rejection.detail)?.[1];
-    const object = `resourcequota/${setting.workloads.get(workload)?.metadata.namespace}/${quota}`;
-    const why = `${waits}, but a ResourceQuota rejects the new pod: ${rejection.detail}.`;
-    return { ...base, why, object, field: ["spec", "hard"] };
-  }
-  const claim = exclusiveClaims(setting, workload).find(({ shared }) => shared !== undefined)?.shared;
-  if (claim !== undefined)
-    return {
-      ...base,
-      why: `${waits}. On another node, the new pod cannot attach the ReadWriteOnce claim ${nameText(claim)} while an old pod uses it.`,
-    };
-  return { ...base, why: `${waits}, which never happens.` };
+  const { text = "that never happens", ...place } = newPodProblem(outcome, workload) ?? {};
+  const why = `The rollout of ${subjectText(workload)} waits until its new pod is Ready, but ${text}.`;
+  return { rule: "rollout-stuck", workloads: [workload], why, field: STRATEGY, ...place };
 }
 
-function budgetsOf({ model, workloads }: Setting, workload: string): PodDisruptionBudget[] {
+type NewPodProblem = { readonly text: string } & Partial<
+  Pick<Explanation, "object" | "field" | "needsWholeCluster">
+>;
+
+/** Says why a new pod of the workload does not become Ready, as a clause. */
+function newPodProblem(outcome: Outcome, workload: string): NewPodProblem | undefined {
+  const { setting, run, timed } = outcome;
+  const [pending] = pendingPods(outcome, workload);
+  if (pending !== undefined) {
+    const isFull = pending.reasons !== undefined && lacksCapacity(pending.reasons);
+    return {
+      text: `that pod stays Pending: ${reasonText(pending)}`,
+      ...(isFull && { needsWholeCluster: true }),
+    };
+  }
+  const refusal = run.result.conditions?.find(
+    ({ condition, of, untilUs }) =>
+      (condition === "overQuota" || condition === "refused") &&
+      of === workload &&
+      (untilUs ?? timed.untilUs) >= timed.untilUs,
+  );
+  if (refusal?.condition === "refused")
+    return { text: `the admission webhook ${refusal.detail} does not answer` };
+  if (refusal !== undefined) {
+    const text = `a ResourceQuota rejects that pod: ${refusal.detail}`;
+    return { text, ...quotaOf(refusal), needsWholeCluster: true };
+  }
+  const claim = exclusiveClaims(setting, workload).find(({ shared }) => shared !== undefined)?.shared;
+  const isStarting = podsAt(run.pods.get(workload), timed.untilUs - 1).some(
+    ({ readyUs }) => readyUs === null,
+  );
+  if (claim === undefined || !isStarting) return undefined;
+  return {
+    text: `on another node, that pod cannot attach the ReadWriteOnce claim ${nameText(claim)} while an old pod uses it`,
+  };
+}
+
+function budgetsOf({ objects, workloads }: Setting, workload: string): PodDisruptionBudget[] {
   const object = workloads.get(workload);
   if (object === undefined) return [];
   const labels = isWorkload(object) ? object.template.labels : object.metadata.labels;
-  return model.objects
+  return (objects.get("PodDisruptionBudget") ?? [])
     .filter((one) => one.kind === "PodDisruptionBudget")
     .filter(
       ({ metadata, selector }) =>

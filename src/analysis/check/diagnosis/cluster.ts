@@ -1,5 +1,6 @@
 /** Finds what concerns the cluster as a whole: its capacity, its control plane, and pods that never get a node. */
 import type { Figures } from "../../../base/check/result.js";
+import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration, MINUTE } from "../../../base/units/time.js";
@@ -59,12 +60,14 @@ function lostControlPlane(
   const harmed = outcomes.filter(
     ({ target, figures }) => target.service !== undefined && figures.failedRequests > 0,
   );
+  const lasting =
+    harmed.length === 0 ? "" : ` Requests to ${counted(harmed.length, "Service")} keep failing.`;
   return {
     rule: "control-plane-lost",
-    severity: harmed.length > 0 ? "critical" : "warning",
-    why: `Until the repair, ${reason}. Lost pods then stay in the endpoints of their Services, and nothing replaces them.`,
-    figures: combinedFigures(harmed, 0),
-    alsoDown: harmed.flatMap(({ target }) => target.service ?? []),
+    severity: "warning",
+    why: `Until the repair, ${reason}. Lost pods then stay in the endpoints of their Services, and nothing replaces them.${lasting}`,
+    figures: NO_HARM,
+    alsoDown: [],
   };
 }
 
@@ -119,13 +122,14 @@ function combinedFigures(outcomes: readonly TargetFigures[], missingPods: number
 
 /** On estimated nodes, only a pod's own placement rules are certain to keep it Pending in the real cluster too. */
 export function pendingAtStart({ job, start, warmUpUs }: Setting): Symptom[] {
-  if (job.scope === "sampled" && job.knowsNodes) return [];
+  if (job.scope === "quota" || (job.scope === "sampled") === job.knowsNodes) return [];
   const pending = start.result.pods.filter(
     (pod) =>
       pod.outcome === "Pending" &&
       !job.supporting.includes(pod.workload) &&
       workloadKindOfSubject(pod.workload)?.controller !== "Job" &&
-      (job.knowsNodes || (isBlockedByOwnRules(pod) && !pod.message.includes("pod affinity"))),
+      (job.knowsNodes ||
+        (isBlockedByOwnRules(pod) && !/pod affinity|missing required label/.test(pod.message))),
   );
   return [...groupedBy(pending, ({ workload }) => workload)].flatMap(([workload, pods]): Symptom[] =>
     pods.slice(0, 1).map((pod) => ({
@@ -140,4 +144,35 @@ export function pendingAtStart({ job, start, warmUpUs }: Setting): Symptom[] {
       replay: { horizon: formatDuration(warmUpUs) },
     })),
   );
+}
+
+/** Finds the workloads whose pods a ResourceQuota rejects even without a failure. */
+export function rejectedAtStart({ start, warmUpUs }: Setting): Symptom[] {
+  return (start.result.conditions ?? []).flatMap((row): Symptom[] => {
+    if (row.condition !== "overQuota" || row.untilUs !== null) return [];
+    const workloads = [row.of];
+    const why = `A ResourceQuota rejects pods of ${subjectText(row.of)}: ${row.detail}.`;
+    const outcome = { trial: { kind: "start", target: "" }, figures: NO_HARM } as const;
+    const replay = { horizon: formatDuration(warmUpUs) };
+    return [
+      {
+        rule: "pods-pending",
+        severity: "warning",
+        ...outcome,
+        involved: workloads,
+        workloads,
+        why,
+        ...quotaOf(row),
+        replay,
+      },
+    ];
+  });
+}
+
+/** Returns the quota that the API server's message names. */
+export function quotaOf({ of, detail }: ConditionRow): Required<Pick<Symptom, "object" | "field">> {
+  return {
+    object: `resourcequota/${of.split("/")[1]}/${/quota: ([^,:\s]+)/.exec(detail)?.[1]}`,
+    field: ["spec", "hard"],
+  };
 }

@@ -7,7 +7,7 @@ import type { TimedTrial } from "../trials/plans.js";
 import type { Setting, Target } from "../trials/setting.js";
 import type { TrialRun } from "../trials/simulator.js";
 import type { Diagnosis } from "../trials/types.js";
-import { droppedRequests, outageInChange, stuckChange } from "./changes.js";
+import { droppedRequests, outageInChange, stuckChange, unlimitedRollout } from "./changes.js";
 import { outageInFailure } from "./outages.js";
 import { blockedReplacements } from "./replacements.js";
 
@@ -39,7 +39,12 @@ export function diagnose(outcome: Outcome): Diagnosis[] {
     return [...stuck, ...rated(severity, explanation ? [explanation] : [])];
   }
   if (kind === "zoneOutage") return rated("info", blockedReplacements(outcome));
-  return [...stuck, ...rated("info", kind === "rollout" ? droppedRequests(outcome) : [])];
+  if (kind !== "rollout") return stuck;
+  return [
+    ...stuck,
+    ...rated("warning", unlimitedRollout(outcome)),
+    ...rated("info", droppedRequests(outcome)),
+  ];
 }
 
 function rated(severity: Severity, explanations: readonly Explanation[]): Diagnosis[] {

@@ -2,7 +2,8 @@
 import { counted } from "../../../base/text-table.js";
 import { type ApplicationModel, ROLES } from "../../../cluster/applications/rules/model.js";
 import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
-import { capitalised, nameText, subjectText } from "../../../report/words.js";
+import { isScalable } from "../../../kube/rules/workload-kinds.js";
+import { capitalised, listText, nameText, subjectText } from "../../../report/words.js";
 import { LABEL_ZONE } from "../../../topology/topology.js";
 import { causeSentence } from "../trials/causes.js";
 import { zoneOf } from "../trials/setting.js";
@@ -12,6 +13,7 @@ import {
   eligibleNodes,
   exclusiveClaims,
   initialPods,
+  isAutoscaled,
   podField,
   podsOf,
   REPLICAS,
@@ -40,26 +42,26 @@ export function allPodsLost(outcome: Outcome, workloads: readonly string[]): Exp
   const { all, hit } = podsOf(outcome, workloads);
   const [first] = hit;
   if (first === undefined || hit.length < all.length) return undefined;
-  const ordered = [first.workload, ...workloads.filter((one) => one !== first.workload)];
+  const ordered = workloads.filter((one) => all.some(({ workload }) => workload === one)).sort();
+  const [main = first.workload] = ordered;
   const single = singlePoint(outcome, ordered);
   if (single !== undefined) return single;
-  const pods = `${all.length === 2 ? "Both" : `All ${all.length}`} replicas of ${subjectText(first.workload)}`;
-  const wait = replacementText(outcome, first.workload);
-  const pin = pinOf(outcome, first.workload);
-  if (pin !== undefined)
-    return {
-      rule: "pinned-placement",
-      workloads: ordered,
-      why: `${pods} run there, because ${pin.text}.`,
-      field: pin.field,
-    };
-  const { text, field } = spreadOf(outcome, first.workload);
-  return {
-    rule: "replicas-not-spread",
-    workloads: ordered,
-    why: `${pods} ${runThere(outcome)}, ${text}. ${wait}`,
-    field,
-  };
+  const owners = listText(ordered.map(subjectText));
+  const pods =
+    all.length === 1
+      ? `The only running pod of ${owners}`
+      : `${all.length === 2 ? "Both" : `All ${all.length}`} pods of ${owners}`;
+  const pin = pinOf(outcome, main);
+  if (pin !== undefined) {
+    const why = `${pods} ${all.length === 1 ? "runs" : "run"} there, because ${pin.text}.`;
+    return { rule: "pinned-placement", workloads: ordered, why, field: pin.field };
+  }
+  const wait = replacementText(outcome, main);
+  if (all.length === 1)
+    return { rule: "service-down", workloads: ordered, why: `${pods} runs there. ${wait}`, field: [] };
+  const { text, field } = spreadOf(outcome, main);
+  const why = `${pods} ${runThere(outcome)}, ${text}. ${wait}`;
+  return { rule: "replicas-not-spread", workloads: ordered, why, field };
 }
 
 /** Explains an outage by the workload's only pod or only volume, which no placement can protect. */
@@ -71,25 +73,27 @@ export function singlePoint(outcome: Outcome, workloads: readonly string[]): Exp
   const claims = exclusiveClaims(outcome.setting, workload);
   const shared = claims.find((claim) => claim.shared !== undefined)?.shared;
   const wait = replacementText(outcome, workload);
-  if (all.length > 1) {
+  const object = outcome.setting.workloads.get(workload);
+  if (all.length > 1 || (object !== undefined && isScalable(object) && object.replicas > 1)) {
     if (shared === undefined) return undefined;
     const why = `All replicas of ${name} share the ReadWriteOnce claim ${nameText(shared)}, which attaches to one node at a time. ${wait}`;
     return { rule: "single-volume", workloads: [workload], why, field: podField(workload, "volumes") };
   }
+  const hasOne = `${name} has one replica${isAutoscaled(outcome.setting, workload) ? " at the minimum of its autoscaler" : ""}`;
   if (claims.length > 0) {
-    const why = `${name} has one replica, and its data is on one ReadWriteOnce volume. ${wait}`;
+    const why = `${hasOne}, and its data is on one ReadWriteOnce volume. ${wait}`;
     return { rule: "single-volume", workloads: [workload], why, field: REPLICAS };
   }
   const isBare = workload.startsWith("pod/");
-  const why = `${isBare ? `It depends on the ${name}` : `${name} has one replica`}. ${wait}`;
+  const why = `${isBare ? `It depends on the ${name}` : hasOne}. ${wait}`;
   return { rule: "single-replica", workloads: [workload], why, field: isBare ? [] : REPLICAS };
 }
 
 export function lostQuorum(outcome: Outcome, application: ApplicationModel): Explanation | undefined {
   if (application.serves === "primary" && application.election !== "members") return undefined;
   const { setting, timed } = outcome;
-  const workloads = membersWith(application, "votes");
-  const { all, hit } = podsOf(outcome, workloads);
+  const voting = membersWith(application, "votes");
+  const { all, hit } = podsOf(outcome, voting);
   const voters = application.members.reduce(
     (sum, { role, replicas }) => sum + (ROLES[role].votes ? replicas : 0),
     0,
@@ -98,7 +102,8 @@ export function lostQuorum(outcome: Outcome, application: ApplicationModel): Exp
   // A drain or a rollout can wait for each member to return, so only the number of members makes it unsafe.
   const isChange = timed.trial.kind === "rollout" || timed.trial.kind === "drain";
   if (voters < 2 || (isChange ? voters - 1 : all.length - hit.length) >= quorum) return undefined;
-  const [main = application.name] = workloads;
+  const main = voting.includes(application.name) ? application.name : (voting[0] ?? application.name);
+  const workloads = [main, ...voting.filter((one) => one !== main)];
   const needs = `${subjectText(main)} needs ${quorum} of its ${voters} members`;
   if (voters - 1 < quorum)
     return {
@@ -172,8 +177,9 @@ function pinOf({ setting, timed }: Outcome, workload: string): Reason | undefine
   const { kind, target } = timed.trial;
   const isZone = kind === "zoneOutage" || kind === "zonePartition";
   const eligible = eligibleNodes(setting, workload);
-  if (eligible.some((node) => (isZone ? zoneOf(setting.model, node) : node.name) !== target))
-    return undefined;
+  const zones = new Set(eligible.map((node) => zoneOf(setting.model, node)));
+  const hasOneZone = zones.size === 1 && setting.zones.length > 1 && (!isZone || zones.has(target));
+  if (!hasOneZone && eligible.length !== 1) return undefined;
   const { nodeName, nodeSelector, affinity } = specOf(setting, workload);
   const only = eligible.length === 1 ? `allows only the node ${eligible[0]?.name}` : "allows no other zone";
   if (nodeName !== undefined) return { text: `its nodeName ${only}`, field: podField(workload, "nodeName") };

@@ -7,6 +7,7 @@ import { daemonEligibility } from "../../../kube/rules/daemon-pods.js";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
 import { compileRequiredNodeAffinity } from "../../../policies/framework/node-selector.js";
 import type { TopologyNode } from "../../../topology/topology.js";
+import { scaleTargetOf } from "../groups.js";
 import { isHit } from "../trials/measure.js";
 import { type Setting, startedAt } from "../trials/setting.js";
 import type { Outcome } from "./diagnose.js";
@@ -21,6 +22,10 @@ export function podField(workload: string, ...below: readonly (string | number)[
 export function specOf({ workloads }: Setting, workload: string): PodSpec {
   const object = workloads.get(workload);
   return (object && podSpecOf(object)) ?? emptyPodSpec();
+}
+
+export function isAutoscaled({ objects }: Setting, workload: string): boolean {
+  return objects.get("HorizontalPodAutoscaler")?.some((one) => scaleTargetOf(one) === workload) === true;
 }
 
 /** The pods that are Ready without any failure. */
@@ -42,7 +47,7 @@ export function eligibleNodes(setting: Setting, workload: string): TopologyNode[
   const spec = specOf(setting, workload);
   const matches = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
   const allowed = claimsOf(setting, workload).flatMap(({ spec: { storageClassName } }) => {
-    const storageClass = setting.model.objects
+    const storageClass = (setting.objects.get("StorageClass") ?? [])
       .filter((object) => object.kind === "StorageClass")
       .find((one) =>
         storageClassName === undefined ? one.isDefault : one.metadata.name === storageClassName,
@@ -79,10 +84,9 @@ function claimsOf(setting: Setting, workload: string): Claim[] {
   return specOf(setting, workload).volumes.flatMap(({ claimName, volumeClaimTemplate }): Claim[] => {
     if (volumeClaimTemplate !== undefined) return [{ spec: volumeClaimTemplate.spec }];
     if (claimName === undefined) return [];
-    const claim = setting.model.objects.find(
-      ({ kind, metadata }) =>
-        kind === "PersistentVolumeClaim" && metadata.namespace === namespace && metadata.name === claimName,
-    );
+    const claim = setting.objects
+      .get("PersistentVolumeClaim")
+      ?.find(({ metadata }) => metadata.namespace === namespace && metadata.name === claimName);
     const shared = `persistentvolumeclaim/${namespace}/${claimName}`;
     return claim?.kind === "PersistentVolumeClaim"
       ? [{ ...(!isPerPod && { shared }), spec: claim.spec }]

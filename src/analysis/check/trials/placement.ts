@@ -16,10 +16,12 @@ import { type Setting, zoneOf } from "./setting.js";
 import type { Simulator, TrialRun } from "./simulator.js";
 
 /** In a sample, a node is new and empty with this probability, as after a scale-up or an upgrade. */
-export const EMPTY_NODE_PROBABILITY = 0.25;
+const EMPTY_NODE_PROBABILITY = 0.25;
 /** The fraction of every other node that other pods request is uniform in this range. */
-export const FILL = { min: 0.5, max: 0.85 } as const;
+const FILL = { min: 0.5, max: 0.85 } as const;
 export const SAMPLES = 100;
+/** In this many samples, all nodes of one zone are new, because an autoscaler has grown that zone's node group. */
+const NEW_ZONE_SAMPLES = 10;
 
 export interface Location {
   readonly node: string;
@@ -59,29 +61,31 @@ export function concentratedPlacements(setting: Setting, simulator: Simulator, e
 export function sampledPlacements(setting: Setting, simulator: Simulator, even: Placement): Placement[] {
   const random = new RandomStreams("check").counted("node-fill");
   return Array.from({ length: SAMPLES }, (_, sample) => {
-    const fillOf = ({ id }: TopologyNode): number =>
-      random.uniform(sample, 2 * id) < EMPTY_NODE_PROBABILITY
-        ? 0
-        : FILL.min + (FILL.max - FILL.min) * random.uniform(sample, 2 * id + 1);
+    const { zones, model } = setting;
+    const newZone = sample < NEW_ZONE_SAMPLES && zones.length > 1 ? zones[sample % zones.length] : undefined;
+    const isEmpty = (node: TopologyNode): boolean =>
+      newZone === undefined
+        ? random.uniform(sample, 2 * node.id) < EMPTY_NODE_PROBABILITY
+        : zoneOf(model, node) === newZone;
+    const fillOf = (node: TopologyNode): number =>
+      isEmpty(node) ? 0 : FILL.min + (FILL.max - FILL.min) * random.uniform(sample, 2 * node.id + 1);
     return placementOn(setting, simulator, even, fillOf, sample) ?? even;
   });
 }
 
 /**
  * Describes what each zone or node holds of these workloads. Two of them with the same description are equivalent
- * in a trial. The first member of an application counts apart, because it starts as the primary.
+ * in a trial. The first member of an application counts apart, because it usually starts as the primary.
  */
 export function holdings(
-  { model }: Setting,
+  { members }: Setting,
   { pods }: Placement,
   workloads: readonly string[],
   level: Level,
 ): Map<string, string> {
   const held = new Map<string, string>();
   for (const [index, workload] of workloads.entries()) {
-    const isMember = model.applications?.some(({ members }) =>
-      members.some((one) => one.workload === workload),
-    );
+    const isMember = members.has(workload);
     for (const [ordinal, location] of (pods.get(workload) ?? []).entries()) {
       const label = isMember && ordinal === 0 ? `${index}*` : `${index}`;
       held.set(location[level], `${held.get(location[level]) ?? ""}${label} `);

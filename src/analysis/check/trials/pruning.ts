@@ -14,8 +14,8 @@ export function zonesToFail(setting: Setting, placement: Placement): readonly st
   if (job.exhaustive || job.scope !== "sampled") return zones;
   const held = holdings(setting, placement, [...workloads.keys()], "zone");
   const used = zones.filter((zone) => held.has(zone));
-  // Real zones differ in their nodes and in the control plane that they host.
-  if (job.knowsNodes) return used;
+  // Real zones differ in their nodes and in the control plane that they host, and any member can be the primary.
+  if (job.knowsNodes || setting.members.size > 0) return used;
   return [...groupedBy(used, (zone) => held.get(zone)).values()].flatMap((same) => same.slice(0, 1));
 }
 
@@ -45,7 +45,9 @@ export function nodeFailureRuns(
     );
     for (const [node] of held) touchedBy.get(node)?.push(target);
     const risky = held.filter(([node]) => isAtRisk(target, zoneByNode.get(node) ?? ""));
-    for (const same of groupedBy(risky, ([, holding]) => holding).values()) {
+    for (const same of groupedBy(risky, ([node, holding]) =>
+      target.application ? node : holding,
+    ).values()) {
       const [node = ""] = same.find(([name]) => chosen.has(name)) ?? same[0] ?? [];
       chosen.set(node, [...(chosen.get(node) ?? []), target]);
     }
@@ -91,7 +93,8 @@ export function nodesToDrain({ job, nodes, model }: Setting, { pods }: Placement
   const hosts = new Set(model.controlPlane.hosts?.map(({ node }) => node));
   return nodes
     .filter(
-      ({ id, name, unschedulable }) => (job.exhaustive || used.has(name)) && !unschedulable && !hosts.has(id),
+      ({ id, name, unschedulable }) =>
+        (used.has(name) || (job.exhaustive && !unschedulable)) && !hosts.has(id),
     )
     .map(({ name }) => name);
 }

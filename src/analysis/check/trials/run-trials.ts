@@ -1,6 +1,6 @@
 /** Runs the trials of one group of workloads, in a worker. docs/concepts/check.md explains the method. */
 import { groupedBy } from "../../../base/units/lists.js";
-import { pendingAtStart } from "../diagnosis/cluster.js";
+import { pendingAtStart, rejectedAtStart } from "../diagnosis/cluster.js";
 import {
   concentratedPlacements,
   evenPlacement,
@@ -14,12 +14,12 @@ import { rollsOut } from "./plans.js";
 import { type Setting, settingOf } from "./setting.js";
 import { Simulator } from "./simulator.js";
 import { type Evidence, Trials } from "./trials.js";
-import { findingId, type Symptom, type TrialJob, type TrialResults } from "./types.js";
+import { coversServices, findingId, type Symptom, type TrialJob, type TrialResults } from "./types.js";
 
 /** A weakness in fewer sampled placements than this is not reported. */
 const PLACEMENTS_MIN = 2;
 /** A weakness in a smaller fraction of the sampled placements is at most a warning. */
-export const LIKELY_FRACTION = 0.1;
+const LIKELY_FRACTION = 0.1;
 
 /** `part` counts from 0 to `job.parts - 1`. The first two parts are the drains and the rollouts. */
 export function runTrials(job: TrialJob, part: number): TrialResults {
@@ -27,34 +27,25 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
   const setting = settingOf(job, simulator);
   const even = evenPlacement(setting);
   const trials = new Trials(setting, simulator);
-  if (job.scope === "quota") {
-    const symptoms = trials
-      .rollouts(even)
-      .symptoms.filter(({ object }) => object?.startsWith("resourcequota/"));
-    return { symptoms, observations: [], checked: [], unchecked: [], rolledOut: 0, runs: simulator.runs };
-  }
   const isMine = (task: number): boolean => task % job.parts === part;
   const zones = setting.zones.filter((_, index) => isMine(index + 2));
-  const hasChanges = job.scope !== "capacity";
-  const found = [
-    trials.failures(even, zones),
-    ...(hasChanges && isMine(0) ? [trials.drains(even)] : []),
-    ...(hasChanges && isMine(1) ? [trials.rollouts(even)] : []),
-  ];
+  const onEven = merged([
+    ...(job.scope === "quota" ? [] : [trials.failures(even, zones)]),
+    ...(job.scope !== "quota" && isMine(0) ? [trials.drains(even)] : []),
+    ...(isMine(1) ? [trials.rollouts(even)] : []),
+  ]);
   const evidence =
-    job.scope === "sampled"
-      ? withOtherPlacements(setting, simulator, trials, even, merged(found))
-      : merged(found);
-  const isFirst = part === 0 && hasChanges;
+    job.scope === "sampled" ? withOtherPlacements(setting, simulator, trials, even, onEven) : onEven;
+  const atStart = part === 0 ? [...pendingAtStart(setting), ...rejectedAtStart(setting)] : [];
+  const targets = part === 0 && coversServices(job) ? setting.targets : [];
+  const unknown = new Set(setting.unchecked.map(({ service }) => service));
+  const workloads = new Set(targets.flatMap(({ backends }) => backends));
   return {
-    symptoms: [...(part === 0 ? pendingAtStart(setting) : []), ...evidence.symptoms],
+    symptoms: [...atStart, ...evidence.symptoms],
     observations: evidence.observations,
-    checked: isFirst ? setting.targets.flatMap(({ service }) => service ?? []) : [],
-    unchecked: isFirst ? setting.unchecked : [],
-    rolledOut: isFirst
-      ? new Set(setting.targets.flatMap(({ backends }) => backends).filter((name) => rollsOut(setting, name)))
-          .size
-      : 0,
+    checked: targets.flatMap(({ service }) => (service === undefined || unknown.has(service) ? [] : service)),
+    unchecked: part === 0 && coversServices(job) ? setting.unchecked : [],
+    rolledOut: [...workloads].filter((name) => rollsOut(setting, name)).length,
     runs: simulator.runs,
   };
 }

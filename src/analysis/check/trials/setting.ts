@@ -1,6 +1,7 @@
 /** What the trials of one job know about its cluster after the pods have started without any failure. */
 import type { UncheckedService } from "../../../base/check/result.js";
 import type { PodRow } from "../../../base/metrics/replication.js";
+import { groupedBy } from "../../../base/units/lists.js";
 import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { Model } from "../../../cluster/model.js";
@@ -13,9 +14,12 @@ import type { Simulator, TrialRun } from "./simulator.js";
 import type { TrialJob } from "./types.js";
 
 /** Pods get this long to become Ready. It is idle for most of the time, which costs nothing. */
-export const START_HORIZON = "3h";
+const START_HORIZON = "3h";
 /** A Service with a lower success rate than this without any failure cannot be checked. */
 const HEALTHY_SUCCESS_RATE = 0.99;
+
+const SHARDS_UNKNOWN =
+  "the shards of Redis Cluster are not simulated, and the loss of one shard stops the cluster";
 
 export interface Target {
   /** `service/NAMESPACE/NAME`, or undefined for a workload that no checked Service selects. */
@@ -33,6 +37,10 @@ export interface Setting {
   readonly start: TrialRun;
   /** The workloads and bare pods, by name. */
   readonly workloads: ReadonlyMap<string, KubernetesObject>;
+  /** The workloads that are members of an application. */
+  readonly members: ReadonlySet<string>;
+  /** The objects of each kind. */
+  readonly objects: ReadonlyMap<string, readonly KubernetesObject[]>;
   readonly targets: readonly Target[];
   readonly unchecked: readonly UncheckedService[];
   /** The nodes that are up, and the names of their zones. */
@@ -57,7 +65,20 @@ export function settingOf(job: TrialJob, simulator: Simulator): Setting {
   );
   // Other placements start with other random delays, so they get a margin.
   const warmUpUs = Math.ceil((1.25 * Math.max(readyUs, servingUs) + 90 * SECOND) / MINUTE) * MINUTE;
-  return { job, model, start, workloads, nodes, zones, warmUpUs, ...targetsOf(job, start, workloads) };
+  const members = new Set(model.applications?.flatMap((one) => one.members.map(({ workload }) => workload)));
+  const objects = groupedBy(model.objects, ({ kind }) => kind);
+  return {
+    job,
+    model,
+    start,
+    workloads,
+    members,
+    objects,
+    nodes,
+    zones,
+    warmUpUs,
+    ...targetsOf(job, start, workloads),
+  };
 }
 
 export function zoneOf({ topology }: Model, { centre }: TopologyNode): string {
@@ -95,12 +116,21 @@ function targetsOf(
       involved: [...new Set([...backends, ...members, ...application.operators])],
     };
   };
+  // Clients do not use the Service of an arbiter, which only votes.
+  const holdsNoData = (name: string): boolean =>
+    applications.get(name)?.members.some(({ workload, role }) => workload === name && role === "arbiter") ===
+    true;
   const targets: Target[] = [];
   const unchecked: UncheckedService[] = [];
   for (const [service, { successRates }] of histories) {
-    if (unused.includes(service)) continue;
+    const backends = result.backends?.[service] ?? [];
+    if (unused.includes(service) || (backends.length > 0 && backends.every(holdsNoData))) continue;
     if ((successRates.at(-1) ?? 0) >= HEALTHY_SUCCESS_RATE) {
-      targets.push({ service, ...targetFor(result.backends?.[service] ?? []) });
+      const target = { service, ...targetFor(backends) };
+      targets.push(target);
+      // Its trials still run, because the loss of all pods takes it down whatever its shards are.
+      if (target.application?.profile === "redis-cluster")
+        unchecked.push({ service, reason: SHARDS_UNKNOWN });
     } else {
       const cause = causeSentence(result, service, model.horizonUs - SECOND, model.horizonUs);
       unchecked.push({ service, reason: `it does not serve even without a failure: ${cause}` });

@@ -9,7 +9,7 @@ import { inTurn, type PlannedTrial, rollingUpgrade, rollsOut, type TimedTrial } 
 import { busiestNodes, nodeFailureRuns, nodesToDrain, zonesToFail } from "./pruning.js";
 import { podsAt, type Setting, type Target } from "./setting.js";
 import type { Simulator, TrialRun } from "./simulator.js";
-import type { Observation, Symptom } from "./types.js";
+import { coversServices, type Observation, type Symptom } from "./types.js";
 
 export interface Evidence {
   readonly symptoms: readonly Symptom[];
@@ -144,13 +144,14 @@ export class Trials {
     const { trial, replay } = timed;
     const outcomes = timed.targets.map((target) => ({ target, figures: measure(run, timed, target) }));
     found.symptoms.push(...clusterSymptoms(setting, run, timed, outcomes));
-    if (setting.job.scope === "capacity") return;
+    const isCovered = coversServices(setting.job);
     for (const { target, figures } of outcomes) {
       const { service, involved } = target;
       const observation = { trial, figures, replay, involved, ...(service !== undefined && { service }) };
-      found.observations.push(observation);
-      for (const diagnosis of diagnose({ setting, run, timed, target, figures }))
-        found.symptoms.push({ ...observation, ...diagnosis });
+      if (isCovered) found.observations.push(observation);
+      for (const diagnosis of diagnose({ setting, run, timed, target, figures })) {
+        if (isCovered || diagnosis.needsWholeCluster) found.symptoms.push({ ...observation, ...diagnosis });
+      }
     }
   }
 }

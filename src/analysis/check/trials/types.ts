@@ -42,6 +42,8 @@ export interface Observation extends TrialOutcome {
 export interface Diagnosis extends Pick<Finding, "rule" | "severity" | "workloads" | "why" | "object"> {
   /** The field to look at, in `object` if that is set and otherwise in the first workload. */
   readonly field: YamlPath;
+  /** Set if the cause lies in the nodes or the quota that the workload shares with others. */
+  readonly needsWholeCluster?: true;
 }
 
 export interface Symptom extends Observation, Diagnosis, Pick<Finding, "likelihood"> {
@@ -58,6 +60,13 @@ export interface TrialResults {
   readonly runs: number;
 }
 
+/** The other scopes only add what a group by itself cannot show. */
+export function coversServices({ scope }: TrialJob): boolean {
+  return scope === "sampled" || scope === "snapshot";
+}
+
 export function findingId({ rule, workloads }: Pick<Diagnosis, "rule" | "workloads">): string {
-  return `${rule}:${workloads[0] ?? "cluster"}`;
+  // A snapshot without Deployments has only their ReplicaSets, whose names change with every rollout.
+  const workload = workloads[0]?.replace(/^(replicaset\/.+)-[bcdfghjklmnpqrstvwxz2456789]{5,10}$/, "$1");
+  return `${rule}:${workload ?? "cluster"}`;
 }

@@ -97,7 +97,7 @@ describe("the fixes of a check", () => {
   it.each([
     ["single-replica", "single", /^replicas 1 -> 2, spread over zones/],
     ["pinned-placement", "pinned", /^remove the pin in nodeSelector/],
-    ["replicas-not-spread", "together", /^remove the pin in podAffinity/],
+    ["replicas-not-spread", "together", /^spread over zones.*, remove the pin in podAffinity/],
     ["drain-blocked", "blocked", /minAvailable 2 -> maxUnavailable 1$/],
     ["rollout-outage", "recreated", /^strategy Recreate -> RollingUpdate$/],
     ["missing-readiness-probe", "abrupt", /^a readinessProbe on port 8080/],
