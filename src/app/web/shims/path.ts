@@ -43,7 +43,8 @@ export function basename(path: string): string {
 }
 
 export function extname(path: string): string {
-  return /(?<=.)\.[^.]*$/.exec(basename(path))?.[0] ?? "";
+  const name = basename(path);
+  return name === ".." ? "" : (/(?<=.)\.[^.]*$/.exec(name)?.[0] ?? "");
 }
 
 /** Relative paths are resolved against the root, which stands for the folder of the user's files. */
