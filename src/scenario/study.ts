@@ -3,6 +3,7 @@
  * validation errors are reported together. Each points to where the author wrote the value, either in the
  * study file or in the scenario file.
  */
+import { quoted } from "../base/shell-word.js";
 import { formatPath } from "../kube/read/field.js";
 import type { FileSource } from "../kube/read/files.js";
 import { type Problem, Problems } from "../kube/read/problems.js";
@@ -80,7 +81,7 @@ export function parseStudy(file: string, from: FileSource, problems: Problems): 
   const path = pathBeside(file, baseName);
   const { scenario: base, document: baseDocument, problems: baseProblems } = parseScenario(path, from);
   if (childOf(baseDocument?.data, "kind") === "EtcdStudy") {
-    const message = `expected a Scenario, but ${baseName} is an EtcdStudy, which lists its own variants: move vary, design, seed, replications and objectives into its spec, and run it with "seatrial etcd ${path}"`;
+    const message = `expected a Scenario, but ${baseName} is an EtcdStudy, which lists its own variants: move vary, design, seed, replications and objectives into its spec, and run it with "seatrial etcd ${quoted(path)}"`;
     addProblem(place, ["spec", "base"], { message }, problems);
     return undefined;
   }

@@ -1,5 +1,6 @@
 /** Determines the kind of a file from the `apiVersion` and `kind` of its first document. */
 
+import { quoted } from "../../base/shell-word.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
@@ -58,7 +59,7 @@ export function refuseOtherKind(file: string, from: FileSource, wanted: "Scenari
   const more =
     kind === "KubeSchedulerConfiguration"
       ? "pass it with --policy"
-      : `create a scenario for it with npx seatrial init ${file}`;
+      : `create a scenario for it with npx seatrial init ${quoted(file)}`;
   throw new BadInput([`${file}: kind: expected a Scenario, got "${kind}"; ${more}`]);
 }
 

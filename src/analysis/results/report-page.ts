@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { builtFile } from "../../base/package-files.js";
 import { VERSION } from "../../base/version.js";
 import type { ReportData } from "../../report/data/report.js";
-import { REPORT_FILE } from "../../report/html.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import { reportHtml } from "../../report/report-html.js";
 import type { ExtraFile } from "./csv.js";
 

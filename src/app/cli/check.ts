@@ -7,7 +7,7 @@ import {
 } from "../../analysis/experiments/check.js";
 import { userFiles } from "../../analysis/input/files.js";
 import { formatCheck } from "../../analysis/results/check-folder.js";
-import { REPORT_FILE } from "../../report/html.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import { checkLines, editedLines } from "../../report/terminal/check.js";
 import { plainText } from "../../report/terminal/styles.js";
 import type { Options } from "./commands/check.js";

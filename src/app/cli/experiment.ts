@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type Execution, executeExperiment } from "../../analysis/experiments/execute.js";
 import type { Experiment } from "../../analysis/experiments/kind.js";
 import type { ExperimentDetails } from "../../analysis/experiments/open.js";
-import { REPORT_FILE } from "../../report/html.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import { EXIT } from "./exit.js";
 import { jsonDocument, resultLines } from "./experiment-output.js";
 import { reportFailures } from "./failed-runs.js";

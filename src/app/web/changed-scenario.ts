@@ -31,7 +31,7 @@ export function changedScenario(text: string, change: ScenarioChange): string {
 }
 
 /** The key by which an entry of `workload.rollouts` names a workload of this kind, such as `statefulSet`. */
-export function rolloutKeyOf(kind: string): string {
+function rolloutKeyOf(kind: string): string {
   return kind.slice(0, 1).toLowerCase() + kind.slice(1);
 }
 

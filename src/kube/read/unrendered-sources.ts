@@ -2,6 +2,7 @@
  * Detects Helm charts and kustomizations, which must be rendered before they can be read, and explains how to
  * render them.
  */
+import { quoted } from "../../base/shell-word.js";
 import type { FileSource } from "./file-source.js";
 import { Problems, type Severity } from "./problems.js";
 import { readYaml } from "./yaml-reader.js";
@@ -36,7 +37,7 @@ export function detectManifestSource(
 ): ManifestSource | undefined {
   const path = folder === "" ? "." : folder;
   if (names.includes("Chart.yaml")) {
-    const message = `expected manifests, found a Helm chart: render it (helm template NAME ${shellQuote(path)} > NAME.yaml) and use the output`;
+    const message = `expected manifests, found a Helm chart: render it (helm template NAME ${quoted(path)} > NAME.yaml) and use the output`;
     return { message, severity: "error" };
   }
   const name = names.find(isKustomization);
@@ -52,7 +53,7 @@ export function detectManifestSource(
 
 /** Returns the advice on how to render a kustomization. */
 export function howToRender(folder: string): string {
-  return `render it (kubectl kustomize ${shellQuote(folder)} > all.yaml) and use the output`;
+  return `render it (kubectl kustomize ${quoted(folder)} > all.yaml) and use the output`;
 }
 
 /**
@@ -94,9 +95,4 @@ function changesOf(text: string, name: string): string[] {
   const patches: readonly unknown[] = Array.isArray(kustomization.patches) ? kustomization.patches : [];
   const hasFiles = patches.some((patch) => typeof patch === "object" && patch !== null && "path" in patch);
   return changes.map((key) => (key === "patches" && hasFiles ? "patch files" : key));
-}
-
-/** Quotes the text for a POSIX shell if necessary. */
-function shellQuote(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -24,7 +24,7 @@ export function meanText(estimate: Estimate, quantity: Quantity): string {
   return estimate.mean === null ? worstText(estimate, quantity) : quantityText(estimate.mean, quantity);
 }
 
-export function worstText({ runs: [worst], censored }: Estimate, quantity: Quantity): string {
+function worstText({ runs: [worst], censored }: Estimate, quantity: Quantity): string {
   if (worst === undefined) return censored > 0 ? "not reached" : NO_VALUE;
   return `${worst.censored ? "> " : ""}${quantityText(worst.value, quantity)}`;
 }

@@ -13,7 +13,7 @@ import { limitOf } from "./estimate.js";
 import type { LargeNumber } from "./report.js";
 import { objectiveHealth } from "./verdict.js";
 
-export const OBJECTIVE_STATES = {
+const OBJECTIVE_STATES = {
   ok: "met",
   degraded: "met, but missed in some runs",
   down: "missed",

@@ -8,7 +8,7 @@ import type { Series } from "./timeline-types.js";
 export type ColumnTitle = Pick<Series, "id" | "label" | "subject" | "service" | "unit">;
 
 /** The name of the series that is computed from the sizes and prices of the node pools. */
-export const COST_COLUMN = "costPerHour";
+const COST_COLUMN = "costPerHour";
 
 /** By the part of the column's name before the first slash, in the order of the menu. */
 const KINDS: Readonly<Record<string, { label: string; unit?: string; isOfService?: true }>> = {

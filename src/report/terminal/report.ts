@@ -5,7 +5,7 @@ import type { Verdict } from "../../analysis/runner/objectives.js";
 import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model.js";
-import { REPORT_FILE } from "../html.js";
+import { REPORT_FILE } from "../report-file-name.js";
 import type { Summary } from "../summary/types.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";

@@ -8,7 +8,7 @@ import type { StudyPlan } from "../../analysis/experiments/study-plan.js";
 import { labelsOf } from "../../analysis/experiments/study-plan.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../analysis/statistics/study-summary.js";
 import { counted } from "../../base/text-table.js";
-import { REPORT_FILE } from "../html.js";
+import { REPORT_FILE } from "../report-file-name.js";
 import { nameText } from "../words.js";
 import { differenceText, estimateText, NONE, SIGNIFICANT, shortest } from "./estimates.js";
 import { joinedSections, type Line } from "./styles.js";

@@ -170,12 +170,15 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
       expect.stringMatching(new RegExp(`^web.yaml:${line}:.*<img src=x`)),
       expect.stringContaining("selctor"),
     ]);
+    expect(await accessibilityProblems(page)).toEqual([]);
     await button(page, `Edit line ${line}`).click();
     await page.waitForFunction("getSelection().toString().includes('<img')");
     expect(await page.evaluate("window.ran")).toBeUndefined();
+    expect(await accessibilityProblems(page)).toEqual([]);
     await button(page, "Close").click();
 
     await button(page, "Open your files").click();
+    expect(await accessibilityProblems(page)).toEqual([]);
     await page.getByLabel("YAML or JSON").fill(`a: ${"[".repeat(10_000)}`);
     await press(page, "Use this text");
     expect(await page.innerText(".failure")).toMatch(/nested/);

@@ -5,6 +5,7 @@ import { importOpenb, type OpenbImportOptions } from "../../../analysis/import/o
 import { importSnapshot, type SnapshotImportOptions } from "../../../analysis/import/snapshot.js";
 import { importTrace, type TraceImportOptions } from "../../../analysis/import/trace.js";
 import type { ImportedScenario } from "../../../analysis/import/write-scenario.js";
+import { quoted } from "../../../base/shell-word.js";
 import { counted } from "../../../base/text-table.js";
 import { milliValue, parseQuantity, wholeValue } from "../../../base/units/quantity.js";
 import { modelledResources } from "../../../kube/read/resources.js";
@@ -142,14 +143,16 @@ async function convertTrace(
   });
   terminal.out(tasksFile);
   terminal.out(scenarioFile);
-  terminal.out(`${counted(tasks, "task")}, ${counted(pods, "pod")}; next: npx seatrial run ${scenarioFile}`);
+  terminal.out(
+    `${counted(tasks, "task")}, ${counted(pods, "pod")}; next: npx seatrial run ${quoted(scenarioFile)}`,
+  );
   return EXIT.success;
 }
 
 function show({ paths, nodes, objects }: ImportedScenario, terminal: Terminal): number {
   for (const path of paths) terminal.out(path);
   terminal.out(
-    `${counted(nodes, "node")}, ${counted(objects, "object")}; next: npx seatrial run ${paths[0]}`,
+    `${counted(nodes, "node")}, ${counted(objects, "object")}; next: npx seatrial run ${quoted(paths[0] ?? "")}`,
   );
   return EXIT.success;
 }

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { initScenario } from "../../../analysis/import/init.js";
+import { quoted } from "../../../base/shell-word.js";
 import { counted } from "../../../base/text-table.js";
 import { EXIT } from "../exit.js";
 import { addWorkerOptions, strictOption } from "../options.js";
@@ -62,6 +63,6 @@ async function init(files: readonly string[], options: Options, terminal: Termin
     counted(objects, "object"),
     `${counted(services, "Service")} with traffic`,
   ];
-  terminal.out(`${counts.join(", ")}; next: npx seatrial run ${paths[0]}`);
+  terminal.out(`${counts.join(", ")}; next: npx seatrial run ${quoted(paths[0] ?? "")}`);
   return EXIT.success;
 }

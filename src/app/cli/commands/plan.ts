@@ -11,8 +11,8 @@ import {
   PlanStopped,
 } from "../../../analysis/capacity/plan-options.js";
 import { SURVIVALS, type Survival } from "../../../analysis/capacity/survivals.js";
-import { REPORT_FILE } from "../../../report/html.js";
 import { allPoolsLine, bestSoFarLine } from "../../../report/plan/multi-pool.js";
+import { REPORT_FILE } from "../../../report/report-file-name.js";
 import {
   evaluationLine,
   multiPoolText,

@@ -2,8 +2,10 @@
  * `seatrial worst` searches for a short sequence of failures that makes a scenario miss one of its
  * objectives.
  */
+
 import type { Command } from "commander";
 import { searchWorstCase } from "../../../analysis/search/worst.js";
+import { quoted } from "../../../base/shell-word.js";
 import { EXIT } from "../exit.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
@@ -72,7 +74,7 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
         ...failures.map((failure) => `  ${JSON.stringify(failure)}`),
         `${detail}.`,
         "",
-        `To reproduce it: npx seatrial run ${options.out} --variant 0 --replications 1`,
+        `To reproduce it: npx seatrial run ${quoted(options.out)} --variant 0 --replications 1`,
       ];
       terminal.out(lines.join("\n"));
       return EXIT.missed;

@@ -45,9 +45,9 @@ export function WhyPending({ engine, run, playback, seconds, selection }: WhyPro
     selection?.kind === "pending" ||
     (selection?.kind === "pod" && state.pods.of(currentPod(state, selection.name)).phase === "pending");
   if (!isPending && atSeconds === undefined) return null;
-  // `seatrial explain` has no options that select another run.
-  const { policies, variant } = run.choice;
-  const hasCommand = run.replication === 0 && policies.length === 0 && variant === "";
+  // `seatrial explain` has no options that select another run or duration.
+  const { policies, variant, horizon } = run.choice;
+  const hasCommand = run.replication === 0 && policies.length === 0 && variant === "" && horizon === "";
   return (
     <div>
       <Button onClick={() => setAtSeconds(Math.ceil(seconds * 1000) / 1000)}>Why?</Button>
@@ -63,9 +63,12 @@ export function WhyPending({ engine, run, playback, seconds, selection }: WhyPro
             <CodeBlock text={reply.kind === "explained" ? reply.text : errorText(reply)} />
           )}
           {hasCommand && (
-            <CodeBlock
-              text={`npx seatrial explain --snapshot ${quoted(`./${run.folder.path}`)} --at ${atSeconds}s`}
-            />
+            <>
+              <p class="muted">To repeat this, save the files and run this command in their folder.</p>
+              <CodeBlock
+                text={`npx seatrial explain --snapshot ${quoted(`./${run.folder.path}`)} --at ${atSeconds}s`}
+              />
+            </>
           )}
         </Dialog>
       )}

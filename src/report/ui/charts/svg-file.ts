@@ -36,7 +36,12 @@ export function svgFileText(chart: SVGSVGElement, title: string): string {
   const content = svgElement("g", { transform: `translate(${MARGIN} ${MARGIN + TITLE_HEIGHT})` });
   content.append(...Array.from(chart.children, styledCopy));
   file.append(svgElement("rect", { width: "100%", height: "100%", fill: background }), heading, content);
-  return `${new XMLSerializer().serializeToString(file)}\n`;
+  return xmlText(file);
+}
+
+/** XML cannot hold control characters and noncharacters, which a name in the user's files may have. */
+export function xmlText(svg: Element): string {
+  return `${new XMLSerializer().serializeToString(svg).replace(/[\p{Cc}\p{NChar}]/gu, " ")}\n`;
 }
 
 export function styledCopy(source: Element): Element {

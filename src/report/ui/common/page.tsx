@@ -27,7 +27,7 @@ export function Page({ children, ...bar }: TopBarProps & { readonly children: Co
   );
 }
 
-export function TopBar({ name, controls, actions }: TopBarProps) {
+function TopBar({ name, controls, actions }: TopBarProps) {
   return (
     <header class="top-bar">
       <span class="top-bar-brand">

@@ -1,5 +1,5 @@
 /** Makes a standalone SVG file of the timeline, which looks the same without the page's stylesheets. */
-import { styledCopy, svgElement } from "../charts/svg-file.js";
+import { styledCopy, svgElement, xmlText } from "../charts/svg-file.js";
 
 const MARGIN = 12;
 const LINE_HEIGHT = 20;
@@ -44,8 +44,7 @@ export function standaloneSvg(root: Element, title: string): string {
       ...legend,
     ],
   );
-  // XML cannot hold control characters, which a name in a scenario file may have.
-  return `${new XMLSerializer().serializeToString(svg).replace(/\p{Cc}/gu, " ")}\n`;
+  return xmlText(svg);
 }
 
 function placed(source: Element | null, x: number, y: number): Element {

@@ -1,0 +1,31 @@
+import { describe, expect, it } from "vitest";
+import { experimentFiles } from "../../../src/app/web/page/input-kind.js";
+
+const SCENARIO = "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n";
+
+const experimentsOf = (scenarios: readonly string[], others: readonly string[]): string[] =>
+  experimentFiles([
+    ...scenarios.map((path) => ({ path, text: SCENARIO })),
+    ...others.map((path) => ({ path, text: "" })),
+  ]);
+
+describe("an opened folder", () => {
+  it("is checked again, although an earlier check saved its trials there", () => {
+    expect(experimentsOf(["shop/results/check/trials/a.yaml"], ["shop/web.yaml"])).toEqual([]);
+    expect(experimentsOf(["shop/out/trials/a.yaml"], ["shop/web.yaml", "shop/out/findings.json"])).toEqual(
+      [],
+    );
+  });
+
+  it("offers its own scenario first, and then those among its results", () => {
+    expect(experimentsOf(["shop/results/worst.yaml", "shop/a.yaml", "shop/scenario.yaml"], [])).toEqual([
+      "shop/scenario.yaml",
+      "shop/a.yaml",
+      "shop/results/worst.yaml",
+    ]);
+  });
+
+  it("offers the trials if it is the results folder itself", () => {
+    expect(experimentsOf(["check/trials/a.yaml"], ["check/findings.json"])).toEqual(["check/trials/a.yaml"]);
+  });
+});
