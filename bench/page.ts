@@ -88,13 +88,13 @@ async function measure(executablePath: string): Promise<void> {
       requestAnimationFrame(tick);
     })`);
   const [empty] = await frames();
-  const file = (name: string, data: unknown) => ({
+  const file = (name: string, data: Readonly<Record<string, unknown>>) => ({
     name,
-    mimeType: "application/json",
-    buffer: Buffer.from(JSON.stringify(data).replace('{"apiVersion"', '{\n"apiVersion"')),
+    mimeType: "text/yaml",
+    buffer: Buffer.from(asYaml(data)),
   });
   await page.setInputFiles("input[type=file] >> nth=0", [
-    { ...file("scenario.yaml", scenario), buffer: Buffer.from(asYaml(scenario)) },
+    file("scenario.yaml", scenario),
     file("scheduler.yaml", scheduler),
   ]);
   await page.waitForSelector("code[data-policy], .failure:not(:has-text('Open your files'))", {

@@ -25,7 +25,7 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
   const { details, folder, warnings } = evaluated;
   const isShipped = folder.id === "" && changes.length === 0;
   const command = commandOf(details.kind, fileArgument(folder.path, isShipped), choice);
-  const report = reportOf(evaluated, command);
+  const report = reportOf(evaluated);
   const scenario = details.kind === "Scenario" ? details : undefined;
   const isReplayed = scenario !== undefined && report.kind === "run";
   const before = isReplayed ? (await evaluateBefore(request, options))?.details : undefined;
@@ -48,14 +48,14 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
   };
 }
 
-function reportOf({ details, verdicts }: Evaluated, command: string): ReportData {
+function reportOf({ details, verdicts }: Evaluated): ReportData {
   switch (details.kind) {
     case "Scenario":
       return scenarioReport(details);
     case "Study":
       return studyReport(details);
     case "EtcdStudy":
-      return etcdReport(details, verdicts, command);
+      return etcdReport(details, verdicts);
     case "Layouts":
       return layoutsReport(details);
   }

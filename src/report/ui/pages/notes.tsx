@@ -1,20 +1,24 @@
 /** The parts that the reports of comparisons, studies and plans share besides their charts. */
 import "./notes.css";
 import type { ComponentChildren } from "preact";
+import { useContext } from "preact/hooks";
 import type { TextTable } from "../../../base/text-table.js";
 import type { Note } from "../../data/report.js";
 import { capitalised } from "../../words.js";
 import { HealthIcon } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
 import { Button } from "../common/controls.js";
-import { Card } from "../common/page.js";
+import { Card, IsEmbedded } from "../common/page.js";
 import { DataTable } from "../common/table.js";
 
 export function NotesCard({ title, notes }: { readonly title: string; readonly notes: readonly Note[] }) {
-  if (notes.length === 0) return null;
+  const isEmbedded = useContext(IsEmbedded);
+  // The web page shows its own command, which includes the user's changes.
+  const shown = notes.filter(({ command }) => !isEmbedded || command === undefined);
+  if (shown.length === 0) return null;
   return (
     <Card title={title}>
-      <Notes notes={notes} />
+      <Notes notes={shown} />
     </Card>
   );
 }
