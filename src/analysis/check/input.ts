@@ -1,8 +1,8 @@
 /** Reads the manifests or the snapshot that `seatrial check` is given. */
 import type { FileSource } from "../../kube/read/file-source.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { findManifests } from "../../scenario/init/manifests.js";
 import { BadInput, type Warn } from "../input/bad-input.js";
+import { checkablePartsAdvice, hasWorkload } from "./checkable-parts.js";
 import type { CheckInput, CheckSettings } from "./types.js";
 
 export interface CheckInputOptions {
@@ -22,13 +22,20 @@ export function readCheckInput(
   from: FileSource,
   { name, settings, strict = false, warn }: CheckInputOptions,
 ): CheckInput {
-  const found = findManifests(paths.length === 0 ? [""] : paths, from);
+  const inputs = paths.length === 0 ? [""] : paths;
+  const found = findManifests(inputs, from);
   const errors = [...found.errors, ...(strict ? found.unmodelled : [])];
-  if (errors.length > 0) throw new BadInput(errors);
-  if (!found.objects.some((object) => object.kind === "Pod" || isWorkload(object))) {
+  if (errors.length > 0)
+    throw new BadInput([...errors, ...(found.hasAlternatives ? checkablePartsAdvice(inputs, from) : [])]);
+  // Seatrial's own output is in results/. Elsewhere, such a folder may hold an application that has that name.
+  const skipped = found.ignoredFolders
+    .filter((folder) => !/^(\.\/)?results$|(^|\/)node_modules$/.test(folder))
+    .map((folder) => `${folder}: warning: skipped because of its name; pass it as a path to check it too`);
+  const notes = [...found.notes, ...skipped];
+  if (!hasWorkload(found)) {
     const message = `${paths.join(" ") || "."}: expected Kubernetes manifests with at least one workload, found none`;
-    throw new BadInput([...found.notes, message]);
+    throw new BadInput([...notes, message]);
   }
-  for (const line of found.notes) warn(line);
+  for (const line of notes) warn(line);
   return { name, documents: found.documents, settings };
 }

@@ -90,12 +90,17 @@ export interface Fix extends Location {
   readonly figures: Figures;
   /** The same as a sentence without its full stop: "50% of requests fail for 52s". */
   readonly result: string;
-  /** The additional resource requests and nodes. */
-  readonly cost: { readonly cpuCores: number; readonly memoryBytes: number; readonly nodes: number };
+  /** The additional resource requests, nodes and pods. */
+  readonly cost: {
+    readonly cpuCores: number;
+    readonly memoryBytes: number;
+    readonly nodes: number;
+    readonly pods: number;
+  };
   /** The change as YAML: kustomize patches and new objects. It is empty if the change is to the nodes. */
   readonly patch: string;
   /** What the simulation cannot tell, such as whether the application can run twice. */
-  readonly caveat?: string;
+  readonly caveats?: readonly string[];
   /** Another change that was simulated and that reduces the harm, as a full sentence. It is not applied. */
   readonly alternative?: string;
 }

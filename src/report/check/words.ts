@@ -123,7 +123,7 @@ export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, li
     ["Also", otherTrials.length > 0 && outcomesText(otherTrials)],
     ["Fix", fix && `${locationText(fix)}: ${fix.summary}`],
     ["Result", fix && resultText(fix)],
-    ["Note", fix?.caveat],
+    ["Note", fix?.caveats?.join(" ")],
     ["Or", fix?.alternative],
     ["No fix", noFix],
   ];
@@ -162,7 +162,7 @@ function resultText(fix: Fix): string {
   return `${capitalised(fix.result)} (simulated).${remains} ${costText(fix)}`;
 }
 
-export function costText({ cost: { cpuCores, memoryBytes, nodes } }: Fix): string {
+export function costText({ cost: { cpuCores, memoryBytes, nodes, pods } }: Fix): string {
   const mebibytes = Math.round(memoryBytes / 2 ** 20);
   const milliCores = Math.round(cpuCores * 1_000);
   const parts = [
@@ -170,7 +170,10 @@ export function costText({ cost: { cpuCores, memoryBytes, nodes } }: Fix): strin
     milliCores > 0 && `${milliCores % 1_000 === 0 ? milliCores / 1_000 : `${milliCores}m`} CPU`,
     mebibytes > 0 && `${mebibytes % 1_024 === 0 ? `${mebibytes / 1_024}Gi` : `${mebibytes}Mi`} of memory`,
   ].filter((part) => part !== false);
-  return parts.length === 0 ? "Needs no additional resources." : `Needs ${listText(parts)}.`;
+  if (parts.length > 0) return `Needs ${listText(parts)}.`;
+  return pods > 0
+    ? `Needs ${counted(pods, "more pod")}, without resource requests.`
+    : "Needs no additional resources.";
 }
 
 export function locationText({ file, line }: Pick<Location, "file"> & Partial<Location>): string {

@@ -1,7 +1,8 @@
 /** The text output of `seatrial check`. */
-import type { Finding, Severity } from "../../base/check/result.js";
+import type { Finding, Fix, Severity } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { RULES } from "../../base/check/rules.js";
+import { groupedBy } from "../../base/units/lists.js";
 import {
   type FindingGroup,
   groupFindings,
@@ -88,10 +89,31 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
 /** Says what `--fix` has changed. The result of the second check follows these lines. */
 export function editedLines(files: readonly string[], findings: readonly Finding[], width: number): Line[] {
   if (files.length === 0) return ["No file was edited, because no finding has a fix in the manifests.", ""];
-  const changes = findings.flatMap(({ fix }) =>
-    fix === undefined ? [] : [`${locationText(fix)}: ${fix.summary}. ${fix.caveat ?? ""}`],
+  const fixes = findings.flatMap(({ fix }) => fix ?? []);
+  const changes = new Set(fixes.map((fix) => `${locationText(fix)}: ${fix.summary}`));
+  return [
+    ...joinedSections([
+      listLines(
+        `Edited ${files.length > 2 ? `${files.length} files` : listText(files)}:`,
+        [...changes],
+        proseWidth(width),
+      ),
+      listLines("Check before you apply the changes:", caveatTexts(fixes), proseWidth(width), "warning"),
+    ]),
+    "",
+  ];
+}
+
+/** Returns each caveat once, with the places that it applies to unless it applies to every change. */
+function caveatTexts(fixes: readonly Fix[]): string[] {
+  const places = new Set(fixes.map(locationText));
+  const entries = fixes.flatMap((fix) =>
+    (fix.caveats ?? []).map((text) => ({ text, place: locationText(fix) })),
   );
-  return [...listLines(`Edited ${listText(files)}:`, [...new Set(changes)], proseWidth(width)), ""];
+  return [...groupedBy(entries, ({ text }) => text)].map(([text, own]) => {
+    const where = [...new Set(own.map(({ place }) => place))];
+    return where.length === places.size ? text : `${text} (${listText(where)})`;
+  });
 }
 
 function verdictLines(review: CheckReview, { width }: Layout): Line[] {

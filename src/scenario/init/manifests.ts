@@ -21,6 +21,10 @@ export interface FoundManifests extends Snapshot {
   readonly rejected: readonly string[];
   /** All errors of those files, and of paths that match no file. */
   readonly errors: readonly string[];
+  /** Whether files define an object differently, or a folder must be rendered before it can be read. */
+  readonly hasAlternatives: boolean;
+  /** The folders that were skipped because of their names, although they have YAML or JSON files. */
+  readonly ignoredFolders: readonly string[];
   /** Messages about Helm charts, kustomizations and objects that are not simulated. */
   readonly notes: readonly string[];
   /** The notes about what is not simulated although it may change the results, worded as errors. */
@@ -28,7 +32,7 @@ export interface FoundManifests extends Snapshot {
 }
 
 /** Folders that hold dependencies, test data or output instead of the project's own manifests. */
-const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)\//;
+export const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)\//;
 
 /**
  * Reads all files that the paths match. An invalid file is reported and left out, so that the others can
@@ -38,13 +42,19 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
   const notes = new Problems();
   const documents = new Map<string, readonly YamlDocument[]>();
   const rejected = new Map<string, readonly string[]>();
-  const paths = expandPaths(inputs, from, notes).filter((file) => !IGNORED_FOLDERS.test(file));
+  let hasConflicts = false;
+  const expanded = expandPaths(inputs, from, notes);
+  const paths = expanded.filter((file) => ignoredFolderOf(file, inputs) === undefined);
   const found = (snapshot: ReturnType<typeof readWithGroups>, problems: Problems): FoundManifests => ({
     ...snapshot,
     files: [...documents.keys()],
     documents: [...documents.values()].flat(),
     rejected: [...rejected.values()].flatMap((errors) => errors.slice(0, 1)),
     errors: [...errorsOf(notes), ...[...rejected.values()].flat()],
+    ignoredFolders: [...new Set(expanded.flatMap((file) => ignoredFolderOf(file, inputs) ?? []))],
+    hasAlternatives:
+      hasConflicts ||
+      notes.list().some(({ file, severity }) => severity === "error" && from.list(file) !== undefined),
     notes: [...notes.list(), ...problems.list()].map(formatProblem),
     unmodelled: problems
       .list()
@@ -64,10 +74,21 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
     const snapshot = readWithGroups([...documents.values()].flat(), problems);
     const conflicts = problems.list().filter(({ severity }) => severity === "error");
     if (conflicts.length === 0) return found(snapshot, problems);
+    hasConflicts = true;
     for (const problem of conflicts) {
       if (documents.delete(problem.file)) rejected.set(problem.file, [formatProblem(problem)]);
     }
   }
+}
+
+/** Returns the folder for which a file is skipped. A folder that the user named is never skipped. */
+function ignoredFolderOf(file: string, inputs: readonly string[]): string | undefined {
+  const named = inputs.reduce((longest, input) => {
+    const prefix = input.replaceAll("\\", "/").replace(/\/?[^/]*[*?].*$|\/+$/, "");
+    return `${file}/`.startsWith(`${prefix}/`) ? Math.max(longest, prefix.length) : longest;
+  }, 0);
+  const match = inputs.includes(file) ? null : IGNORED_FOLDERS.exec(file.slice(named));
+  return match === null ? undefined : file.slice(0, named + match.index + match[0].length - 1);
 }
 
 export function readWithGroups(

@@ -11,8 +11,9 @@ import { RULE_HELP } from "../../../src/base/check/rule-help.js";
 import { checkJunit } from "../../../src/report/check/junit.js";
 import { checkMarkdown } from "../../../src/report/check/markdown.js";
 import { checkSarif } from "../../../src/report/check/sarif.js";
+import { costText } from "../../../src/report/check/words.js";
 import { checkReport } from "../../../src/report/data/check.js";
-import { checkLines } from "../../../src/report/terminal/check.js";
+import { checkLines, editedLines } from "../../../src/report/terminal/check.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
 import { NO_CONFIG } from "../../../src/scenario/check/config.js";
 import { FIX, figures, finding, result } from "./results.js";
@@ -247,5 +248,24 @@ describe("the data of the report", () => {
       ["service/shop/frontend", "fails with shop/cart", undefined],
       ["service/shop/web", undefined, undefined],
     ]);
+  });
+});
+
+describe("the description of fixes", () => {
+  it("prints each caveat once after --fix, with its places unless it applies to all", () => {
+    const findings = [["Everywhere.", "Only here."], ["Everywhere."]].map((caveats, line) =>
+      finding("cart", { fix: { ...FIX, line: line + 1, caveats } }),
+    );
+    expect(editedLines([FIX.file], findings, 80).map(plainText).slice(-4)).toEqual([
+      "Check before you apply the changes:",
+      "  Everywhere.",
+      "  Only here. (k8s/cart.yaml:1)",
+      "",
+    ]);
+  });
+
+  it("does not call a replica without requests free", () => {
+    const cost = { cpuCores: 0, memoryBytes: 0, nodes: 0, pods: 1 };
+    expect(costText({ ...FIX, cost })).toBe("Needs 1 more pod, without resource requests.");
   });
 });

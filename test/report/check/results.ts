@@ -21,7 +21,7 @@ export const FIX: Fix = {
   resolves: true,
   figures: figures({ downSeconds: 0, degradedSeconds: 52, lowestSuccessRate: 0.5, failedRequests: 260 }),
   result: "50 % of requests fail for 52s",
-  cost: { cpuCores: 0.25, memoryBytes: 256 * 2 ** 20, nodes: 0 },
+  cost: { cpuCores: 0.25, memoryBytes: 256 * 2 ** 20, nodes: 0, pods: 1 },
   patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: cart }\nspec:\n  replicas: 2\n",
 };
 

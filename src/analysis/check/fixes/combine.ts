@@ -4,7 +4,7 @@
  */
 import type { Finding } from "../../../base/check/result.js";
 import type { Evaluate, Evaluation } from "./rounds.js";
-import { type Outcome, regressions } from "./search.js";
+import { type Outcome, seriousRegressions } from "./search.js";
 
 /** After this many assessments, a group that does harm is dropped as a whole instead of being halved again. */
 const ASSESSMENTS_MAX = 32;
@@ -31,7 +31,7 @@ export async function combine(
     const all = [...kept, ...group];
     const next = await evaluate(all.flatMap(({ state }) => state.changes));
     assessments += 1;
-    const harm = regressions(original.findings, next.findings)[0] ?? returnedFinding(all, next);
+    const harm = seriousRegressions(original.findings, next.findings)[0] ?? returnedFinding(all, next);
     if (harm === undefined) [evaluation, kept] = [next, all];
     else if (group.length === 1 || assessments >= ASSESSMENTS_MAX)
       for (const one of group) dropped.set(one, harm);

@@ -10,7 +10,7 @@ import { NO_HARM } from "../diagnosis/cluster.js";
 import { worstOfEachKind } from "../findings.js";
 import type { Assessment } from "../types.js";
 import { patchText } from "./kustomize.js";
-import { TREATMENTS } from "./remedies/table.js";
+import { treatmentOf } from "./remedies/table.js";
 import { editsOf } from "./rounds.js";
 import type { Change, Failure, Mitigation, Rejection, Solution, State } from "./search.js";
 import type { SpareNodes } from "./spare-nodes.js";
@@ -27,7 +27,7 @@ export function describeFix(
   const changes = after.changes.slice(before.changes.length);
   const edits = editsOf(changes);
   const { file, line } = edits.map((edit) => original.written.locate(edit)).find(Boolean) ?? finding;
-  const caveat = [rejected && rejectionText(rejected, finding), caveatOf(changes)].filter(Boolean).join(" ");
+  const caveats = [...(rejected ? [rejectionText(rejected, finding)] : []), ...caveatsOf(changes)];
   return {
     file,
     line,
@@ -35,7 +35,7 @@ export function describeFix(
     ...effectOn(finding, fixed),
     cost: costOf(changes, before, after),
     patch: patchText(original.written.changes(edits, editsOf(before.changes))),
-    ...(caveat !== "" && { caveat }),
+    ...(caveats.length > 0 && { caveats }),
     ...(alternative && { alternative: mitigationText(alternative, finding) }),
   };
 }
@@ -48,7 +48,7 @@ export function describeSpareNodes(finding: Finding, { perZone, evaluation }: Sp
     line: finding.line,
     summary: `${counted(perZone, "more node")}${where}, of the largest size there`,
     ...effectOn(finding, evaluation.assessment),
-    cost: { cpuCores: 0, memoryBytes: 0, nodes: perZone * zones.length },
+    cost: { cpuCores: 0, memoryBytes: 0, nodes: perZone * zones.length, pods: 0 },
     patch: "",
   };
 }
@@ -67,12 +67,12 @@ export function describeFailure(finding: Finding, failure: Failure, original: Ma
       rejected === undefined &&
       tried.length > 0 &&
       `${listText(tried, 2)} did not help.`,
-    obstacle ?? TREATMENTS[finding.rule].advice,
+    obstacle ?? treatmentOf(finding).advice,
     target?.manager !== undefined && `Make the change in the ${target.manager}, which manages these pods.`,
     target === undefined &&
       finding.workloads.length > 0 &&
       "The input has no controller of these pods to change.",
-    advice && `${mitigationText(advice, finding)} ${caveatOf(advice.changes)}`,
+    advice && [mitigationText(advice, finding), ...caveatsOf(advice.changes)].join(" "),
     finding.figures.untilRepair && finding.figures.downSeconds > 0 && isFailure && repairText(finding),
   ];
   return sentences.filter(Boolean).join(" ");
@@ -99,9 +99,9 @@ function withoutSuperseded(changes: readonly Change[]): Change[] {
   );
 }
 
-function caveatOf(changes: readonly Change[]): string {
+function caveatsOf(changes: readonly Change[]): string[] {
   const own = withoutSuperseded(changes).flatMap(({ caveat }) => caveat ?? []);
-  return [...new Set([...changes.flatMap(({ restartCaveat }) => restartCaveat ?? []), ...own])].join(" ");
+  return [...new Set([...changes.flatMap(({ restartCaveat }) => restartCaveat ?? []), ...own])];
 }
 
 function rejectionText({ changes, harm }: Rejection, finding: Finding): string {
@@ -159,9 +159,10 @@ function costOf(changes: readonly Change[], before: State, after: State): Fix["c
     [...new Set(changes.map(({ workload }) => workload))].reduce((sum, subject) => {
       const workload = manifests().target(subject)?.workload;
       if (workload === undefined) return sum;
-      const perPod = roundedAmount(podRequestsOf(workload.template.spec).effective, resource);
+      const perPod =
+        resource === "pods" ? 1 : roundedAmount(podRequestsOf(workload.template.spec).effective, resource);
       return sum + perPod * (workloadSize(workload) ?? 0);
     }, 0);
   const added = (resource: string): number => requested(after, resource) - requested(before, resource);
-  return { cpuCores: added("cpu") / 1000, memoryBytes: added("memory"), nodes: 0 };
+  return { cpuCores: added("cpu") / 1000, memoryBytes: added("memory"), nodes: 0, pods: added("pods") };
 }

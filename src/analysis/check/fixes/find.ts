@@ -70,7 +70,7 @@ export async function findFixes(
   const findings = assessment.findings.map((one) => (wanted.has(one) ? { ...one, ...answerTo(one) } : one));
   const edits = editsOf(fixed.changes);
   const summaries = findings.flatMap(({ fix, workloads: [workload = "cluster"] }) =>
-    fix?.patch ? [`${nameText(workload)}: ${fix.summary}.${fix.caveat ? ` ${fix.caveat}` : ""}`] : [],
+    fix?.patch ? [[`${nameText(workload)}: ${fix.summary}.`, ...(fix.caveats ?? [])].join(" ")] : [],
   );
   const files = kustomizeFiles(manifests.written.changes(edits), [...new Set(summaries)], options.out);
   return { findings, files, edits, fixed: fixed.assessment };

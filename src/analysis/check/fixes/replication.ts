@@ -2,14 +2,18 @@
  * Decides whether a workload can really run more pods. The simulation treats the pods of an unknown workload as
  * interchangeable, so it would "prove" that two unrelated copies of a database are highly available.
  */
+import { namePattern } from "../../../base/name-pattern.js";
 import { valueAt } from "../../../base/units/plain-data.js";
 import { ROLES } from "../../../cluster/applications/rules/model.js";
 import type { AccessMode } from "../../../kube/api/objects.js";
 import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
-import { workloadSize } from "../../../kube/rules/workload-kinds.js";
+import { Problems } from "../../../kube/read/problems.js";
+import { readYaml } from "../../../kube/read/yaml-reader.js";
+import { subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { detectApplications, type FoundApplication } from "../../../scenario/applications/detect.js";
 import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.js";
 import { workloadsOf } from "../../../scenario/applications/workloads.js";
+import { fullReference } from "../../../scenario/scalars.js";
 import type { Target } from "./targets.js";
 
 /** Images, by their last path segment, whose copies each keep their own data unless they are set up as a cluster. */
@@ -24,13 +28,13 @@ const DATA_STORES = new RegExp(
 );
 /** Stateless companions that are named after a data store. */
 const COMPANIONS =
-  /exporter|operator|proxy|bouncer|router|client|[-_](ui|api|admin|express|commander|dashboards?|adapter|reloader|injector|k8s)$/;
+  /exporter|operator|proxy|bouncer|pgpool|router|client|[-_](ui|api|admin|express|commander|dashboards?|adapter|reloader|injector|k8s)$/;
 /** The default ports of PostgreSQL, MySQL, SQL Server, MongoDB, Redis, AMQP, Kafka, ZooKeeper, Cassandra and memcached. */
 const DATA_PORTS: ReadonlySet<number> = new Set([
   5432, 3306, 1433, 27_017, 6379, 5672, 9092, 2181, 9042, 11_211,
 ]);
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
-const SINGLE_INSTANCE = /^(dex|external-dns)$/;
+const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;
 
 const DECLARE = `If its pods are interchangeable, annotate it with "${ANNOTATION_APPLICATION}: any".`;
 
@@ -43,7 +47,7 @@ export function whyNotScalable(target: Target): string | undefined {
   if (volume !== undefined) return volume;
   if (isOnlyArbiter(target))
     return "A MongoDB replica set should have only one arbiter. Replace it with a member that holds data.";
-  if (isDeclaredInterchangeable(target) || votersOf(target) !== undefined) return undefined;
+  if (isInterchangeable(target) || votersOf(target) !== undefined) return undefined;
   const singleton = whySingleton(target);
   if (singleton !== undefined || workload.kind !== "StatefulSet") return singleton;
   const bound = hasClaimTemplate(target) ? "Its volume is bound to one zone, and a" : "A";
@@ -52,7 +56,7 @@ export function whyNotScalable(target: Target): string | undefined {
 
 /** Returns why an old and a new pod must not run at the same time during a rollout, or undefined if they can. */
 export function whyNoOverlap(target: Target): string | undefined {
-  const isSingle = workloadSize(target.workload) === 1 && !isDeclaredInterchangeable(target);
+  const isSingle = workloadSize(target.workload) === 1 && !isInterchangeable(target);
   return whyVolumeIsExclusive(target) ?? (isSingle ? whySingleton(target) : undefined);
 }
 
@@ -72,6 +76,7 @@ export function whyVolumeIsExclusive(target: Target): string | undefined {
 
 /** Whether a replacement pod would start without data that the old one had. */
 export function holdsData(target: Target): boolean {
+  if (roleOf(target) === "proxy") return false;
   return dataStoreOf(target) !== undefined || target.workload.kind === "StatefulSet";
 }
 
@@ -82,7 +87,10 @@ export function restartCaveat(target: Target): string | undefined {
     hasClaimTemplate(target) ||
     whyVolumeIsExclusive(target) !== undefined ||
     workload.template.spec.volumes.some(({ claimName }) => claimName !== undefined);
-  return !isPersistent && workloadSize(workload) === 1 && dataStoreOf(target) !== undefined
+  return !isPersistent &&
+    workloadSize(workload) === 1 &&
+    dataStoreOf(target) !== undefined &&
+    holdsData(target)
     ? `Applying it replaces the pod of ${name}, whose data is not on a persistent volume and is lost.`
     : undefined;
 }
@@ -93,11 +101,10 @@ export function hasClaimTemplate({ workload }: Target): boolean {
 
 /** Returns the number of voting members if the workload belongs to a replicated application. */
 export function votersOf(target: Target): number | undefined {
-  const { workload } = target;
-  const size = workloadSize(workload) ?? 0;
+  if (isInterchangeable(target)) return undefined;
+  const size = workloadSize(target.workload) ?? 0;
   const members = applicationOf(target)?.members;
-  if (members === undefined)
-    return size > 1 && ANNOTATION_APPLICATION in workload.metadata.annotations ? size : undefined;
+  if (members === undefined) return size > 1 && declarationOf(target) !== undefined ? size : undefined;
   // A primary that has its replicas in another workload would become two primaries.
   if (size === 1 && members.some(({ role }) => role === "replica")) return undefined;
   return members.reduce((sum, one) => sum + (ROLES[one.role].votes ? one.workload.replicas : 0), 0);
@@ -117,11 +124,7 @@ export function applicationOf({
 
 /** A MongoDB replica set should have at most one arbiter. Sentinels have the same role, but any number can run. */
 function isOnlyArbiter(target: Target): boolean {
-  const { profile, members = [] } = applicationOf(target) ?? {};
-  return (
-    profile?.name === "mongodb" &&
-    members.some(({ workload, role }) => workload.object === target.workload && role === "arbiter")
-  );
+  return applicationOf(target)?.profile?.name === "mongodb" && roleOf(target) === "arbiter";
 }
 
 /** Whether the configuration lists the members by name, and lacks the last one of `replicas`. */
@@ -134,8 +137,30 @@ export function listsMembers({ workload, manifests }: Target, replicas: number):
   return names(1) && !names(replicas - 1);
 }
 
-function isDeclaredInterchangeable({ workload }: Target): boolean {
-  return workload.metadata.annotations[ANNOTATION_APPLICATION]?.trim() === "any";
+/** A proxy belongs to an application, but it neither votes nor holds data. */
+function isInterchangeable(target: Target): boolean {
+  return declarationOf(target)?.serves === "any" || roleOf(target) === "proxy";
+}
+
+function roleOf(target: Target): unknown {
+  const detected = applicationOf(target)?.members.find(({ workload }) => workload.object === target.workload);
+  return declarationOf(target)?.role ?? detected?.role;
+}
+
+/** Returns what the user says about the workload. A rule in seatrial.yaml overrides an annotation. */
+function declarationOf({ workload, manifests }: Target): { serves: unknown; role: unknown } | undefined {
+  const matches = (reference: string): boolean =>
+    namePattern(reference.includes("*") ? reference : fullReference(reference)).test(subjectOf(workload));
+  for (const { of, roles = {}, serves } of manifests.rules.toReversed()) {
+    const role = Object.entries(roles).findLast(([reference]) => matches(reference))?.[1];
+    if (role !== undefined || [of].flat().some(matches)) return { serves, role };
+  }
+  const text = workload.metadata.annotations[ANNOTATION_APPLICATION];
+  if (text === undefined) return undefined;
+  const data = readYaml(text, "", new Problems())[0]?.data;
+  return typeof data === "string"
+    ? { serves: data, role: undefined }
+    : { serves: valueAt(data, ["serves"]), role: valueAt(data, ["role"]) };
 }
 
 function whySingleton(target: Target): string | undefined {

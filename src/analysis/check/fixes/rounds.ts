@@ -4,6 +4,7 @@
  */
 import type { Finding } from "../../../base/check/result.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
+import type { ApplicationsInput } from "../../../scenario/schema/applications.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
 import { applyEdits, changesPods, type Edit } from "./edits.js";
 import type { Change, Outcome, Search, State } from "./search.js";
@@ -35,7 +36,7 @@ export function evaluator(input: CheckInput, original: Assessment, assess: Asses
       : await assess({ ...input, documents, settings }, [...rescheduled]);
     let manifests: Manifests | undefined;
     const read = (): Manifests => {
-      manifests ??= new Manifests(documents);
+      manifests ??= new Manifests(documents, settings.cluster.applications as ApplicationsInput | undefined);
       return manifests;
     };
     return { changes, assessment, findings: assessment.findings, manifests: read };

@@ -8,7 +8,7 @@ import { type Finding, SEVERITIES } from "../../../base/check/result.js";
 import { worsening } from "../baseline.js";
 import { changesPods } from "./edits.js";
 import type { ClusterTraits, Step } from "./remedies/remedy.js";
-import { type Candidate, TREATMENTS } from "./remedies/table.js";
+import { type Candidate, treatmentOf } from "./remedies/table.js";
 import { restartCaveat } from "./replication.js";
 import type { Manifests } from "./targets.js";
 
@@ -125,6 +125,24 @@ export function regressions(before: readonly Finding[], after: readonly Finding[
   });
 }
 
+/**
+ * Returns the regressions that rule a change out. An informational finding does not, if it is what remains of a more
+ * severe one: a rollout that drops a few requests is better than one that takes the Service down.
+ */
+export function seriousRegressions(before: readonly Finding[], after: readonly Finding[]): Finding[] {
+  const remaining = new Set(after.map(({ id }) => id));
+  const removed = before.filter(({ id, severity }) => severity !== "info" && !remaining.has(id));
+  const isRemainder = (finding: Finding): boolean =>
+    finding.severity === "info" &&
+    removed.some(
+      (old) =>
+        old.workloads[0] === finding.workloads[0] &&
+        old.trial.kind === finding.trial.kind &&
+        finding.figures.failedRequests < old.figures.failedRequests,
+    );
+  return regressions(before, after).filter((finding) => !isRemainder(finding));
+}
+
 export function isClearlyLower(before: Finding, after: Finding | undefined): boolean {
   if (after === undefined) return true;
   if (SEVERITIES.indexOf(after.severity) > SEVERITIES.indexOf(before.severity)) return true;
@@ -145,7 +163,7 @@ function* fixOne(
     extensions: EXTENSIONS_MAX,
     tried: new Set(),
   });
-  const { mitigation } = TREATMENTS[finding.rule];
+  const { mitigation } = treatmentOf(finding);
   // Next to a fix, the mitigation is only worth its simulation if the fix costs resources.
   const isWanted = mitigation !== undefined && (resolved === undefined || finding.rule === "single-replica");
   const [changes] = isWanted ? changesFor([mitigation], before, finding, cluster, noFailure()) : [];
@@ -178,7 +196,7 @@ function* resolve(
   attempt: Attempt,
 ): Search<State | undefined> {
   const { cluster, failure, extensions, tried } = attempt;
-  for (const candidate of TREATMENTS[finding.rule].candidates) {
+  for (const candidate of treatmentOf(finding).candidates) {
     for (const changes of changesFor(candidate, from, finding, cluster, failure)) {
       const identity = JSON.stringify(
         [...from.changes.slice(reference.changes.length), ...changes].map(({ edits }) => edits),
@@ -192,12 +210,13 @@ function* resolve(
       }
       const harms = regressions(reference.findings, state.findings);
       // If one of them has no remedy, it is useless to remove the others.
-      const harm = harms.find(({ rule }) => TREATMENTS[rule].candidates.length === 0) ?? harms[0];
+      const harm = harms.find((one) => treatmentOf(one).candidates.length === 0) ?? harms[0];
       if (harm === undefined) return state;
       const inner = { ...attempt, failure: noFailure(), extensions: extensions - 1 };
       const mayExtend = extensions > 0 && tried.size < SIMULATIONS_MAX;
       const extended = mayExtend ? yield* resolve(reference, state, harm, inner) : undefined;
       if (extended !== undefined && findingIn(extended, finding.id) === undefined) return extended;
+      if (seriousRegressions(reference.findings, state.findings).length === 0) return state;
       failure.harmful.push({ changes, harm: inner.failure.harmful[0]?.harm ?? harm });
     }
   }
@@ -212,7 +231,7 @@ function changesFor(
   cluster: ClusterTraits,
   { obstacles }: Failure,
 ): Change[][] {
-  const { changes: scope } = TREATMENTS[finding.rule];
+  const { changes: scope } = treatmentOf(finding);
   const workloads = scope === "affected" ? state.manifests().backendsOf(finding.affected) : finding.workloads;
   const perWorkload = workloads.flatMap((workload) => {
     const target = state.manifests().target(workload);

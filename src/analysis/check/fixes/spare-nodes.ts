@@ -1,6 +1,6 @@
 /** Finds how many more nodes remove a finding that no change to the manifests removes. */
 import type { Finding } from "../../../base/check/result.js";
-import { TREATMENTS } from "./remedies/table.js";
+import { treatmentOf } from "./remedies/table.js";
 import type { Evaluate, Evaluation } from "./rounds.js";
 import { regressions } from "./search.js";
 
@@ -19,13 +19,14 @@ export async function findSpareNodes(
   // Estimated nodes always have enough free capacity.
   if (!fixed.assessment.knowsNodes) return found;
   const evaluations = new Map<number, Evaluation>();
-  for (const { id, rule } of findings) {
+  for (const wanted of findings) {
+    const { id } = wanted;
     const helps = async (perZone: number): Promise<boolean> => {
       const evaluation = evaluations.get(perZone) ?? (await evaluate(fixed.changes, perZone));
       evaluations.set(perZone, evaluation);
       return evaluation.findings.every((finding) => finding.id !== id);
     };
-    const perZone = await fewest(helps, TREATMENTS[rule].spareNodesMax ?? 0);
+    const perZone = await fewest(helps, treatmentOf(wanted).spareNodesMax ?? 0);
     const evaluation = evaluations.get(perZone ?? 0);
     if (perZone !== undefined && evaluation && regressions(fixed.findings, evaluation.findings).length === 0)
       found.set(id, { perZone, evaluation });

@@ -15,6 +15,7 @@ import { groupOf } from "../../../kube/read/unmodelled.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { controllerOf } from "../../../kube/rules/snapshot/controllers.js";
 import { isWorkload, subjectOf, WORKLOAD_KINDS } from "../../../kube/rules/workload-kinds.js";
+import type { ApplicationsInput } from "../../../scenario/schema/applications.js";
 import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
 import { type FieldPaths, OPERATOR_PATHS, WORKLOAD_PATHS } from "./operator-fields.js";
 
@@ -38,10 +39,13 @@ export interface Target {
 export class Manifests {
   readonly written: WrittenObjects;
   readonly configuration = new PodConfiguration();
+  /** The serving rules of seatrial.yaml. */
+  readonly rules: NonNullable<ApplicationsInput["rules"]>;
   readonly #namespaces: ReadonlyMap<string, readonly KubernetesObject[]>;
   readonly #workloads: ReadonlyMap<string, WorkloadObject>;
 
-  constructor(documents: readonly YamlDocument[]) {
+  constructor(documents: readonly YamlDocument[], applications?: ApplicationsInput) {
+    this.rules = applications?.rules ?? [];
     this.written = new WrittenObjects(documents);
     // The check has already reported the problems of these documents, and finding their lines is slow.
     const unplaced = documents.map((one) => ({ ...one, positionOf: () => ({ line: 1, column: 1 }) }));

@@ -33,7 +33,7 @@ export function FixPanel({ finding: { id, why, fix, noFix }, canCompare, isAppli
             {fix.patch !== "" && <CopyButton text={fix.patch} label="Copy patch" />}
           </div>
           <p>
-            With the fix, {fix.result}. {costText(fix)} {fix.caveat}
+            With the fix, {fix.result}. {costText(fix)} {fix.caveats?.join(" ")}
           </p>
           {fix.patch !== "" && (
             <>

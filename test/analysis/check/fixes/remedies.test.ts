@@ -12,10 +12,12 @@ import {
 } from "../../../../src/analysis/check/fixes/remedies/pods.js";
 import type { Remedy } from "../../../../src/analysis/check/fixes/remedies/remedy.js";
 import { oddMembers, secondReplica } from "../../../../src/analysis/check/fixes/remedies/replicas.js";
+import { applicationOf, restartCaveat } from "../../../../src/analysis/check/fixes/replication.js";
 import { Manifests } from "../../../../src/analysis/check/fixes/targets.js";
 import { present } from "../../../../src/base/assert.js";
 import { Problems } from "../../../../src/kube/read/problems.js";
 import { readYaml } from "../../../../src/kube/read/yaml-reader.js";
+import type { ApplicationsInput } from "../../../../src/scenario/schema/applications.js";
 import { application, budget, claimSpec, document, type Parts, ZONE, zoneSpread } from "./applications.js";
 
 const DATA = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
@@ -36,6 +38,41 @@ function claim(mode?: string): string {
   return document("v1", "PersistentVolumeClaim", "data", claimSpec(mode));
 }
 
+describe("what the user and the profiles say about a workload", () => {
+  const cluster = { zones: ["a", "b", "c"], knowsNodes: true };
+  const targetOf = (text: string, subject: string, applications?: ApplicationsInput) =>
+    present(new Manifests(readYaml(text, "a.yaml", new Problems()), applications).target(subject), subject);
+
+  it("lets a rule of seatrial.yaml make a StatefulSet scalable", () => {
+    const text = application("a", { kind: "StatefulSet" });
+    const scaled = (of: string) =>
+      secondReplica(targetOf(text, STATEFUL, { rules: [{ of, serves: "any" }] }), cluster);
+    expect(scaled("statefulset/a")).toMatchObject({ summary: "replicas 1 -> 2" });
+    expect(scaled("statefulset/*/*")).toMatchObject({ summary: "replicas 1 -> 2" });
+    expect(scaled("statefulset/b")).toHaveProperty("obstacle");
+  });
+
+  it("reads the long form of the annotation", () => {
+    const annotations = { "seatrial.dev/application": "{ serves: any }" };
+    const target = targetOf(application("a", { kind: "StatefulSet", annotations }), STATEFUL);
+    expect(secondReplica(target, cluster)).toMatchObject({ summary: "replicas 1 -> 2" });
+  });
+
+  it("does not treat a database's proxy as a member or a data store", () => {
+    const ports = [{ containerPort: 5432 }];
+    const text =
+      application("db", {
+        kind: "StatefulSet",
+        spec: { replicas: 3 },
+        container: { image: "bitnami/postgresql-repmgr:17" },
+      }) + application("a", { container: { image: "bitnami/pgpool:4", ports } });
+    const target = targetOf(text, "deployment/default/a");
+    expect(applicationOf(target)?.members).toHaveLength(2);
+    expect(secondReplica(target, cluster)).toMatchObject({ caveat: expect.stringMatching(/^Two pods/) });
+    expect(restartCaveat(target)).toBeUndefined();
+  });
+});
+
 describe("more replicas", () => {
   it.each<[string, Parts, string]>([
     ["a claim that is not in the input", { pod: DATA }, "claim data is bound to one zone"],
@@ -46,6 +83,7 @@ describe("more replicas", () => {
       { container: { image: "shop/orders-db@sha256:00" } },
       "image orders-db",
     ],
+    ["an operator without leader election", { container: { image: "prometheus-operator:v1" } }, "coordinate"],
     ["the port of a database", { container: { ports: [{ containerPort: 5432 }] } }, "port 5432"],
   ])("are refused for %s", (_, parts, reason) => {
     expect(apply(secondReplica, application("a", parts))).toContain(reason);

@@ -1,6 +1,7 @@
 /** Tests the search against a scripted assessment, whose rules are simple enough to know the right answer. */
 import { describe, expect, it } from "vitest";
 import { type FixOptions, findFixes } from "../../../../src/analysis/check/fixes/find.js";
+import { treatmentOf } from "../../../../src/analysis/check/fixes/remedies/table.js";
 import type { Assess } from "../../../../src/analysis/check/types.js";
 import type { Finding } from "../../../../src/base/check/result.js";
 import type { RuleName } from "../../../../src/base/check/rules.js";
@@ -46,7 +47,12 @@ function scriptedFindings(deployments: readonly Deployment[], podsMax: number): 
   return pods > podsMax ? [...own, finding("insufficient-capacity")] : own;
 }
 
-async function search(text: string, podsMax = Number.POSITIVE_INFINITY, skip?: FixOptions["skip"]) {
+async function search(
+  text: string,
+  podsMax = Number.POSITIVE_INFINITY,
+  skip?: FixOptions["skip"],
+  script = scriptedFindings,
+) {
   let assessments = -1;
   const assess: Assess = async ({ documents, settings }) => {
     assessments += 1;
@@ -54,7 +60,7 @@ async function search(text: string, podsMax = Number.POSITIVE_INFINITY, skip?: F
       (object) => object.kind === "Deployment",
     );
     return {
-      findings: scriptedFindings(deployments, podsMax + ZONES.length * (settings.spareNodesPerZone ?? 0)),
+      findings: script(deployments, podsMax + ZONES.length * (settings.spareNodesPerZone ?? 0)),
       trials: { zoneOutage: 3, zonePartition: 0, nodeFailure: 0, drain: 0, rollout: 0 },
       ...{ name: "app", services: [], unchecked: [], runs: 0, assumptions: [], outcomes: new Map() },
       ...{ zones: ZONES, knowsNodes: true, nodeGroups: [], replayFiles: () => [] },
@@ -77,7 +83,7 @@ describe("the search for fixes", () => {
     expect(findings[0]?.fix).toMatchObject({
       summary: "replicas 1 -> 2, spread over zones (DoNotSchedule)",
       resolves: true,
-      cost: { cpuCores: 0.25, memoryBytes: 256 * 2 ** 20, nodes: 0 },
+      cost: { cpuCores: 0.25, memoryBytes: 256 * 2 ** 20, nodes: 0, pods: 1 },
       file: "app.yaml",
       line: 7,
     });
@@ -92,7 +98,7 @@ describe("the search for fixes", () => {
   it("drops and reports the fixes that do harm only together with the others", async () => {
     const { findings, edits } = await search(applications(4), 6);
     expect(findings.map(({ fix }) => fix?.resolves)).toEqual([true, true, false, false]);
-    expect(findings[3]?.fix?.caveat).toMatch(
+    expect(findings[3]?.fix?.caveats?.[0]).toMatch(
       /"replicas 1 -> 2.*" is not offered, because then cluster has insufficient/,
     );
     expect(edits.filter((edit) => "path" in edit && edit.path[1] === "replicas")).toHaveLength(2);
@@ -109,6 +115,32 @@ describe("the search for fixes", () => {
       /image redis.*tolerationSeconds 300 -> 30, it is down for 1m.*data is lost/,
     );
     expect(edits).toEqual([]);
+  });
+
+  it.each([
+    ["offers", 50, true],
+    ["refuses", 5000, undefined],
+  ])("%s a fix that leaves an informational finding with %i failed requests", async (_, failedRequests, resolves) => {
+    const outage = finding("rollout-outage", "a");
+    const drops = finding("missing-prestop", "a", 0);
+    const remainder: Finding = { ...drops, severity: "info", figures: { ...drops.figures, failedRequests } };
+    const text = application("a", { spec: { strategy: { rollingUpdate: { maxUnavailable: 1 } } } });
+    const { findings } = await search(text, undefined, undefined, ([deployment]) =>
+      deployment?.strategy.type === "RollingUpdate" &&
+      Object.values(deployment.strategy.maxUnavailable).includes(1)
+        ? [outage]
+        : [remainder],
+    );
+    expect(findings[0]?.fix?.resolves).toBe(resolves);
+  });
+
+  it("tries no nodes or placement rules for pods that a quota rejects", () => {
+    const object = "resourcequota/default/q";
+    expect(treatmentOf({ rule: "pods-pending", object })).toEqual({
+      candidates: [],
+      advice: expect.stringContaining("Raise the ResourceQuota"),
+    });
+    expect(treatmentOf({ rule: "rollout-stuck", object }).spareNodesMax).toBeUndefined();
   });
 
   it("leaves an accepted finding alone", async () => {

@@ -64,7 +64,8 @@ export const readinessProbe: Remedy = (target) => {
     return {
       summary: `a readinessProbe on port ${port}`,
       edits: setMembers(source, [...paths.pod, "containers", index], { readinessProbe: probe }),
-      caveat: `The probe only checks that port ${port} is open. Use a health endpoint if the application listens before it can answer.`,
+      caveat:
+        "The probe only checks that the port is open. Use a health endpoint if the application listens before it can answer.",
     };
   }
   return undefined;

@@ -60,7 +60,7 @@ function caveatOf(
   if (current > 1 || (manager !== undefined && paths.pod === undefined)) return undefined;
   if (workload.kind === "Deployment" && workload.strategy.type === "Recreate")
     return `The strategy Recreate suggests that two pods of ${name} must not run at once. Make sure that they can.`;
-  return `Two pods of ${name} must be able to run at once: no sessions or data in one pod only, and leader election for work that must happen once.`;
+  return "Two pods must be able to run at once: no sessions or data in one pod only, and leader election for work that must happen once.";
 }
 
 /** An autoscaler owns the number of replicas, and would undo a change to the workload. */

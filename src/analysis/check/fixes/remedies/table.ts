@@ -1,4 +1,5 @@
 /** The remedies for each rule, from the smallest change to the largest. */
+import type { Finding } from "../../../../base/check/result.js";
 import type { RuleName } from "../../../../base/check/rules.js";
 import { oneAtATime, recreate, replaceOne, replaceOneWithoutSurge, surgeFirst } from "./disruptions.js";
 import {
@@ -48,7 +49,23 @@ const ANY_OUTAGE: readonly Candidate[] = [
   [shorterTolerations],
 ];
 
-export const TREATMENTS: Readonly<Record<RuleName, Treatment>> = {
+/** A quota counts pods and their requests, so neither other placement rules nor more nodes get a pod past it. */
+const OVER_QUOTA: Partial<Record<RuleName, Treatment>> = {
+  "pods-pending": {
+    candidates: [],
+    advice: "Raise the ResourceQuota, or lower the replicas or the requests in its namespace.",
+  },
+  "rollout-stuck": {
+    candidates: [[recreate], [replaceOne], [replaceOneWithoutSurge]],
+    advice: "Raise the ResourceQuota until it admits all replicas and one more pod.",
+  },
+};
+
+export function treatmentOf({ rule, object }: Pick<Finding, "rule" | "object">): Treatment {
+  return (object?.startsWith("resourcequota/") === true ? OVER_QUOTA[rule] : undefined) ?? TREATMENTS[rule];
+}
+
+const TREATMENTS: Readonly<Record<RuleName, Treatment>> = {
   "single-replica": {
     candidates: MORE_REPLICAS,
     mitigation: shorterTolerations,

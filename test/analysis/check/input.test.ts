@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import { readCheckInput } from "../../../src/analysis/check/input.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { application } from "./fixes/applications.js";
+
+function read(paths: readonly string[], files: Readonly<Record<string, string>>) {
+  const from = withTexts(
+    NO_FILES,
+    "",
+    Object.entries(files).map(([path, text]) => ({ path, text })),
+  );
+  const warnings: string[] = [];
+  const settings = { cluster: {}, objectives: [] };
+  const { documents } = readCheckInput(paths, from, {
+    name: "test",
+    settings,
+    warn: (line) => warnings.push(line),
+  });
+  return { files: [...new Set(documents.map(({ file }) => file))], warnings };
+}
+
+describe("the input of a check", () => {
+  it("lists the parts of a repository that can be checked if it has several versions of an application", () => {
+    const files = {
+      "chart/Chart.yaml": "name: a",
+      "deploy/all.yaml": application("a", { spec: { replicas: 3 } }),
+      "deploy/base/a.yaml": application("a"),
+      "deploy/base/b.yaml": application("b"),
+      "deploy/prod/kustomization.yaml": "patches: [{ path: a.yaml }]",
+      "docs/data.yaml": "a: 1",
+    };
+    expect(() => read([], files)).toThrow(/by itself:\n {2}deploy\/all.yaml\n {2}deploy\/base$/);
+  });
+
+  it("does not suggest leaving an invalid manifest out", () => {
+    const files = { "a/a.yaml": application("a"), "b/b.yaml": application("b", { spec: { replicas: "x" } }) };
+    expect(() => read([], files)).toThrow(/^b\/b.yaml[^\n]*$/);
+  });
+
+  const files = {
+    "k8s/a.yaml": application("a"),
+    "k8s/vendor/b.yaml": application("b"),
+    "results/run/c.yaml": application("c"),
+  };
+
+  it("warns about a folder that it skips, unless that holds its own results", () => {
+    expect(read([], files)).toEqual({
+      files: ["k8s/a.yaml"],
+      warnings: [expect.stringMatching(/^k8s\/vendor: warning: skipped/)],
+    });
+  });
+
+  it.each([
+    "k8s/vendor",
+    "k8s/vendor/",
+    "k8s/vendor/b.yaml",
+    "k8s/vendor/*.yaml",
+  ])("reads %s if it is named", (path) => {
+    expect(read(["k8s", path], files)).toEqual({ files: ["k8s/a.yaml", "k8s/vendor/b.yaml"], warnings: [] });
+  });
+});
