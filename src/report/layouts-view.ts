@@ -12,6 +12,8 @@ export interface CommitLatency {
 
 export interface LayoutSketch {
   readonly sites: readonly { readonly name: string; readonly centres: readonly SketchCentre[] }[];
+  /** How each application with a primary replicates its writes. The shards of older versions have none. */
+  readonly replication?: readonly { readonly of: string; readonly pods: number; readonly mode: string }[];
 }
 
 export interface SketchCentre {

@@ -281,6 +281,17 @@ describe("the summary of a comparison", () => {
     expect(
       compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { objectives: [missed] }).verdict.headline,
     ).toMatch(/^packing has the lowest node cost: .*, but misses an objective\.$/);
+    const objectives = [missed, { ...missed, policy: "default", met: true, missedRuns: 0 }];
+    expect(compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { objectives }).verdict.headline).toMatch(
+      /^Only default meets every objective, although packing has the lowest node cost: /,
+    );
+  });
+
+  it("gives the number of runs if a few runs cannot separate means that are far apart", () => {
+    const declaredMetrics = [{ metric: "cost", of: "cluster" }];
+    expect(compared({ default: [10, 30], packing: [2, 3] }, { declaredMetrics }).verdict.text).toContain(
+      "With only 2 runs, the 2 policies show no significant difference in node cost (2.5 to 20). packing has the best mean",
+    );
   });
 
   it("names the policy that needs fewer nodes in every run, even if the runs are too few for significance", () => {

@@ -5,6 +5,7 @@ import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { timelineOf } from "../../src/report/data/timeline.js";
+import { earlyActivity } from "../../src/report/data/timeline-activity.js";
 import { lanesCsv, seriesCsv } from "../../src/report/data/timeline-csv.js";
 import { downsampled, entryAt, lineOf } from "../../src/report/data/timeline-lines.js";
 import { groupedMarks } from "../../src/report/data/timeline-replay.js";
@@ -243,6 +244,18 @@ describe("the timeline's CSV files", () => {
 });
 
 describe("the timeline's axes", () => {
+  it("open on the start of a run only if nothing changes in its last three quarters", () => {
+    const rangeOf = (lastChange: number) =>
+      earlyActivity(
+        timeline([run(0, { [CART]: Array.from({ length: 101 }, (_, at) => Number(at >= lastChange)) })]),
+      );
+    expect([0, 11, 40].map(rangeOf)).toEqual([undefined, { from: 1, to: 16 }, undefined]);
+  });
+
+  it("show a tiny success rate without an exponent", () => {
+    expect([2.76e-13, 0].map((value) => seriesValueText(value, "share"))).toEqual(["< 0.001 %", "0 %"]);
+  });
+
   const extent = { from: 0, to: 100 };
 
   it("zooms around a fixed time, and stays within the run", () => {

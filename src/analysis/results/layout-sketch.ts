@@ -1,8 +1,10 @@
 /** Describes where a layout has its nodes, its etcd members and the copies of its data. */
+import { durationText } from "../../base/units/duration-text.js";
+import type { ReplicationModel } from "../../cluster/applications/rules/model.js";
 import type { Model } from "../../cluster/model.js";
 import { centreAt } from "../../cluster/network/rules/locations.js";
 import type { LayoutSketch, SketchCentre } from "../../report/layouts-view.js";
-import { nameText } from "../../report/words.js";
+import { countText, nameText } from "../../report/words.js";
 import type { Centre } from "../../topology/topology.js";
 
 export function sketchOf(model: Model): LayoutSketch {
@@ -12,7 +14,20 @@ export function sketchOf(model: Model): LayoutSketch {
       name,
       centres: centres.filter(({ site }) => site === id).map((centre) => centreSketch(model, centre)),
     })),
+    replication: (model.applications ?? [])
+      .filter(({ serves }) => serves === "primary")
+      .map(({ name, members, replication }) => ({
+        of: name,
+        pods: members.reduce((sum, { replicas }) => sum + replicas, 0),
+        mode: modeText(replication),
+      })),
   };
+}
+
+function modeText({ confirmations, timeoutUs }: ReplicationModel): string {
+  if (confirmations === 0) return "asynchronous";
+  const replicas = confirmations === "majority" ? "a majority" : countText(confirmations, "replica");
+  return `waits ${timeoutUs === Infinity ? "" : `up to ${durationText(timeoutUs)} `}for ${replicas}`;
 }
 
 function centreSketch(model: Model, { id, name }: Centre): SketchCentre {

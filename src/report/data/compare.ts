@@ -3,6 +3,7 @@ import type { Ranking } from "../../base/metrics/ranking.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { ReportInput } from "../report-input.js";
+import { isMissed } from "../summary/objectives.js";
 import { showsDifference } from "../summary/ranking-text.js";
 import { closeAmountText, metricTitle } from "../summary/spread.js";
 import { summaryOf } from "../summary/summary.js";
@@ -145,12 +146,18 @@ function mainCharts(
   ];
 }
 
-function sourceOf({ summary, objectives }: ReportInput, ranking: Ranking): RankingSource {
+function sourceOf(
+  { summary, objectives, warmUpUs, horizonUs }: ReportInput,
+  ranking: Ranking,
+): RankingSource {
   const rows = summary.filter(({ metric, of }) => metric === ranking.metric && of === ranking.of);
   return {
     ranking,
     rowOf: (name) => rows.find(({ policy }) => policy === name),
     limit: limitFor(ranking, objectives),
+    failing: objectives.filter(isMissed).map(({ policy }) => policy),
+    unitNote:
+      ranking.metric === "cost" ? `price × node-hours in ${durationText(horizonUs - warmUpUs)}` : undefined,
   };
 }
 

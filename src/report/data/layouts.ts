@@ -85,6 +85,9 @@ function matrixOf(
   noteOf: (name: string) => string,
 ): HeatMapData {
   const applications = applicationLatencies(view);
+  const replicated = [
+    ...new Set(view.layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of)),
+  ];
   const time =
     view.replications === 1
       ? "The time in one run"
@@ -99,7 +102,12 @@ function matrixOf(
       down: "does not recover",
       unknown: "no run finished",
     },
-    columns: [...failures, LATENCY_HEADER, ...applications.map(({ header }) => header)],
+    columns: [
+      ...failures,
+      LATENCY_HEADER,
+      ...applications.map(({ header }) => header),
+      ...replicated.map((of) => `${of.split("/").at(-1)} replication`),
+    ],
     rows: view.layouts.map((layout, index) => ({
       name: layout.name,
       note: noteOf(layout.name),
@@ -113,9 +121,15 @@ function matrixOf(
           ),
         },
         ...applications.map(({ texts }) => ({ text: texts[index] ?? "" })),
+        ...replicated.map((of) => replicationCell(layout, of)),
       ],
     })),
   };
+}
+
+function replicationCell({ sketch }: LayoutView, application: string): HeatCell | null {
+  const own = sketch?.replication?.find(({ of }) => of === application);
+  return own === undefined ? null : { text: countText(own.pods, "pod"), note: own.mode };
 }
 
 function resultOf({ cells }: LayoutView, failure: string): ReportInput | undefined {

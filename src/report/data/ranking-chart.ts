@@ -3,7 +3,7 @@ import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import type { MetricSummary } from "../report-input.js";
 import { showsDifference } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
-import { listText } from "../words.js";
+import { capitalised, listText } from "../words.js";
 import { differenceText, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
 import type { AnyChart, Estimate, Limit } from "./chart-types.js";
 import { betterOf, estimateOf, outcomeOf } from "./estimate.js";
@@ -14,18 +14,23 @@ export interface RankingSource {
   readonly ranking: Ranking;
   readonly rowOf: (name: string) => MetricSummary | undefined;
   readonly limit?: Limit | undefined;
+  /** The candidates that miss an objective, whichever metric it is about. */
+  readonly failing?: readonly string[];
+  /** Explains a unit that the values do not show. */
+  readonly unitNote?: string | undefined;
 }
 
 const ROWS_MAX = 16;
 
 /** `rowTitle` says what is ranked, such as "policy". Of many candidates, the best ones and the baseline are shown. */
-export function rankingChart({ ranking, rowOf, limit }: RankingSource, rowTitle: string): AnyChart {
+export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource, rowTitle: string): AnyChart {
   const { label, of, unit, rows } = ranking;
   const shown = rows.filter(({ isBaseline }, rank) => rank < ROWS_MAX || isBaseline);
   const isRated = betterOf(ranking.metric) !== "neither";
   const runs = Math.max(...rows.map((row) => row.runs));
   const isLimitDrawn = limit !== undefined && isNear(limit, rows);
   const notes = [
+    ...(unitNote === undefined ? [] : [`${capitalised(unitNote)}.`]),
     isRated ? `${ranking.better === "lower" ? "Lower" : "Higher"} is better.` : "The highest comes first.",
     runs > 1 ? `Mean and 95 % interval of ${runs} runs; small dots are runs.` : "One run each.",
     ...(rows.some(isBehind) ? ["Blue marks the best and its ties."] : []),
@@ -81,7 +86,7 @@ function isBehind({ isBehindBest, isAlwaysBehind }: RankedRow): boolean {
   return isBehindBest || isAlwaysBehind === true;
 }
 
-function bestNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
+function bestNumber({ ranking, rowOf, failing = [], unitNote }: RankingSource): LargeNumber[] {
   const [best] = ranking.rows;
   if (best === undefined || best.runs === 0) return [];
   const estimate = estimateOf(rowOf(best.name));
@@ -96,14 +101,20 @@ function bestNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
     {
       label: metricTitle(ranking.label, ranking.of),
       value,
-      notes: [...(ranking.rows.length > 1 ? [owner] : []), ...meanNotes(estimate, ranking)],
+      notes: [
+        ...(ranking.rows.length > 1 ? [owner] : []),
+        ...(equal.every(({ name }) => failing.includes(name))
+          ? ["misses an objective"]
+          : meanNotes(estimate, ranking)),
+        ...(unitNote === undefined ? [] : [unitNote]),
+      ],
       ...(best.mean === null && { health: "down" }),
     },
   ];
 }
 
 /** Contrasts the best candidate with the baseline. If the baseline is the best, it shows how far the last is behind. */
-function contrastNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
+function contrastNumber({ ranking, rowOf, failing = [] }: RankingSource): LargeNumber[] {
   const { rows, metric } = ranking;
   const baseline = rows.find(({ isBaseline }) => isBaseline);
   if (baseline === undefined || rows.length < 2 || rows[0]?.mean == null) return [];
@@ -130,7 +141,7 @@ function contrastNumber({ ranking, rowOf }: RankingSource): LargeNumber[] {
       label: `${other === rows[0] ? "Against" : `${shortName(other.name)} against`} ${shortName(baseline.name)}`,
       value,
       notes: [`${interval === undefined ? "" : `± ${interval}, `}${significanceText(difference)}`],
-      ...(outcome === "better" && { health: "ok" }),
+      ...(outcome === "better" && !failing.includes(other.name) && { health: "ok" }),
     },
   ];
 }

@@ -100,7 +100,8 @@ function titleOf(
   { metric, of, label }: KeyNumber,
   input: ReportInput,
 ): Pick<LargeNumber, "label" | "subject"> {
-  if (metric === "cost") return { label, subject: `over ${durationText(input.horizonUs - input.warmUpUs)}` };
+  if (metric === "cost")
+    return { label, subject: `price × node-hours in ${durationText(input.horizonUs - input.warmUpUs)}` };
   const suffix = ` of ${nameText(of)}`;
   const title = label.endsWith(suffix)
     ? { label: label.slice(0, -suffix.length), subject: nameText(of) }

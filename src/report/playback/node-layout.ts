@@ -15,7 +15,7 @@ export interface Point {
   readonly y: number;
 }
 
-const STEP_MAX = 72;
+const STEP_MAX = 96;
 /** A smaller node shows only its state and its fill, and not its pods. */
 export const DETAILED_SIZE_MIN = 22;
 
@@ -56,7 +56,7 @@ export interface NodeInterior {
 
 export const BAR_STEP = 4;
 const POD_STEP_MIN = 3;
-const POD_STEP_MAX = 12;
+const POD_STEP_MAX = 16;
 
 export function nodeInterior(size: number, resources: number, mostPods: number): NodeInterior {
   const padding = size >= 40 ? 4 : 3;

@@ -221,9 +221,12 @@ export function jobCounts(results: PolicyResults): { text: string; areAllComplet
   });
   const range = (values: readonly number[]): string =>
     [...new Set([Math.min(...values), Math.max(...values)])].join(" to ");
+  const totals = counts.map(({ created }) => created);
+  const total = `${new Set(totals).size > 1 ? "up to " : ""}${Math.max(...totals)}`;
+  const areAllComplete = counts.every(({ created, completed }) => created === completed);
   return {
-    text: `${range(counts.map(({ completed }) => completed))} of ${range(counts.map(({ created }) => created))}`,
-    areAllComplete: counts.every(({ created, completed }) => created === completed),
+    text: `${range(counts.map(({ completed }) => completed))} of ${areAllComplete ? range(totals) : total}`,
+    areAllComplete,
   };
 }
 

@@ -39,20 +39,40 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
     const lead = `${nameText(ranking.of)} recovers in every run only with ${namesText(measured)}, after ${range}.`;
     return [lead, `${capitalised(unfinished)}.`];
   }
+  const bestMean = isFirst ? bestMeanSentences(measured, unit) : [];
   if (unfinished !== "")
     return [
       `The ${lowerCased(title)} is ${range} with ${namesText(measured)}.`,
+      ...bestMean,
       `${capitalised(unfinished)}.`,
     ];
   if (measured.every(({ runs }) => runs < 2))
     return [`One run cannot show whether the ${noun} differ in ${lowerCased(title)} (${range}).`];
-  const isAhead = meansText(measured.slice(0, 2), unit) !== meansText([best], unit);
+  // Without the number of runs, a reader would take means that are far apart to be equivalent.
+  const opening =
+    best.runs <= FEW_RUNS && areFarApart(measured, unit) ? `With only ${best.runs} runs, the` : "The";
   return [
-    `The ${rows.length} ${noun} show no significant difference in ${lowerCased(title)} (${range}).`,
-    ...(isAhead && isFirst
-      ? [`${best.name} has the best mean, which ${best.runs} runs cannot confirm.`]
-      : []),
+    `${opening} ${measured.length} ${noun} show no significant difference in ${lowerCased(title)} (${range}).`,
+    ...bestMean,
   ];
+}
+
+const FEW_RUNS = 5;
+
+/** Whether the means differ by two percentage points, or for other units by half of the smallest. */
+function areFarApart(rows: readonly RankedRow[], unit: string): boolean {
+  const means = rows.map(({ mean }) => mean ?? 0);
+  const [low, high] = [Math.min(...means), Math.max(...means)];
+  return high - low > (unit === "share" ? 0.02 : low / 2);
+}
+
+/** Names the candidates with the best mean, unless all means read the same. */
+function bestMeanSentences(measured: readonly RankedRow[], unit: string): string[] {
+  const leaders = measured.filter((row) => meansText([row], unit) === meansText(measured.slice(0, 1), unit));
+  const runs = leaders[0]?.runs ?? 0;
+  if (leaders.length === measured.length || runs < 2) return [];
+  const verb = leaders.length === 1 ? "has" : "have";
+  return [`${namesText(leaders)} ${verb} the best mean, which ${runs} runs cannot confirm.`];
 }
 
 /** Contrasts the best candidate with the baseline, or else with the worst, and names those that may be as good. */

@@ -59,13 +59,19 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
 const NOTHING_FINISHED = { sentences: ["No run finished."], baseline: "" };
 const MISSED_OBJECTIVE = "Objective";
 
-/** A headline must not praise a policy that misses an objective without saying so. */
+/** If the best policy misses an objective, the headline leads with the policies that meet them all. */
 function withLeadersMiss(
   [headline = "", ...others]: readonly string[],
   { objectives }: ReportInput,
 ): string[] {
   const misses = objectives.some((one) => isMissed(one) && headline.startsWith(`${one.policy} has the `));
-  return [misses ? `${headline.slice(0, -1)}, but misses an objective.` : headline, ...others];
+  if (!misses) return [headline, ...others];
+  const passing = [...groupedBy(objectives, ({ policy }) => policy)]
+    .filter(([, own]) => own.every(({ met, judged }) => met && judged !== false))
+    .map(([policy]) => policy);
+  if (passing.length === 0) return [`${headline.slice(0, -1)}, but misses an objective.`, ...others];
+  const verb = passing.length === 1 ? "meets" : "meet";
+  return [`Only ${listText(passing)} ${verb} every objective, although ${headline}`, ...others];
 }
 
 function incidentText(input: ReportInput, results: PolicyResults): string {
@@ -138,7 +144,7 @@ function isolationSentences(policies: readonly PolicyHarm[]): string[] {
   const rest = others.map((same) => `${held(same)} with ${names(same)}`).join("; ");
   return [
     `${held(best)} of ${total} required isolation rules held in every run with ${names(best)}.`,
-    ...(broken.length === 0 ? [] : [`With ${best[0]?.policy}, ${listText(broken, 4)} did not.`]),
+    ...(broken.length === 0 ? [] : [`Broken with ${best[0]?.policy}: ${listText(broken, 4)}.`]),
     ...(rest === "" ? [] : [`Fewer held with the other policies: ${rest}.`]),
   ];
 }

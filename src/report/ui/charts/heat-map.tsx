@@ -17,7 +17,7 @@ interface HeatMapProps {
   readonly selected?: CellIndex | undefined;
   /** If it is given, the coloured cells are buttons. */
   readonly onSelect?: (cell: CellIndex) => void;
-  /** A picture between each row's name and its cells. */
+  /** A picture between each row's name and its cells, if there is space for it. */
   readonly picture?: {
     readonly title: string;
     readonly width: number;
@@ -44,7 +44,7 @@ function Drawing({
   data,
   selected,
   onSelect,
-  picture,
+  picture: offered,
   available,
 }: HeatMapProps & { readonly available: number }) {
   const { rowTitle, columns, rows, states } = data;
@@ -55,6 +55,9 @@ function Drawing({
       0.4 * available,
       widestText([rowTitle, ...rows.flatMap(({ name, note = "" }) => [name, note])], 13, 600),
     ) + 14;
+  // On a phone, the picture would push all results out of view.
+  const picture =
+    offered && nameWidth + offered.width + 2 * CELL_WIDTH_MIN <= available ? offered : undefined;
   const left = nameWidth + (picture ? picture.width + 10 : 0);
   const cellWidth = Math.max(CELL_WIDTH_MIN, (available - left) / columns.length);
   const width = Math.floor(left + columns.length * cellWidth);

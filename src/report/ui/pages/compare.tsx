@@ -69,11 +69,9 @@ function AllPolicies({ policies }: { readonly policies: readonly Policy[] }) {
     return first && joinedTimeline(first, others);
   }, [policies]);
   if (timeline === undefined || timeline.series.length === 0) return null;
+  const note = `The events and stages below the chart are those of a run with ${policies[0]?.name}.`;
   return (
-    <Card
-      title="Over time"
-      note={`The events and stages below the chart are those of a run with ${policies[0]?.name}.`}
-    >
+    <Card title="Over time" note={timeline.lanes.length + timeline.marks.length > 0 ? note : undefined}>
       <Timeline data={timeline} showsAllPolicies />
     </Card>
   );

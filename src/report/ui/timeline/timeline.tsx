@@ -3,6 +3,7 @@ import "./timeline.css";
 import { useMemo, useState } from "preact/hooks";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
+import { earlyActivity } from "../../data/timeline-activity.js";
 import { lanesCsv, seriesCsv } from "../../data/timeline-csv.js";
 import type { Lane, RunId, RunTimeline, Series, TimelineData, TimeRange } from "../../data/timeline-types.js";
 import { Button, Select, Tooltip } from "../common/controls.js";
@@ -99,8 +100,9 @@ export function Timeline(props: TimelineProps) {
 }
 
 /** The warm-up is left out, unless the incident starts in it. */
-function openingRange({ focus, marks }: RunTimeline, { warmUpSeconds, extent }: TimelineData): TimeRange {
-  if (focus === undefined) return { from: warmUpSeconds, to: extent.to };
+function openingRange({ focus, marks }: RunTimeline, data: TimelineData): TimeRange {
+  const { warmUpSeconds, extent } = data;
+  if (focus === undefined) return earlyActivity(data) ?? { from: warmUpSeconds, to: extent.to };
   const startsInWarmUp = marks.some(({ kind, at }) => kind === "failure" && at < warmUpSeconds);
   return startsInWarmUp || focus.to <= warmUpSeconds
     ? focus

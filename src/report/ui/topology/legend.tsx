@@ -26,6 +26,7 @@ export function Legend({ map, colouring, showsPods }: LegendProps) {
       {colouring === "health" && showsPods && (
         <>
           <Key shape="serving">pod</Key>
+          <Key shape="starting">starting</Key>
           <Key shape="idle">not serving</Key>
           {resources.length > 0 && <Key shape="bar">{`${resources.join(", ")} requested`}</Key>}
         </>
