@@ -1,5 +1,6 @@
 /** Finds the usable Kubernetes manifests among a project's files. */
 import { relative } from "node:path";
+import { isMapping } from "../../base/units/plain-data.js";
 import { expandPaths, type FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import type { ReadOptions } from "../../kube/read/manifests.js";
@@ -64,7 +65,10 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
     const problems = new Problems();
     const read = [...readDocuments(file, from, problems)].filter(isManifest);
     const snapshot = readWithGroups(read, problems);
-    if (problems.hasErrors) rejected.set(file, errorsOf(problems));
+    if (problems.hasErrors && !inputs.includes(file) && isOtherFile(from.readFile(file))) {
+      const message = "skipped: it cannot be parsed, and it has no apiVersion or kind";
+      notes.add({ file, path: "", message, severity: "warning" });
+    } else if (problems.hasErrors) rejected.set(file, errorsOf(problems));
     else if (read.length > 0) documents.set(file, read);
     // A single file cannot conflict with another, so a large snapshot is read only once.
     if (paths.length === 1 && !problems.hasErrors) return found(snapshot, problems);
@@ -106,13 +110,25 @@ function errorsOf(problems: Problems): string[] {
 
 type Mapping = Readonly<Record<string, unknown>>;
 
+/** Repositories also hold templates and the configuration of other tools, which need not be valid YAML. */
+function isOtherFile(text: string | undefined): boolean {
+  return text !== undefined && !text.includes("\0") && !/\b(apiVersion|kind)"?\s*:/i.test(text);
+}
+
+const CHECKED_KINDS = /^(Deployment|StatefulSet|DaemonSet|Service|PodDisruptionBudget)$/;
+const CHECKED_API_VERSIONS = /^((apps|policy)\/)?v1$/;
+
 function isManifest({ data, itemOf }: YamlDocument): boolean {
   if (itemOf !== undefined) return true;
   if (typeof data !== "object" || data === null) return false;
-  const { apiVersion, kind } = data as Mapping;
-  return (
-    typeof apiVersion === "string" && typeof kind === "string" && !apiVersion.startsWith("seatrial.dev/")
-  );
+  const { apiVersion, kind, metadata, spec } = data as Mapping;
+  if (typeof apiVersion === "string" && typeof kind === "string")
+    return !apiVersion.startsWith("seatrial.dev/");
+  // A manifest whose apiVersion or kind is missing or misspelt must get an error, not be skipped as another file.
+  const hasOneOfThem =
+    (typeof kind === "string" && CHECKED_KINDS.test(kind)) ||
+    (typeof apiVersion === "string" && CHECKED_API_VERSIONS.test(apiVersion));
+  return hasOneOfThem && isMapping(metadata) && isMapping(spec);
 }
 
 /**

@@ -37,6 +37,23 @@ describe("the input of a check", () => {
     expect(() => read([], files)).toThrow(/^b\/b.yaml[^\n]*$/);
   });
 
+  it.each(["apiVersion", "kind"])("refuses a manifest whose key %s is misspelt", (key) => {
+    const files = { "a.yaml": application("a"), "b.yaml": application("b").replace(key, `${key}x`) };
+    expect(() => read([], files)).toThrow(new RegExp(`^b.yaml:.*${key}`));
+  });
+
+  it("warns about a file of another tool that is not valid YAML, and refuses it if it is named", () => {
+    const files = { "a.yaml": application("a"), "alerts.yaml": "text: [{{ template }}\n" };
+    expect(read([], files).warnings).toEqual([expect.stringMatching(/^alerts.yaml: warning: skipped/)]);
+    expect(() => read(["a.yaml", "alerts.yaml"], files)).toThrow(/^alerts.yaml:\d/);
+    expect(() => read([], { ...files, "b.yaml": `${application("b")}x: [` })).toThrow(/^b.yaml:\d/);
+  });
+
+  it("skips the values of a chart, although they name a kind", () => {
+    const files = { "a.yaml": application("a"), "values.yaml": "kind: Deployment\nreplicas: 2\n" };
+    expect(read([], files)).toEqual({ files: ["a.yaml"], warnings: [] });
+  });
+
   const files = {
     "k8s/a.yaml": application("a"),
     "k8s/vendor/b.yaml": application("b"),
