@@ -51,8 +51,8 @@ export function subjectText(of: string): string {
   return kind === undefined ? of : `${kind} ${nameText(of)}`;
 }
 
-/** Capitalises the first letter, unless the text starts with the name of a component such as etcd. */
+/** Capitalises the first letter, unless the text starts with a name such as etcd, zone-a or shop/web. */
 export function capitalised(text: string): string {
-  if (/^(?:etcd|kube-)/.test(text)) return text;
+  if (/^(?:etcd|kube-|zone-|[^\s/]+\/)/.test(text)) return text;
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }

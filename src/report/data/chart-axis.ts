@@ -1,5 +1,7 @@
 /** Chooses the range and the ticks of a chart's value axis. */
+
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
+import { decimalExponent } from "../../base/units/decimal.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Estimate } from "./chart-types.js";
 
@@ -66,6 +68,6 @@ function stepOf(least: number, unit: string): number {
   const seconds = (timeUnitUs(unit) ?? 0) / SECOND;
   const timeStep = least * seconds > 5 ? TIME_STEPS.find((step) => step >= least * seconds) : undefined;
   if (timeStep !== undefined) return timeStep / seconds;
-  const power = Number(`1e${Math.floor(Math.log10(least))}`);
+  const power = Number(`1e${decimalExponent(least)}`);
   return power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10);
 }

@@ -1,6 +1,8 @@
 /** Formats the values of the charts, for their labels and tooltips and for the large numbers. */
+
 import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
+import { decimalExponent } from "../../base/units/decimal.js";
 import { closeAmountText } from "../summary/spread.js";
 import { countText } from "../words.js";
 import type { Estimate, Quantity } from "./chart-types.js";
@@ -47,7 +49,7 @@ export function changeText(amount: number, quantity: Quantity): string {
 export function differenceText({ mean, halfWidth }: RankedDifference, quantity: Quantity): string {
   if (!halfWidth) return changeText(mean, quantity);
   // Decimals beyond the second digit of the half-width would only be noise.
-  const step = Math.min(1, Number(`1e${Math.floor(Math.log10(halfWidth)) - 1}`));
+  const step = Math.min(1, Number(`1e${decimalExponent(halfWidth) - 1}`));
   const rounded = (amount: number): number => Math.round(amount / step) * step;
   return `${changeText(rounded(mean), quantity)} ± ${sizeText(rounded(halfWidth), quantity).replace(" pp", "")}`;
 }

@@ -158,7 +158,8 @@ export function trafficOf({ playback, traffic }: ClusterState, centre: number): 
   const fraction = traffic.of(0).entering[centre] ?? 0;
   if (fraction === 0) return { fraction, text: "no traffic", health: "unknown" };
   const failing = Math.min(1, (traffic.of(0).failing[centre] ?? 0) / fraction);
-  const failures = failing < FAILING_MIN ? "" : ` · ${failing === 1 ? "all" : wholePercent(failing)} failing`;
+  const failures =
+    failing < FAILING_MIN ? "" : ` enter, ${failing === 1 ? "all" : wholePercent(failing)} fail`;
   return {
     fraction,
     text: `${wholePercent(fraction)}${failures || " of traffic"}`,

@@ -92,6 +92,7 @@ describe("a finding", () => {
       { rule: "single-replica", line: 2 },
     ]);
   });
+
   it("is one for each root cause, with its line and the Services that depend on it", async () => {
     const caller = web("front", { env: '[{ name: CART_URL, value: "http://cart:80" }]' });
     const { findings, services } = await assessed(web("cart", { replicas: 1 }) + caller + web("other"), {
@@ -109,9 +110,10 @@ describe("a finding", () => {
         trial: { kind: "zoneOutage" },
       },
     ]);
-    // 40 to 55 s until the node is NotReady, 300 s of toleration, and 10 s for the new pod.
+    // 40 to 55 s until the node is NotReady, up to 20 s until it is the last of three to be tainted,
+    // 300 s of toleration, and 10 s for the new pod.
     expect(findings[0]?.figures.downSeconds).toBeGreaterThan(350);
-    expect(findings[0]?.figures.downSeconds).toBeLessThan(370);
+    expect(findings[0]?.figures.downSeconds).toBeLessThan(390);
     expect(findings[0]?.otherTrials.map(({ trial }) => trial.kind)).toEqual([
       "zonePartition",
       "nodeFailure",

@@ -352,7 +352,9 @@ describe("the top-level command", () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(await workspace.seatrial("--version")).toEqual({ code: 0, stdout: `${version}\n`, stderr: "" });
     const help = await workspace.inProcess("--help");
-    expect(help.stdout).toMatch(/Exit codes:\s+0 +success\s+1 +an objective was missed\s+2 +invalid input/);
+    expect(help.stdout).toMatch(
+      /Exit codes:\s+0 +success\s+1 +an objective was missed, or a check failed\s+2 +invalid input/,
+    );
     for (const command of ["run", "compare", "plan", "validate", "policies", "schema"]) {
       const { code, stdout } = await workspace.inProcess(command, "--help");
       expect(code).toBe(0);

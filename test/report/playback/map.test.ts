@@ -44,9 +44,9 @@ describe("a zone without power", () => {
 
   it("fails all requests that enter there, and elsewhere those that go to its pods", () => {
     expect(centresAt(playback, 61).map(({ traffic }) => traffic?.text)).toEqual([
-      "33 % · all failing",
-      "33 % · 33 % failing",
-      "33 % · 33 % failing",
+      "33 % enter, all fail",
+      "33 % enter, 33 % fail",
+      "33 % enter, 33 % fail",
     ]);
     expect(centresAt(playback, 170)[0]?.traffic?.text).toBe("no traffic");
   });

@@ -1,5 +1,7 @@
 /** The arithmetic of the time axis and the value axis. */
+
 import { timeUnitUs } from "../../../base/metrics/metric-text.js";
+import { decimalExponent } from "../../../base/units/decimal.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
 import type { TimeRange } from "../../data/timeline-types.js";
@@ -88,7 +90,7 @@ export function valueTicks(min: number, max: number, isSuccessRate: boolean, uni
     return [low, (low + 1) / 2, 1];
   }
   if (max <= 0) return [0, 1, 2];
-  const magnitude = Number(`1e${Math.floor(Math.log10(max / 2))}`);
+  const magnitude = Number(`1e${decimalExponent(max / 2)}`);
   const half = ([1, 2, 3, 4, 5, 6, 8].find((digit) => digit * magnitude >= max / 2) ?? 10) * magnitude;
   return [0, half, 2 * half];
 }
