@@ -24,7 +24,7 @@ export function readCheckInput(
 ): CheckInput {
   const inputs = paths.length === 0 ? [""] : paths;
   const found = findManifests(inputs, from);
-  const errors = [...found.errors, ...(strict ? found.unmodelled : [])];
+  const errors = [...found.pathErrors, ...found.errors, ...(strict ? found.unmodelled : [])];
   if (errors.length > 0)
     throw new BadInput([...errors, ...(found.hasAlternatives ? checkablePartsAdvice(inputs, from) : [])]);
   // Seatrial's own output is in results/. Elsewhere, such a folder may hold an application that has that name.

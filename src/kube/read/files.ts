@@ -137,7 +137,7 @@ export function expandPaths(paths: readonly string[], from: FileSource, problems
     const before = skipped.size;
     const found = isGlob(path) ? glob(path, from) : fileOrFolder(path, from, reportSource);
     if (found.length === 0 && skipped.size === before)
-      problems.addFileError(path, noMatchMessage(path, from));
+      problems.addFileError(path || ".", noMatchMessage(path, from));
     for (const file of found) files.add(file);
   }
   return [...files];

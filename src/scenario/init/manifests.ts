@@ -20,8 +20,10 @@ export interface FoundManifests extends Snapshot {
   readonly nodeGroups: readonly NodeGroup[];
   /** The first error of each file that is invalid or conflicts with another file. */
   readonly rejected: readonly string[];
-  /** All errors of those files, and of paths that match no file. */
+  /** All errors of those files. */
   readonly errors: readonly string[];
+  /** The notes about paths that match no file, or that must be rendered first. */
+  readonly pathErrors: readonly string[];
   /** Whether files define an object differently, or a folder must be rendered before it can be read. */
   readonly hasAlternatives: boolean;
   /** The folders that were skipped because of their names, although they have YAML or JSON files. */
@@ -51,7 +53,8 @@ export function findManifests(inputs: readonly string[], from: FileSource): Foun
     files: [...documents.keys()],
     documents: [...documents.values()].flat(),
     rejected: [...rejected.values()].flatMap((errors) => errors.slice(0, 1)),
-    errors: [...errorsOf(notes), ...[...rejected.values()].flat()],
+    errors: [...rejected.values()].flat(),
+    pathErrors: errorsOf(notes),
     ignoredFolders: [...new Set(expanded.flatMap((file) => ignoredFolderOf(file, inputs) ?? []))],
     hasAlternatives:
       hasConflicts ||
