@@ -5,6 +5,7 @@
 
 import { DISK_SCOPES, FAILURE_KIND_NAMES, FAILURE_KINDS, hasTrait } from "../base/failures/failure-kinds.js";
 import { SECOND } from "../base/units/time.js";
+import { mean } from "../engine/variates.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { declaredMetricsOf } from "./declared-metrics.js";
@@ -14,7 +15,7 @@ import { keysGiven } from "./fields.js";
 import { checkIsolation } from "./isolation-checks.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { checkMetricName, checkObjectiveFields } from "./objectives.js";
-import { durationUs } from "./scalars.js";
+import { durationUs, variateUs } from "./scalars.js";
 import type { FailureInput, ScopeInput } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
 import { addProblem } from "./shape.js";
@@ -275,8 +276,18 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
   }
 }
 
+/** The largest expected number of occurrences of one random failure in a run. */
+const OCCURRENCES_MAX = 100_000;
+
 function checkFailureTimes(failure: FailureInput, index: number, spec: ScenarioSpec, report: Report): void {
-  const { at, start, every } = failure;
+  const { at, start, every, timeToFailure, notBefore = "0", for: repair = failure.timeToRepair } = failure;
+  if (timeToFailure !== undefined && timeToFailure !== "published" && repair !== undefined) {
+    const cycleUs = mean(variateUs(timeToFailure)) + mean(variateUs(repair));
+    if (cycleUs * OCCURRENCES_MAX < durationUs(spec.horizon) - durationUs(notBefore)) {
+      const message = `expected a longer time to failure or to repair, because the failure would occur more than ${OCCURRENCES_MAX} times in a run`;
+      report(["failures", index, "timeToFailure"], message, { value: timeToFailure });
+    }
+  }
   const { warmUp = SCENARIO_DEFAULTS.warmUp } = spec;
   const [field, times] =
     every === undefined ? ["at", at ?? []] : start === undefined ? ["every", every] : ["start", start];

@@ -41,11 +41,11 @@ describe("a field of the scenario", () => {
 
   it.each([
     "0s",
-    "0.1ms",
-    "{ exponential: { mean: 0.1ms } }",
+    "1ms",
+    "{ exponential: { mean: 1ms } }",
   ])("is refused if a failure recurs after %s", (time) => {
     const compiled = edited("at: 2m\n      for: 1m", `timeToFailure: ${time}\n      for: 0s`);
-    expect(messages(compiled)).toEqual([expect.stringContaining("at most 1000000 random failures")]);
+    expect(messages(compiled)).toEqual([expect.stringContaining("would occur more than 100000 times")]);
     expect(compiled.study).toBeUndefined();
   });
 });
