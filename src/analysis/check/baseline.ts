@@ -94,7 +94,7 @@ export function worsening(before: BaselineFinding, after: BaselineFinding): stri
 function moreHarm(before: BaselineOutcome["figures"], after: BaselineOutcome["figures"]): string | undefined {
   const times = (key: "downSeconds" | "degradedSeconds"): string =>
     `${secondsText(after[key])} instead of ${secondsText(before[key])}`;
-  if (after.neverEnds && !before.neverEnds) return "progress now stops for good";
+  if (after.neverEnds && !before.neverEnds) return "it now never finishes";
   if (after.untilRepair && !before.untilRepair) return "the harm now lasts until the failure is repaired";
   if (isHigher(before.downSeconds, after.downSeconds, NOISE.seconds))
     return `it is down for ${times("downSeconds")}`;
