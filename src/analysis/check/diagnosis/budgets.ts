@@ -38,8 +38,8 @@ export function ineffectiveBudgets(
         ? withoutPods(budget, index, covered)
         : withoutLimit(budget, selected, replicasOf);
     if (weakness === undefined) return [];
-    const outcome = { trial: { kind: "drain", target: "" }, figures: NO_HARM } as const;
-    return [{ ...weakness, ...outcome, object: subjectOf(budget), involved: weakness.workloads }];
+    const observation = { trial: { kind: "drain", target: "" }, figures: NO_HARM } as const;
+    return [{ ...weakness, ...observation, object: subjectOf(budget), involved: weakness.workloads }];
   });
 }
 

@@ -9,9 +9,9 @@ import { listText, nameText, subjectText } from "../../../report/words.js";
 import { lacksCapacity } from "../../snapshot/binding.js";
 import { causesBetween } from "../trials/causes.js";
 import { undrained } from "../trials/measure.js";
-import { podsAt, type Setting } from "../trials/setting.js";
+import { podsAt, type TrialSetup } from "../trials/setup.js";
 import { quotaOf } from "./cluster.js";
-import type { Explanation, Outcome } from "./diagnose.js";
+import type { Explanation, Observation } from "./diagnose.js";
 import { allPodsLost, causeText, lostOperator, lostQuorum, missingFailover, singlePoint } from "./outages.js";
 import { pendingPods, reasonText } from "./replacements.js";
 import { eligibleNodes, exclusiveClaims, initialPods, podField, podsOf, specOf } from "./workload-facts.js";
@@ -19,44 +19,45 @@ import { eligibleNodes, exclusiveClaims, initialPods, podField, podsOf, specOf }
 const STRATEGY = ["spec", "strategy"];
 
 /** Explains a complete outage. One that any failure would also cause gets the same rule as there. */
-export function outageInChange(outcome: Outcome): Explanation | undefined {
-  const { application } = outcome.target;
-  const inherent = application && (lostQuorum(outcome, application) ?? missingFailover(outcome, application));
+export function outageInChange(observation: Observation): Explanation | undefined {
+  const { application } = observation.target;
+  const inherent =
+    application && (lostQuorum(observation, application) ?? missingFailover(observation, application));
   return (
-    inherent ?? (outcome.timed.trial.kind === "drain" ? outageInDrain(outcome) : outageInRollout(outcome))
+    inherent ??
+    (observation.timed.trial.kind === "drain" ? outageInDrain(observation) : outageInRollout(observation))
   );
 }
 
-function outageInDrain(outcome: Outcome): Explanation | undefined {
-  const { setting, target } = outcome;
+function outageInDrain(observation: Observation): Explanation | undefined {
+  const { setup, target } = observation;
   const { application, backends } = target;
   const [workload = ""] = backends;
-  const hasOneNode = eligibleNodes(setting, workload).length === 1;
+  const hasOneNode = eligibleNodes(setup, workload).length === 1;
   const lost =
-    (hasOneNode ? allPodsLost(outcome, backends) : undefined) ??
-    singlePoint(outcome, backends) ??
-    (application && lostOperator(outcome, application));
+    (hasOneNode ? allPodsLost(observation, backends) : undefined) ??
+    singlePoint(observation, backends) ??
+    (application && lostOperator(observation, application));
   if (lost !== undefined) return lost;
   const base = { rule: "drain-outage", workloads: backends } as const;
-  const [budget] = budgetsOf(setting, workload);
+  const [budget] = budgetsOf(setup, workload);
   if (budget !== undefined) {
-    const why = `${budgetText(budget)} does not keep enough pods Ready. ${causeText(outcome)}`;
+    const why = `${budgetText(budget)} does not keep enough pods Ready. ${causeText(observation)}`;
     return { ...base, why, object: subjectOf(budget), field: limitField(budget) };
   }
-  const object = setting.workloads.get(workload);
-  if (object !== undefined && isManagedByOperator(object) && setting.job.scope !== "snapshot")
-    return undefined;
+  const object = setup.workloads.get(workload);
+  if (object !== undefined && isManagedByOperator(object) && setup.job.scope !== "snapshot") return undefined;
   const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.`;
   return { ...base, why, field: [] };
 }
 
-function outageInRollout(outcome: Outcome): Explanation {
-  const { setting, timed, target } = outcome;
+function outageInRollout(observation: Observation): Explanation {
+  const { setup, timed, target } = observation;
   const { backends } = target;
   const workload = timed.trial.target;
-  const object = setting.workloads.get(workload);
+  const object = setup.workloads.get(workload);
   const deployment = object && isWorkload(object) ? managedBy("Deployment", object) : undefined;
-  const single = singlePoint(outcome, backends);
+  const single = singlePoint(observation, backends);
   // A Deployment without a volume can start its new pod first, so its number of replicas is not the cause.
   if (single !== undefined && (deployment === undefined || single.rule === "single-volume")) return single;
   const base = { rule: "rollout-outage", workloads: [workload] } as const;
@@ -64,13 +65,13 @@ function outageInRollout(outcome: Outcome): Explanation {
     const why = `${subjectText(workload)} has the strategy Recreate, which stops all old pods before it starts new ones.`;
     return { ...base, why, field: STRATEGY };
   }
-  const [unlimited] = unlimitedRollout(outcome);
+  const [unlimited] = unlimitedRollout(observation);
   if (unlimited !== undefined) return unlimited;
-  const unprobed = droppedRequests(outcome).find(({ rule }) => rule === "missing-readiness-probe");
+  const unprobed = droppedRequests(observation).find(({ rule }) => rule === "missing-readiness-probe");
   return (
     unprobed ?? {
       ...base,
-      why: causeText(outcome),
+      why: causeText(observation),
       field: deployment ? STRATEGY : ["spec", "updateStrategy"],
     }
   );
@@ -80,13 +81,13 @@ function outageInRollout(outcome: Outcome): Explanation {
  * Finds a rollout that may terminate all pods at once. Even if they outlast the simulated start of the new ones, a
  * slower start is an outage, and so is any proxy that uses only Ready pods.
  */
-export function unlimitedRollout({ setting, timed, target }: Outcome): Explanation[] {
+export function unlimitedRollout({ setup, timed, target }: Observation): Explanation[] {
   const workload = timed.trial.target;
-  const object = setting.workloads.get(workload);
+  const object = setup.workloads.get(workload);
   const strategy = object && isWorkload(object) ? managedBy("Deployment", object)?.strategy : undefined;
   if (strategy?.type !== "RollingUpdate" || target.service === undefined || target.backends.length > 1)
     return [];
-  const replicas = initialPods(setting, workload).length;
+  const replicas = initialPods(setup, workload).length;
   if (resolveIntOrPercent(strategy.maxUnavailable, replicas, "down") < replicas) return [];
   const why = `${subjectText(workload)} has maxUnavailable: ${limitText(strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout terminates all its pods before a new one is Ready.`;
   return [
@@ -100,7 +101,7 @@ export function unlimitedRollout({ setting, timed, target }: Outcome): Explanati
 }
 
 /** Explains the few requests that fail in a rollout. The clients of a database or broker reconnect by themselves. */
-export function droppedRequests({ setting, run, timed, target }: Outcome): Explanation[] {
+export function droppedRequests({ setup, run, timed, target }: Observation): Explanation[] {
   const { service, application } = target;
   if (service === undefined || application !== undefined) return [];
   const workload = timed.trial.target;
@@ -109,7 +110,7 @@ export function droppedRequests({ setting, run, timed, target }: Outcome): Expla
     causesBetween(run.result, service, timed.fromUs, timed.untilUs).map(({ kind }) => kind),
   );
   const base = { workloads: [workload], field: podField(workload, "containers", 0) };
-  const hasHook = specOf(setting, workload).containers.some(({ preStop }) => preStop !== undefined);
+  const hasHook = specOf(setup, workload).containers.some(({ preStop }) => preStop !== undefined);
   const hook = hasHook ? `The preStop hook of ${name} is too short` : `${name} has no preStop hook`;
   const found: Explanation[] = [];
   if (kinds.has("noReadinessProbe")) {
@@ -117,7 +118,7 @@ export function droppedRequests({ setting, run, timed, target }: Outcome): Expla
     found.push({ ...base, rule: "missing-readiness-probe", why });
   }
   if (kinds.has("exitedEarly") || kinds.has("lateDeregistration")) {
-    const isHeadless = setting.objects
+    const isHeadless = setup.objects
       .get("Service")
       ?.some((one) => one.kind === "Service" && one.headless && subjectOf(one) === service);
     const sender = kinds.has("lateDeregistration")
@@ -131,14 +132,14 @@ export function droppedRequests({ setting, run, timed, target }: Outcome): Expla
   return found;
 }
 
-export function stuckChange(outcome: Outcome): Explanation[] {
-  const { run, timed, target } = outcome;
-  if (timed.trial.kind === "rollout") return [stuckRollout(outcome, timed.trial.target)];
-  return undrained(run, timed, target).flatMap((workload) => blockedDrain(outcome, workload));
+export function stuckChange(observation: Observation): Explanation[] {
+  const { run, timed, target } = observation;
+  if (timed.trial.kind === "rollout") return [stuckRollout(observation, timed.trial.target)];
+  return undrained(run, timed, target).flatMap((workload) => blockedDrain(observation, workload));
 }
 
-function blockedDrain(outcome: Outcome, workload: string): Explanation[] {
-  const budgets = budgetsOf(outcome.setting, workload);
+function blockedDrain(observation: Observation, workload: string): Explanation[] {
+  const budgets = budgetsOf(observation.setup, workload);
   const [first] = budgets;
   if (first === undefined) return [];
   const explain = (budget: PodDisruptionBudget, why: string): Explanation[] => [
@@ -158,7 +159,7 @@ function blockedDrain(outcome: Outcome, workload: string): Explanation[] {
       `The PodDisruptionBudgets ${names} select the same pods of ${name}. The API server refuses to evict a pod with several budgets.`,
     );
   }
-  const wait = newPodProblem(outcome, workload);
+  const wait = newPodProblem(observation, workload);
   if (wait !== undefined) {
     const why = `${budgetText(first)} waits for the new pod of ${name}, but ${wait.text}.`;
     return explain(first, why).map((one) => ({
@@ -166,15 +167,15 @@ function blockedDrain(outcome: Outcome, workload: string): Explanation[] {
       ...(wait.needsWholeCluster && { needsWholeCluster: true }),
     }));
   }
-  const { length } = podsOf(outcome, [workload]).all;
+  const { length } = podsOf(observation, [workload]).all;
   return explain(
     first,
     `${budgetText(first)} allows no disruption of ${name}, which has ${counted(length, "Ready replica")}.`,
   );
 }
 
-function stuckRollout(outcome: Outcome, workload: string): Explanation {
-  const { text = "that never happens", ...place } = newPodProblem(outcome, workload) ?? {};
+function stuckRollout(observation: Observation, workload: string): Explanation {
+  const { text = "that never happens", ...place } = newPodProblem(observation, workload) ?? {};
   const why = `The rollout of ${subjectText(workload)} waits until its new pod is Ready, but ${text}.`;
   return { rule: "rollout-stuck", workloads: [workload], why, field: STRATEGY, ...place };
 }
@@ -184,9 +185,9 @@ type NewPodProblem = { readonly text: string } & Partial<
 >;
 
 /** Says why a new pod of the workload does not become Ready, as a clause. */
-function newPodProblem(outcome: Outcome, workload: string): NewPodProblem | undefined {
-  const { setting, run, timed } = outcome;
-  const [pending] = pendingPods(outcome, workload);
+function newPodProblem(observation: Observation, workload: string): NewPodProblem | undefined {
+  const { setup, run, timed } = observation;
+  const [pending] = pendingPods(observation, workload);
   if (pending !== undefined) {
     const isFull = pending.reasons !== undefined && lacksCapacity(pending.reasons);
     return {
@@ -206,7 +207,7 @@ function newPodProblem(outcome: Outcome, workload: string): NewPodProblem | unde
     const text = `a ResourceQuota rejects that pod: ${refusal.detail}`;
     return { text, ...quotaOf(refusal), needsWholeCluster: true };
   }
-  const claim = exclusiveClaims(setting, workload).find(({ shared }) => shared !== undefined)?.shared;
+  const claim = exclusiveClaims(setup, workload).find(({ shared }) => shared !== undefined)?.shared;
   const isStarting = podsAt(run.pods.get(workload), timed.untilUs - 1).some(
     ({ readyUs }) => readyUs === null,
   );
@@ -216,7 +217,7 @@ function newPodProblem(outcome: Outcome, workload: string): NewPodProblem | unde
   };
 }
 
-function budgetsOf({ objects, workloads }: Setting, workload: string): PodDisruptionBudget[] {
+function budgetsOf({ objects, workloads }: TrialSetup, workload: string): PodDisruptionBudget[] {
   const object = workloads.get(workload);
   if (object === undefined) return [];
   const labels = isWorkload(object) ? object.template.labels : object.metadata.labels;

@@ -8,7 +8,7 @@ import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { listText, nameText, subjectText } from "../../../report/words.js";
 import { lacksCapacity } from "../../snapshot/binding.js";
 import type { TimedTrial } from "../trials/plans.js";
-import type { Setting, Target } from "../trials/setting.js";
+import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { TrialRun } from "../trials/simulator.js";
 import type { Symptom } from "../trials/types.js";
 import { isBlockedByOwnRules, reasonText } from "./replacements.js";
@@ -25,21 +25,21 @@ export const NO_HARM: Figures = {
 };
 
 interface TargetFigures {
-  readonly target: Target;
+  readonly target: TrialTarget;
   readonly figures: Figures;
 }
 
 /** Only a run of the whole cluster shows these, and only while the failure lasts to the end of the run. */
 export function clusterSymptoms(
-  setting: Setting,
+  setup: TrialSetup,
   run: TrialRun,
   timed: TimedTrial,
   outcomes: readonly TargetFigures[],
 ): Symptom[] {
   const { trial, untilUs, replay } = timed;
   const isLoss = trial.kind === "zoneOutage" || trial.kind === "nodeFailure";
-  if (setting.job.scope === "sampled" || !isLoss || untilUs < run.model.horizonUs) return [];
-  const found = lostControlPlane(run, timed, outcomes) ?? missingCapacity(setting, run, timed, outcomes);
+  if (setup.job.scope === "sampled" || !isLoss || untilUs < run.model.horizonUs) return [];
+  const found = lostControlPlane(run, timed, outcomes) ?? missingCapacity(setup, run, timed, outcomes);
   return found === undefined ? [] : [{ trial, replay, involved: [], workloads: [], field: [], ...found }];
 }
 
@@ -72,7 +72,7 @@ function lostControlPlane(
 }
 
 function missingCapacity(
-  { job, start }: Setting,
+  { job, start }: TrialSetup,
   run: TrialRun,
   { fromUs }: TimedTrial,
   outcomes: readonly TargetFigures[],
@@ -121,7 +121,7 @@ function combinedFigures(outcomes: readonly TargetFigures[], missingPods: number
 }
 
 /** On estimated nodes, only a pod's own placement rules are certain to keep it Pending in the real cluster too. */
-export function pendingAtStart({ job, start, warmUpUs }: Setting): Symptom[] {
+export function pendingAtStart({ job, start, warmUpUs }: TrialSetup): Symptom[] {
   if (job.scope === "quota" || (job.scope === "sampled") === job.knowsNodes) return [];
   const pending = start.result.pods.filter(
     (pod) =>
@@ -147,7 +147,7 @@ export function pendingAtStart({ job, start, warmUpUs }: Setting): Symptom[] {
 }
 
 /** Finds the workloads whose pods a ResourceQuota rejects even without a failure. */
-export function rejectedAtStart({ start, warmUpUs }: Setting): Symptom[] {
+export function rejectedAtStart({ start, warmUpUs }: TrialSetup): Symptom[] {
   return (start.result.conditions ?? []).flatMap((row): Symptom[] => {
     if (row.condition !== "overQuota" || row.untilUs !== null) return [];
     const workloads = [row.of];

@@ -4,7 +4,7 @@ import { type Micros, SECOND } from "../../../base/units/time.js";
 import { ROLES } from "../../../cluster/applications/rules/model.js";
 import { quantile } from "../../../engine/variates.js";
 import type { TimedTrial } from "../trials/plans.js";
-import type { Setting, Target } from "../trials/setting.js";
+import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { TrialRun } from "../trials/simulator.js";
 import type { Diagnosis } from "../trials/types.js";
 import { droppedRequests, outageInChange, stuckChange, unlimitedRollout } from "./changes.js";
@@ -13,11 +13,11 @@ import { blockedReplacements } from "./replacements.js";
 import { volumeHeldElsewhere } from "./shared-volumes.js";
 
 /** What one trial did to one target. */
-export interface Outcome {
-  readonly setting: Setting;
+export interface Observation {
+  readonly setup: TrialSetup;
   readonly run: TrialRun;
   readonly timed: TimedTrial;
-  readonly target: Target;
+  readonly target: TrialTarget;
   readonly figures: Figures;
 }
 
@@ -33,24 +33,24 @@ const PROPAGATION_US = 10 * SECOND;
 /** An application's own failover time is the one that it stays below in 999 of 1,000 failovers. */
 const FAILOVER_QUANTILE = 0.999;
 
-export function diagnose(outcome: Outcome): Diagnosis[] {
-  const { kind } = outcome.timed.trial;
+export function diagnose(observation: Observation): Diagnosis[] {
+  const { kind } = observation.timed.trial;
   const isChange = kind === "drain" || kind === "rollout";
-  const severity = outageSeverity(outcome, isChange);
-  const stuck = outcome.figures.neverEnds ? rated("warning", stuckChange(outcome)) : [];
+  const severity = outageSeverity(observation, isChange);
+  const stuck = observation.figures.neverEnds ? rated("warning", stuckChange(observation)) : [];
   if (severity !== undefined) {
     const explanation =
-      volumeHeldElsewhere(outcome) ??
-      fixedPod(outcome) ??
-      (isChange ? outageInChange(outcome) : outageInFailure(outcome));
+      volumeHeldElsewhere(observation) ??
+      fixedPod(observation) ??
+      (isChange ? outageInChange(observation) : outageInFailure(observation));
     return [...stuck, ...rated(severity, explanation ? [explanation] : [])];
   }
-  if (kind === "zoneOutage") return rated("info", blockedReplacements(outcome));
+  if (kind === "zoneOutage") return rated("info", blockedReplacements(observation));
   if (kind !== "rollout") return stuck;
   return [
     ...stuck,
-    ...rated("warning", unlimitedRollout(outcome)),
-    ...rated("info", droppedRequests(outcome)),
+    ...rated("warning", unlimitedRollout(observation)),
+    ...rated("info", droppedRequests(observation)),
   ];
 }
 
@@ -62,17 +62,17 @@ function rated(severity: Severity, explanations: readonly Explanation[]): Diagno
  * An outage is critical if it is longer than failure detection plus the application's own failover. A shorter one is
  * a warning, unless it is that failover, which the application cannot avoid.
  */
-function outageSeverity({ setting, target, figures }: Outcome, isChange: boolean): Severity | undefined {
+function outageSeverity({ setup, target, figures }: Observation, isChange: boolean): Severity | undefined {
   const downUs = figures.downSeconds * SECOND;
-  const failoverUs = failoverTimeUs(setting, target);
-  const detectionUs = detectionTimeUs(setting);
+  const failoverUs = failoverTimeUs(setup, target);
+  const detectionUs = detectionTimeUs(setup);
   if (downUs > detectionUs + failoverUs || (isChange && figures.untilRepair)) return "critical";
   if (failoverUs > 0 && (!isChange || downUs <= failoverUs)) return undefined;
   return downUs >= OUTAGE_MIN_US ? "warning" : undefined;
 }
 
 /** The longest time until a lost node is marked NotReady, if the failure also took the control plane's leaders. */
-function detectionTimeUs({ model }: Setting): Micros {
+function detectionTimeUs({ model }: TrialSetup): Micros {
   const { controllerManager, apiServers, etcd } = model.controlPlane;
   const { nodeMonitorGracePeriodUs, nodeMonitorPeriodUs, leaderElection } = controllerManager;
   const electionUs = leaderElection.leaseDurationUs + quantile(apiServers.failoverUs, FAILOVER_QUANTILE);
@@ -80,7 +80,7 @@ function detectionTimeUs({ model }: Setting): Micros {
 }
 
 /** It is 0 for a target that has no other member to fail over to. */
-function failoverTimeUs({ model }: Setting, { application }: Target): Micros {
+function failoverTimeUs({ model }: TrialSetup, { application }: TrialTarget): Micros {
   if (application === undefined) return 0;
   const { members, serves, election, detectionUs, promotionUs } = application;
   const candidates = members.reduce(

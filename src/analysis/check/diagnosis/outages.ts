@@ -6,8 +6,8 @@ import { isScalable } from "../../../kube/rules/workload-kinds.js";
 import { capitalised, listText, nameText, subjectText } from "../../../report/words.js";
 import { LABEL_ZONE } from "../../../topology/topology.js";
 import { causeSentence } from "../trials/causes.js";
-import { zoneOf } from "../trials/setting.js";
-import type { Explanation, Outcome } from "./diagnose.js";
+import { zoneOf } from "../trials/setup.js";
+import type { Explanation, Observation } from "./diagnose.js";
 import { replacementText } from "./replacements.js";
 import {
   eligibleNodes,
@@ -20,76 +20,76 @@ import {
   specOf,
 } from "./workload-facts.js";
 
-export function outageInFailure(outcome: Outcome): Explanation {
-  const { application, backends } = outcome.target;
+export function outageInFailure(observation: Observation): Explanation {
+  const { application, backends } = observation.target;
   const leaders = application ? membersWith(application, "canLead") : [];
   const explanation =
-    (application && (lostQuorum(outcome, application) ?? missingFailover(outcome, application))) ??
-    allPodsLost(outcome, backends) ??
-    allPodsLost(outcome, leaders) ??
-    (application && lostOperator(outcome, application));
+    (application && (lostQuorum(observation, application) ?? missingFailover(observation, application))) ??
+    allPodsLost(observation, backends) ??
+    allPodsLost(observation, leaders) ??
+    (application && lostOperator(observation, application));
   if (explanation !== undefined) return explanation;
-  return { rule: "service-down", workloads: backends, why: causeText(outcome), field: [] };
+  return { rule: "service-down", workloads: backends, why: causeText(observation), field: [] };
 }
 
 /** Explains the outage of a Service that names one pod, however many others there are. */
-export function fixedPod({ setting, target }: Outcome): Explanation | undefined {
+export function fixedPod({ setup, target }: Observation): Explanation | undefined {
   const { service, isForOnePod, backends } = target;
   const [workload = ""] = backends;
-  if (service === undefined || isForOnePod !== true || initialPods(setting, workload).length < 2)
+  if (service === undefined || isForOnePod !== true || initialPods(setup, workload).length < 2)
     return undefined;
   const why = `The selector of ${subjectText(service)} names one pod of ${subjectText(workload)}, so no other pod takes over its requests.`;
   return { rule: "no-failover", workloads: backends, why, object: service, field: ["spec", "selector"] };
 }
 
 /** The cause to which the simulation attributed most failed requests, as a sentence. */
-export function causeText({ run, timed, target }: Outcome): string {
+export function causeText({ run, timed, target }: Observation): string {
   return `${capitalised(causeSentence(run.result, target.service ?? "", timed.fromUs, timed.untilUs))}.`;
 }
 
 /** Explains an outage by the loss of all pods of these workloads, if that is what happened. */
-export function allPodsLost(outcome: Outcome, workloads: readonly string[]): Explanation | undefined {
-  const { all, hit } = podsOf(outcome, workloads);
+export function allPodsLost(observation: Observation, workloads: readonly string[]): Explanation | undefined {
+  const { all, hit } = podsOf(observation, workloads);
   const [first] = hit;
   if (first === undefined || hit.length < all.length) return undefined;
   const ordered = workloads.filter((one) => all.some(({ workload }) => workload === one)).sort();
   const [main = first.workload] = ordered;
-  const single = singlePoint(outcome, ordered);
+  const single = singlePoint(observation, ordered);
   if (single !== undefined) return single;
   const owners = listText(ordered.map(subjectText));
   const pods =
     all.length === 1
       ? `The only running pod of ${owners}`
       : `${all.length === 2 ? "Both" : `All ${all.length}`} pods of ${owners}`;
-  const pin = pinOf(outcome, main);
+  const pin = pinOf(observation, main);
   if (pin !== undefined) {
     const why = `${pods} ${all.length === 1 ? "runs" : "run"} there, because ${pin.text}.`;
     return { rule: "pinned-placement", workloads: ordered, why, field: pin.field };
   }
-  const wait = replacementText(outcome, main);
+  const wait = replacementText(observation, main);
   if (all.length === 1)
     return { rule: "service-down", workloads: ordered, why: `${pods} runs there. ${wait}`, field: [] };
-  const { text, field } = spreadOf(outcome, main);
-  const why = `${pods} ${runThere(outcome)}, ${text}. ${wait}`;
+  const { text, field } = spreadOf(observation, main);
+  const why = `${pods} ${runThere(observation)}, ${text}. ${wait}`;
   return { rule: "replicas-not-spread", workloads: ordered, why, field };
 }
 
 /** Explains an outage by the workload's only pod or only volume, which no placement can protect. */
-export function singlePoint(outcome: Outcome, workloads: readonly string[]): Explanation | undefined {
-  const all = workloads.flatMap((one) => initialPods(outcome.setting, one));
+export function singlePoint(observation: Observation, workloads: readonly string[]): Explanation | undefined {
+  const all = workloads.flatMap((one) => initialPods(observation.setup, one));
   const workload = all[0]?.workload;
   if (workload === undefined || all.some((pod) => pod.workload !== workload)) return undefined;
   const name = subjectText(workload);
-  const claims = exclusiveClaims(outcome.setting, workload);
+  const claims = exclusiveClaims(observation.setup, workload);
   const shared = claims.find((claim) => claim.shared !== undefined)?.shared;
-  const wait = replacementText(outcome, workload);
-  const object = outcome.setting.workloads.get(workload);
+  const wait = replacementText(observation, workload);
+  const object = observation.setup.workloads.get(workload);
   if (all.length > 1 || (object !== undefined && isScalable(object) && object.replicas > 1)) {
     if (shared === undefined) return undefined;
     const why = `All replicas of ${name} share the ReadWriteOnce claim ${nameText(shared)}, which attaches to one node at a time. ${wait}`;
     return { rule: "single-volume", workloads: [workload], why, field: podField(workload, "volumes") };
   }
-  const hasOne = `${name} has one replica${isAutoscaled(outcome.setting, workload) ? " at the minimum of its autoscaler" : ""}`;
+  const hasOne = `${name} has one replica${isAutoscaled(observation.setup, workload) ? " at the minimum of its autoscaler" : ""}`;
   if (claims.length > 0) {
     const why = `${hasOne}, and its data is on one ReadWriteOnce volume. ${wait}`;
     return { rule: "single-volume", workloads: [workload], why, field: REPLICAS };
@@ -99,11 +99,11 @@ export function singlePoint(outcome: Outcome, workloads: readonly string[]): Exp
   return { rule: "single-replica", workloads: [workload], why, field: isBare ? [] : REPLICAS };
 }
 
-export function lostQuorum(outcome: Outcome, application: ApplicationModel): Explanation | undefined {
+export function lostQuorum(observation: Observation, application: ApplicationModel): Explanation | undefined {
   if (application.serves === "primary" && application.election !== "members") return undefined;
-  const { setting, timed } = outcome;
+  const { setup, timed } = observation;
   const voting = membersWith(application, "votes");
-  const { all, hit } = podsOf(outcome, voting);
+  const { all, hit } = podsOf(observation, voting);
   const voters = application.members.reduce(
     (sum, { role, replicas }) => sum + (ROLES[role].votes ? replicas : 0),
     0,
@@ -123,7 +123,7 @@ export function lostQuorum(outcome: Outcome, application: ApplicationModel): Exp
       field: REPLICAS,
     };
   if (hit.length === 0) return undefined;
-  const pin = pinOf(outcome, main);
+  const pin = pinOf(observation, main);
   const there = `${hit.length} of them`;
   if (pin !== undefined)
     return {
@@ -133,47 +133,48 @@ export function lostQuorum(outcome: Outcome, application: ApplicationModel): Exp
       field: pin.field,
     };
   const isZone = timed.trial.kind === "zoneOutage" || timed.trial.kind === "zonePartition";
-  const eligible = eligibleNodes(setting, main);
-  const domains = isZone
-    ? new Set(eligible.map((node) => zoneOf(setting.model, node))).size
-    : eligible.length;
+  const eligible = eligibleNodes(setup, main);
+  const domains = isZone ? new Set(eligible.map((node) => zoneOf(setup.model, node))).size : eligible.length;
   const fewest = Math.ceil(voters / domains);
   if (voters - fewest < quorum) {
     const why = `${needs}. However they are spread over ${counted(domains, isZone ? "zone" : "node")}, one has ${fewest} of them.`;
     return { rule: "quorum-size", workloads, why, field: REPLICAS };
   }
-  const { text, field } = spreadOf(outcome, main);
+  const { text, field } = spreadOf(observation, main);
   return {
     rule: "quorum-not-spread",
     workloads,
-    why: `${needs}, and ${there} ${runThere(outcome)}, ${text}.`,
+    why: `${needs}, and ${there} ${runThere(observation)}, ${text}.`,
     field,
   };
 }
 
-export function missingFailover(outcome: Outcome, application: ApplicationModel): Explanation | undefined {
+export function missingFailover(
+  observation: Observation,
+  application: ApplicationModel,
+): Explanation | undefined {
   const { election, serves, name } = application;
   const holders = membersWith(application, "holdsData");
-  if (election !== "none" || serves !== "primary" || podsOf(outcome, holders).all.length < 2)
+  if (election !== "none" || serves !== "primary" || podsOf(observation, holders).all.length < 2)
     return undefined;
   // The Service of the replicas serves reads without the primary, so its outage has a cause of its own.
   const replicas = application.members
     .filter(({ role }) => role === "replica")
     .map(({ workload }) => workload);
-  if (outcome.target.backends.every((one) => replicas.includes(one))) return undefined;
-  const why = `${subjectText(name)} has replicas of its data, but nothing promotes one when the primary is lost. ${replacementText(outcome, name)}`;
+  if (observation.target.backends.every((one) => replicas.includes(one))) return undefined;
+  const why = `${subjectText(name)} has replicas of its data, but nothing promotes one when the primary is lost. ${replacementText(observation, name)}`;
   return { rule: "no-failover", workloads: [name], why, field: [] };
 }
 
 export function lostOperator(
-  outcome: Outcome,
+  observation: Observation,
   { operators, name }: ApplicationModel,
 ): Explanation | undefined {
-  const { all, hit } = podsOf(outcome, operators);
+  const { all, hit } = podsOf(observation, operators);
   const [operator] = operators;
   if (operator === undefined || hit.length === 0 || hit.length < all.length) return undefined;
   const pods = all.length === 1 ? "its only replica" : "all its replicas";
-  const why = `Only the operator, ${subjectText(operator)}, promotes a replica of ${nameText(name)}, and ${pods} can fail together with the primary. ${replacementText(outcome, operator)}`;
+  const why = `Only the operator, ${subjectText(operator)}, promotes a replica of ${nameText(name)}, and ${pods} can fail together with the primary. ${replacementText(observation, operator)}`;
   return { rule: "operator-unavailable", workloads: [...operators, name], why, field: REPLICAS };
 }
 
@@ -181,29 +182,29 @@ function membersWith({ members }: ApplicationModel, trait: "votes" | "holdsData"
   return members.filter(({ role }) => ROLES[role][trait]).map(({ workload }) => workload);
 }
 
-function runThere({ setting, timed }: Outcome): string {
-  if (setting.job.scope === "snapshot") return "run there";
+function runThere({ setup, timed }: Observation): string {
+  if (setup.job.scope === "snapshot") return "run there";
   return timed.trial.kind.startsWith("zone") ? "can end up in one zone" : "can end up on one node";
 }
 
 type Reason = Pick<Explanation, "field"> & { readonly text: string };
 
 /** Names the setting that keeps the workload in the failed zone or on the failed node, if one does. */
-function pinOf({ setting, timed }: Outcome, workload: string): Reason | undefined {
+function pinOf({ setup, timed }: Observation, workload: string): Reason | undefined {
   const { kind, target } = timed.trial;
   const isZone = kind === "zoneOutage" || kind === "zonePartition";
-  const eligible = eligibleNodes(setting, workload);
-  const zones = new Set(eligible.map((node) => zoneOf(setting.model, node)));
-  const hasOneZone = zones.size === 1 && setting.zones.length > 1 && (!isZone || zones.has(target));
+  const eligible = eligibleNodes(setup, workload);
+  const zones = new Set(eligible.map((node) => zoneOf(setup.model, node)));
+  const hasOneZone = zones.size === 1 && setup.zones.length > 1 && (!isZone || zones.has(target));
   if (!hasOneZone && eligible.length !== 1) return undefined;
-  const { nodeName, nodeSelector, affinity } = specOf(setting, workload);
+  const { nodeName, nodeSelector, affinity } = specOf(setup, workload);
   const only = eligible.length === 1 ? `allows only the node ${eligible[0]?.name}` : "allows no other zone";
   if (nodeName !== undefined) return { text: `its nodeName ${only}`, field: podField(workload, "nodeName") };
   if (affinity?.nodeAffinity?.required !== undefined)
     return { text: `its node affinity ${only}`, field: podField(workload, "affinity", "nodeAffinity") };
   if (Object.keys(nodeSelector).length > 0)
     return { text: `its nodeSelector ${only}`, field: podField(workload, "nodeSelector") };
-  if (exclusiveClaims(setting, workload).length > 0 && setting.nodes.length > 1)
+  if (exclusiveClaims(setup, workload).length > 0 && setup.nodes.length > 1)
     return { text: `the StorageClass of its volumes ${only}`, field: ["spec", "volumeClaimTemplates"] };
   return {
     text: `no ${isZone ? "node in another zone" : "other node"} accepts its pods`,
@@ -212,15 +213,15 @@ function pinOf({ setting, timed }: Outcome, workload: string): Reason | undefine
 }
 
 /** Says why the workload's own rules do not keep its pods apart, as a clause that starts with a conjunction. */
-function spreadOf({ setting }: Outcome, workload: string): Reason {
-  const { affinity, topologySpreadConstraints } = specOf(setting, workload);
+function spreadOf({ setup }: Observation, workload: string): Reason {
+  const { affinity, topologySpreadConstraints } = specOf(setup, workload);
   const { podAffinity, podAntiAffinity } = affinity ?? {};
   if ((podAffinity?.required.length ?? 0) + (podAffinity?.preferred.length ?? 0) > 0)
     return {
       text: "because its pod affinity draws them together",
       field: podField(workload, "affinity", "podAffinity"),
     };
-  const domain = setting.zones.length > 1 ? "zones" : "nodes";
+  const domain = setup.zones.length > 1 ? "zones" : "nodes";
   const isRelevant = ({ topologyKey }: { readonly topologyKey: string }): boolean =>
     domain === "nodes" || topologyKey === LABEL_ZONE;
   const constraints = podField(workload, "topologySpreadConstraints");

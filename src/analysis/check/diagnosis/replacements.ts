@@ -7,8 +7,8 @@ import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { subjectText } from "../../../report/words.js";
 import { missingPods } from "../trials/measure.js";
 import { tolerationSeconds } from "../trials/plans.js";
-import { podsAt } from "../trials/setting.js";
-import type { Explanation, Outcome } from "./diagnose.js";
+import { podsAt } from "../trials/setup.js";
+import type { Explanation, Observation } from "./diagnose.js";
 import { exclusiveClaims, podField, specOf } from "./workload-facts.js";
 
 const OWN_RULE = /topology spread constraints|anti-affinity rules|pod affinity rules/;
@@ -16,45 +16,45 @@ const OWN_RULE = /topology spread constraints|anti-affinity rules|pod affinity r
 const NODE_GONE = /node\.kubernetes\.io\/(?:unreachable|not-ready)|untolerated taint\(s\)|were unschedulable/;
 
 /** Says what the Service waits for, in full sentences. */
-export function replacementText(outcome: Outcome, workload: string): string {
-  const { setting, timed, figures } = outcome;
+export function replacementText(observation: Observation, workload: string): string {
+  const { setup, timed, figures } = observation;
   const { kind } = timed.trial;
   if (kind === "drain" || kind === "rollout") return "Nothing answers until a new pod is Ready.";
   const controller = workloadKindOfSubject(workload)?.controller;
   if (controller === undefined) return "No controller replaces a bare pod.";
-  const seconds = tolerationSeconds(setting, workload);
-  const hasVolume = exclusiveClaims(setting, workload).length > 0;
+  const seconds = tolerationSeconds(setup, workload);
+  const hasVolume = exclusiveClaims(setup, workload).length > 0;
   if (controller === "StatefulSet" && figures.untilRepair) {
     const volume = hasVolume && kind !== "nodeFailure" ? ", and a zonal volume cannot leave its zone" : "";
     return `A StatefulSet does not replace a pod on an unreachable node until the node returns or is deleted${volume}.`;
   }
   if (seconds === Number.POSITIVE_INFINITY)
     return "Its pods tolerate an unreachable node without tolerationSeconds, so they are never evicted.";
-  const [pending] = pendingPods(outcome, workload);
+  const [pending] = pendingPods(observation, workload);
   if (figures.untilRepair && pending !== undefined)
     return `The new pod stays Pending: ${reasonText(pending)}.`;
   if (figures.untilRepair && hasVolume)
     return "The volume stays attached to the lost node until that node returns, is deleted or is marked out of service.";
-  const { nodeMonitorGracePeriodUs } = setting.model.controlPlane.controllerManager;
+  const { nodeMonitorGracePeriodUs } = setup.model.controlPlane.controllerManager;
   return `Kubernetes marks the node NotReady after ${durationText(nodeMonitorGracePeriodUs)}, and replaces its pods after another ${durationText(seconds * SECOND)} (tolerationSeconds).`;
 }
 
 /** Finds the workloads that keep serving in a zone outage, but whose own settings keep them short of pods. */
-export function blockedReplacements(outcome: Outcome): Explanation[] {
-  const { setting, run, timed, target } = outcome;
+export function blockedReplacements(observation: Observation): Explanation[] {
+  const { setup, run, timed, target } = observation;
   return target.backends.flatMap((workload): Explanation[] => {
     const controller = workloadKindOfSubject(workload)?.controller;
     // The pods of a StatefulSet always wait for their node.
     if (controller === undefined || controller === "StatefulSet" || missingPods(run, timed, workload) === 0)
       return [];
     const base = { rule: "replacement-blocked", workloads: [workload] } as const;
-    if (tolerationSeconds(setting, workload) === Number.POSITIVE_INFINITY) {
+    if (tolerationSeconds(setup, workload) === Number.POSITIVE_INFINITY) {
       const why = `The pods of ${subjectText(workload)} tolerate an unreachable node without tolerationSeconds, so they are never evicted.`;
       return [{ ...base, why, field: podField(workload, "tolerations") }];
     }
-    const pod = pendingPods(outcome, workload).find(isBlockedByOwnRules);
+    const pod = pendingPods(observation, workload).find(isBlockedByOwnRules);
     if (pod === undefined) return [];
-    const countsLostZone = specOf(setting, workload).topologySpreadConstraints.some(
+    const countsLostZone = specOf(setup, workload).topologySpreadConstraints.some(
       ({ whenUnsatisfiable, nodeTaintsPolicy }) =>
         whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
     );
@@ -68,7 +68,7 @@ export function blockedReplacements(outcome: Outcome): Explanation[] {
 }
 
 /** The pods that had no node at the end of the trial. */
-export function pendingPods({ run, timed }: Pick<Outcome, "run" | "timed">, workload: string): PodRow[] {
+export function pendingPods({ run, timed }: Pick<Observation, "run" | "timed">, workload: string): PodRow[] {
   const atUs = timed.untilUs - 1;
   return podsAt(run.pods.get(workload), atUs).filter(
     ({ scheduledUs }) => scheduledUs === null || scheduledUs > atUs,

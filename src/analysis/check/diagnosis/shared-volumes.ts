@@ -8,34 +8,34 @@ import { formatDuration, type Micros } from "../../../base/units/time.js";
 import { listText, nameText, subjectText } from "../../../report/words.js";
 import type { Fields } from "../../../scenario/init/part.js";
 import { separatedPlacement } from "../trials/placement.js";
-import type { Setting } from "../trials/setting.js";
+import type { TrialSetup } from "../trials/setup.js";
 import type { Simulator, TrialRun } from "../trials/simulator.js";
 import { coversServices, type Symptom } from "../trials/types.js";
 import { NO_HARM } from "./cluster.js";
-import type { Explanation, Outcome } from "./diagnose.js";
+import type { Explanation, Observation } from "./diagnose.js";
 import { exclusiveClaims } from "./workload-facts.js";
 
 /** Finds the pods that never start, even without a failure. */
-export function unattachedAtStart(setting: Setting): Symptom[] {
-  const { job, start, warmUpUs } = setting;
-  return coversServices(job) ? unattachedIn(setting, start, { horizon: formatDuration(warmUpUs) }) : [];
+export function unattachedAtStart(setup: TrialSetup): Symptom[] {
+  const { job, start, warmUpUs } = setup;
+  return coversServices(job) ? unattachedIn(setup, start, { horizon: formatDuration(warmUpUs) }) : [];
 }
 
 /** Finds the pods that do not start if the scheduler puts them on different nodes. */
-export function unattachedIfSeparated(setting: Setting, simulator: Simulator): Symptom[] {
-  const claims = [...setting.workloads.keys()].flatMap((name) => [...new Set(sharedClaims(setting, name))]);
+export function unattachedIfSeparated(setup: TrialSetup, simulator: Simulator): Symptom[] {
+  const claims = [...setup.workloads.keys()].flatMap((name) => [...new Set(sharedClaims(setup, name))]);
   if (new Set(claims).size === claims.length) return [];
   const replay = {
-    ...separatedPlacement(setting, simulator).fields,
-    horizon: formatDuration(setting.warmUpUs),
+    ...separatedPlacement(setup, simulator).fields,
+    horizon: formatDuration(setup.warmUpUs),
   };
-  return unattachedIn(setting, simulator.run(simulator.compile(replay)), replay);
+  return unattachedIn(setup, simulator.run(simulator.compile(replay)), replay);
 }
 
-function unattachedIn(setting: Setting, run: TrialRun, replay: Fields): Symptom[] {
+function unattachedIn(setup: TrialSetup, run: TrialRun, replay: Fields): Symptom[] {
   return multiAttachErrors(run, run.model.horizonUs).flatMap((row): Symptom[] => {
-    const explanation = explain(setting, row);
-    if (explanation === undefined || setting.job.supporting.includes(row.of)) return [];
+    const explanation = explain(setup, row);
+    if (explanation === undefined || setup.job.supporting.includes(row.of)) return [];
     const down = [...run.histories].flatMap(([service, { successRates }]) =>
       (successRates.at(-1) ?? 0) === 0 && run.result.backends?.[service]?.includes(row.of) ? service : [],
     );
@@ -53,21 +53,21 @@ function unattachedIn(setting: Setting, run: TrialRun, replay: Fields): Symptom[
   });
 }
 
-function sharedClaims(setting: Setting, workload: string): string[] {
-  return exclusiveClaims(setting, workload).flatMap(({ shared }) => shared ?? []);
+function sharedClaims(setup: TrialSetup, workload: string): string[] {
+  return exclusiveClaims(setup, workload).flatMap(({ shared }) => shared ?? []);
 }
 
 /** Explains an outage that lasts because the trial has moved such pods apart. */
 export function volumeHeldElsewhere({
-  setting,
+  setup,
   run,
   timed,
   target,
   figures,
-}: Outcome): Explanation | undefined {
+}: Observation): Explanation | undefined {
   if (!figures.untilRepair) return undefined;
   const row = multiAttachErrors(run, timed.untilUs).find(({ of }) => target.backends.includes(of));
-  return row && explain(setting, row);
+  return row && explain(setup, row);
 }
 
 /** Returns the errors that begin before a time, and last at least until then. */
@@ -77,10 +77,10 @@ function multiAttachErrors({ result }: TrialRun, atUs: Micros): ConditionRow[] {
   );
 }
 
-function explain(setting: Setting, { facts }: ConditionRow): Explanation | undefined {
+function explain(setup: TrialSetup, { facts }: ConditionRow): Explanation | undefined {
   const object = `persistentvolumeclaim/${facts?.claim}`;
   const workloads = sortTexts(
-    [...setting.workloads.keys()].filter((name) => sharedClaims(setting, name).includes(object)),
+    [...setup.workloads.keys()].filter((name) => sharedClaims(setup, name).includes(object)),
   );
   if (workloads.length < 2) return undefined;
   return {

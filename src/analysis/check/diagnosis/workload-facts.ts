@@ -9,8 +9,8 @@ import { compileRequiredNodeAffinity } from "../../../policies/framework/node-se
 import type { TopologyNode } from "../../../topology/topology.js";
 import { scaleTargetOf } from "../groups.js";
 import { isHit } from "../trials/measure.js";
-import { type Setting, startedAt } from "../trials/setting.js";
-import type { Outcome } from "./diagnose.js";
+import { startedAt, type TrialSetup } from "../trials/setup.js";
+import type { Observation } from "./diagnose.js";
 
 export const REPLICAS: YamlPath = ["spec", "replicas"];
 
@@ -19,23 +19,23 @@ export function podField(workload: string, ...below: readonly (string | number)[
   return [...(workload.startsWith("pod/") ? [] : ["spec", "template"]), "spec", ...below];
 }
 
-export function specOf({ workloads }: Setting, workload: string): PodSpec {
+export function specOf({ workloads }: TrialSetup, workload: string): PodSpec {
   const object = workloads.get(workload);
   return (object && podSpecOf(object)) ?? emptyPodSpec();
 }
 
-export function isAutoscaled({ objects }: Setting, workload: string): boolean {
+export function isAutoscaled({ objects }: TrialSetup, workload: string): boolean {
   return objects.get("HorizontalPodAutoscaler")?.some((one) => scaleTargetOf(one) === workload) === true;
 }
 
 /** The pods that are Ready without any failure. */
-export function initialPods({ start }: Setting, workload: string): PodRow[] {
+export function initialPods({ start }: TrialSetup, workload: string): PodRow[] {
   return (start.pods.get(workload) ?? []).filter(({ outcome }) => outcome === "Ready");
 }
 
 /** The pods that served when the trial began, and those among them that it took away. */
 export function podsOf(
-  { run, timed }: Outcome,
+  { run, timed }: Observation,
   workloads: readonly string[],
 ): { all: PodRow[]; hit: PodRow[] } {
   const all = workloads.flatMap((workload) => startedAt(run.pods.get(workload), timed.fromUs));
@@ -43,11 +43,11 @@ export function podsOf(
 }
 
 /** The nodes whose labels and taints admit the workload's pods. */
-export function eligibleNodes(setting: Setting, workload: string): TopologyNode[] {
-  const spec = specOf(setting, workload);
+export function eligibleNodes(setup: TrialSetup, workload: string): TopologyNode[] {
+  const spec = specOf(setup, workload);
   const matches = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
-  const allowed = claimsOf(setting, workload).flatMap(({ spec: { storageClassName } }) => {
-    const storageClass = (setting.objects.get("StorageClass") ?? [])
+  const allowed = claimsOf(setup, workload).flatMap(({ spec: { storageClassName } }) => {
+    const storageClass = (setup.objects.get("StorageClass") ?? [])
       .filter((object) => object.kind === "StorageClass")
       .find((one) =>
         storageClassName === undefined ? one.isDefault : one.metadata.name === storageClassName,
@@ -58,7 +58,7 @@ export function eligibleNodes(setting: Setting, workload: string): TopologyNode[
     allowed.every((terms) =>
       terms.some((term) => term.every(({ key, values }) => values.includes(labels[key] ?? ""))),
     );
-  return setting.nodes.filter(
+  return setup.nodes.filter(
     (node) => daemonEligibility(spec, node, matches?.(node) ?? true).run && hasStorage(node),
   );
 }
@@ -70,21 +70,21 @@ export interface Claim {
 }
 
 /** The persistent volumes of the workload's pods that attach to one node at a time. */
-export function exclusiveClaims(setting: Setting, workload: string): Claim[] {
-  return claimsOf(setting, workload).filter(({ spec }) =>
+export function exclusiveClaims(setup: TrialSetup, workload: string): Claim[] {
+  return claimsOf(setup, workload).filter(({ spec }) =>
     spec.accessModes.every((mode) => mode.startsWith("ReadWriteOnce")),
   );
 }
 
-function claimsOf(setting: Setting, workload: string): Claim[] {
-  const object = setting.workloads.get(workload);
+function claimsOf(setup: TrialSetup, workload: string): Claim[] {
+  const object = setup.workloads.get(workload);
   const namespace = object?.metadata.namespace;
   // The pods of an operator each have their own spec, which names that pod's own claim.
   const isPerPod = object !== undefined && "members" in object;
-  return specOf(setting, workload).volumes.flatMap(({ claimName, volumeClaimTemplate }): Claim[] => {
+  return specOf(setup, workload).volumes.flatMap(({ claimName, volumeClaimTemplate }): Claim[] => {
     if (volumeClaimTemplate !== undefined) return [{ spec: volumeClaimTemplate.spec }];
     if (claimName === undefined) return [];
-    const claim = setting.objects
+    const claim = setup.objects
       .get("PersistentVolumeClaim")
       ?.find(({ metadata }) => metadata.namespace === namespace && metadata.name === claimName);
     const shared = `persistentvolumeclaim/${namespace}/${claimName}`;

@@ -4,28 +4,28 @@
  */
 import type { Finding } from "../../../base/check/result.js";
 import type { Evaluate, Evaluation } from "./rounds.js";
-import { type Outcome, seriousRegressions } from "./search.js";
+import { type FixResult, seriousRegressions } from "./search.js";
 
 /** After this many assessments, a group that does harm is dropped as a whole instead of being halved again. */
 const ASSESSMENTS_MAX = 32;
 
 export interface Combination {
-  /** The input with the changes of all outcomes that were kept. */
+  /** The input with the changes of all results that were kept. */
   readonly evaluation: Evaluation;
-  /** The outcomes that were dropped, each with the finding that it caused, made worse or no longer removed. */
-  readonly dropped: ReadonlyMap<Outcome, Finding>;
+  /** The results that were dropped, each with the finding that it caused, made worse or no longer removed. */
+  readonly dropped: ReadonlyMap<FixResult, Finding>;
 }
 
-/** Keeps as many outcomes as possible, and prefers the earlier ones. It finds those that harm others by bisection. */
+/** Keeps as many results as possible, and prefers the earlier ones. It finds those that harm others by bisection. */
 export async function combine(
   original: Evaluation,
-  outcomes: readonly Outcome[],
+  results: readonly FixResult[],
   evaluate: Evaluate,
 ): Promise<Combination> {
   let evaluation = original;
-  let kept: readonly Outcome[] = [];
-  const dropped = new Map<Outcome, Finding>();
-  const groups = [outcomes.filter(({ solutions }) => solutions.size > 0)];
+  let kept: readonly FixResult[] = [];
+  const dropped = new Map<FixResult, Finding>();
+  const groups = [results.filter(({ solutions }) => solutions.size > 0)];
   let assessments = 0;
   for (let group = groups.shift(); group !== undefined && group.length > 0; group = groups.shift()) {
     const all = [...kept, ...group];
@@ -45,27 +45,27 @@ export async function combine(
   return { evaluation, dropped };
 }
 
-/** Returns the outcomes that harm a workload which they change, for a reason that other workloads have no part in. */
+/** Returns the results that harm a workload which they change, for a reason that other workloads have no part in. */
 function culpritsOf(
   harms: readonly Finding[],
-  outcomes: readonly Outcome[],
+  results: readonly FixResult[],
   { assessment }: Evaluation,
-): Map<Outcome, Finding> {
+): Map<FixResult, Finding> {
   const local = harms.filter(({ id }) => !assessment.sharedCauses.has(id));
   return new Map(
-    outcomes.flatMap((outcome) => {
+    results.flatMap((result) => {
       const harm = local.find(({ workloads }) =>
-        outcome.state.changes.some(({ workload }) => workloads.includes(workload)),
+        result.state.changes.some(({ workload }) => workloads.includes(workload)),
       );
-      return harm === undefined ? [] : [[outcome, harm]];
+      return harm === undefined ? [] : [[result, harm]];
     }),
   );
 }
 
 /** Returns the findings that were gone in their own lanes, but are present when all changes are applied. */
-function returnedFindings(outcomes: readonly Outcome[], { findings }: Evaluation): Finding[] {
+function returnedFindings(results: readonly FixResult[], { findings }: Evaluation): Finding[] {
   const removed = new Set(
-    outcomes.flatMap(({ solutions, state }) =>
+    results.flatMap(({ solutions, state }) =>
       [...solutions.keys()].filter((id) => !state.findings.some((finding) => finding.id === id)),
     ),
   );

@@ -11,7 +11,7 @@ import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isMetricsPort, serviceClients } from "../../../kube/rules/service-clients.js";
 import { imageName } from "../../../scenario/applications/data-stores.js";
 import { isInterchangeable, signOfLocalData } from "./replication.js";
-import { autoscalerOf, servicesOf, type Target } from "./targets.js";
+import { autoscalerOf, type FixTarget, servicesOf } from "./targets.js";
 
 /** Programs that start work by the clock, so that two of them do it twice. Charts often give them a web server's ports. */
 const TIMED_WORK = /(?:^|[^a-z])(celerybeat|beat|scheduler|cron|crond|clockwork|singleton)(?:$|[^a-z])/i;
@@ -34,12 +34,12 @@ export interface ServedPort {
 }
 
 /** Returns the question that the owner must answer before a workload with one pod gets a second, if there is one. */
-export function questionAboutSecondPod(target: Target): string | undefined {
+export function questionAboutSecondPod(target: FixTarget): string | undefined {
   const doubt = isInterchangeable(target) ? undefined : doubtAboutSecondPod(target);
   return doubt && `Can two pods of ${target.name} run at once? ${doubt} ${DECLARE_INTERCHANGEABLE}`;
 }
 
-function doubtAboutSecondPod(target: Target): string | undefined {
+function doubtAboutSecondPod(target: FixTarget): string | undefined {
   if ((autoscalerOf(target)?.spec.maxReplicas ?? 1) > 1) return undefined;
   const rollout = doubtFromRollouts(target);
   if (rollout !== undefined) return rollout;
@@ -59,7 +59,7 @@ function doubtAboutSecondPod(target: Target): string | undefined {
 }
 
 /** A rollout that waits for the new pod to be Ready has already run two pods side by side. */
-function doubtFromRollouts({ workload }: Target): string | undefined {
+function doubtFromRollouts({ workload }: FixTarget): string | undefined {
   if (workload.kind !== "Deployment") return "It has no rollout in which they already do.";
   const { strategy } = workload;
   if (strategy.type === "Recreate") return "Its strategy Recreate suggests that they must not.";
@@ -70,7 +70,7 @@ function doubtFromRollouts({ workload }: Target): string | undefined {
 }
 
 /** Whether a container that serves requests has a readiness probe. One that a fix has added shows nothing. */
-export function hasOwnReadinessProbe(target: Target): boolean {
+export function hasOwnReadinessProbe(target: FixTarget): boolean {
   const { workload, source, paths } = target;
   return servedPorts(target)
     .filter(isForRequests)
@@ -89,7 +89,7 @@ export function addedProbe(port: string | number): Mapping {
 }
 
 /** Returns the question that the owner must answer before a probe is added. A wrong probe keeps every pod unready. */
-export function questionAboutPort(target: Target, served: ServedPort): string | undefined {
+export function questionAboutPort(target: FixTarget, served: ServedPort): string | undefined {
   const { port, index, evidence } = served;
   if (evidence === "probed") return undefined;
   const container = target.workload.template.spec.containers[index]?.name;
@@ -104,7 +104,7 @@ export function questionAboutPort(target: Target, served: ServedPort): string | 
 }
 
 /** Returns the TCP ports of the workload's Services that can lead to a container, the most certain one first. */
-export function servedPorts({ workload, neighbours }: Target): ServedPort[] {
+export function servedPorts({ workload, neighbours }: FixTarget): ServedPort[] {
   const clients = serviceClients(neighbours);
   const { containers } = workload.template.spec;
   const ports = servicesOf(workload, neighbours).flatMap(({ metadata, ports: own }) => {
@@ -152,7 +152,7 @@ function isForRequests({ evidence, isForMetrics }: ServedPort): boolean {
 }
 
 /** Returns the word of the pattern that the workload's names or arguments have. It is never other text of the input. */
-function wordFor(target: Target, pattern: RegExp): string | undefined {
+function wordFor(target: FixTarget, pattern: RegExp): string | undefined {
   const { metadata, template } = target.workload;
   const names = [
     metadata.name,
@@ -168,7 +168,7 @@ function wordFor(target: Target, pattern: RegExp): string | undefined {
     .find((word) => word !== undefined);
 }
 
-function argumentsOf({ workload, manifests }: Target): string[] {
+function argumentsOf({ workload, manifests }: FixTarget): string[] {
   return manifests.configuration
     .settingsOf(workload)
     .filter(({ name, isForStart }) => (name === "command" || name === "args") && isForStart !== true)

@@ -15,7 +15,7 @@ import { detectApplications, type FoundApplication } from "../../../scenario/app
 import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.js";
 import { workloadsOf } from "../../../scenario/applications/workloads.js";
 import { fullReference } from "../../../scenario/scalars.js";
-import type { Target } from "./targets.js";
+import type { FixTarget } from "./targets.js";
 
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
 const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;
@@ -23,7 +23,7 @@ const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;
 const DECLARE = `If its pods are interchangeable, annotate it with "${ANNOTATION_APPLICATION}: any".`;
 
 /** Returns why more replicas would not be sound, in full sentences, or undefined if they would be. */
-export function whyNotScalable(target: Target): string | undefined {
+export function whyNotScalable(target: FixTarget): string | undefined {
   const { workload, name, manager } = target;
   // An operator sets up the replication itself. A Rollout is only a Deployment by another name.
   if (manager !== undefined && target.paths.pod === undefined) return undefined;
@@ -41,13 +41,13 @@ export function whyNotScalable(target: Target): string | undefined {
 }
 
 /** Returns why an old and a new pod must not run at the same time during a rollout, or undefined if they can. */
-export function whyNoOverlap(target: Target): string | undefined {
+export function whyNoOverlap(target: FixTarget): string | undefined {
   const isSingle = workloadSize(target.workload) === 1 && !isInterchangeable(target);
   return whyVolumeIsExclusive(target) ?? (isSingle ? whySingleton(target) : undefined);
 }
 
 /** Returns why the pods depend on a volume that only one node can use, or undefined if they do not. */
-export function whyVolumeIsExclusive(target: Target): string | undefined {
+export function whyVolumeIsExclusive(target: FixTarget): string | undefined {
   const remedy =
     "Only a second copy of the data helps: replicate it, or keep it in a managed service or on a ReadWriteMany volume.";
   for (const { name, claimName, disk } of target.workload.template.spec.volumes) {
@@ -63,13 +63,13 @@ export function whyVolumeIsExclusive(target: Target): string | undefined {
 }
 
 /** Whether a replacement pod would start without data that the old one had. */
-export function holdsData(target: Target): boolean {
+export function holdsData(target: FixTarget): boolean {
   if (roleOf(target) === "proxy") return false;
   return dataStoreOf(target.workload.template.spec) !== undefined || target.workload.kind === "StatefulSet";
 }
 
 /** Returns the question to ask before a change replaces the pods of a data store without a persistent volume. */
-export function questionAboutRestart(target: Target): string | undefined {
+export function questionAboutRestart(target: FixTarget): string | undefined {
   const { workload, name } = target;
   const isPersistent =
     hasClaimTemplate(target) ||
@@ -85,7 +85,7 @@ export function questionAboutRestart(target: Target): string | undefined {
 const DATA_PATHS = /^\/(?:data|var\/lib\/(?!nginx)[^/]+)(?:\/|$)/;
 
 /** Returns a sign that the pods of an unknown application keep data that they cannot share, such as "SQLite". */
-export function signOfLocalData({ workload, manifests, source, paths }: Target): string | undefined {
+export function signOfLocalData({ workload, manifests, source, paths }: FixTarget): string | undefined {
   if (manifests.configuration.settingsOf(workload).some(({ text }) => /sqlite/i.test(text))) return "SQLite";
   const listAt = (data: unknown, key: string): unknown[] => [valueAt(data, [key]) ?? []].flat();
   const pod = paths.pod && valueAt(source?.manifest, paths.pod);
@@ -102,12 +102,12 @@ export function signOfLocalData({ workload, manifests, source, paths }: Target):
   return hasData ? "an emptyDir below /data or /var/lib" : undefined;
 }
 
-export function hasClaimTemplate({ workload }: Target): boolean {
+export function hasClaimTemplate({ workload }: FixTarget): boolean {
   return workload.template.spec.volumes.some(({ volumeClaimTemplate }) => volumeClaimTemplate !== undefined);
 }
 
 /** Returns the number of voting members if the workload belongs to a replicated application. */
-export function votersOf(target: Target): number | undefined {
+export function votersOf(target: FixTarget): number | undefined {
   if (isInterchangeable(target)) return undefined;
   const size = workloadSize(target.workload) ?? 0;
   const members = applicationOf(target)?.members;
@@ -121,7 +121,7 @@ export function applicationOf({
   workload,
   neighbours,
   manifests,
-}: Target): Omit<FoundApplication, "place"> | undefined {
+}: FixTarget): Omit<FoundApplication, "place"> | undefined {
   const workloads = workloadsOf(neighbours, manifests.configuration);
   const services = neighbours.filter((object) => object.kind === "Service");
   return detectApplications(workloads, services, BUILT_IN_PROFILES).find(({ members }) =>
@@ -130,12 +130,12 @@ export function applicationOf({
 }
 
 /** A MongoDB replica set should have at most one arbiter. Sentinels have the same role, but any number can run. */
-function isOnlyArbiter(target: Target): boolean {
+function isOnlyArbiter(target: FixTarget): boolean {
   return applicationOf(target)?.profile?.name === "mongodb" && roleOf(target) === "arbiter";
 }
 
 /** Whether the configuration lists the members by name, and lacks the last one of `replicas`. */
-export function listsMembers({ workload, manifests }: Target, replicas: number): boolean {
+export function listsMembers({ workload, manifests }: FixTarget, replicas: number): boolean {
   const text = manifests.configuration.settingsOf(workload).map((setting) => setting.text);
   const names = (ordinal: number): boolean => {
     const pattern = new RegExp(`${workload.metadata.name.replaceAll(".", "\\.")}-${ordinal}(?!\\d)`);
@@ -145,17 +145,17 @@ export function listsMembers({ workload, manifests }: Target, replicas: number):
 }
 
 /** A proxy belongs to an application, but it neither votes nor holds data. */
-export function isInterchangeable(target: Target): boolean {
+export function isInterchangeable(target: FixTarget): boolean {
   return declarationOf(target)?.serves === "any" || roleOf(target) === "proxy";
 }
 
-function roleOf(target: Target): unknown {
+function roleOf(target: FixTarget): unknown {
   const detected = applicationOf(target)?.members.find(({ workload }) => workload.object === target.workload);
   return declarationOf(target)?.role ?? detected?.role;
 }
 
 /** Returns what the user says about the workload. A rule in seatrial.yaml overrides an annotation. */
-function declarationOf({ workload, manifests }: Target): { serves: unknown; role: unknown } | undefined {
+function declarationOf({ workload, manifests }: FixTarget): { serves: unknown; role: unknown } | undefined {
   const matches = (reference: string): boolean =>
     namePattern(reference.includes("*") ? reference : fullReference(reference)).test(subjectOf(workload));
   for (const { of, roles = {}, serves } of manifests.rules.toReversed()) {
@@ -170,7 +170,7 @@ function declarationOf({ workload, manifests }: Target): { serves: unknown; role
     : { serves: valueAt(data, ["serves"]), role: valueAt(data, ["role"]) };
 }
 
-function whySingleton(target: Target): string | undefined {
+function whySingleton(target: FixTarget): string | undefined {
   const store = dataStoreOf(target.workload.template.spec);
   if (store !== undefined)
     return `${target.name} looks like a data store without replication (${store}), so a second pod would have different data. Run it with replication and failover, for example through an operator, or use a managed service.${hasClaimTemplate(target) ? "" : ` ${DECLARE}`}`;
@@ -185,7 +185,7 @@ function whySingleton(target: Target): string | undefined {
 }
 
 /** A claim that is not in the input has no known modes, and is taken to be exclusive. */
-function accessModesOf({ neighbours }: Target, claimName: string): readonly AccessMode[] {
+function accessModesOf({ neighbours }: FixTarget, claimName: string): readonly AccessMode[] {
   const claims = neighbours.filter((object) => object.kind === "PersistentVolumeClaim");
   return claims.find(({ metadata }) => metadata.name === claimName)?.spec.accessModes ?? [];
 }
@@ -197,7 +197,7 @@ function isShared(modes: readonly AccessMode[]): boolean {
 /** The node's own files, which a pod reads or logs to on any node. */
 const SYSTEM_PATHS = /^\/($|(etc|proc|sys|dev|run|lib|usr|tmp|var\/(run|log|lib\/(docker|kubelet)))(\/|$))/;
 
-function writtenHostPath({ source, paths }: Target): string | undefined {
+function writtenHostPath({ source, paths }: FixTarget): string | undefined {
   const volumes = paths.pod && valueAt(source?.manifest, [...paths.pod, "volumes"]);
   return (Array.isArray(volumes) ? volumes : [])
     .map((volume) => valueAt(volume, ["hostPath", "path"]))

@@ -8,7 +8,7 @@ import type { ApplicationsInput } from "../../../scenario/schema/applications.js
 import type { Assess, Assessment, CheckInput } from "../types.js";
 import { applyEdits, changesPods, type Edit } from "./edits.js";
 import { needsUser, workloadsThatNodesMayHelp } from "./remedies/table.js";
-import type { Change, Outcome, Search, State } from "./search.js";
+import type { Change, FixResult, Search, State } from "./search.js";
 import { Manifests } from "./targets.js";
 
 /** The input with some changes applied, and all its findings. */
@@ -130,7 +130,7 @@ export async function focusOfLanes(
 
 export interface LaneSearch {
   readonly owns: Lane["owns"];
-  readonly search: Search<Outcome>;
+  readonly search: Search<FixResult>;
   /** Set if an excerpt with these workloads suffices to try the lane's candidates. */
   readonly focus?: readonly string[] | undefined;
 }
@@ -140,12 +140,12 @@ export async function runSearches(
   lanes: readonly LaneSearch[],
   evaluate: Evaluate,
   onRound?: (finished: number) => void,
-): Promise<Outcome[]> {
+): Promise<FixResult[]> {
   const running = lanes.map((lane) => ({ ...lane, step: lane.search.next() }));
   for (;;) {
-    const outcomes = running.flatMap(({ step }) => (step.done ? [step.value] : []));
-    onRound?.(outcomes.length);
-    if (outcomes.length === running.length) return outcomes;
+    const results = running.flatMap(({ step }) => (step.done ? [step.value] : []));
+    onRound?.(results.length);
+    if (results.length === running.length) return results;
     const open = running.filter(({ step }) => !step.done);
     const { findings, manifests } = await evaluate(
       running.flatMap(({ step }) => (step.done ? step.value.state.changes : step.value)),

@@ -7,7 +7,7 @@
 import { type Finding, SEVERITIES } from "../../../base/check/result.js";
 import { worsening } from "../baseline.js";
 import { changesPods } from "./edits.js";
-import type { ClusterTraits, Step } from "./remedies/remedy.js";
+import type { ClusterTraits, RemedyStep } from "./remedies/remedy.js";
 import { type Candidate, treatmentOf } from "./remedies/table.js";
 import { questionAboutRestart } from "./replication.js";
 import type { Manifests } from "./targets.js";
@@ -23,7 +23,7 @@ const SIMULATIONS_MAX = 24;
 const HARM_FRACTION_MAX = 0.6;
 
 /** A step, with the workload that it was made for. */
-export interface Change extends Step {
+export interface Change extends RemedyStep {
   readonly workload: string;
   /** What the owner must answer before the change starts a rollout. */
   readonly restartQuestion: string | undefined;
@@ -83,7 +83,7 @@ export interface Failure {
   hasUnsafeLeft?: boolean;
 }
 
-export interface Outcome {
+export interface FixResult {
   readonly state: State;
   /** By the finding's id. Findings that one change removes have the same solution. */
   readonly solutions: ReadonlyMap<string, Solution>;
@@ -95,7 +95,7 @@ export function* fixInTurn(
   start: State,
   wanted: readonly Finding[],
   options: SearchOptions,
-): Search<Outcome> {
+): Search<FixResult> {
   const solutions = new Map<string, Solution>();
   const failures = new Map<string, Failure>();
   const triedOn = new Map<string, State>();
@@ -277,7 +277,7 @@ function changesFor(
     if (main !== undefined && "obstacle" in main) obstacles.add(main.obstacle);
     if (main === undefined || "obstacle" in main) return [];
     const steps = [main, ...others.map((remedy) => remedy(target, cluster))].filter(
-      (step): step is Step => step !== undefined && !("obstacle" in step),
+      (step): step is RemedyStep => step !== undefined && !("obstacle" in step),
     );
     const question = questionAboutRestart(target);
     return [

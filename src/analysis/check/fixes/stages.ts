@@ -5,7 +5,7 @@
 import type { Finding } from "../../../base/check/result.js";
 import { combine } from "./combine.js";
 import { type Evaluate, type Evaluation, focusOfLanes, lanesOf, runSearches } from "./rounds.js";
-import { type Failure, fixInTurn, noFailure, type Outcome, questionsOf, type Solution } from "./search.js";
+import { type Failure, type FixResult, fixInTurn, noFailure, questionsOf, type Solution } from "./search.js";
 
 /** The most dropped lanes that are searched again. Each of their candidates then needs an assessment of its own. */
 const RETRIED_LANES_MAX = 3;
@@ -79,8 +79,8 @@ async function searchStage(
     ),
   }));
   // The last step stands for the combined check.
-  const outcomes = await runSearches(lanes, evaluate, (finished) => onProgress?.(finished, lanes.length + 1));
-  const { evaluation, dropped } = await combine(original, outcomes, evaluate);
+  const results = await runSearches(lanes, evaluate, (finished) => onProgress?.(finished, lanes.length + 1));
+  const { evaluation, dropped } = await combine(original, results, evaluate);
   // The findings of the cluster and of the dropped lanes are searched with all findings in view, so that a
   // candidate that harms another workload is rejected or extended.
   const retried = new Set(
@@ -96,21 +96,21 @@ async function searchStage(
   const changes = last[0]?.state.changes ?? evaluation.changes;
   const fixed = changes === evaluation.changes ? evaluation : await evaluate(changes);
   onProgress?.(lanes.length + 1, lanes.length + 1);
-  const kept = [...outcomes.filter((outcome) => !dropped.has(outcome)), ...last];
+  const kept = [...results.filter((result) => !dropped.has(result)), ...last];
   return {
     applicability,
     start: original,
     fixed,
     solutions: new Map(kept.flatMap(({ solutions }) => [...solutions])),
     failures: new Map([
-      ...outcomes.flatMap(({ failures }) => [...failures]),
-      ...[...dropped].flatMap(([outcome, harm]) => rejections(outcome, harm, original)),
+      ...results.flatMap(({ failures }) => [...failures]),
+      ...[...dropped].flatMap(([result, harm]) => rejections(result, harm, original)),
       ...last.flatMap(({ failures }) => [...failures]),
     ]),
   };
 }
 
-function rejections({ solutions }: Outcome, harm: Finding, original: Evaluation): [string, Failure][] {
+function rejections({ solutions }: FixResult, harm: Finding, original: Evaluation): [string, Failure][] {
   const earlier = original.findings.find(({ id }) => id === harm.id);
   return [...solutions].map(([id, { before, after }]) => [
     id,

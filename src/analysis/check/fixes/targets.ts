@@ -21,7 +21,7 @@ import { scaleTargetOf } from "../groups.js";
 import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
 import { type FieldPaths, OPERATOR_PATHS, WORKLOAD_PATHS } from "./operator-fields.js";
 
-export interface Target {
+export interface FixTarget {
   readonly workload: WorkloadObject;
   /** `namespace/name`, for messages. */
   readonly name: string;
@@ -57,7 +57,7 @@ export class Manifests {
   }
 
   /** Returns undefined for a bare pod, and for a controller that a snapshot lacks. */
-  target(subject: string): Target | undefined {
+  target(subject: string): FixTarget | undefined {
     const workload = this.#workloads.get(subject);
     if (workload === undefined) return undefined;
     const { namespace, name } = workload.metadata;
@@ -84,7 +84,7 @@ export class Manifests {
       : undefined;
   }
 
-  #sourceOf(workload: WorkloadObject): Pick<Target, "source" | "paths" | "manager"> {
+  #sourceOf(workload: WorkloadObject): Pick<FixTarget, "source" | "paths" | "manager"> {
     const { namespace, name, annotations } = workload.metadata;
     const owner = controllerOf(workload.metadata);
     if (owner !== undefined) return { source: undefined, paths: {}, manager: `${owner.kind} ${owner.name}` };
@@ -105,14 +105,14 @@ export class Manifests {
   }
 }
 
-export function autoscalerOf({ workload, neighbours }: Target): HorizontalPodAutoscaler | undefined {
+export function autoscalerOf({ workload, neighbours }: FixTarget): HorizontalPodAutoscaler | undefined {
   return neighbours
     .filter((object) => object.kind === "HorizontalPodAutoscaler")
     .find((autoscaler) => scaleTargetOf(autoscaler) === subjectOf(workload));
 }
 
 /** Returns the objects of these kinds in the workload's namespace as they are written, also those that were not read. */
-export function writtenBeside({ workload, manifests }: Target, kinds: readonly unknown[]): Mapping[] {
+export function writtenBeside({ workload, manifests }: FixTarget, kinds: readonly unknown[]): Mapping[] {
   return manifests.written.all().flatMap(({ manifest }) => {
     const namespace = valueAt(manifest, ["metadata", "namespace"]) || "default";
     return kinds.includes(manifest.kind) && mayBe(namespace, workload.metadata.namespace) ? [manifest] : [];

@@ -4,14 +4,14 @@ import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import { intervalsOf } from "../../../cluster/requests/success-history.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import type { TimedTrial } from "./plans.js";
-import { podsAt, startedAt, type Target } from "./setting.js";
+import { podsAt, startedAt, type TrialTarget } from "./setup.js";
 import type { TrialRun } from "./simulator.js";
 
 /** Below this success rate a Service is completely down. */
 const DOWN_RATE = 0.005;
 const FULL_RATE = 0.9995;
 
-export function measure(run: TrialRun, timed: TimedTrial, target: Target): Figures {
+export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): Figures {
   const { trial, fromUs, untilUs } = timed;
   const isFailure = trial.kind !== "drain" && trial.kind !== "rollout";
   const history = target.service === undefined ? undefined : run.histories.get(target.service);
@@ -39,7 +39,7 @@ export function measure(run: TrialRun, timed: TimedTrial, target: Target): Figur
 /** A drain ends when the next one begins, which can be before the new pods are Ready. */
 function recoversAfter(
   { histories, model: { horizonUs } }: TrialRun,
-  { service = "" }: Target,
+  { service = "" }: TrialTarget,
   atUs: Micros,
 ): boolean {
   const history = histories.get(service);
@@ -65,7 +65,7 @@ export function missingPods({ pods }: TrialRun, timed: TimedTrial, workload: str
 }
 
 /** Returns the target's workloads that have a pod which a drain could not evict. */
-export function undrained(run: TrialRun, timed: TimedTrial, { backends }: Target): string[] {
+export function undrained(run: TrialRun, timed: TimedTrial, { backends }: TrialTarget): string[] {
   const { trial, untilUs } = timed;
   const isBlocked = (run.result.conditions ?? []).some(
     (row) =>
@@ -84,7 +84,7 @@ export function undrained(run: TrialRun, timed: TimedTrial, { backends }: Target
   );
 }
 
-function isStuck(run: TrialRun, timed: TimedTrial, target: Target): boolean {
+function isStuck(run: TrialRun, timed: TimedTrial, target: TrialTarget): boolean {
   if (timed.trial.kind === "drain") return undrained(run, timed, target).length > 0;
   return (run.result.conditions ?? []).some(
     ({ condition, of, untilUs }) => condition === "rollOut" && of === timed.trial.target && untilUs === null,

@@ -4,7 +4,7 @@ import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import type { Fields } from "../../../scenario/init/part.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import { apartProbe, emptyNodesProbe, type Probe, sampleProbe } from "./probes.js";
-import { type Setting, zoneOf } from "./setting.js";
+import { type TrialSetup, zoneOf } from "./setup.js";
 import type { Simulator, TrialRun } from "./simulator.js";
 
 export const SAMPLES = 100;
@@ -27,53 +27,55 @@ export type Level = keyof Location;
  * The placement that spreads the pods best within their hard constraints, or the real one of a snapshot. What goes
  * wrong on it needs no unlucky placement.
  */
-export function bestPlacement(setting: Setting, simulator: Simulator): Placement {
-  const started = { pods: locationsOf(setting.start, isReady), fields: {} };
-  if (setting.job.scope !== "sampled") return started;
-  const on = (probe: Probe) => placementOf(setting, simulator, started, probe);
+export function bestPlacement(setup: TrialSetup, simulator: Simulator): Placement {
+  const started = { pods: locationsOf(setup.start, isReady), fields: {} };
+  if (setup.job.scope !== "sampled") return started;
+  const on = (probe: Probe) => placementOf(setup, simulator, started, probe);
   // Pods that share a volume start only on one node. It is the last one, so that their replacements leave it.
-  const isLast = (node: TopologyNode): boolean => node === setting.nodes.at(-1);
-  return on(apartProbe(setting, false)) ?? on(emptyNodesProbe(setting, isLast)) ?? started;
+  const isLast = (node: TopologyNode): boolean => node === setup.nodes.at(-1);
+  return on(apartProbe(setup, false)) ?? on(emptyNodesProbe(setup, isLast)) ?? started;
 }
 
 /** The placements that the scheduler chooses if only one zone or one node is empty. */
-export function concentratedPlacements(setting: Setting, simulator: Simulator, best: Placement): Placement[] {
+export function concentratedPlacements(
+  setup: TrialSetup,
+  simulator: Simulator,
+  best: Placement,
+): Placement[] {
   const movable = [...best.pods].flatMap(([workload, pods]) => (isMovable(workload) ? pods : []));
   if (movable.length < 2) return [];
-  const hasZones = setting.zones.length > 1;
+  const hasZones = setup.zones.length > 1;
   const nodes = new Set((hasZones ? movable.slice(0, 1) : movable).map(({ node }) => node));
   const isEmpty = [
-    ...(hasZones ? setting.zones : []).map(
-      (zone) => (node: TopologyNode) => zoneOf(setting.model, node) === zone,
+    ...(hasZones ? setup.zones : []).map(
+      (zone) => (node: TopologyNode) => zoneOf(setup.model, node) === zone,
     ),
     ...[...nodes].map((name) => (node: TopologyNode) => node.name === name),
   ];
-  return isEmpty.flatMap(
-    (test) => placementOf(setting, simulator, best, emptyNodesProbe(setting, test)) ?? [],
-  );
+  return isEmpty.flatMap((test) => placementOf(setup, simulator, best, emptyNodesProbe(setup, test)) ?? []);
 }
 
 /** The placements on randomly filled nodes. They depend only on the group, never on other workloads. */
-export function sampledPlacements(setting: Setting, simulator: Simulator, best: Placement): Placement[] {
+export function sampledPlacements(setup: TrialSetup, simulator: Simulator, best: Placement): Placement[] {
   const operated = new Set(
-    setting.model.applications?.flatMap((one) => (one.operators.length > 0 ? one.name : [])),
+    setup.model.applications?.flatMap((one) => (one.operators.length > 0 ? one.name : [])),
   );
   return Array.from({ length: SAMPLES }, (_, sample) => {
-    const { pods } = placementOf(setting, simulator, best, sampleProbe(setting, sample)) ?? best;
+    const { pods } = placementOf(setup, simulator, best, sampleProbe(setup, sample)) ?? best;
     // After some failovers, any member can be the primary, so they take turns in being the first.
     const rotated = [...pods].map(([workload, all]) => {
       const first = operated.has(workload) ? sample % all.length : 0;
       return [workload, [...all.slice(first), ...all.slice(0, first)]] as const;
     });
-    return pinned(setting, new Map(rotated));
+    return pinned(setup, new Map(rotated));
   });
 }
 
 /** The placement that separates the pods unless they prefer each other. Unlike in the others, they need not start. */
-export function separatedPlacement(setting: Setting, simulator: Simulator): Placement {
-  const run = probed(setting, simulator, apartProbe(setting, true));
+export function separatedPlacement(setup: TrialSetup, simulator: Simulator): Placement {
+  const run = probed(setup, simulator, apartProbe(setup, true));
   return pinned(
-    setting,
+    setup,
     locationsOf(run, ({ node }) => node !== ""),
   );
 }
@@ -83,7 +85,7 @@ export function separatedPlacement(setting: Setting, simulator: Simulator): Plac
  * in a trial. The first member of an application counts apart, because it usually starts as the primary.
  */
 export function holdings(
-  { members }: Setting,
+  { members }: TrialSetup,
   { pods }: Placement,
   workloads: readonly string[],
   level: Level,
@@ -101,34 +103,34 @@ export function holdings(
 
 /** Two placements with the same signature are equivalent for these workloads. */
 export function signatureOf(
-  setting: Setting,
+  setup: TrialSetup,
   placement: Placement,
   workloads: readonly string[],
   levels: readonly Level[],
 ): string {
   return levels
-    .map((level) => [...holdings(setting, placement, workloads, level).values()].sort().join("|"))
+    .map((level) => [...holdings(setup, placement, workloads, level).values()].sort().join("|"))
     .join("/");
 }
 
 /** Returns undefined if other pods become Ready than in `usual`. A probe must move pods, and not keep them out. */
 function placementOf(
-  setting: Setting,
+  setup: TrialSetup,
   simulator: Simulator,
   usual: Placement,
   probe: Probe,
 ): Placement | undefined {
-  const found = locationsOf(probed(setting, simulator, probe), isReady);
+  const found = locationsOf(probed(setup, simulator, probe), isReady);
   const pods = new Map([...usual.pods.keys()].map((workload) => [workload, found.get(workload) ?? []]));
   const isComplete = [...pods].every(([workload, { length }]) => length === usual.pods.get(workload)?.length);
-  return isComplete ? pinned(setting, pods) : undefined;
+  return isComplete ? pinned(setup, pods) : undefined;
 }
 
-function probed({ model, warmUpUs }: Setting, simulator: Simulator, probe: Probe): TrialRun {
+function probed({ model, warmUpUs }: TrialSetup, simulator: Simulator, probe: Probe): TrialRun {
   return simulator.run({ ...model, traffic: [], horizonUs: warmUpUs }, probe);
 }
 
-function pinned({ model }: Setting, pods: Placement["pods"]): Placement {
+function pinned({ model }: TrialSetup, pods: Placement["pods"]): Placement {
   const placement = [...pods]
     .filter(([workload, { length }]) => isMovable(workload) && length > 0)
     .map(([of, locations]) => ({ of, nodes: locations.map(({ node }) => node) }));

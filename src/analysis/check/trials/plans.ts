@@ -11,7 +11,7 @@ import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { isWorkload, managedBy, podSpecOf } from "../../../kube/rules/workload-kinds.js";
 import { combined, type Fields } from "../../../scenario/init/part.js";
 import type { Placement } from "./placement.js";
-import { type Setting, type Target, zoneOf } from "./setting.js";
+import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
 
 /** The default toleration and the forced detach of a volume take 11 minutes together. */
 const OUTAGE_BASE_US = 15 * MINUTE;
@@ -24,7 +24,7 @@ const REBOOT_US = MINUTE;
 /** A trial, and the targets whose outcome it shows. */
 export interface PlannedTrial {
   readonly trial: Trial;
-  readonly targets: readonly Target[];
+  readonly targets: readonly TrialTarget[];
 }
 
 export interface TimedTrial extends PlannedTrial {
@@ -39,33 +39,33 @@ export interface RunPlan {
 }
 
 /** Plans one run in which the trials follow each other. The replay of each has only that trial. */
-export function inTurn(setting: Setting, placement: Placement, trials: readonly PlannedTrial[]): RunPlan {
-  const { warmUpUs } = setting;
+export function inTurn(setup: TrialSetup, placement: Placement, trials: readonly PlannedTrial[]): RunPlan {
+  const { warmUpUs } = setup;
   const parts: Fields[] = [];
   let nextUs = warmUpUs + MINUTE;
   const timed = trials.map((planned): TimedTrial => {
-    const [fromUs, lengthUs, firstUs] = [nextUs, lengthOf(setting, placement, planned), warmUpUs + MINUTE];
+    const [fromUs, lengthUs, firstUs] = [nextUs, lengthOf(setup, placement, planned), warmUpUs + MINUTE];
     nextUs += lengthUs + PAUSE_US + warmUpUs;
     const isLast = planned === trials.at(-1);
-    parts.push(fieldsOf(setting, planned.trial, fromUs, isLast ? undefined : lengthUs));
-    const alone = fieldsOf(setting, planned.trial, firstUs, undefined);
-    const replay = runFields(setting, placement, [alone], firstUs + lengthUs);
+    parts.push(fieldsOf(setup, planned.trial, fromUs, isLast ? undefined : lengthUs));
+    const alone = fieldsOf(setup, planned.trial, firstUs, undefined);
+    const replay = runFields(setup, placement, [alone], firstUs + lengthUs);
     return { ...planned, fromUs, untilUs: fromUs + lengthUs, replay };
   });
-  return { fields: runFields(setting, placement, parts, timed.at(-1)?.untilUs ?? nextUs), trials: timed };
+  return { fields: runFields(setup, placement, parts, timed.at(-1)?.untilUs ?? nextUs), trials: timed };
 }
 
 /** The fields of a run that upgrades these nodes, each as soon as the one before it is back. */
-export function rollingUpgrade(setting: Setting, placement: Placement, nodes: readonly string[]): Fields {
-  const atUs = setting.warmUpUs + MINUTE;
+export function rollingUpgrade(setup: TrialSetup, placement: Placement, nodes: readonly string[]): Fields {
+  const atUs = setup.warmUpUs + MINUTE;
   const steps = nodes.map((node) => ({ upgrade: { nodes: { node }, takes: formatDuration(REBOOT_US) } }));
   const actors = [{ name: "upgrade", at: formatDuration(atUs), do: steps }];
-  const lengthUs = nodes.length * (5 * MINUTE) + upgradeWaitUs(setting, placement, nodes);
-  return runFields(setting, placement, [{ actors }], atUs + lengthUs);
+  const lengthUs = nodes.length * (5 * MINUTE) + upgradeWaitUs(setup, placement, nodes);
+  return runFields(setup, placement, [{ actors }], atUs + lengthUs);
 }
 
 /** Whether a change to the workload's template replaces its pods, without a person or an operator. */
-export function rollsOut({ workloads }: Setting, name: string): boolean {
+export function rollsOut({ workloads }: TrialSetup, name: string): boolean {
   const object = workloads.get(name);
   if (object === undefined || !isWorkload(object)) return false;
   if (isManagedByOperator(object)) return false;
@@ -78,12 +78,12 @@ export function rollsOut({ workloads }: Setting, name: string): boolean {
 }
 
 function runFields(
-  setting: Setting,
+  setup: TrialSetup,
   placement: Placement,
   parts: readonly Fields[],
   horizonUs: Micros,
 ): Fields {
-  const times = { warmUp: formatDuration(setting.warmUpUs), horizon: formatDuration(horizonUs) };
+  const times = { warmUp: formatDuration(setup.warmUpUs), horizon: formatDuration(horizonUs) };
   return combined([times, placement.fields, ...parts].map((spec) => ({ spec }))).spec;
 }
 
@@ -91,7 +91,7 @@ const ROLLOUT_KEYS: Readonly<Record<string, string>> = { statefulset: "statefulS
 
 /** Without `lengthUs`, the trial lasts until the end of the run. */
 function fieldsOf(
-  setting: Setting,
+  setup: TrialSetup,
   { kind, target }: Trial,
   atUs: Micros,
   lengthUs: Micros | undefined,
@@ -106,7 +106,7 @@ function fieldsOf(
     case "zonePartition":
       return {
         failures: [{ kind: "isolate", scope: { zone: target }, ...when }],
-        workload: { traffic: trafficOutside(setting, target) },
+        workload: { traffic: trafficOutside(setup, target) },
       };
     case "nodeFailure":
       return { failures: [{ kind: "power", scope: { node: target }, ...when }] };
@@ -132,7 +132,7 @@ function fieldsOf(
  * The clients inside a partitioned zone lose most requests whatever the manifests say. A partition is therefore
  * judged by the clients outside it.
  */
-function trafficOutside({ model, zones }: Setting, cut: string): Fields[] {
+function trafficOutside({ model, zones }: TrialSetup, cut: string): Fields[] {
   const others = zones.filter((zone) => zone !== cut);
   return model.traffic.map(({ namespace, service, ratePerSecond, inCluster }) => {
     const rate = ratePerSecond.reduce((sum, one) => sum + one, 0) / others.length;
@@ -142,30 +142,30 @@ function trafficOutside({ model, zones }: Setting, cut: string): Fields[] {
 }
 
 /** Long enough for everything that Kubernetes does by itself. What is still missing then stays missing. */
-function lengthOf(setting: Setting, placement: Placement, { trial, targets }: PlannedTrial): Micros {
-  const { model, nodes, warmUpUs } = setting;
+function lengthOf(setup: TrialSetup, placement: Placement, { trial, targets }: PlannedTrial): Micros {
+  const { model, nodes, warmUpUs } = setup;
   const involved = [...new Set(targets.flatMap((target) => target.involved))];
-  if (trial.kind === "drain") return upgradeWaitUs(setting, placement, [trial.target]);
+  if (trial.kind === "drain") return upgradeWaitUs(setup, placement, [trial.target]);
   if (trial.kind === "rollout") {
     const pods = placement.pods.get(trial.target)?.length ?? 0;
-    return PAUSE_US + pods * replacementUs(setting, trial.target);
+    return PAUSE_US + pods * replacementUs(setup, trial.target);
   }
   const lost =
     trial.kind === "nodeFailure" ? 1 : nodes.filter((node) => zoneOf(model, node) === trial.target).length;
   const evictionsUs = (lost / Math.max(0.01, model.controlPlane.controllerManager.nodeEvictionRate)) * SECOND;
   // Pods that stay for more than a day count as never evicted.
   const toleratedUs = involved
-    .map((name) => tolerationSeconds(setting, name) * SECOND)
+    .map((name) => tolerationSeconds(setup, name) * SECOND)
     .reduce((longest, us) => (us <= DAY ? Math.max(longest, us) : longest), 0);
   const extraUs = Math.max(0, toleratedUs - DEFAULT_TOLERATION_US);
   return Math.ceil((OUTAGE_BASE_US + warmUpUs + evictionsUs + extraUs) / MINUTE) * MINUTE;
 }
 
 /** An upper bound on how long the drains of these nodes wait for budgets that allow one disruption at a time. */
-function upgradeWaitUs(setting: Setting, { pods }: Placement, nodes: readonly string[]): Micros {
+function upgradeWaitUs(setup: TrialSetup, { pods }: Placement, nodes: readonly string[]): Micros {
   const longestUs = new Map(nodes.map((node) => [node, 0]));
   for (const [workload, locations] of pods) {
-    const stepUs = replacementUs(setting, workload);
+    const stepUs = replacementUs(setup, workload);
     const counts = new Map<string, number>();
     for (const { node } of locations) counts.set(node, (counts.get(node) ?? 0) + 1);
     for (const [node, count] of counts) {
@@ -178,7 +178,7 @@ function upgradeWaitUs(setting: Setting, { pods }: Placement, nodes: readonly st
 }
 
 /** An upper bound on the time to replace one pod, in whole minutes. */
-function replacementUs({ workloads, start, model }: Setting, name: string): Micros {
+function replacementUs({ workloads, start, model }: TrialSetup, name: string): Micros {
   const object = workloads.get(name);
   const spec = object && podSpecOf(object);
   if (object === undefined || spec === undefined) return MINUTE;
@@ -207,7 +207,7 @@ function replacementUs({ workloads, start, model }: Setting, name: string): Micr
 }
 
 /** How long the pods stay on an unreachable node. It is Infinity if they are never evicted. */
-export function tolerationSeconds({ workloads }: Setting, name: string): number {
+export function tolerationSeconds({ workloads }: TrialSetup, name: string): number {
   const object = workloads.get(name);
   const taint = { key: TAINT_UNREACHABLE, value: "", effect: "NoExecute" } as const;
   // The taint manager uses the first toleration that matches.

@@ -16,7 +16,7 @@ import type { PodInfo } from "../../../policies/framework/pod-info.js";
 import type { SchedulerView } from "../../../policies/framework/view.js";
 import { definePolicy, type PolicyRules } from "../../../policies/policy.js";
 import type { TopologyNode } from "../../../topology/topology.js";
-import { type Setting, zoneOf } from "./setting.js";
+import { type TrialSetup, zoneOf } from "./setup.js";
 
 /** In a sample, a node is new and empty with this probability, as after a scale-up or an upgrade. */
 const EMPTY_NODE_PROBABILITY = 0.25;
@@ -45,11 +45,11 @@ export interface Probe {
 }
 
 /** Puts the pods of each workload, and then those of the group, as far apart as possible. */
-export function apartProbe(setting: Setting, keepsPreferences: boolean): Probe {
-  const { topology, applications = [] } = setting.model;
-  const workloadOf = workloadFinder(setting);
+export function apartProbe(setup: TrialSetup, keepsPreferences: boolean): Probe {
+  const { topology, applications = [] } = setup.model;
+  const workloadOf = workloadFinder(setup);
   const operators = new Set(applications.flatMap((one) => one.operators));
-  const radix = setting.start.result.pods.length + 1;
+  const radix = setup.start.result.pods.length + 1;
   let byZone = new Map<number | undefined, readonly number[]>();
   const countsOn = (view: SchedulerView, pod: PodInfo, nodes: readonly number[]): number[] => {
     const pods = nodes.flatMap((node) => view.podsOn(node));
@@ -76,14 +76,17 @@ export function apartProbe(setting: Setting, keepsPreferences: boolean): Probe {
 }
 
 /** These nodes are empty, and the others are so full that they outweigh a weak preference. */
-export function emptyNodesProbe({ model, zones }: Setting, isEmpty: (node: TopologyNode) => boolean): Probe {
+export function emptyNodesProbe(
+  { model, zones }: TrialSetup,
+  isEmpty: (node: TopologyNode) => boolean,
+): Probe {
   const fill = zones.length > 1 ? CONCENTRATING_FILL.zones : CONCENTRATING_FILL.oneZone;
   const fills = model.topology.nodes.map((node) => (isEmpty(node) ? 0 : fill));
   return { keepsPreferences: true, rules: { score: (_view, _pod, node) => freeScore(fills[node] ?? 0) } };
 }
 
 /** The nodes are filled at random. The random numbers depend only on `sample` and the nodes. */
-export function sampleProbe({ zones, model }: Setting, sample: number): Probe {
+export function sampleProbe({ zones, model }: TrialSetup, sample: number): Probe {
   const random = new RandomStreams("check").counted("node-fill");
   const newZone = sample < NEW_ZONE_SAMPLES && zones.length > 1 ? zones[sample % zones.length] : undefined;
   const fills = model.topology.nodes.map((node) => {
@@ -124,7 +127,7 @@ function freeScore(fill: number): number {
 }
 
 /** A plugin sees no owners, so a pod belongs to the workload whose template has the most of its labels. */
-function workloadFinder({ workloads }: Setting): (pod: PodInfo) => string {
+function workloadFinder({ workloads }: TrialSetup): (pod: PodInfo) => string {
   const templates = [...workloads]
     .map(([name, object]) => {
       const { labels } = isWorkload(object) ? object.template : object.metadata;

@@ -6,16 +6,16 @@ import type { TrialKind } from "../../../base/check/result.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { holdings, type Placement } from "./placement.js";
 import type { PlannedTrial } from "./plans.js";
-import { type Setting, type Target, zoneOf } from "./setting.js";
+import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
 
-export function zonesToFail(setting: Setting, placement: Placement): readonly string[] {
-  const { job, zones, workloads } = setting;
+export function zonesToFail(setup: TrialSetup, placement: Placement): readonly string[] {
+  const { job, zones, workloads } = setup;
   if (zones.length < 2) return [];
   if (job.exhaustive || job.scope !== "sampled") return zones;
-  const held = holdings(setting, placement, [...workloads.keys()], "zone");
+  const held = holdings(setup, placement, [...workloads.keys()], "zone");
   const used = zones.filter((zone) => held.has(zone));
   // Real zones differ in their nodes and in the control plane that they host, and any member can be the primary.
-  if (job.knowsNodes || setting.members.size > 0) return used;
+  if (job.knowsNodes || setup.members.size > 0) return used;
   return [...groupedBy(used, (zone) => held.get(zone)).values()].flatMap((same) => same.slice(0, 1));
 }
 
@@ -24,35 +24,35 @@ export function zonesToFail(setting: Setting, placement: Placement): readonly st
  * a run, no trial touches a target that a later one observes, so each meets the original placement.
  */
 export function nodeFailureRuns(
-  setting: Setting,
+  setup: TrialSetup,
   placement: Placement,
   zones: readonly string[],
-  isAtRisk: (target: Target, zone: string) => boolean,
+  isAtRisk: (target: TrialTarget, zone: string) => boolean,
 ): PlannedTrial[][] {
-  const { job, model, targets } = setting;
-  const zoneByNode = new Map(setting.nodes.map((node) => [node.name, zoneOf(model, node)]));
-  const planned = (node: string, observed: readonly Target[], kind: TrialKind = "nodeFailure") => ({
+  const { job, model, targets } = setup;
+  const zoneByNode = new Map(setup.nodes.map((node) => [node.name, zoneOf(model, node)]));
+  const planned = (node: string, observed: readonly TrialTarget[], kind: TrialKind = "nodeFailure") => ({
     trial: { kind, target: node },
     targets: observed,
   });
   const candidates = [...zoneByNode].filter(([, zone]) => zones.includes(zone)).map(([node]) => node);
   if (job.exhaustive) return candidates.map((node) => [planned(node, targets)]);
-  const chosen = new Map<string, Target[]>();
-  const touchedBy = new Map<string, Target[]>(candidates.map((node) => [node, []]));
+  const chosen = new Map<string, TrialTarget[]>();
+  const touchedBy = new Map<string, TrialTarget[]>(candidates.map((node) => [node, []]));
   for (const target of targets.filter(({ service }) => service !== undefined)) {
-    const held = [...holdings(setting, placement, target.involved, "node")].filter(([node]) =>
+    const held = [...holdings(setup, placement, target.involved, "node")].filter(([node]) =>
       touchedBy.has(node),
     );
     for (const [node] of held) touchedBy.get(node)?.push(target);
     const risky = held.filter(([node]) => isAtRisk(target, zoneByNode.get(node) ?? ""));
     for (const same of groupedBy(risky, ([node, holding]) =>
-      target.backends.some((one) => setting.members.has(one)) ? node : holding,
+      target.backends.some((one) => setup.members.has(one)) ? node : holding,
     ).values()) {
       const [node = ""] = same.find(([name]) => chosen.has(name)) ?? same[0] ?? [];
       chosen.set(node, [...(chosen.get(node) ?? []), target]);
     }
   }
-  const runs: { trials: PlannedTrial[]; touched: Set<Target> }[] = [];
+  const runs: { trials: PlannedTrial[]; touched: Set<TrialTarget> }[] = [];
   for (const [node, observed] of chosen) {
     let run = runs.find(({ touched }) => observed.every((target) => !touched.has(target)));
     if (run === undefined) {
@@ -66,7 +66,7 @@ export function nodeFailureRuns(
 }
 
 /** In a cluster with one zone, the nodes that decide whether its capacity and its control plane suffice. */
-export function busiestNodes({ nodes, start, model }: Setting): string[] {
+export function busiestNodes({ nodes, start, model }: TrialSetup): string[] {
   const pods = groupedBy(start.result.pods, ({ node }) => node);
   const busiest = (same: readonly { readonly name: string }[], resource: "cpuCores" | "memoryBytes") =>
     same
@@ -88,7 +88,7 @@ export function busiestNodes({ nodes, start, model }: Setting): string[] {
 }
 
 /** The nodes that an upgrade drains. Those without a pod cannot matter, and the control plane is upgraded apart. */
-export function nodesToDrain({ job, nodes, model }: Setting, { pods }: Placement): string[] {
+export function nodesToDrain({ job, nodes, model }: TrialSetup, { pods }: Placement): string[] {
   const used = new Set([...pods.values()].flat().map(({ node }) => node));
   const hosts = new Set(model.controlPlane.hosts?.map(({ node }) => node));
   return nodes

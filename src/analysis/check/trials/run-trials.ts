@@ -12,7 +12,7 @@ import {
   signatureOf,
 } from "./placement.js";
 import { rollsOut } from "./plans.js";
-import { coverageOf, type Setting, settingOf } from "./setting.js";
+import { coverageOf, setupOf, type TrialSetup } from "./setup.js";
 import { Simulator } from "./simulator.js";
 import { type Evidence, Trials } from "./trials.js";
 import { coversServices, findingId, type Symptom, type TrialJob, type TrialResults } from "./types.js";
@@ -20,29 +20,27 @@ import { coversServices, findingId, type Symptom, type TrialJob, type TrialResul
 /** `part` counts from 0 to `job.parts - 1`. The first two parts are the drains and the rollouts. */
 export function runTrials(job: TrialJob, part: number): TrialResults {
   const simulator = new Simulator(job);
-  const setting = settingOf(job, simulator);
-  const best = bestPlacement(setting, simulator);
-  const trials = new Trials(setting, simulator);
+  const setup = setupOf(job, simulator);
+  const best = bestPlacement(setup, simulator);
+  const trials = new Trials(setup, simulator);
   const isMine = (task: number): boolean => task % job.parts === part;
-  const zones = setting.zones.filter((_, index) => isMine(index + 2));
+  const zones = setup.zones.filter((_, index) => isMine(index + 2));
   const onBest = merged([
     ...(job.scope === "quota" ? [] : [trials.failures(best, zones)]),
     ...(job.scope !== "quota" && isMine(0) ? [trials.drains(best)] : []),
     ...(isMine(1) ? [trials.rollouts(best)] : []),
   ]);
   const evidence =
-    job.scope === "sampled" ? withOtherPlacements(setting, simulator, trials, best, onBest) : onBest;
+    job.scope === "sampled" ? withOtherPlacements(setup, simulator, trials, best, onBest) : onBest;
   const atStart =
-    part === 0
-      ? [...pendingAtStart(setting), ...rejectedAtStart(setting), ...unattachedAtStart(setting)]
-      : [];
-  const targets = part === 0 && coversServices(job) ? setting.targets : [];
+    part === 0 ? [...pendingAtStart(setup), ...rejectedAtStart(setup), ...unattachedAtStart(setup)] : [];
+  const targets = part === 0 && coversServices(job) ? setup.targets : [];
   const workloads = new Set(targets.flatMap(({ backends }) => backends));
   return {
     symptoms: [...atStart, ...evidence.symptoms],
     observations: evidence.observations,
-    ...coverageOf(setting, part),
-    rolledOut: [...workloads].filter((name) => rollsOut(setting, name)).length,
+    ...coverageOf(setup, part),
+    rolledOut: [...workloads].filter((name) => rollsOut(setup, name)).length,
     runs: simulator.runs,
   };
 }
@@ -52,31 +50,31 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
  * without it. The samples say how likely it is, and never decide whether it is reported.
  */
 function withOtherPlacements(
-  setting: Setting,
+  setup: TrialSetup,
   simulator: Simulator,
   trials: Trials,
   best: Placement,
   onBest: Evidence,
 ): Evidence {
-  const names = [...setting.workloads.keys()];
-  const placements = [best, ...concentratedPlacements(setting, simulator, best)];
+  const names = [...setup.workloads.keys()];
+  const placements = [best, ...concentratedPlacements(setup, simulator, best)];
   const distinct = [
-    ...groupedBy(placements, (one) => signatureOf(setting, one, names, ["zone", "node"])).values(),
+    ...groupedBy(placements, (one) => signatureOf(setup, one, names, ["zone", "node"])).values(),
   ];
   const elsewhere = distinct
     .slice(1)
     .flatMap(([one]) => (one ? [merged([trials.failures(one), trials.drains(one)])] : []));
   const tried = [onBest, ...elsewhere];
   // A node can only take down what its zone does too, so by itself it would repeat a finding under another rule.
-  const decisive = setting.zones.length > 1 ? "zoneOutage" : "nodeFailure";
+  const decisive = setup.zones.length > 1 ? "zoneOutage" : "nodeFailure";
   const all = tried.flatMap(({ symptoms }) => symptoms.filter(dependsOnPlacement));
   const suspects = [...groupedBy(all, findingId)].filter(([, seen]) =>
     seen.some((one) => one.trial.kind === decisive || onBest.symptoms.includes(one)),
   );
-  const samples = suspects.length > 0 ? sampledPlacements(setting, simulator, best) : [];
+  const samples = suspects.length > 0 ? sampledPlacements(setup, simulator, best) : [];
   const rated = suspects.flatMap(([id, seen]): Symptom[] => {
     const hasWeakness = ({ symptoms }: Evidence): boolean => symptoms.some((one) => findingId(one) === id);
-    const weak = alikePlacements(setting, samples, seen[0]?.workloads ?? []).filter(
+    const weak = alikePlacements(setup, samples, seen[0]?.workloads ?? []).filter(
       ([one]) => one && hasWeakness(trials.outages(one)),
     );
     const likelihood = { placements: weak.flat().length, of: SAMPLES };
@@ -87,7 +85,7 @@ function withOtherPlacements(
   });
   const others = onBest.symptoms.filter((symptom) => !dependsOnPlacement(symptom));
   return {
-    symptoms: [...withSeparatedVolumes(setting, simulator, others), ...rated],
+    symptoms: [...withSeparatedVolumes(setup, simulator, others), ...rated],
     observations: [...onBest.observations, ...rated],
   };
 }
@@ -97,12 +95,12 @@ function withOtherPlacements(
  * start, the trials that separate them later add nothing.
  */
 function withSeparatedVolumes(
-  setting: Setting,
+  setup: TrialSetup,
   simulator: Simulator,
   symptoms: readonly Symptom[],
 ): Symptom[] {
-  const atStart = unattachedIfSeparated(setting, simulator);
-  const known = new Set(unattachedAtStart(setting).length > 0 ? [] : atStart.map(findingId));
+  const atStart = unattachedIfSeparated(setup, simulator);
+  const known = new Set(unattachedAtStart(setup).length > 0 ? [] : atStart.map(findingId));
   return [...symptoms.filter((symptom) => !known.has(findingId(symptom))), ...atStart].map((symptom) =>
     symptom.rule === "shared-volume" ? asAvoidable(symptom) : symptom,
   );
@@ -110,16 +108,16 @@ function withSeparatedVolumes(
 
 /** Groups the placements that are equivalent for the Services of these workloads. */
 function alikePlacements(
-  setting: Setting,
+  setup: TrialSetup,
   placements: readonly Placement[],
   workloads: readonly string[],
 ): Placement[][] {
-  const level: Level = setting.zones.length > 1 ? "zone" : "node";
-  const involved = setting.targets.flatMap((target) =>
+  const level: Level = setup.zones.length > 1 ? "zone" : "node";
+  const involved = setup.targets.flatMap((target) =>
     target.involved.some((one) => workloads.includes(one)) ? target.involved : [],
   );
   return [
-    ...groupedBy(placements, (one) => signatureOf(setting, one, [...new Set(involved)], [level])).values(),
+    ...groupedBy(placements, (one) => signatureOf(setup, one, [...new Set(involved)], [level])).values(),
   ];
 }
 

@@ -1,6 +1,6 @@
 /** Small applications for the tests of fixes. */
-import type { Remedy, Step } from "../../../../src/analysis/check/fixes/remedies/remedy.js";
-import { Manifests, type Target } from "../../../../src/analysis/check/fixes/targets.js";
+import type { Remedy, RemedyStep } from "../../../../src/analysis/check/fixes/remedies/remedy.js";
+import { type FixTarget, Manifests } from "../../../../src/analysis/check/fixes/targets.js";
 import { fail, present } from "../../../../src/base/assert.js";
 import type { Mapping } from "../../../../src/kube/read/operators/manifest.js";
 import { Problems } from "../../../../src/kube/read/problems.js";
@@ -76,7 +76,7 @@ export function autoscaler(name: string, maxReplicas: number): string {
 }
 
 /** Returns the Deployment or StatefulSet with that name. */
-export function targetOf(text: string, name = "a"): Target {
+export function targetOf(text: string, name = "a"): FixTarget {
   const manifests = new Manifests(readYaml(text, "a.yaml", new Problems()));
   return present(
     manifests.target(`deployment/default/${name}`) ?? manifests.target(`statefulset/default/${name}`),
@@ -85,7 +85,7 @@ export function targetOf(text: string, name = "a"): Target {
 }
 
 /** Fails unless the remedy applies. */
-export function stepOf(remedy: Remedy, text: string, { name = "a", knowsNodes = false } = {}): Step {
+export function stepOf(remedy: Remedy, text: string, { name = "a", knowsNodes = false } = {}): RemedyStep {
   const step = remedy(targetOf(text, name), { zones: ["a", "b", "c"], knowsNodes });
   return step !== undefined && "edits" in step
     ? step

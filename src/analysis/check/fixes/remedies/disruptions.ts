@@ -9,8 +9,8 @@ import { isScalable, isWorkload, workloadSize } from "../../../../kube/rules/wor
 import { keyOfManifest } from "../edits.js";
 import { DECLARE_INTERCHANGEABLE, hasOwnReadinessProbe } from "../evidence.js";
 import { holdsData, isInterchangeable, whyNoOverlap, whyVolumeIsExclusive } from "../replication.js";
-import { autoscalerOf, type Target, writtenBeside } from "../targets.js";
-import { ifChanged, type Remedy, type Step, selectorOf, setMembers } from "./remedy.js";
+import { autoscalerOf, type FixTarget, writtenBeside } from "../targets.js";
+import { ifChanged, type Remedy, type RemedyStep, selectorOf, setMembers } from "./remedy.js";
 
 /** Lets a drain evict one pod at a time, through the existing budget or a new one. */
 export const oneAtATime: Remedy = (target) => {
@@ -36,7 +36,7 @@ export const oneAtATime: Remedy = (target) => {
 };
 
 /** A budget that allows no disruption may be meant to make an administrator ask first. */
-function questionAboutBudget(target: Target, budget: PodDisruptionBudget): string | undefined {
+function questionAboutBudget(target: FixTarget, budget: PodDisruptionBudget): string | undefined {
   const { workload, name, neighbours } = target;
   const { minAvailable, maxUnavailable, selector, metadata } = budget;
   const isSelected = compileLabelSelector(selector);
@@ -59,7 +59,7 @@ function questionAboutBudget(target: Target, budget: PodDisruptionBudget): strin
     : `${question} The PodDisruptionBudget ${metadata.name} may forbid that on purpose.`;
 }
 
-function newBudget(target: Target): ReturnType<Remedy> {
+function newBudget(target: FixTarget): ReturnType<Remedy> {
   const { source, workload, neighbours, manager, paths } = target;
   if (source === undefined) return undefined;
   const taken = neighbours.flatMap(({ kind, metadata }) =>
@@ -136,7 +136,7 @@ export const stopFirst: Remedy = (target) => {
   return withLimits(target, { maxSurge: 0, maxUnavailable: workload.replicas > 1 ? "100%" : 1 }, question);
 };
 
-function withOneUnavailable(target: Target, limits: Mapping): Step | undefined {
+function withOneUnavailable(target: FixTarget, limits: Mapping): RemedyStep | undefined {
   const { workload, name } = target;
   if (workload.kind !== "Deployment" || workload.replicas < 2) return undefined;
   const { strategy, replicas } = workload;
@@ -151,7 +151,7 @@ function withOneUnavailable(target: Target, limits: Mapping): Step | undefined {
 }
 
 /** A rollout that stops all old pods at once, and starts no additional one, is the usual way to write Recreate. */
-function questionAboutVersions(target: Target): string | undefined {
+function questionAboutVersions(target: FixTarget): string | undefined {
   const { workload, name } = target;
   const strategy = workload.kind === "Deployment" ? workload.strategy : undefined;
   return strategy?.type === "RollingUpdate" && isZero(strategy.maxSurge) && !isInterchangeable(target)
@@ -163,7 +163,11 @@ function isZero(limit: IntOrPercent): boolean {
   return ("absolute" in limit ? limit.absolute : limit.percent) === 0;
 }
 
-function withLimits(target: Target, limits: Mapping, question: string | undefined): Step | undefined {
+function withLimits(
+  target: FixTarget,
+  limits: Mapping,
+  question: string | undefined,
+): RemedyStep | undefined {
   const old = valueAt(target.source?.manifest, ["spec", "strategy", "rollingUpdate"]) as Mapping | undefined;
   const changed = Object.entries(limits)
     .filter(([field, value]) => old?.[field] !== value)
@@ -172,11 +176,11 @@ function withLimits(target: Target, limits: Mapping, question: string | undefine
 }
 
 function withStrategy(
-  { source, manager }: Target,
+  { source, manager }: FixTarget,
   summary: string,
   members: Mapping,
   question: string | undefined,
-): Step | undefined {
+): RemedyStep | undefined {
   if (source === undefined || manager !== undefined) return undefined;
   return ifChanged({ summary, edits: setMembers(source, ["spec", "strategy"], members), question });
 }

@@ -13,7 +13,7 @@ import type { Mapping } from "../../../../kube/read/operators/manifest.js";
 import { controllerOf } from "../../../../kube/rules/snapshot/controllers.js";
 import { isScalable, workloadSize } from "../../../../kube/rules/workload-kinds.js";
 import { applicationOf, hasClaimTemplate, whyVolumeIsExclusive } from "../replication.js";
-import type { Target } from "../targets.js";
+import type { FixTarget } from "../targets.js";
 import {
   type ClusterTraits,
   ifChanged,
@@ -62,7 +62,7 @@ export const spreadAllMembers: Remedy = (target, cluster) => {
 };
 
 function spread(
-  target: Target,
+  target: FixTarget,
   cluster: ClusterTraits,
   overZones: Strength,
   overNodes: Strength,
@@ -104,7 +104,7 @@ function spread(
 
 /** `required` are the new or changed constraints with DoNotSchedule. Unlike a preference, they can keep a pod Pending. */
 function questionAboutSpread(
-  target: Target,
+  target: FixTarget,
   { knowsNodes }: ClusterTraits,
   required: readonly Mapping[],
 ): string | undefined {
@@ -120,7 +120,7 @@ function questionAboutSpread(
 
 /** Adds a constraint, or tightens the existing one. The API allows only one for each key and strength. */
 function withConstraint(
-  target: Target,
+  target: FixTarget,
   constraints: Mapping[],
   topologyKey: string,
   strength: Strength,
@@ -245,7 +245,7 @@ function withoutPins(affinity: unknown): Mapping {
 }
 
 function withoutOwnTerms(
-  target: Target,
+  target: FixTarget,
   kind: "podAffinity" | "podAntiAffinity",
   isWanted: (list: string) => boolean,
 ): ReturnType<typeof setMembers> {
@@ -262,7 +262,7 @@ function withoutOwnTerms(
 }
 
 function selectsItself(
-  { workload }: Target,
+  { workload }: FixTarget,
   { labelSelector }: Pick<PodAffinityTerm, "labelSelector">,
 ): boolean {
   return labelSelector !== undefined && compileLabelSelector(labelSelector)(workload.template.labels);

@@ -5,9 +5,9 @@ import type { Mapping } from "../../../../kube/read/operators/manifest.js";
 import type { YamlPath } from "../../../../kube/read/yaml-document.js";
 import type { Assessment } from "../../types.js";
 import type { Edit, WrittenObject } from "../edits.js";
-import type { Target } from "../targets.js";
+import type { FixTarget } from "../targets.js";
 
-export interface Step {
+export interface RemedyStep {
   /** A phrase such as "replicas 1 -> 2". */
   readonly summary: string;
   readonly edits: readonly Edit[];
@@ -32,7 +32,7 @@ export interface Obstacle {
 export type ClusterTraits = Pick<Assessment, "zones" | "knowsNodes">;
 
 /** Returns undefined if the remedy does not apply, or if the workload already has it. */
-export type Remedy = (target: Target, cluster: ClusterTraits) => Step | Obstacle | undefined;
+export type Remedy = (target: FixTarget, cluster: ClusterTraits) => RemedyStep | Obstacle | undefined;
 
 /** Returns the edits that give a mapping these members. A member that is undefined is removed. */
 export function setMembers({ key, manifest }: WrittenObject, mapping: YamlPath, members: Mapping): Edit[] {
@@ -46,7 +46,7 @@ export function setMembers({ key, manifest }: WrittenObject, mapping: YamlPath, 
 }
 
 /** Returns the step, unless it changes nothing. */
-export function ifChanged(step: Step): Step | undefined {
+export function ifChanged(step: RemedyStep): RemedyStep | undefined {
   return step.edits.length > 0 ? step : undefined;
 }
 
@@ -61,7 +61,7 @@ export function orNothing<Item>(items: readonly Item[]): readonly Item[] | undef
 }
 
 /** Returns the selector of the workload's pods, in the form of a manifest. */
-export function selectorOf({ workload }: Target): Mapping {
+export function selectorOf({ workload }: FixTarget): Mapping {
   const { matchLabels, matchExpressions }: LabelSelector =
     "selector" in workload
       ? workload.selector

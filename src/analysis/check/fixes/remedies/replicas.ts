@@ -4,8 +4,8 @@ import type { HorizontalPodAutoscaler } from "../../../../kube/api/autoscaling.j
 import { isScalable, workloadSize } from "../../../../kube/rules/workload-kinds.js";
 import { questionAboutSecondPod } from "../evidence.js";
 import { isInterchangeable, listsMembers, votersOf, whyNotScalable } from "../replication.js";
-import { autoscalerOf, mayBe, type Target, writtenBeside } from "../targets.js";
-import { type Obstacle, type Remedy, type Step, setMembers } from "./remedy.js";
+import { autoscalerOf, type FixTarget, mayBe, writtenBeside } from "../targets.js";
+import { type Obstacle, type Remedy, type RemedyStep, setMembers } from "./remedy.js";
 
 /** Beyond this size, one more replica is not what a workload lacks. */
 const REPLICAS_MAX = 7;
@@ -22,7 +22,7 @@ export const oddMembers: Remedy = (target) => {
   return scaleTo(target, size + ((votersOf(target) ?? size) % 2 === 0 ? 1 : 2));
 };
 
-function scaleTo(target: Target, replicas: number): ReturnType<Remedy> {
+function scaleTo(target: FixTarget, replicas: number): ReturnType<Remedy> {
   const { workload, source, paths, manager } = target;
   if (!isScalable(workload) || source === undefined || paths.replicas === undefined) return undefined;
   const autoscaler = autoscalerOf(target);
@@ -69,7 +69,7 @@ function scaleTo(target: Target, replicas: number): ReturnType<Remedy> {
   };
 }
 
-function questionAboutScaling(target: Target, current: number, replicas: number): string | undefined {
+function questionAboutScaling(target: FixTarget, current: number, replicas: number): string | undefined {
   const { manager, paths, name, workload } = target;
   if (isInterchangeable(target)) return undefined;
   if (manager !== undefined && paths.pod === undefined) {
@@ -85,10 +85,10 @@ function questionAboutScaling(target: Target, current: number, replicas: number)
 
 /** An autoscaler owns the number of replicas, and would undo a change to the workload alone. */
 function raiseMinimum(
-  { manifests, workload, name: workloadName }: Target,
+  { manifests, workload, name: workloadName }: FixTarget,
   autoscaler: HorizontalPodAutoscaler,
   replicas: number,
-): Step | Obstacle {
+): RemedyStep | Obstacle {
   const { namespace, name } = autoscaler.metadata;
   const own = manifests.editable("autoscaling", autoscaler);
   const isInSnapshot = autoscaler.metadata.uid !== "";

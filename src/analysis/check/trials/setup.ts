@@ -22,7 +22,7 @@ const HEALTHY_SUCCESS_RATE = 0.99;
 const SHARDS_UNKNOWN =
   "the shards of Redis Cluster are not simulated, and the loss of one shard stops the cluster";
 
-export interface Target {
+export interface TrialTarget {
   /** `service/NAMESPACE/NAME`, or undefined for a workload that no checked Service selects. */
   readonly service?: string;
   /** The workloads that the Service selects. */
@@ -34,7 +34,7 @@ export interface Target {
   readonly involved: readonly string[];
 }
 
-export interface Setting {
+export interface TrialSetup {
   readonly job: TrialJob;
   readonly model: Model;
   readonly start: TrialRun;
@@ -44,7 +44,7 @@ export interface Setting {
   readonly members: ReadonlySet<string>;
   /** The objects of each kind. */
   readonly objects: ReadonlyMap<string, readonly KubernetesObject[]>;
-  readonly targets: readonly Target[];
+  readonly targets: readonly TrialTarget[];
   readonly unchecked: readonly UncheckedService[];
   /** The nodes that are up, and the names of their zones. */
   readonly nodes: readonly TopologyNode[];
@@ -53,7 +53,7 @@ export interface Setting {
   readonly warmUpUs: Micros;
 }
 
-export function settingOf(job: TrialJob, simulator: Simulator): Setting {
+export function setupOf(job: TrialJob, simulator: Simulator): TrialSetup {
   const model = simulator.compile({ horizon: START_HORIZON });
   const start = simulator.run(model);
   const owners = topLevelObjects(model.objects).filter((object) => podSpecOf(object) !== undefined);
@@ -89,7 +89,10 @@ export function settingOf(job: TrialJob, simulator: Simulator): Setting {
 }
 
 /** Only the first part of a job reports what the job covers. */
-export function coverageOf({ job, start, workloads, targets, unchecked }: Setting, part: number): Coverage {
+export function coverageOf(
+  { job, start, workloads, targets, unchecked }: TrialSetup,
+  part: number,
+): Coverage {
   if (part > 0 || !coversServices(job)) return { checked: [], unchecked: [], started: [], workloads: [] };
   const unknown = new Set(unchecked.map(({ service }) => service));
   const measured = targets.filter(({ service }) => service !== undefined && !unknown.has(service));
@@ -136,14 +139,14 @@ function onePodBackends({ objects }: Model, { histories }: TrialRun): Map<string
 function targetsOf(
   { supporting, unused }: TrialJob,
   start: TrialRun,
-  workloads: Setting["workloads"],
+  workloads: TrialSetup["workloads"],
   pinned: ReadonlyMap<string, readonly string[]>,
-): Pick<Setting, "targets" | "unchecked"> {
+): Pick<TrialSetup, "targets" | "unchecked"> {
   const { model, result, histories } = start;
   const applications = new Map(
     model.applications?.flatMap((one) => one.members.map(({ workload }) => [workload, one] as const)),
   );
-  const targetFor = (backends: readonly string[]): Target => {
+  const targetFor = (backends: readonly string[]): TrialTarget => {
     const application = backends.map((one) => applications.get(one)).find((one) => one !== undefined);
     if (application === undefined) return { backends, involved: backends };
     const members = application.members.map(({ workload }) => workload);
@@ -157,7 +160,7 @@ function targetsOf(
   const holdsNoData = (name: string): boolean =>
     applications.get(name)?.members.some(({ workload, role }) => workload === name && role === "arbiter") ===
     true;
-  const targets: Target[] = [];
+  const targets: TrialTarget[] = [];
   const unchecked: UncheckedService[] = [];
   for (const [service, { successRates }] of histories) {
     const backends = pinned.get(service) ?? result.backends?.[service] ?? [];
