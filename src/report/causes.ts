@@ -1,12 +1,12 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
 import { type CauseRow, EFFECTS } from "../base/metrics/causes.js";
+import { amountText } from "../base/metrics/metric-text.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
-import { amountText } from "./summary/spread.js";
-import { capitalised, listText, subjectText } from "./words.js";
+import { capitalised, listText, subjectText } from "../base/words.js";
 
 /** A cause matters if it explains at least this fraction of the failed requests, and one request in some run. */
 const MATTERS_MIN_FRACTION = 0.1;

@@ -9,8 +9,8 @@ import { percentText } from "../base/metrics/metric-text.js";
 import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
+import { capitalised, countText, listText, nameText, rangeText, subjectText } from "../base/words.js";
 import type { ReportInput } from "./report-input.js";
-import { capitalised, countText, listText, nameText, rangeText, subjectText } from "./words.js";
 
 /**
  * Rows of conditions.csv that describe the same problem and cause, collected from the runs of one policy.

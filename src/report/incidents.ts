@@ -7,9 +7,9 @@ import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
+import { listText, subjectText } from "../base/words.js";
 import { at } from "./condition-sentences.js";
 import type { ReportInput } from "./report-input.js";
-import { listText, subjectText } from "./words.js";
 
 /** One failure, as it occurred in the first run that had it. */
 export interface Incident {

@@ -5,10 +5,10 @@
 
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
+import { countText } from "../base/words.js";
 import type { CommitLatency, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import type { MetricSummary, ReportInput } from "./report-input.js";
-import { countText } from "./words.js";
 
 /**
  * The effect of one failure on one cluster layout: how long the success rate took to recover, and whether

@@ -4,8 +4,8 @@
  */
 import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
+import { nameText } from "../base/words.js";
 import type { MetricSummary } from "./report-input.js";
-import { nameText } from "./words.js";
 
 export interface ShownMetric extends Metric<MetricName> {
   /**

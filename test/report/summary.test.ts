@@ -6,11 +6,12 @@ import { percentText } from "../../src/base/metrics/metric-text.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { durationText } from "../../src/base/units/duration-text.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
+import { listText, nameText, subjectText } from "../../src/base/words.js";
+import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence } from "../../src/report/incidents.js";
 import { meanBreakdowns } from "../../src/report/mean-breakdowns.js";
 import type { ReportInput } from "../../src/report/report-input.js";
-import { listText, nameText, subjectText } from "../../src/report/words.js";
 
 /**
  * Returns the result row for a node that loses power at 3m. The request success rate recovers after `rto`
@@ -199,6 +200,8 @@ describe("the text helpers", () => {
     ]);
     expect([nameText("service/default/web"), nameText("service/shop/web")]).toEqual(["web", "shop/web"]);
     expect(subjectText("statefulset/shop/db")).toBe("StatefulSet shop/db");
+    for (const [kind, { subjectPrefix }] of Object.entries(WORKLOAD_KINDS))
+      expect(subjectText(`${subjectPrefix}/default/web`)).toBe(`${kind} web`);
     expect(listText(["a", "b", "c", "d"])).toBe("a, b, c and 1 more");
   });
 

@@ -1,6 +1,6 @@
 /** Says why a simulation met or missed the objectives, in a text whose length does not grow with the cluster. */
 import { counted } from "../../base/text-table.js";
-import { listText } from "../../report/words.js";
+import { listText } from "../../base/words.js";
 
 const DETAILS_MAX = 3;
 

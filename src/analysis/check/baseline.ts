@@ -2,13 +2,12 @@
  * Compares findings with those of a baseline. An edit to a workload changes the random numbers of its trials,
  * so figures count as worse only if they grow by more than such an edit can explain.
  */
-import { type CheckResult, type Finding, SEVERITIES } from "../../base/check/result.js";
+import { type CheckResult, type Finding, SEVERITIES, TRIAL_NOUNS } from "../../base/check/result.js";
 import type { BaselineChanges, BaselineState, FormerFinding } from "../../base/check/review.js";
-import { percentText } from "../../base/metrics/metric-text.js";
+import { amountText, percentText, requestsText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
+import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { secondsText, TRIAL_NOUNS } from "../../report/check/words.js";
-import { amountText, requestsText } from "../../report/summary/spread.js";
 import type { Baseline, BaselineFinding, BaselineOutcome } from "../../scenario/check/baseline.js";
 import { lostSubjects } from "./lost.js";
 

@@ -3,11 +3,11 @@
  * check would then pass or fail manifests that no cluster runs.
  */
 import { posix } from "node:path";
+import { listText } from "../../base/words.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { expandPaths, kustomizationsAt } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { howToRender, readKustomization } from "../../kube/read/unrendered-sources.js";
-import { listText } from "../../report/words.js";
 import { type FoundManifests, ignoredFolderOf } from "../../scenario/init/manifests.js";
 
 /** These changes apply to all objects alike, so the findings differ only in their names. */

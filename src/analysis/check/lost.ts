@@ -5,7 +5,7 @@
 import type { CheckResult, Unchecked } from "../../base/check/result.js";
 import type { LostSubject } from "../../base/check/review.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { nameText } from "../../report/words.js";
+import { nameText } from "../../base/words.js";
 import type { Baseline } from "../../scenario/check/baseline.js";
 
 export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubject[] {

@@ -2,8 +2,8 @@
 import type { Finding, Trial, TrialOutcome } from "../../base/check/result.js";
 import type { RuleName } from "../../base/check/rules.js";
 import { counted } from "../../base/text-table.js";
-import { secondsText } from "../../report/check/words.js";
-import { nameText, subjectText } from "../../report/words.js";
+import { secondsText } from "../../base/units/duration-text.js";
+import { nameText, subjectText } from "../../base/words.js";
 import type { Symptom } from "./trials/types.js";
 
 /** `isSampled` tells that the target of the trial stands for whichever zone or node the pods happen to be on. */

@@ -5,6 +5,7 @@ import { withoutRuns } from "../../analysis/statistics/summary.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
+import { listText } from "../../base/words.js";
 import { recommendationOf } from "../../report/data/layouts-recommendation.js";
 import { type LayoutsView, layoutsTable } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
@@ -16,7 +17,6 @@ import { joinedSections, type Line } from "../../report/terminal/styles.js";
 import { verdictLines } from "../../report/terminal/summary.js";
 import { variantVerdictLines } from "../../report/terminal/variant-verdicts.js";
 import { headedBlocks, wrapped } from "../../report/terminal/wrap.js";
-import { listText } from "../../report/words.js";
 
 export function resultLines(
   execution: Execution<ExperimentDetails>,

@@ -21,6 +21,15 @@ export interface Trial {
   readonly target: string;
 }
 
+export const TRIAL_NOUNS: Readonly<Record<Trial["kind"], string>> = {
+  zoneOutage: "zone outage",
+  zonePartition: "zone partition",
+  nodeFailure: "node failure",
+  drain: "drain",
+  rollout: "rollout",
+  start: "normal start",
+};
+
 /** What one trial did to the subject of a finding. */
 export interface Figures {
   /** The total time in which no request succeeded. */

@@ -63,3 +63,16 @@ export function percentText(fraction: number): string {
   const decimals = rest === 0 || rest >= 10 ? 0 : rest >= 1 ? 1 : rest >= 0.1 ? 2 : 3;
   return `${Number(percent.toFixed(decimals))} %`;
 }
+
+/** Formats a value with its unit. Large counts get thousands separators. */
+export function amountText(value: number, unit: string): string {
+  if (unit === "share") return percentText(value);
+  if (unit === "bytes" || timeUnitUs(unit) !== undefined) return valueText(value, unit);
+  if (Math.abs(value) < (unit === "requests" ? 1 : 100)) return String(Number(value.toPrecision(3)));
+  return String(Math.round(value)).replace(/\B(?=(?:[0-9]{3})+$)/g, ",");
+}
+
+export function requestsText(count: number): string {
+  const amount = amountText(count, "requests");
+  return `${amount} request${amount === "1" ? "" : "s"}`;
+}

@@ -40,3 +40,7 @@ function inUnits(us: Micros): string {
     .map(({ count, unit }, index) => `${index > 0 && count < 10 ? "0" : ""}${count}${unit}`)
     .join(" ");
 }
+
+export function secondsText(seconds: number): string {
+  return durationText(seconds * SECOND);
+}

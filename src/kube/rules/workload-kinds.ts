@@ -40,8 +40,6 @@ export interface WorkloadKind<Workload = WorkloadObject> {
    * Only a kind with `replicas` can be scaled and gives a PodDisruptionBudget its expected pod count.
    */
   readonly size: SizeFor<Workload>;
-  /** The kind's name in reports and messages. */
-  readonly label: string;
   /** The first segment of the workload's name in results and scenarios, as in `deployment/shop/web`. */
   readonly subjectPrefix: string;
 }
@@ -54,7 +52,6 @@ export const WORKLOAD_KINDS: {
     read: readDeployment,
     controller: "Deployment",
     size: "replicas",
-    label: "Deployment",
     subjectPrefix: "deployment",
   },
   StatefulSet: {
@@ -62,7 +59,6 @@ export const WORKLOAD_KINDS: {
     read: readStatefulSet,
     controller: "StatefulSet",
     size: "replicas",
-    label: "StatefulSet",
     subjectPrefix: "statefulset",
   },
   DaemonSet: {
@@ -70,7 +66,6 @@ export const WORKLOAD_KINDS: {
     read: readDaemonSet,
     controller: "DaemonSet",
     size: "nodes",
-    label: "DaemonSet",
     subjectPrefix: "daemonset",
   },
   ReplicaSet: {
@@ -78,7 +73,6 @@ export const WORKLOAD_KINDS: {
     read: readReplicaSet,
     controller: "ReplicaSet",
     size: "replicas",
-    label: "ReplicaSet",
     subjectPrefix: "replicaset",
   },
   ReplicationController: {
@@ -86,7 +80,6 @@ export const WORKLOAD_KINDS: {
     read: readReplicationController,
     controller: "ReplicaSet",
     size: "replicas",
-    label: "ReplicationController",
     subjectPrefix: "replicationcontroller",
   },
   Job: {
@@ -94,7 +87,6 @@ export const WORKLOAD_KINDS: {
     read: readJob,
     controller: "Job",
     size: "parallelism",
-    label: "Job",
     subjectPrefix: "job",
   },
 };

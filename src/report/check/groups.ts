@@ -1,7 +1,7 @@
 /** Decides which findings a text shows in full, so that it stays readable with hundreds of Services. */
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { listText, nameText } from "../words.js";
+import { listText, nameText } from "../../base/words.js";
 import { isChanged, isSerious } from "./words.js";
 
 /** Up to this many findings are all shown in full. */

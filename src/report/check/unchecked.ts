@@ -3,7 +3,7 @@ import { UNCHECKED_TYPES, type Unchecked } from "../../base/check/result.js";
 import type { CheckReview, LostSubject } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { listText, nameText, subjectText } from "../words.js";
+import { listText, nameText, subjectText } from "../../base/words.js";
 
 export const LOST_TITLE = "Checked in the baseline, but not now";
 export const GAPS_TITLE = "Not checked";

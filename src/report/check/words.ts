@@ -1,4 +1,5 @@
 /** The phrases that all output formats of a check share. */
+
 import type { Assumption } from "../../base/assumption.js";
 import {
   type Figures,
@@ -8,27 +9,17 @@ import {
   SEVERITIES,
   type Severity,
   TRIAL_KINDS,
-  type Trial,
+  TRIAL_NOUNS,
   type TrialOutcome,
 } from "../../base/check/result.js";
 import type { CheckReview, LostSubject, ReviewedFinding } from "../../base/check/review.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
-import { durationText } from "../../base/units/duration-text.js";
+import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { SECOND } from "../../base/units/time.js";
+import { capitalised, listText, nameText, subjectText } from "../../base/words.js";
 import type { Status } from "../summary/types.js";
-import { capitalised, listText, nameText, subjectText } from "../words.js";
 import { gapsText, lostText, uncheckedParts } from "./unchecked.js";
-
-export const TRIAL_NOUNS: Readonly<Record<Trial["kind"], string>> = {
-  zoneOutage: "zone outage",
-  zonePartition: "zone partition",
-  nodeFailure: "node failure",
-  drain: "drain",
-  rollout: "rollout",
-  start: "normal start",
-};
 
 const SEVERITY_NOUNS: Readonly<Record<Severity, string>> = {
   critical: "critical finding",
@@ -222,8 +213,4 @@ export function lostTexts(lost: readonly LostSubject[]): string[] {
 /** Whether seatrial.yaml has a setting that replaces the assumption. */
 export function hasSetting({ field = "" }: Assumption): boolean {
   return /^(kubernetesVersion|topology|controlPlane|applications|workload\.(timings|calls))\b/.test(field);
-}
-
-export function secondsText(seconds: number): string {
-  return durationText(seconds * SECOND);
 }

@@ -3,8 +3,8 @@
 import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import { decimalExponent } from "../../base/units/decimal.js";
+import { countText } from "../../base/words.js";
 import { closeAmountText } from "../summary/spread.js";
-import { countText } from "../words.js";
 import type { Estimate, Quantity } from "./chart-types.js";
 
 export const NO_VALUE = "–";

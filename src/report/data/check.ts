@@ -8,6 +8,8 @@ import {
 } from "../../base/check/result.js";
 import type { CheckReview } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
+import { secondsText } from "../../base/units/duration-text.js";
+import { nameText } from "../../base/words.js";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
@@ -24,9 +26,7 @@ import {
   harmText,
   isSerious,
   lostTexts,
-  secondsText,
 } from "../check/words.js";
-import { nameText } from "../words.js";
 import type { Health, LargeNumber, ReportBase } from "./report.js";
 
 export interface CheckReport extends ReportBase {

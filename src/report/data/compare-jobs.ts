@@ -1,8 +1,8 @@
 /** The matrix that shows what became of the Jobs under each policy. */
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { subjectText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
-import { subjectText } from "../words.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
 import type { PolicySummary } from "./compare-matrices.js";
 

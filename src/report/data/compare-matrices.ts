@@ -1,10 +1,10 @@
 /** The matrices that show how each Service and each isolation rule fares under each policy. */
 import { durationText } from "../../base/units/duration-text.js";
+import { listText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
 import { isHarmed } from "../summary/services.js";
 import { PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Summary } from "../summary/types.js";
-import { listText } from "../words.js";
 import type { AnyChart, HeatCell, HeatMapData } from "./chart-types.js";
 import type { LargeNumber } from "./report.js";
 import { isolationResults, type RuleResult, serviceState } from "./run-facts.js";

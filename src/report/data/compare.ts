@@ -2,6 +2,7 @@
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { countText, listText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
 import { isMissed, objectiveNote } from "../summary/objectives.js";
 import { withPolicy } from "../summary/prose.js";
@@ -10,7 +11,6 @@ import { isHarmed } from "../summary/services.js";
 import { closeAmountText, metricTitle } from "../summary/spread.js";
 import { summaryOf } from "../summary/summary.js";
 import type { Summary } from "../summary/types.js";
-import { countText, listText } from "../words.js";
 import type { AnyChart } from "./chart-types.js";
 import { jobMatrix } from "./compare-jobs.js";
 import { isolationMatrix, isolationNumber, type PolicySummary, serviceMatrix } from "./compare-matrices.js";

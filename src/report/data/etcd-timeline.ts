@@ -2,6 +2,7 @@
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { listText, nameText } from "../../base/words.js";
 import type { EtcdVariant, StudyAction } from "../../etcd/standalone/model.js";
 import type {
   ElectionRow,
@@ -11,7 +12,6 @@ import type {
   OccurrenceRow,
   OutagePeriods,
 } from "../../etcd/standalone/results.js";
-import { listText, nameText } from "../words.js";
 import type { Health } from "./report.js";
 import type { Lane, Mark, Segment, TimelineData, TimeRange } from "./timeline-types.js";
 

@@ -2,6 +2,8 @@
  * Recommends a layout. Of those that survive the most failures, it prefers the ones that lose the least data,
  * then those with the fastest writes, then those that recover soonest.
  */
+
+import { listText } from "../../base/words.js";
 import {
   applicationLatencies,
   LATENCY_HEADER,
@@ -13,7 +15,6 @@ import {
 } from "../layouts.js";
 import type { LayoutsView } from "../layouts-view.js";
 import type { MetricSummary } from "../report-input.js";
-import { listText } from "../words.js";
 
 export interface Recommendation {
   /** The layouts that finished their runs, the best first. */

@@ -2,6 +2,7 @@
 import type { LayoutsDetails } from "../../analysis/experiments/layouts.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
+import { countText, listText } from "../../base/words.js";
 import {
   applicationLatencies,
   failuresOf,
@@ -16,7 +17,6 @@ import type { LayoutSketch, LayoutsView, LayoutView } from "../layouts-view.js";
 import type { ReportInput } from "../report-input.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
-import { countText, listText } from "../words.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { HeatCell, HeatMapData } from "./chart-types.js";
 import { recommendationOf } from "./layouts-recommendation.js";

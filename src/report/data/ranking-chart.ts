@@ -1,9 +1,9 @@
 /** Turns rankings of policies or variants into charts and into the large numbers of a verdict. */
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import { capitalised, listText } from "../../base/words.js";
 import type { MetricSummary } from "../report-input.js";
 import { showsDifference } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
-import { capitalised, listText } from "../words.js";
 import { differenceText, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
 import type { AnyChart, Estimate, Limit } from "./chart-types.js";
 import { betterOf, estimateOf, outcomeOf } from "./estimate.js";

@@ -7,8 +7,8 @@ import type { FailureRow, Replication } from "../../base/metrics/replication.js"
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
+import { nameText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { nameText } from "../words.js";
 import { stageLabel } from "./timeline-recovery.js";
 import type { StageGroup } from "./timeline-types.js";
 

@@ -4,12 +4,12 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
+import { nameText } from "../../base/words.js";
 import { shortReason } from "../playback/map-data.js";
 import type { ReportInput } from "../report-input.js";
 import { isHarmed, isUnrecovered } from "../summary/services.js";
 import { type PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Spread } from "../summary/types.js";
-import { nameText } from "../words.js";
 import type { Health } from "./report.js";
 
 /** The state of a Service in its worst run. */

@@ -3,13 +3,14 @@
  * it answers the scenario's question, so the blocks that the scenario is about come first.
  */
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { amountText } from "../../base/metrics/metric-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
+import { countText, nameText } from "../../base/words.js";
 import { incidentClause, incidentsOf } from "../incidents.js";
 import type { Selection } from "../playback/selection.js";
 import { isHarmed } from "../summary/services.js";
-import { amountText, type PolicyResults, runValueText } from "../summary/spread.js";
+import { type PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Summary } from "../summary/types.js";
-import { countText, nameText } from "../words.js";
 import type { Health } from "./report.js";
 import type { Breakdown } from "./run-breakdowns.js";
 import type { Cause } from "./run-causes.js";

@@ -3,11 +3,11 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
+import { listText } from "../../base/words.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { isHarmed } from "../summary/services.js";
 import { closeAmountText, metricTitle, PolicyResults, runValueText } from "../summary/spread.js";
 import type { Spread, Summary } from "../summary/types.js";
-import { listText } from "../words.js";
 import type { Health } from "./report.js";
 import {
   isolationResults,

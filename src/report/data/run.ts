@@ -1,12 +1,12 @@
 /** The data of the report on a scenario's runs. */
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { countText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
 import { objectiveNote } from "../summary/objectives.js";
 import { proseOf } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
-import { countText } from "../words.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { type Cause, causesOf } from "./run-causes.js";

@@ -1,8 +1,8 @@
 /** Names the columns of timeseries.csv, and orders them by how much they say about the scenario. */
 import type { SeriesTable } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
+import { nameText } from "../../base/words.js";
 import { metricTitle } from "../summary/spread.js";
-import { nameText } from "../words.js";
 import type { Series } from "./timeline-types.js";
 
 export type ColumnTitle = Pick<Series, "id" | "label" | "subject" | "service" | "unit">;

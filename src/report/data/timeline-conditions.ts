@@ -5,7 +5,7 @@ import { CAUSES, type ConditionName, type ConditionRow } from "../../base/metric
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
-import { capitalised, countText, nameText, subjectText } from "../words.js";
+import { capitalised, countText, nameText, subjectText } from "../../base/words.js";
 import type { Lane, Segment } from "./timeline-types.js";
 
 /** A period is left out if it explains less than this fraction of a Service's failed requests. */

@@ -10,7 +10,7 @@ import type { FailureRow, Replication } from "../../base/metrics/replication.js"
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
-import { countText, nameText } from "../words.js";
+import { countText, nameText } from "../../base/words.js";
 import type { Lane, Segment, StageGroup } from "./timeline-types.js";
 
 /** What each stage waits for, in a few words, and the group that gives it its colour. */

@@ -4,7 +4,7 @@ import { CAUSES } from "../../base/metrics/conditions.js";
 import type { InjectedFailure, Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
-import { listText } from "../words.js";
+import { listText } from "../../base/words.js";
 import { causeLanes, conditionLanes } from "./timeline-conditions.js";
 import { recoveryLanes } from "./timeline-recovery.js";
 import type { Lane, Mark, RunTimeline, Segment, TimeRange } from "./timeline-types.js";

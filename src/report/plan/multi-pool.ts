@@ -11,8 +11,8 @@ import { constraintsOf } from "../../analysis/snapshot/binding.js";
 import { counted, type TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { capitalised, listText } from "../../base/words.js";
 import type { Note } from "../data/report.js";
-import { capitalised, listText } from "../words.js";
 import { inTerms, type Money, moneyOf, rounded, shortfallText, type Terms } from "./words.js";
 
 const LOSSES: Readonly<Record<Survival, string>> = {

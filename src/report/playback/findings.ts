@@ -1,7 +1,7 @@
 /** The parts of an inspection, and the pieces that several kinds of selection share. */
 
 import { groupedBy } from "../../base/units/lists.js";
-import { nameText, subjectText } from "../words.js";
+import { nameText, subjectText } from "../../base/words.js";
 import type { MapItem } from "./map-data.js";
 import type { PlaybackCause } from "./playback.js";
 import type { Selection } from "./selection.js";

@@ -3,7 +3,7 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import type { NodeState } from "../../base/playback/recording.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { capitalised } from "../words.js";
+import { capitalised } from "../../base/words.js";
 import {
   conditionSentencesOf,
   type Fact,

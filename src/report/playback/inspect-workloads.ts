@@ -1,7 +1,7 @@
 /** The inspection of pods, workloads, Services and groups of Pending pods. */
 
 import { percentText } from "../../base/metrics/metric-text.js";
-import { countText, nameText, subjectText } from "../words.js";
+import { countText, nameText, subjectText } from "../../base/words.js";
 import {
   causeSentences,
   causesNow,

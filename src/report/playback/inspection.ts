@@ -5,7 +5,7 @@ import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
-import { capitalised, countText, nameText } from "../words.js";
+import { capitalised, countText, nameText } from "../../base/words.js";
 import { causeSentences, conditionSentencesOf, type Findings, itemList } from "./findings.js";
 import { inspectControlPlane, inspectProcess } from "./inspect-control-plane.js";
 import { inspectLink, inspectNode, inspectPlace } from "./inspect-places.js";

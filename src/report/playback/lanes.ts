@@ -1,7 +1,7 @@
 /** The history of one thing over the whole run, as lanes of labelled periods. */
 import type { Changes, LinkState, PodPhase } from "../../base/playback/recording.js";
+import { nameText } from "../../base/words.js";
 import type { Lane, Segment } from "../data/timeline-types.js";
-import { nameText } from "../words.js";
 import type { Playback } from "./playback.js";
 import { indexOf, nodesIn, podsNamed, type Selection } from "./selection.js";
 import { oncePerPlayback } from "./state.js";

@@ -1,11 +1,10 @@
 /** What the map shows at one time, apart from the single nodes. */
 import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
-import { percentText } from "../../base/metrics/metric-text.js";
+import { amountText, percentText } from "../../base/metrics/metric-text.js";
 import type { ProcessKind, ProcessState, RecordedFailure } from "../../base/playback/recording.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { amountText } from "../summary/spread.js";
-import { nameText } from "../words.js";
+import { nameText } from "../../base/words.js";
 import { usualLink } from "./lanes.js";
 
 import { shownResources } from "./resources.js";

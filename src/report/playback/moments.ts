@@ -1,8 +1,8 @@
 /** The moments of a playback that deserve attention. */
 import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { NodeState, PodState, RecordedFailure } from "../../base/playback/recording.js";
+import { capitalised, countText, listText, nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
-import { capitalised, countText, listText, nameText } from "../words.js";
 import { forEachChange, lanesOf } from "./lanes.js";
 import type { Playback } from "./playback.js";
 import { ETCD, PROCESS_NAMES, selectionText } from "./selection.js";

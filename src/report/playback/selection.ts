@@ -6,7 +6,7 @@ import {
   type RecordedTarget,
 } from "../../base/playback/recording.js";
 import { termFor } from "../../base/topology-terms.js";
-import { nameText, subjectText } from "../words.js";
+import { nameText, subjectText } from "../../base/words.js";
 import type { Playback } from "./playback.js";
 import { type ClusterState, isDuring, oncePerPlayback, stateAt } from "./state.js";
 

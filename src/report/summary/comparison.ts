@@ -1,8 +1,8 @@
 /** Puts a comparison of scheduling policies into sentences. */
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { listText, nameText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
-import { listText, nameText } from "../words.js";
 import { harmHeadline } from "./headline.js";
 import { isMissed } from "./objectives.js";
 import { failedJobSentence, isolationRules, jobCounts, outcomeSentences } from "./outcome.js";

@@ -5,9 +5,9 @@ import { worseFirst } from "../../base/metrics/run-values.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { DAY, type Micros, SECOND } from "../../base/units/time.js";
+import { capitalised, listText, nameText, ninesText, subjectText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { conditionSentences } from "../condition-sentences.js";
-import { capitalised, listText, nameText, ninesText, subjectText } from "../words.js";
 import { type PolicyResults, runValueText } from "./spread.js";
 import type { Spread } from "./types.js";
 

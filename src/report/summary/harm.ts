@@ -1,12 +1,14 @@
 /** Says what happened to the requests of the most harmed Services, and why. */
+
+import { amountText } from "../../base/metrics/metric-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
+import { capitalised, listText, subjectText } from "../../base/words.js";
 import { type RankedCause, rankCauses } from "../causes.js";
-import { capitalised, listText, subjectText } from "../words.js";
 import { harmHeadline, lostRequestsClause, SIMILAR_RATE_MAX } from "./headline.js";
 import { furtherOutageSentence, lateRecovery, scalingSentence } from "./outage-course.js";
 import { isHarmed, isUnrecovered, runHarms } from "./services.js";
-import { amountText, type PolicyResults, runValueText } from "./spread.js";
+import { type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, WorstRun } from "./types.js";
 import { slowestRecovery } from "./worst-run.js";
 

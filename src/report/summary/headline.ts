@@ -3,15 +3,17 @@
  * and in how many runs. The numbers of the sentence always belong together, so they come from one run, or from
  * runs that ended alike.
  */
+
+import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import type { FailureRow, RunValue } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
+import { capitalised } from "../../base/words.js";
 import { failingTimeText } from "../causes.js";
 import { type Incident, incidentClause, incidentsOf } from "../incidents.js";
-import { capitalised } from "../words.js";
 import { isOutage, isUnrecovered, type RunHarm, runHarms, slowestFailure } from "./services.js";
-import { amountText, type PolicyResults, requestsText } from "./spread.js";
+import type { PolicyResults } from "./spread.js";
 import type { ServiceRow } from "./types.js";
 
 export interface HarmHeadline {

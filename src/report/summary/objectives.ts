@@ -2,8 +2,8 @@
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { listText, nameText } from "../../base/words.js";
 import type { EvaluatedObjective } from "../report-input.js";
-import { listText, nameText } from "../words.js";
 import { closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { ObjectiveResult, Status } from "./types.js";
 

@@ -4,22 +4,16 @@
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { amountText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { capitalised, countText, listText, nameText } from "../../base/words.js";
 import { conditionSentences } from "../condition-sentences.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
-import { capitalised, countText, listText, nameText } from "../words.js";
 import { replicaRecovery } from "./findings.js";
 import { harmSentences } from "./harm.js";
 import { noHarmHeadline } from "./headline.js";
-import {
-  amountText,
-  COUNT_UNITS,
-  lowerCased,
-  metricTitle,
-  type PolicyResults,
-  runValueText,
-} from "./spread.js";
+import { COUNT_UNITS, lowerCased, metricTitle, type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, Spread } from "./types.js";
 
 /** A sentence that is not essential is added only if all of them together stay within about five lines. */

@@ -1,7 +1,9 @@
 /** Puts a ranking into words. A sentence claims a difference only where the runs support it. */
+
+import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { capitalised, listText, nameText } from "../words.js";
-import { amountText, COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
+import { capitalised, listText, nameText } from "../../base/words.js";
+import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 
 /** Whether the runs separate any candidate from the best, or some candidates have a value and others never do. */
 export function showsDifference({ rows }: Ranking): boolean {

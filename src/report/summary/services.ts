@@ -5,8 +5,8 @@ import { worseFirst } from "../../base/metrics/run-values.js";
 import { subjectOf } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { nameText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
-import { nameText } from "../words.js";
 import type { PolicyResults } from "./spread.js";
 import type { FailureHarm, ServiceRow } from "./types.js";
 

@@ -1,12 +1,13 @@
 /** Finds the median and the worst of a metric's values, and formats them. */
+
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { percentText, timeUnitUs, valueText } from "../../base/metrics/metric-text.js";
+import { amountText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import type { Micros } from "../../base/units/time.js";
+import { listText, nameText } from "../../base/words.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
-import { listText, nameText } from "../words.js";
 import type { Spread } from "./types.js";
 
 /** The finished runs of one policy, with their metrics indexed by name. */
@@ -116,19 +117,6 @@ export class PolicyResults {
   get failureCount(): number {
     return this.failuresIn([...this.#runs.keys()]).length;
   }
-}
-
-/** Formats a value with its unit. Large counts get thousands separators. */
-export function amountText(value: number, unit: string): string {
-  if (unit === "share") return percentText(value);
-  if (unit === "bytes" || timeUnitUs(unit) !== undefined) return valueText(value, unit);
-  if (Math.abs(value) < (unit === "requests" ? 1 : 100)) return String(Number(value.toPrecision(3)));
-  return String(Math.round(value)).replace(/\B(?=(?:[0-9]{3})+$)/g, ",");
-}
-
-export function requestsText(count: number): string {
-  const amount = amountText(count, "requests");
-  return `${amount} request${amount === "1" ? "" : "s"}`;
 }
 
 /** Like {@link amountText}, but a fraction gets two decimals, because compared values are often close. */

@@ -1,9 +1,9 @@
 /** Builds the {@link Summary} of a scenario's results. */
 
+import { capitalised, listText } from "../../base/words.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
 import type { ReportInput } from "../report-input.js";
-import { capitalised, listText } from "../words.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import { uncoveredOutages } from "./coverage.js";
 import { findingsOf } from "./findings.js";

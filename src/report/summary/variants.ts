@@ -1,6 +1,7 @@
 /** The answers of the experiments that compare variants: a Study, an EtcdStudy and a comparison of layouts. */
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { listText } from "../../base/words.js";
 import {
   applicationLatencies,
   LATENCY_HEADER,
@@ -10,7 +11,6 @@ import {
   ratedLayouts,
 } from "../layouts.js";
 import type { EvaluatedObjective } from "../report-input.js";
-import { listText } from "../words.js";
 import { objectiveResults, worstStatus } from "./objectives.js";
 import { verdictOf } from "./prose.js";
 import { rankingSentences } from "./ranking-text.js";

@@ -1,5 +1,6 @@
 /** Chooses the run that most deserves a closer look. */
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../../base/metrics/replication.js";
@@ -7,14 +8,7 @@ import { worseFirst } from "../../base/metrics/run-values.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst, rowOfService, slowestFailure } from "./services.js";
-import {
-  amountText,
-  lowerCased,
-  metricTitle,
-  type PolicyResults,
-  requestsText,
-  runValueText,
-} from "./spread.js";
+import { lowerCased, metricTitle, type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, WorstRun } from "./types.js";
 
 export interface PolicyHarm {

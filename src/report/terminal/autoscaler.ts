@@ -2,8 +2,8 @@
 import type { DryRun, NewNodes, Removal } from "../../analysis/snapshot/queries/autoscaler/types.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { capitalised, listText } from "../../base/words.js";
 import { AUTOSCALER_NAMES } from "../../cluster/autoscaling/rules/verdicts.js";
-import { capitalised, listText } from "../words.js";
 import { proseWidth, wrapped } from "./wrap.js";
 
 export function dryRunText(run: DryRun, width: number): string {

@@ -2,8 +2,8 @@
 import type { Finding, Fix } from "../../base/check/result.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { listText } from "../../base/words.js";
 import { locationText } from "../check/words.js";
-import { listText } from "../words.js";
 import { listLines } from "./check.js";
 import { joinedSections, type Line } from "./styles.js";
 import { proseWidth, wrapped } from "./wrap.js";

@@ -3,13 +3,13 @@
  * lack of a budget only if pods start slowly. Real upgrades and autoscalers also drain several nodes at once.
  */
 import { counted } from "../../../base/text-table.js";
+import { listText, subjectText } from "../../../base/words.js";
 import type { PodDisruptionBudget } from "../../../kube/api/disruptions.js";
 import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { keepsRunning, ownersOf, type PodIndex, type PodSource } from "../../../kube/rules/pod-index.js";
 import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { listText, subjectText } from "../../../report/words.js";
 import { minimumReplicas } from "../groups.js";
 import type { Defect } from "../trials/types.js";
 import { budgetText, limitField } from "./changes.js";

@@ -1,11 +1,11 @@
 /** Explains what goes wrong in a drain or a rollout. */
 import { counted } from "../../../base/text-table.js";
+import { listText, nameText, subjectText } from "../../../base/words.js";
 import type { PodDisruptionBudget } from "../../../kube/api/disruptions.js";
 import { type IntOrPercent, resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { isWorkload, managedBy, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { listText, nameText, subjectText } from "../../../report/words.js";
 import { lacksCapacity } from "../../snapshot/binding.js";
 import { causesBetween } from "../trials/causes.js";
 import { undrained } from "../trials/measure.js";

@@ -1,9 +1,9 @@
 /** Explains why the loss of a zone or node took a Service completely down. */
 import { counted } from "../../../base/text-table.js";
+import { capitalised, listText, nameText, subjectText } from "../../../base/words.js";
 import { type ApplicationModel, ROLES } from "../../../cluster/applications/rules/model.js";
 import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
 import { isScalable } from "../../../kube/rules/workload-kinds.js";
-import { capitalised, listText, nameText, subjectText } from "../../../report/words.js";
 import { LABEL_ZONE } from "../../../topology/topology.js";
 import { causeSentence } from "../trials/causes.js";
 import { zoneOf } from "../trials/setup.js";

@@ -1,11 +1,12 @@
 /** Reports Service ports that lead to no container. The simulation has no ports, so no trial would show them. */
+
+import { listText, subjectText } from "../../../base/words.js";
 import type { Service, ServicePort } from "../../../kube/api/services.js";
 import { ownersOf, type PodIndex, type PodSource } from "../../../kube/rules/pod-index.js";
 import type { ServiceClients } from "../../../kube/rules/service-clients.js";
 import { runningContainers } from "../../../kube/rules/target-ports.js";
 import { getsSidecar, isNamed, missedPorts } from "../../../kube/rules/unreachable-ports.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { listText, subjectText } from "../../../report/words.js";
 import type { Defect } from "../trials/types.js";
 import { NO_HARM } from "./cluster.js";
 

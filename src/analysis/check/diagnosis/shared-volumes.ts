@@ -5,7 +5,7 @@
 import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { sortTexts } from "../../../base/units/lists.js";
 import { formatDuration, type Micros } from "../../../base/units/time.js";
-import { listText, nameText, subjectText } from "../../../report/words.js";
+import { listText, nameText, subjectText } from "../../../base/words.js";
 import type { Fields } from "../../../scenario/init/part.js";
 import { separatedPlacement } from "../trials/placement.js";
 import type { TrialSetup } from "../trials/setup.js";

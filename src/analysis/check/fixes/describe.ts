@@ -2,10 +2,10 @@
 import type { Figures, Finding, Fix } from "../../../base/check/result.js";
 import { percentText } from "../../../base/metrics/metric-text.js";
 import { counted } from "../../../base/text-table.js";
+import { secondsText } from "../../../base/units/duration-text.js";
+import { listText, nameText } from "../../../base/words.js";
 import { workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.js";
-import { secondsText } from "../../../report/check/words.js";
-import { listText, nameText } from "../../../report/words.js";
 import { worsening } from "../baseline.js";
 import { NO_HARM } from "../diagnosis/cluster.js";
 import { worstOfEachKind } from "../findings.js";

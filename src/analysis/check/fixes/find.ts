@@ -1,7 +1,7 @@
 /** Finds a simulated fix for each finding, or says why there is none. */
 import type { Finding, Fix } from "../../../base/check/result.js";
+import { nameText } from "../../../base/words.js";
 import type { TextFile } from "../../../kube/read/texts.js";
-import { nameText } from "../../../report/words.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
 import { describeFailure, describeFix, describeSpareNodes } from "./describe.js";
 import type { Edit } from "./edits.js";

@@ -3,7 +3,7 @@ import { causeKind } from "../../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../../base/metrics/causes.js";
 import type { Replication } from "../../../base/metrics/replication.js";
 import type { Micros } from "../../../base/units/time.js";
-import { subjectText } from "../../../report/words.js";
+import { subjectText } from "../../../base/words.js";
 
 /** Returns the causes of a Service's failed requests between two times, the largest first. */
 export function causesBetween(

@@ -1,11 +1,11 @@
 /** The user's changes and their effect, as far as they fit on the first screen. */
 import "./what-if.css";
+import { capitalised } from "../../../base/words.js";
 import { changeText as amountText, meanText } from "../../../report/data/chart-text.js";
 import type { DifferenceData, DifferenceRow } from "../../../report/data/chart-types.js";
 import { OUTCOME_HEALTH } from "../../../report/ui/charts/marks.js";
 import { HealthIcon } from "../../../report/ui/common/badge.js";
 import { Prose } from "../../../report/ui/common/prose.js";
-import { capitalised } from "../../../report/words.js";
 import { type Change, changeText, secondsText } from "../changes.js";
 import type { WhatIf } from "../messages.js";
 

@@ -1,9 +1,9 @@
 /** A matrix of results. A cell is coloured by its health or by the size of its value, and always has its text. */
 import type { ComponentChildren } from "preact";
+import { countText } from "../../../base/words.js";
 import { heatMapTable } from "../../data/chart-tables.js";
 import { NO_VALUE } from "../../data/chart-text.js";
 import type { HeatCell, HeatMapData } from "../../data/chart-types.js";
-import { countText } from "../../words.js";
 import { ChartFrame, tip } from "./frame.js";
 import { HealthDot, legendOf, stateEntries } from "./marks.js";
 import { fittedText, textWidth, widestText, wrappedText } from "./text.js";

@@ -1,8 +1,9 @@
 /** One finding: its cause, its figures with and without the fix, the patch, and how to replay it. */
 import type { Figures, Finding } from "../../../base/check/result.js";
-import { percentText } from "../../../base/metrics/metric-text.js";
-import { factsOf, locationText, secondsText, TRIAL_NOUNS } from "../../check/words.js";
-import { amountText } from "../../summary/spread.js";
+import { TRIAL_NOUNS } from "../../../base/check/result.js";
+import { amountText, percentText } from "../../../base/metrics/metric-text.js";
+import { secondsText } from "../../../base/units/duration-text.js";
+import { factsOf, locationText } from "../../check/words.js";
 import { CodeBlock } from "../common/code.js";
 import { Button } from "../common/controls.js";
 import { FindingBadges, type ShownFinding } from "./badges.js";

@@ -1,6 +1,6 @@
-import { TRIAL_NOUNS } from "../../check/words.js";
+import { TRIAL_NOUNS } from "../../../base/check/result.js";
+import { capitalised, nameText } from "../../../base/words.js";
 import type { MatrixCell, MatrixRow, ServiceMatrix } from "../../data/check.js";
-import { capitalised, nameText } from "../../words.js";
 import { HealthIcon } from "../common/badge.js";
 import { Card } from "../common/page.js";
 import { type Column, DataTable } from "../common/table.js";

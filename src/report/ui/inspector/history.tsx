@@ -2,12 +2,12 @@
 import { useMemo } from "preact/hooks";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
+import { capitalised } from "../../../base/words.js";
 import type { Lane } from "../../data/timeline-types.js";
 import { failureEvents, type PlaybackEvent, playbackEvents } from "../../playback/moments.js";
 import type { Playback } from "../../playback/playback.js";
 import { failuresOf, type Selection } from "../../playback/selection.js";
 import type { ClusterState } from "../../playback/state.js";
-import { capitalised } from "../../words.js";
 import { HealthIcon } from "../common/badge.js";
 
 const EVENTS_SHOWN = 6;

@@ -2,6 +2,7 @@
 import "./inspector.css";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { capitalised } from "../../../base/words.js";
 import type { Lane } from "../../data/timeline-types.js";
 import type { Fact, ItemList } from "../../playback/findings.js";
 import { inspect } from "../../playback/inspection.js";
@@ -9,7 +10,6 @@ import { lanesOf } from "../../playback/lanes.js";
 import type { Playback } from "../../playback/playback.js";
 import type { Selection } from "../../playback/selection.js";
 import { stateAt } from "../../playback/state.js";
-import { capitalised } from "../../words.js";
 import { Badge, HealthIcon } from "../common/badge.js";
 import { LaneStrips, RecentEvents } from "./history.js";
 

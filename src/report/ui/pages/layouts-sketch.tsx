@@ -1,6 +1,7 @@
 /** A small picture of a layout: its sites and centres, with the etcd members and the copies of the data in each. */
+
+import { countText } from "../../../base/words.js";
 import type { LayoutSketch, SketchCentre } from "../../layouts-view.js";
-import { countText } from "../../words.js";
 import { tip } from "../charts/frame.js";
 import { fittedText } from "../charts/text.js";
 

@@ -1,8 +1,8 @@
 /** The slowest recovery of each workload, as a bar that is divided into its stages. */
 import "./run-breakdown.css";
 import { valueText } from "../../../base/metrics/metric-text.js";
+import { countText } from "../../../base/words.js";
 import type { Breakdown, RecoveryBar } from "../../data/run-breakdowns.js";
-import { countText } from "../../words.js";
 import { Badge } from "../common/badge.js";
 import { Details } from "../common/controls.js";
 import { Card } from "../common/page.js";

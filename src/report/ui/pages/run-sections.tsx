@@ -2,10 +2,10 @@
 import "./run-sections.css";
 import { useContext } from "preact/hooks";
 import { percentText } from "../../../base/metrics/metric-text.js";
+import { countText } from "../../../base/words.js";
 import type { Provenance, RunSectionsData } from "../../data/run.js";
 import type { Cause } from "../../data/run-causes.js";
 import type { Cell, ResultTable } from "../../data/run-tables.js";
-import { countText } from "../../words.js";
 import { Badge } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
 import { Details } from "../common/controls.js";

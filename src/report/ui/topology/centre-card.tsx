@@ -1,9 +1,9 @@
 /** One centre with its control plane and its nodes. */
 import type { ComponentChildren } from "preact";
 import type { ProcessState } from "../../../base/playback/recording.js";
+import { capitalised } from "../../../base/words.js";
 import type { MapCentre, MapProcess } from "../../playback/map-data.js";
 import { isSame } from "../../playback/selection.js";
-import { capitalised } from "../../words.js";
 import { HealthIcon } from "../common/badge.js";
 import { Chip, type MapContext } from "./chip.js";
 

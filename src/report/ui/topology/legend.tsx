@@ -1,8 +1,9 @@
 /** Explains the shapes and colours of the nodes. */
+
+import { nameText } from "../../../base/words.js";
 import { colouredWorkloads } from "../../playback/node-layout.js";
 import { shownResources } from "../../playback/resources.js";
 import { NODE_LOOKS } from "../../playback/status.js";
-import { nameText } from "../../words.js";
 import { Chip, type MapContext } from "./chip.js";
 import type { Colouring } from "./draw-nodes.js";
 

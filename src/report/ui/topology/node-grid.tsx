@@ -1,6 +1,7 @@
 /** The nodes of one centre. They are drawn on a canvas, which acts as a list box for the keyboard and screen readers. */
 
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { countText } from "../../../base/words.js";
 import {
   cellAt,
   cellOrigin,
@@ -12,7 +13,6 @@ import {
 import { type Selection, selectionText } from "../../playback/selection.js";
 import { podPhase } from "../../playback/state.js";
 import { nodeStatus, POD_STATUS } from "../../playback/status.js";
-import { countText } from "../../words.js";
 import { Tooltip } from "../common/controls.js";
 import { useSize } from "../common/use-size.js";
 import { interiorOf, NodePainter, type Scene } from "./draw-nodes.js";

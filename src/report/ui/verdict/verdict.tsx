@@ -2,9 +2,9 @@
 import "./verdict.css";
 import { type ComponentChildren, createContext } from "preact";
 import { useContext } from "preact/hooks";
+import { countText } from "../../../base/words.js";
 import type { LargeNumber, VerdictData } from "../../data/report.js";
 import { STATUS_LABELS } from "../../summary/prose.js";
-import { countText } from "../../words.js";
 import { Badge, HealthIcon, STATUS_HEALTH } from "../common/badge.js";
 import { Prose } from "../common/prose.js";
 

@@ -1,6 +1,5 @@
 /** Formats numbers and names for use in sentences. */
-import { subjectOf } from "../base/metrics/subject.js";
-import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
+import { subjectOf } from "./metrics/subject.js";
 
 /** The number of nines of an availability: 0.999 has 3, and 0.9995 has 3.3. */
 export function ninesText(availability: number): string {
@@ -27,8 +26,14 @@ export function listText(names: readonly string[], max = 3): string {
   return `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
-/** Display names for the kinds of metric subject that the table of workload kinds does not cover. */
+/** The display name of each kind of metric subject. */
 const KINDS: Readonly<Record<string, string>> = {
+  deployment: "Deployment",
+  statefulset: "StatefulSet",
+  daemonset: "DaemonSet",
+  replicaset: "ReplicaSet",
+  replicationcontroller: "ReplicationController",
+  job: "Job",
   cronjob: "CronJob",
   pod: "pod",
   service: "Service",
@@ -47,7 +52,7 @@ export function nameText(of: string): string {
 
 /** Returns `StatefulSet db` for `statefulset/default/db`. */
 export function subjectText(of: string): string {
-  const kind = workloadKindOfSubject(of)?.label ?? KINDS[subjectOf(of).kind];
+  const kind = KINDS[subjectOf(of).kind];
   return kind === undefined ? of : `${kind} ${nameText(of)}`;
 }
 
