@@ -12,25 +12,11 @@ export type {
 } from "./analysis/capacity/bisection.js";
 export { findCapacity } from "./analysis/capacity/bisection.js";
 export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-pool.js";
-export { type CapacityPlan, planCapacity } from "./analysis/capacity/plan-capacity.js";
+export type { CapacityPlan } from "./analysis/capacity/plan-capacity.js";
 export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
-export {
-  type CheckExecution,
-  type CheckManifestsOptions,
-  checkManifests,
-} from "./analysis/experiments/check.js";
-export { type ClusterJobOptions, clusterJob } from "./analysis/experiments/cluster-job.js";
-export type { EtcdExperimentOptions } from "./analysis/experiments/etcd.js";
-export { runEtcdExperiment } from "./analysis/experiments/etcd.js";
 export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
-export { mergeShards } from "./analysis/experiments/merge.js";
-export {
-  type ExperimentDetails,
-  type OpenExperimentOptions,
-  openExperiment,
-} from "./analysis/experiments/open.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";
 export { importOpenb, type OpenbImportOptions } from "./analysis/import/openb.js";
 export { importSnapshot, type SnapshotImportOptions } from "./analysis/import/snapshot.js";
@@ -46,7 +32,6 @@ export {
   exportIsolation,
   type IsolationExportOptions,
 } from "./analysis/isolation/export.js";
-export { type CheckFormat, formatCheck } from "./analysis/results/check-folder.js";
 export type { WriteOptions } from "./analysis/results/csv.js";
 export { writeResult } from "./analysis/results/csv.js";
 export type { EtcdExperimentResult } from "./analysis/results/etcd-result.js";
@@ -111,6 +96,22 @@ export type {
 } from "./analysis/statistics/statistics.js";
 export type { ComparisonRow, Summary, SummaryRow } from "./analysis/statistics/summary.js";
 export { summarise } from "./analysis/statistics/summary.js";
+export {
+  type CheckExecution,
+  type CheckManifestsOptions,
+  checkManifests,
+} from "./app/experiments/check.js";
+export { type CheckFormat, formatCheck } from "./app/experiments/check-folder.js";
+export { type ClusterJobOptions, clusterJob } from "./app/experiments/cluster-job.js";
+export type { EtcdExperimentOptions } from "./app/experiments/etcd.js";
+export { runEtcdExperiment } from "./app/experiments/etcd.js";
+export { mergeShards } from "./app/experiments/merge.js";
+export {
+  type ExperimentDetails,
+  type OpenExperimentOptions,
+  openExperiment,
+} from "./app/experiments/open.js";
+export { planCapacity } from "./app/experiments/plan.js";
 export type { Finding, Fix } from "./base/check/result.js";
 export type { CheckReview } from "./base/check/review.js";
 export type {

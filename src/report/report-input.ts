@@ -1,13 +1,14 @@
-/**
- * The input of the text summary and the HTML report: an experiment's result tables as plain data. The code
- * that ran the scenario builds it, so the report code only has to format it.
- */
+/** The input of the text summary and the HTML report: an experiment's result tables as plain data. */
 
+import { policyRankings } from "../analysis/results/rankings.js";
+import type { CompactResult } from "../analysis/runner/experiment.js";
+import type { Verdict } from "../analysis/runner/objectives.js";
 import type { Assumption } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication, RunValue } from "../base/metrics/replication.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Unmodelled } from "../base/unmodelled.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export interface MetricSummary {
@@ -97,4 +98,35 @@ export interface ReportInput {
   readonly unmodelled?: readonly Unmodelled[];
   /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
   readonly separateFailures?: readonly string[];
+}
+
+/**
+ * Converts an experiment's result into the input of the reports. Unlike comparison.csv, the reports treat a
+ * difference between policies that is identical in every replication as significant, because it held in all
+ * of these runs. A separate warning says that it may not hold for other inputs.
+ */
+export function reportInputOf(
+  result: CompactResult,
+  verdicts: readonly Verdict[],
+  question: string,
+  { model: { terms, failures }, assumptions = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
+): ReportInput {
+  const { study, replications, summary } = result;
+  const comparison = result.comparison.map(({ difference, ...row }) => ({
+    ...row,
+    difference: { ...difference, significant: difference.constant || difference.significant },
+  }));
+  const rankings = policyRankings(study.policies, summary, declaredMetrics);
+  const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
+  const separateFailures = failures.filter(({ separateRuns }) => separateRuns).map(({ name }) => name);
+  return {
+    ...study,
+    question,
+    terms,
+    ...tables,
+    declaredMetrics,
+    assumptions,
+    ...(unmodelled && { unmodelled }),
+    separateFailures,
+  };
 }

@@ -23,6 +23,7 @@ const RULES = [
 /** Code that runs only in a browser's main thread, and cannot affect a result. */
 const PAGES = ["report/ui", "app/web/page"];
 const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
+const LIBRARY = [...MODEL, "scenario", "analysis", "report", "app/experiments"];
 
 /**
  * The folders and files that each layer may import besides its own. A file belongs to the layer with the longest
@@ -57,18 +58,15 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "etcd/standalone/model.ts",
   ],
   "scenario/init": [...MODEL, "scenario", "analysis/snapshot/binding.ts"],
-  analysis: [...MODEL, "scenario", "analysis", "report"],
+  analysis: [...MODEL, "scenario", "analysis"],
   "analysis/snapshot": [...OBJECTS, ...RANDOM, "kube", "policies"],
   "analysis/snapshot/queries": [...MODEL, "analysis/input", "analysis/snapshot"],
-  report: [WORKLOAD_KINDS, "base", "report/data/report.ts"],
-  "report/data": [...MODEL, "scenario", "analysis", "report"],
-  "report/playback": [...MODEL, "scenario", "analysis", "report"],
+  report: [...MODEL, "scenario", "analysis"],
   "report/ui": [WORKLOAD_KINDS, "base", "report"],
-  "report/plan": [...MODEL, "scenario", "analysis", "report"],
-  "report/terminal": [...MODEL, "scenario", "analysis", "report"],
-  "app/web": [...MODEL, "scenario", "analysis", "report"],
-  "app/cli": [...MODEL, "scenario", "analysis", "report"],
-  "index.ts": [...MODEL, "scenario", "analysis", "report"],
+  "app/experiments": [...MODEL, "scenario", "analysis", "report"],
+  "app/web": LIBRARY,
+  "app/cli": LIBRARY,
+  "index.ts": LIBRARY,
 };
 
 /** The files and folders that may import each dependency and each module of Node.js. */
@@ -88,6 +86,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "analysis/input",
     "analysis/results",
     "analysis/experiments",
+    "app/experiments",
     "analysis/search/worst.ts",
     "analysis/runner/journal.ts",
     "base/package-files.ts",
@@ -106,6 +105,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "analysis/input",
     "analysis/results",
     "analysis/experiments",
+    "app/experiments",
     "analysis/search/worst.ts",
     "analysis/runner/journal.ts",
     "kube/read/files.ts",
@@ -232,6 +232,13 @@ describe("the checks themselves", () => {
     );
     expect(sample.imports).toEqual(["yaml", "../side.js", "../z.js"]);
     expect(sample.code.match(/Date\.now/g)).toHaveLength(1);
+  });
+
+  it("reject an import of report by analysis, and one of app by report", () => {
+    expect(forbiddenImports(parse("analysis/check/x.ts", 'import "../../report/causes.js";'))).toHaveLength(
+      1,
+    );
+    expect(forbiddenImports(parse("report/x.ts", 'import "../app/experiments/open.js";'))).toHaveLength(1);
   });
 
   it("reject a pure rule that imports its own component, and a parent that imports a higher sub-folder", () => {

@@ -37,10 +37,7 @@ describe("the start-up of a command", () => {
     expect(loaded.filter((path) => /^(zod|yaml|src\/(policies|cluster)\/)/.test(path))).toEqual([]);
   });
 
-  it.each([
-    "analysis/experiments/open",
-    "app/cli/commands/validate",
-  ])("%s does not load the simulator", (name) => {
+  it.each(["app/experiments/open", "app/cli/commands/validate"])("%s does not load the simulator", (name) => {
     expect(loadedWith(name)).toContain("src/scenario/compile/compile.ts");
     expect(loadedWith(name)).not.toContain("src/cluster/cluster.ts");
   });

@@ -1,6 +1,6 @@
 /** The report on an etcd study. Its timeline must agree with the metrics that the tables give. */
 import { describe, expect, it } from "vitest";
-import { ETCD_STUDY } from "../../src/analysis/experiments/etcd.js";
+import { ETCD_STUDY } from "../../src/app/experiments/etcd.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { HISTORY_LENGTH_MAX } from "../../src/etcd/standalone/history.js";
 import type { EtcdReplication } from "../../src/etcd/standalone/results.js";

@@ -1,16 +1,8 @@
-/**
- * The entry point of capacity planning. It chooses between the single-pool and the multi-pool search, and
- * writes `plan.json` and the report.
- */
+/** The entry point of capacity planning. It chooses between the single-pool and the multi-pool search. */
 
-import { omitReasons } from "../../base/metrics/pending-reasons.js";
-import { VERSION } from "../../base/version.js";
-import { planReport } from "../../report/data/plan.js";
 import { versionOf } from "../../scenario/compile/version.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { writeFiles } from "../input/files.js";
 import { openScenario } from "../input/open-scenario.js";
-import { reportFile } from "../results/report-page.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
@@ -23,7 +15,7 @@ export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & { readonly kuberne
  * Finds the fewest nodes that meet a scenario's objectives. `file` is a scenario or a cluster snapshot. Throws
  * `BadInput` for invalid input, and {@link PlanStopped} if the search cannot finish.
  */
-export async function planCapacity(
+export async function findPlan(
   file: string,
   options: PlanOptions,
   execution: PlanExecution,
@@ -36,18 +28,7 @@ export async function planCapacity(
   const opened = pooled ? await withTimeToStart(pooled) : given;
   const search = isMultiPool ? planMultiPool : planSinglePool;
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, execution));
-  const plan = { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
-  const { file: page, chunks } = reportFile(planReport(plan));
-  writeFiles(plan.folder, [
-    { path: "plan.json", text: `${planJson(plan)}\n` },
-    { path: page, text: [...chunks].join("") },
-  ]);
-  return plan;
-}
-
-/** The content of `plan.json`. */
-export function planJson({ report, kubernetesVersion }: CapacityPlan): string {
-  return JSON.stringify({ seatrial: VERSION, kubernetesVersion, ...report }, omitReasons, 2);
+  return { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
 }
 
 const ALL_POOLS_OPTIONS = [

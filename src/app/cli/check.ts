@@ -1,16 +1,12 @@
 /** Runs a check, shows its progress, prints its result and chooses the exit code. */
 import { join } from "node:path";
-import {
-  type CheckExecution,
-  type CheckManifestsOptions,
-  checkManifests,
-} from "../../analysis/experiments/check.js";
 import { userFiles } from "../../analysis/input/files.js";
-import { formatCheck } from "../../analysis/results/check-folder.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { checkLines } from "../../report/terminal/check.js";
 import { editedLines } from "../../report/terminal/fixes.js";
 import { plainText } from "../../report/terminal/styles.js";
+import { type CheckExecution, type CheckManifestsOptions, checkManifests } from "../experiments/check.js";
+import { formatCheck } from "../experiments/check-folder.js";
 import type { Options } from "./commands/check.js";
 import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";

@@ -1,6 +1,5 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 import type { Execution } from "../../analysis/experiments/execute.js";
-import type { ExperimentDetails } from "../../analysis/experiments/open.js";
 import { withoutRuns } from "../../analysis/statistics/summary.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
@@ -17,6 +16,7 @@ import { joinedSections, type Line } from "../../report/terminal/styles.js";
 import { verdictLines } from "../../report/terminal/summary.js";
 import { variantVerdictLines } from "../../report/terminal/variant-verdicts.js";
 import { headedBlocks, wrapped } from "../../report/terminal/wrap.js";
+import type { ExperimentDetails } from "../experiments/open.js";
 
 export function resultLines(
   execution: Execution<ExperimentDetails>,

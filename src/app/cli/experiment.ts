@@ -5,8 +5,8 @@
 import { join } from "node:path";
 import { type Execution, executeExperiment } from "../../analysis/experiments/execute.js";
 import type { Experiment } from "../../analysis/experiments/kind.js";
-import type { ExperimentDetails } from "../../analysis/experiments/open.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
+import type { ExperimentDetails } from "../experiments/open.js";
 import { EXIT } from "./exit.js";
 import { jsonDocument, resultLines } from "./experiment-output.js";
 import { reportFailures } from "./failed-runs.js";

@@ -1,12 +1,12 @@
 /** What the page does with manifests or a snapshot: it checks them, or generates a scenario from them. */
 
-import { checkOnce } from "../../analysis/experiments/check.js";
 import { projectName } from "../../analysis/import/names.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { quoted } from "../../base/shell-word.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { checkReport } from "../../report/data/check.js";
 import { generateScenario } from "../../scenario/init/generate.js";
+import { checkOnce } from "../experiments/check.js";
 import {
   CHECK_SETTINGS_FILE,
   CHECK_SETTINGS_PATH,

@@ -1,5 +1,5 @@
 /** Prepares one run of a scenario for the replay, and compares it with the same run before a change. */
-import { poolPrices, type ScenarioDetails } from "../../analysis/experiments/scenario.js";
+
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { present } from "../../base/assert.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
@@ -11,6 +11,7 @@ import { runTimelineOf } from "../../report/data/timeline-run.js";
 import type { RunTimeline, TimeRange } from "../../report/data/timeline-types.js";
 import { openingSeconds } from "../../report/playback/moments.js";
 import { type Playback, playbackOf } from "../../report/playback/playback.js";
+import { poolPrices, type ScenarioDetails } from "../experiments/scenario.js";
 import { divergenceTime } from "./divergence.js";
 import { AFTER, BEFORE, type Replay, type WhatIf } from "./messages.js";
 

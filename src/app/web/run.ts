@@ -1,6 +1,5 @@
 /** Runs an experiment, and converts its results to the data that the page shows. */
 
-import { scenarioReport } from "../../analysis/experiments/scenario.js";
 import { labelsOf } from "../../analysis/experiments/study-plan.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { kindOfFile } from "../../analysis/input/file-kind.js";
@@ -11,6 +10,7 @@ import { layoutsReport } from "../../report/data/layouts.js";
 import type { ReportData } from "../../report/data/report.js";
 import { studyReport } from "../../report/data/study.js";
 import { parseScenario } from "../../scenario/scenario.js";
+import { scenarioReport } from "../experiments/scenario.js";
 import { type Changeable, changeableOf } from "./changeable.js";
 import { changedFolder } from "./changed-scenario.js";
 import { commandOf, fileArgument } from "./command.js";

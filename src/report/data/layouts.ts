@@ -1,8 +1,9 @@
 /** The data of the report that compares layouts. */
-import type { LayoutsDetails } from "../../analysis/experiments/layouts.js";
+
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { countText, listText } from "../../base/words.js";
+import type { LayoutsDetails } from "../experiment-details.js";
 import {
   applicationLatencies,
   failuresOf,

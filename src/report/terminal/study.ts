@@ -3,12 +3,12 @@
  * varied parameters (axes) affect that metric most.
  */
 
-import type { StudyDetails } from "../../analysis/experiments/study.js";
 import type { StudyPlan } from "../../analysis/experiments/study-plan.js";
 import { labelsOf } from "../../analysis/experiments/study-plan.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../analysis/statistics/study-summary.js";
 import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
+import type { StudyDetails } from "../experiment-details.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { assumptionsText } from "../summary/prose.js";
 import { differenceText, estimateText, NONE, SIGNIFICANT, shortest } from "./estimates.js";

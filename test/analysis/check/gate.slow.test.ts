@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { createAssessor } from "../../../src/analysis/check/assess.js";
 import { readCheckInput } from "../../../src/analysis/check/input.js";
 import { reviewCheck } from "../../../src/analysis/check/review.js";
-import { formatCheck } from "../../../src/analysis/results/check-folder.js";
+import { formatCheck } from "../../../src/app/experiments/check-folder.js";
 import type { CheckResult } from "../../../src/base/check/result.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { Problems } from "../../../src/kube/read/problems.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { reviewCheck } from "../../../src/analysis/check/review.js";
 import { openCheckFiles } from "../../../src/analysis/input/open-check.js";
-import { formatCheck } from "../../../src/analysis/results/check-folder.js";
+import { formatCheck } from "../../../src/app/experiments/check-folder.js";
 import type { Finding } from "../../../src/base/check/result.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { configText, figures, finding, result } from "../../report/check/results.js";

@@ -1,9 +1,9 @@
 /** `seatrial check`: finds what would take a Service down, and fails a pipeline if there is such a weakness. */
 import { type Command, Option } from "commander";
-import type { CheckManifestsOptions } from "../../../analysis/experiments/check.js";
-import type { CheckFormat } from "../../../analysis/results/check-folder.js";
 import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
 import { FAIL_ON, type FailOn } from "../../../base/check/review.js";
+import type { CheckManifestsOptions } from "../../experiments/check.js";
+import type { CheckFormat } from "../../experiments/check-folder.js";
 import {
   addWorkerOptions,
   type OutputOptions,

@@ -81,7 +81,7 @@ async function compare(files: string[], options: Options, terminal: Terminal): P
   return withEarlyWorkers(poolOf(options), async (expectRuns) => {
     expectRuns(1);
     const [{ openComparison }, { runAndShow }] = await Promise.all([
-      import("../../../analysis/experiments/open.js"),
+      import("../../experiments/open.js"),
       import("../experiment.js"),
     ]);
     return runAndShow(await openComparison(files, { ...options, expectRuns }), options, terminal);

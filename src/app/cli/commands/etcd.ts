@@ -1,7 +1,7 @@
 /** `seatrial etcd` simulates the variants of an EtcdStudy and prints their results side by side. */
 import { type Command, Option } from "commander";
-import { openEtcdExperiment } from "../../../analysis/experiments/etcd.js";
 import type { EtcdStudyOptions } from "../../../analysis/input/open-etcd-study.js";
+import { openEtcdExperiment } from "../../experiments/etcd.js";
 import { runAndShow } from "../experiment.js";
 import {
   addExecutionOptions,

@@ -1,6 +1,6 @@
 /** `seatrial job`: prints a batch job that runs an experiment on many machines. */
 import { type Command, Option } from "commander";
-import { type ClusterJobOptions, clusterJob } from "../../../analysis/experiments/cluster-job.js";
+import { type ClusterJobOptions, clusterJob } from "../../experiments/cluster-job.js";
 import { EXIT } from "../exit.js";
 import { wholeNumber } from "../options.js";
 import type { Run } from "../program.js";

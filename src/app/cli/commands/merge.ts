@@ -1,6 +1,6 @@
 /** `seatrial merge`: combines the shards of an experiment. */
 import type { Command } from "commander";
-import { mergeShards } from "../../../analysis/experiments/merge.js";
+import { mergeShards } from "../../experiments/merge.js";
 import { show } from "../experiment.js";
 import { type OutputOptions, openOption } from "../options.js";
 import type { Run } from "../program.js";

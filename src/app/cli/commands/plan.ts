@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { estimateAllPools } from "../../../analysis/capacity/estimate.js";
-import { type CapacityPlan, planCapacity, planJson } from "../../../analysis/capacity/plan-capacity.js";
+import type { CapacityPlan } from "../../../analysis/capacity/plan-capacity.js";
 import {
   type PlanExecution,
   type PlanOptions,
@@ -21,6 +21,7 @@ import {
 } from "../../../report/terminal/plan.js";
 import { versionLine } from "../../../report/terminal/version.js";
 import { storedValue } from "../../../scenario/spellings.js";
+import { planCapacity, planJson } from "../../experiments/plan.js";
 import { EXIT } from "../exit.js";
 import { reportFailures } from "../failed-runs.js";
 import { interruptible } from "../interrupt.js";

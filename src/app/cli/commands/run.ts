@@ -64,7 +64,7 @@ function start(file: string, { policy, ...others }: Options, terminal: Terminal)
   return withEarlyWorkers(poolOf(options), async (expectRuns) => {
     expectRuns(1);
     const [{ openFile }, { runAndShow }] = await Promise.all([
-      import("../../../analysis/experiments/open.js"),
+      import("../../experiments/open.js"),
       import("../experiment.js"),
     ]);
     const experiment = await openFile(file, { ...options, defaultPolicies: "first", expectRuns });

@@ -5,37 +5,31 @@
  */
 
 import { basename } from "node:path";
+import type { Experiment, ExperimentKind, VariantVerdict } from "../../analysis/experiments/kind.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { compileAndValidate, type OpenedScenario, openScenario } from "../../analysis/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../../analysis/input/options.js";
+import { inputsOfScenario, policyFiles } from "../../analysis/input/provenance.js";
+import { type ExperimentHeader, policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
+import { evaluateObjectives, isUntested } from "../../analysis/runner/objectives.js";
+import type { RunPlan } from "../../analysis/runner/runner.js";
+import { planRuns, type RunOutcome, resultsOf } from "../../analysis/runner/runs.js";
+import type { SimulationOutputs } from "../../analysis/runner/task.js";
+import { summarise } from "../../analysis/statistics/summary.js";
 import { present } from "../../base/assert.js";
 import { quoted } from "../../base/shell-word.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { layoutsReport } from "../../report/data/layouts.js";
+import type { LayoutsDetails } from "../../report/experiment-details.js";
+import { sketchOf } from "../../report/layout-sketch.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../report/layouts-view.js";
-import type { Answer } from "../../report/summary/types.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
-import { BadInput } from "../input/bad-input.js";
-import { compileAndValidate, type OpenedScenario, openScenario } from "../input/open-scenario.js";
-import type { ExperimentInputOptions } from "../input/options.js";
-import { inputsOfScenario, policyFiles } from "../input/provenance.js";
-import { sketchOf } from "../results/layout-sketch.js";
-import { writeLayoutResults } from "../results/layout-tables.js";
-import { reportFile } from "../results/report-page.js";
-import { type ExperimentHeader, policyFileIfThrownIn } from "../runner/experiment.js";
-import { evaluateObjectives, isUntested } from "../runner/objectives.js";
-import type { RunPlan } from "../runner/runner.js";
-import { planRuns, type RunOutcome, resultsOf } from "../runner/runs.js";
-import type { SimulationOutputs } from "../runner/task.js";
-import { summarise } from "../statistics/summary.js";
-import type { Experiment, ExperimentKind, VariantVerdict } from "./kind.js";
-
-export interface LayoutsDetails {
-  readonly kind: "Layouts";
-  readonly answer: Answer;
-  readonly view: LayoutsView;
-}
+import { writeLayoutResults } from "./layout-tables.js";
+import { reportFile } from "./report-page.js";
 
 interface Layout {
   readonly header: ExperimentHeader;

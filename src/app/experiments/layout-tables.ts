@@ -2,14 +2,15 @@
  * Writes the result files of a comparison of layouts, which are scenarios that arrange a cluster differently
  * across centres and sites.
  */
+
+import type { VariantVerdict } from "../../analysis/experiments/kind.js";
+import type { Table } from "../../analysis/results/columns.js";
+import { type ExtraFile, writeTables } from "../../analysis/results/csv.js";
+import { OBJECTIVES_FILE, objectiveTables } from "../../analysis/results/objective-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
 import type { LayoutsView } from "../../report/layouts-view.js";
-import type { VariantVerdict } from "../experiments/kind.js";
-import type { Table } from "./columns.js";
-import { type ExtraFile, writeTables } from "./csv.js";
-import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 
 /** Writes the tables, the HTML report and manifest.json. Returns the file names, with the manifest first. */
 export function writeLayoutResults(

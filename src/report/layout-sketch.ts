@@ -1,11 +1,11 @@
 /** Describes where a layout has its nodes, its etcd members and the copies of its data. */
-import { durationText } from "../../base/units/duration-text.js";
-import { countText, nameText } from "../../base/words.js";
-import type { ReplicationModel } from "../../cluster/applications/rules/model.js";
-import type { Model } from "../../cluster/model/model.js";
-import { centreAt } from "../../cluster/network/rules/locations.js";
-import type { LayoutSketch, SketchCentre } from "../../report/layouts-view.js";
-import type { Centre } from "../../topology/topology.js";
+import { durationText } from "../base/units/duration-text.js";
+import { countText, nameText } from "../base/words.js";
+import type { ReplicationModel } from "../cluster/applications/rules/model.js";
+import type { Model } from "../cluster/model/model.js";
+import { centreAt } from "../cluster/network/rules/locations.js";
+import type { Centre } from "../topology/topology.js";
+import type { LayoutSketch, SketchCentre } from "./layouts-view.js";
 
 export function sketchOf(model: Model): LayoutSketch {
   const { sites, centres } = model.topology;

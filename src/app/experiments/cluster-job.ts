@@ -1,9 +1,10 @@
 /** Describes an experiment as a batch job that runs its shards on many machines and merges them. */
+
+import { kubernetesJob } from "../../analysis/experiments/job/kubernetes.js";
+import type { ClusterJobOptions } from "../../analysis/experiments/job/options.js";
+import { slurmScript } from "../../analysis/experiments/job/slurm.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
 import { parseQuantity } from "../../base/units/quantity.js";
-import { BadInput } from "../input/bad-input.js";
-import { kubernetesJob } from "./job/kubernetes.js";
-import type { ClusterJobOptions } from "./job/options.js";
-import { slurmScript } from "./job/slurm.js";
 import { openExperiment } from "./open.js";
 
 export type { ClusterJobOptions };

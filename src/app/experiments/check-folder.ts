@@ -4,6 +4,10 @@
  */
 import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, posix, relative, resolve, sep } from "node:path";
+import { ORIGINAL_FILE } from "../../analysis/check/fixes/kustomize.js";
+import { isSystemError } from "../../analysis/results/csv.js";
+import type { Written } from "../../analysis/results/results-folder.js";
+import { writeTogether } from "../../analysis/results/write-together.js";
 import type { CheckReview } from "../../base/check/review.js";
 import { VERSION } from "../../base/version.js";
 import { type FileSource, fileSource } from "../../kube/read/files.js";
@@ -12,11 +16,7 @@ import { checkJunit } from "../../report/check/junit.js";
 import { checkMarkdown } from "../../report/check/markdown.js";
 import { checkSarif } from "../../report/check/sarif.js";
 import { checkReport } from "../../report/data/check.js";
-import { ORIGINAL_FILE } from "../check/fixes/kustomize.js";
-import { isSystemError } from "./csv.js";
 import { reportFile } from "./report-page.js";
-import type { Written } from "./results-folder.js";
-import { writeTogether } from "./write-together.js";
 
 /** The file that holds each format in the results folder. */
 export const CHECK_FILES = {

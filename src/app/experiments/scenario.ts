@@ -2,17 +2,10 @@
  * The experiment that runs one scenario under one or more scheduling policies. `seatrial run` and `seatrial
  * compare` use it for a Scenario file, and for a single variant of a Study.
  */
-import { VERSION } from "../../base/version.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
-import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
-import type { ReportInput } from "../../report/report-input.js";
-import { summaryOf } from "../../report/summary/summary.js";
-import type { Summary } from "../../report/summary/types.js";
-import type { NodePoolCount } from "../../scenario/compile/topology.js";
-import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
-import type { Objective } from "../../scenario/objectives.js";
-import { BadInput } from "../input/bad-input.js";
+
+import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
+import { checkSeriesMemory } from "../../analysis/experiments/size-limits.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
 import {
   compileAndValidate,
   openScenario,
@@ -20,29 +13,37 @@ import {
   repeatCommand,
   repeatOptions,
   replayCommand,
-} from "../input/open-scenario.js";
-import { openVariant } from "../input/open-study.js";
-import type { ExperimentInputOptions } from "../input/options.js";
-import { inputsOfScenario, policyFiles, replicationCommand } from "../input/provenance.js";
-import { type ExperimentInputs, writeResult } from "../results/csv.js";
-import { unmeasuredWarnings } from "../results/rankings.js";
-import { renderRun } from "../results/rendered-runs.js";
-import { reportInputOf } from "../results/report-input.js";
-import { reportFile } from "../results/report-page.js";
-import type { RenderedRun } from "../results/run-table.js";
+} from "../../analysis/input/open-scenario.js";
+import { openVariant } from "../../analysis/input/open-study.js";
+import type { ExperimentInputOptions } from "../../analysis/input/options.js";
+import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
+import { type ExperimentInputs, writeResult } from "../../analysis/results/csv.js";
+import { unmeasuredWarnings } from "../../analysis/results/rankings.js";
+import { renderRun } from "../../analysis/results/rendered-runs.js";
+import type { RenderedRun } from "../../analysis/results/run-table.js";
 import {
   type CompactResult,
   failedScenarioRun,
   resultOf,
   scenarioOutcome,
   scenarioPlan,
-} from "../runner/experiment.js";
-import { evaluateObjectives } from "../runner/objectives.js";
-import type { ExpectRuns } from "../runner/pool.js";
-import { planRuns } from "../runner/runs.js";
-import { constantWarnings } from "../statistics/summary.js";
-import type { Experiment, ExperimentKind } from "./kind.js";
-import { checkSeriesMemory } from "./size-limits.js";
+} from "../../analysis/runner/experiment.js";
+import { evaluateObjectives } from "../../analysis/runner/objectives.js";
+import type { ExpectRuns } from "../../analysis/runner/pool.js";
+import { planRuns } from "../../analysis/runner/runs.js";
+import { constantWarnings } from "../../analysis/statistics/summary.js";
+import { VERSION } from "../../base/version.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
+import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
+import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
+import type { ReportInput } from "../../report/report-input.js";
+import { reportInputOf } from "../../report/report-input.js";
+import { summaryOf } from "../../report/summary/summary.js";
+import type { Summary } from "../../report/summary/types.js";
+import type { NodePoolCount } from "../../scenario/compile/topology.js";
+import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { reportFile } from "./report-page.js";
 
 export interface ScenarioDetails {
   readonly kind: "Scenario";

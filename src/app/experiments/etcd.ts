@@ -2,6 +2,17 @@
  * Runs an EtcdStudy as an experiment. Its variants simulate only an etcd cluster and its clients, so there
  * are no scheduling policies to compare.
  */
+
+import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
+import { type EtcdStudyOptions, openEtcdStudy } from "../../analysis/input/open-etcd-study.js";
+import type { EtcdExperimentResult, EtcdJob } from "../../analysis/results/etcd-result.js";
+import { writeEtcdResult } from "../../analysis/results/etcd-tables.js";
+import { etcdRankings, etcdRival, unmeasuredWarnings } from "../../analysis/results/rankings.js";
+import { evaluateObjectives } from "../../analysis/runner/objectives.js";
+import type { JobOutcome, PoolOptions } from "../../analysis/runner/pool.js";
+import { type RunPlan, runPlan } from "../../analysis/runner/runner.js";
+import { type RunOutcome, resultsOf } from "../../analysis/runner/runs.js";
+import { summarise } from "../../analysis/statistics/summary.js";
 import { present } from "../../base/assert.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
@@ -9,31 +20,15 @@ import { VERSION } from "../../base/version.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import { etcdReport } from "../../report/data/etcd.js";
-import type { Answer } from "../../report/summary/types.js";
+import type { EtcdDetails } from "../../report/experiment-details.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
-import { type EtcdStudyOptions, openEtcdStudy } from "../input/open-etcd-study.js";
-import type { EtcdExperimentResult, EtcdJob } from "../results/etcd-result.js";
-import { writeEtcdResult } from "../results/etcd-tables.js";
-import { etcdRankings, etcdRival, unmeasuredWarnings } from "../results/rankings.js";
-import { reportFile } from "../results/report-page.js";
-import { evaluateObjectives } from "../runner/objectives.js";
-import type { JobOutcome, PoolOptions } from "../runner/pool.js";
-import { type RunPlan, runPlan } from "../runner/runner.js";
-import { type RunOutcome, resultsOf } from "../runner/runs.js";
-import { summarise } from "../statistics/summary.js";
-import type { Experiment, ExperimentKind } from "./kind.js";
+import { reportFile } from "./report-page.js";
 
 export interface EtcdExperimentOptions extends PoolOptions {
   readonly onProgress?: (progress: { readonly finished: number; readonly total: number }) => void;
   /** Runs only these replications. The default is all of them. */
   readonly replications?: readonly number[];
-}
-
-export interface EtcdDetails {
-  readonly kind: "EtcdStudy";
-  readonly answer: Answer;
-  readonly result: EtcdExperimentResult;
 }
 
 interface Setup {

@@ -1,19 +1,19 @@
 /** Combines the shards of an experiment into the results that a single machine would have written. */
 import { resolve } from "node:path";
+import { type Execution, finishExperiment } from "../../analysis/experiments/execute.js";
+import { headDifferences } from "../../analysis/experiments/head.js";
+import type { ExperimentHead, ExperimentKind } from "../../analysis/experiments/kind.js";
+import { moveIntoSubFolder, shardFolders } from "../../analysis/experiments/shard-folders.js";
+import { finishedHead, readFinishedRuns } from "../../analysis/experiments/shards.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { resultsFolder } from "../../analysis/input/open-scenario.js";
+import { makeFolder } from "../../analysis/results/results-folder.js";
+import { compareTableOrder, parseShard, type Shard } from "../../analysis/runner/runs.js";
 import { VERSION } from "../../base/version.js";
-import { BadInput } from "../input/bad-input.js";
-import { resultsFolder } from "../input/open-scenario.js";
-import { makeFolder } from "../results/results-folder.js";
-import { compareTableOrder, parseShard, type Shard } from "../runner/runs.js";
 import { ETCD_STUDY } from "./etcd.js";
-import { type Execution, finishExperiment } from "./execute.js";
-import { headDifferences } from "./head.js";
-import type { ExperimentHead, ExperimentKind } from "./kind.js";
 import { LAYOUTS } from "./layouts.js";
 import type { ExperimentDetails } from "./open.js";
 import { SCENARIO } from "./scenario.js";
-import { moveIntoSubFolder, shardFolders } from "./shard-folders.js";
-import { finishedHead, readFinishedRuns } from "./shards.js";
 import { STUDY } from "./study.js";
 
 const KINDS: Readonly<Record<ExperimentHead["kind"], ExperimentKind<ExperimentDetails>>> = {

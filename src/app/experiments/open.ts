@@ -1,15 +1,14 @@
 /** Chooses the kind of experiment for the user's files. A kind's module is loaded only if it is needed. */
-import { BadInput } from "../input/bad-input.js";
-import { kindOfFile } from "../input/file-kind.js";
-import { userFiles } from "../input/files.js";
-import type { ExperimentInputOptions } from "../input/options.js";
-import { layoutFiles, scenarioFile } from "../input/shipped.js";
-import type { ExpectRuns } from "../runner/pool.js";
-import type { EtcdDetails } from "./etcd.js";
-import type { Experiment } from "./kind.js";
-import type { LayoutsDetails } from "./layouts.js";
+
+import type { Experiment } from "../../analysis/experiments/kind.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { kindOfFile } from "../../analysis/input/file-kind.js";
+import { userFiles } from "../../analysis/input/files.js";
+import type { ExperimentInputOptions } from "../../analysis/input/options.js";
+import { layoutFiles, scenarioFile } from "../../analysis/input/shipped.js";
+import type { ExpectRuns } from "../../analysis/runner/pool.js";
+import type { EtcdDetails, LayoutsDetails, StudyDetails } from "../../report/experiment-details.js";
 import { openScenarioExperiment, type ScenarioDetails } from "./scenario.js";
-import type { StudyDetails } from "./study.js";
 
 /** The results of an experiment, discriminated by `kind`. */
 export type ExperimentDetails = ScenarioDetails | StudyDetails | EtcdDetails | LayoutsDetails;

@@ -3,48 +3,43 @@
  * each policy.
  */
 
+import type { Experiment, ExperimentKind, VariantVerdict } from "../../analysis/experiments/kind.js";
+import { checkRunCount } from "../../analysis/experiments/size-limits.js";
+import { labelsOf, replicationsWanted, type StudyPlan } from "../../analysis/experiments/study-plan.js";
+import { findWarmUps } from "../../analysis/experiments/study-warm-up.js";
+import { type OpenedStudy, openStudyFile, unknownName } from "../../analysis/input/open-study.js";
+import type { ScenarioOptions } from "../../analysis/input/options.js";
+import { inputsOfStudy, policyFiles } from "../../analysis/input/provenance.js";
+import { studyRankings } from "../../analysis/results/rankings.js";
+import { type RunRow, runRowOf, type StudyRun } from "../../analysis/results/study-runs.js";
+import {
+  policyFileOf,
+  readStudyResults,
+  type StudyHead,
+  writeStudyResults,
+} from "../../analysis/results/study-tables.js";
+import { policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
+import { evaluateObjectives } from "../../analysis/runner/objectives.js";
+import type { ExpectRuns } from "../../analysis/runner/pool.js";
+import type { RunPlan } from "../../analysis/runner/runner.js";
+import { type EndedRun, planRuns } from "../../analysis/runner/runs.js";
+import type { Observation } from "../../analysis/statistics/statistics.js";
+import {
+  isOf,
+  StudySummariser,
+  type StudySummary,
+  type VariantRun,
+} from "../../analysis/statistics/study-summary.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { studyReport } from "../../report/data/study.js";
-import type { Answer } from "../../report/summary/types.js";
+import type { StudyDetails } from "../../report/experiment-details.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
-import { type OpenedStudy, openStudyFile, unknownName } from "../input/open-study.js";
-import type { ScenarioOptions } from "../input/options.js";
-import { inputsOfStudy, policyFiles } from "../input/provenance.js";
-import { studyRankings } from "../results/rankings.js";
-import { reportFile } from "../results/report-page.js";
-import { type RunRow, runRowOf, type StudyRun } from "../results/study-runs.js";
-import {
-  policyFileOf,
-  readStudyResults,
-  type StudyHead,
-  writeStudyResults,
-} from "../results/study-tables.js";
-import { policyFileIfThrownIn } from "../runner/experiment.js";
-import { evaluateObjectives } from "../runner/objectives.js";
-import type { ExpectRuns } from "../runner/pool.js";
-import type { RunPlan } from "../runner/runner.js";
-import { type EndedRun, planRuns } from "../runner/runs.js";
-import type { Observation } from "../statistics/statistics.js";
-import { isOf, StudySummariser, type StudySummary, type VariantRun } from "../statistics/study-summary.js";
-import type { Experiment, ExperimentKind, VariantVerdict } from "./kind.js";
-import { checkRunCount } from "./size-limits.js";
-import { labelsOf, replicationsWanted, type StudyPlan } from "./study-plan.js";
-import { findWarmUps } from "./study-warm-up.js";
-
-export interface StudyDetails {
-  readonly kind: "Study";
-  readonly head: StudyHead;
-  readonly answer: Answer;
-  readonly summary: StudySummary;
-  /** The rows of cells.csv, one for each run. */
-  readonly runs: readonly RunRow[];
-  readonly verdicts: readonly VariantVerdict[];
-}
+import { reportFile } from "./report-page.js";
 
 interface Setup {
   /** The study's file as the user named it. It is unknown when shards are merged. */

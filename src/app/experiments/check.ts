@@ -1,20 +1,21 @@
 /** `seatrial check` from the user's paths to its results folder. */
+
+import { type CheckOptions, runCheck } from "../../analysis/check/check.js";
+import { diffText } from "../../analysis/check/fixes/diff.js";
+import { isApplied } from "../../analysis/check/fixes/find.js";
+import { readCheckInput } from "../../analysis/check/input.js";
+import { accepts, reviewCheck } from "../../analysis/check/review.js";
+import { projectName } from "../../analysis/import/names.js";
+import { BadInput, type Warn } from "../../analysis/input/bad-input.js";
+import { userFiles } from "../../analysis/input/files.js";
+import { type CheckFileOptions, openCheckFiles } from "../../analysis/input/open-check.js";
+import { planEdits, writeEdits } from "../../analysis/results/edited-files.js";
+import { makeFolder } from "../../analysis/results/results-folder.js";
+import type { PoolOptions } from "../../analysis/runner/pool.js";
 import type { Finding } from "../../base/check/result.js";
 import type { FailOn } from "../../base/check/review.js";
 import type { FileSource } from "../../kube/read/file-source.js";
-import { type CheckOptions, runCheck } from "../check/check.js";
-import { diffText } from "../check/fixes/diff.js";
-import { isApplied } from "../check/fixes/find.js";
-import { readCheckInput } from "../check/input.js";
-import { accepts, reviewCheck } from "../check/review.js";
-import { projectName } from "../import/names.js";
-import { BadInput, type Warn } from "../input/bad-input.js";
-import { userFiles } from "../input/files.js";
-import { type CheckFileOptions, openCheckFiles } from "../input/open-check.js";
-import { type SavedCheck, withoutCheckResults, writeCheckFolder } from "../results/check-folder.js";
-import { planEdits, writeEdits } from "../results/edited-files.js";
-import { makeFolder } from "../results/results-folder.js";
-import type { PoolOptions } from "../runner/pool.js";
+import { type SavedCheck, withoutCheckResults, writeCheckFolder } from "./check-folder.js";
 
 export interface CheckManifestsOptions
   extends CheckFileOptions,

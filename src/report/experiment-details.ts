@@ -1,0 +1,30 @@
+/** The results of the experiments that have variants, with their answers. Their reports are made from these. */
+import type { VariantVerdict } from "../analysis/experiments/kind.js";
+import type { EtcdExperimentResult } from "../analysis/results/etcd-result.js";
+import type { RunRow } from "../analysis/results/study-runs.js";
+import type { StudyHead } from "../analysis/results/study-tables.js";
+import type { StudySummary } from "../analysis/statistics/study-summary.js";
+import type { LayoutsView } from "./layouts-view.js";
+import type { Answer } from "./summary/types.js";
+
+export interface StudyDetails {
+  readonly kind: "Study";
+  readonly head: StudyHead;
+  readonly answer: Answer;
+  readonly summary: StudySummary;
+  /** The rows of cells.csv, one for each run. */
+  readonly runs: readonly RunRow[];
+  readonly verdicts: readonly VariantVerdict[];
+}
+
+export interface EtcdDetails {
+  readonly kind: "EtcdStudy";
+  readonly answer: Answer;
+  readonly result: EtcdExperimentResult;
+}
+
+export interface LayoutsDetails {
+  readonly kind: "Layouts";
+  readonly answer: Answer;
+  readonly view: LayoutsView;
+}
