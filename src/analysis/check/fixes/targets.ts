@@ -9,7 +9,9 @@ import type { Service } from "../../../kube/api/services.js";
 import { ANNOTATION_OPERATOR } from "../../../kube/api/well-known.js";
 import type { WorkloadObject } from "../../../kube/api/workloads.js";
 import { readManifests } from "../../../kube/read/manifests.js";
+import { type FieldPaths, WORKLOAD_PATHS } from "../../../kube/read/operators/field-paths.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import { OPERATORS, operatorId } from "../../../kube/read/operators/registry.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { groupOf } from "../../../kube/read/unmodelled.js";
@@ -19,7 +21,6 @@ import { isWorkload, subjectOf, WORKLOAD_KINDS } from "../../../kube/rules/workl
 import type { ApplicationsInput } from "../../../scenario/schema/applications.js";
 import { scaleTargetOf } from "../groups.js";
 import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
-import { type FieldPaths, OPERATOR_PATHS, WORKLOAD_PATHS } from "./operator-fields.js";
 
 export interface FixTarget {
   readonly workload: WorkloadObject;
@@ -100,7 +101,8 @@ export class Manifests {
       .filter(({ key }) => key.startsWith(prefix) && name.includes(key.slice(prefix.length)))
       .sort((a, b) => b.key.length - a.key.length);
     const resourceName = source?.key.slice(prefix.length) ?? name;
-    const paths = source && OPERATOR_PATHS[operator]?.(name, resourceName, source.manifest);
+    const known = OPERATORS.find((one) => operatorId(one) === operator);
+    const paths = source && known?.paths?.(name, resourceName, source.manifest);
     return { source, paths: paths ?? {}, manager: `${operator.split(".")[0]} ${resourceName}` };
   }
 }

@@ -2,7 +2,9 @@
  * Argo Rollouts. Outside an update, a Rollout keeps its pods as a Deployment does. Source:
  * docs/features/specification.md.
  */
+import { valueAt } from "../../../base/units/plain-data.js";
 import type { Field } from "../field.js";
+import { TEMPLATE, WORKLOAD_PATHS } from "./field-paths.js";
 import { or, pick } from "./manifest.js";
 import type { ExpansionContext, Operator } from "./operator.js";
 
@@ -11,6 +13,8 @@ export const ARGO_ROLLOUT: Operator = {
   kind: "Rollout",
   assumes: "Argo Rollouts behave like Deployments, without canary steps or analysis",
   hasFullTemplates: true,
+  fields: { other: ["blueGreen canary"] },
+  paths: (_workload, _name, resource) => (valueAt(resource, TEMPLATE) === undefined ? {} : WORKLOAD_PATHS),
   expand({ name, spec }, context) {
     const source = templateSource(spec, context);
     if (source === undefined) return [];

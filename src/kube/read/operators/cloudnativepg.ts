@@ -27,6 +27,21 @@ const ADDRESS_KEYS = ["host", "uri", "jdbc-uri", "fqdn-uri", "fqdn-jdbc-uri"];
 export const CLOUDNATIVEPG_CLUSTER: Operator = {
   group: GROUP,
   kind: "Cluster",
+  fields: {
+    text: ["imageName selectorType disabledDefaultServices podAntiAffinityType dataDurability"],
+    other: [
+      "replica inheritedMetadata stopDelay managed services additional serviceTemplate enablePDB cluster",
+      "pvcTemplate enablePodAntiAffinity additionalPodAffinity additionalPodAntiAffinity walStorage",
+      "tablespaces failoverDelay primaryLease leaseDurationSeconds postgresql synchronous",
+      "maxSyncReplicas minSyncReplicas",
+    ],
+  },
+  paths: () => ({
+    replicas: ["spec", "instances"],
+    spread: ["spec"],
+    nodeSelector: ["spec", "affinity"],
+    affinity: ["spec", "affinity"],
+  }),
   expand({ name, metadata, spec }, context) {
     const isHibernated = metadata.in("annotations", "cnpg.io/hibernation").value === "on";
     const instances = isHibernated ? 0 : spec.at("instances").integerOr(1, { ...COUNT, min: 1 });
@@ -78,6 +93,7 @@ export const CLOUDNATIVEPG_CLUSTER: Operator = {
 export const CLOUDNATIVEPG_POOLER: Operator = {
   group: GROUP,
   kind: "Pooler",
+  paths: () => ({ replicas: ["spec", "instances"] }),
   expand({ name, spec }) {
     const cluster = spec.in("cluster", "name").string();
     const selector = { "cnpg.io/poolerName": name };

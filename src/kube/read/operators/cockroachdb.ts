@@ -15,6 +15,8 @@ import type { Operator } from "./operator.js";
 export const COCKROACHDB_CLUSTER: Operator = {
   group: "crdb.cockroachlabs.com",
   kind: "CrdbCluster",
+  fields: { other: ["dataStore"] },
+  paths: () => ({ replicas: ["spec", "nodes"] }),
   expand({ name, spec }) {
     const replicas = spec.at("nodes").integer(COUNT);
     const selector = {

@@ -1,5 +1,7 @@
 /** Elastic Cloud on Kubernetes. Source: pkg/controller/elasticsearch (nodespec, pdb, label) and pkg/controller/kibana. */
+
 import type { Field } from "../field.js";
+import { inItem, placementAt } from "./field-paths.js";
 import {
   antiAffinity,
   budget,
@@ -26,6 +28,21 @@ const DEFAULT_RESOURCES = { requests: { memory: "2Gi" }, limits: { memory: "2Gi"
 export const ECK_ELASTICSEARCH: Operator = {
   group: PREFIX,
   kind: "Elasticsearch",
+  fields: {
+    other: ["nodeSets zoneAwareness"],
+    closed: {
+      config: "node node.roles node.master node.data node.ingest node.ml",
+      "config.node": "roles master data ingest ml",
+    },
+  },
+  paths: (workload, name, resource) =>
+    inItem(
+      resource,
+      "nodeSets",
+      "count",
+      (set) => placementAt([...set, "podTemplate", "spec"]),
+      (item) => workload === `${name}-es-${item.name}`,
+    ),
   expand({ name, spec }) {
     const sets = spec.at("nodeSets").list();
     if (sets.length === 0) spec.at("nodeSets").reportMissing("at least one node set");
@@ -51,6 +68,8 @@ export const ECK_ELASTICSEARCH: Operator = {
 export const ECK_KIBANA: Operator = {
   group: "kibana.k8s.elastic.co",
   kind: "Kibana",
+  fields: { other: ["elasticsearchRef"] },
+  paths: () => ({ replicas: ["spec", "count"], ...placementAt(["spec", "podTemplate", "spec"]) }),
   expand({ name, namespace, spec }) {
     const selector = { "kibana.k8s.elastic.co/name": name };
     const reference = spec.at("elasticsearchRef");

@@ -8,6 +8,13 @@ const PAUSED = "autoscaling.keda.sh/paused";
 export const KEDA_SCALED_OBJECT: Operator = {
   group: "keda.sh",
   kind: "ScaledObject",
+  fields: {
+    text: ["containerName metricType"],
+    other: ["triggers advanced horizontalPodAutoscalerConfig minReplicaCount maxReplicaCount"],
+    closed: {
+      "triggers.metadata": "type value containerName",
+    },
+  },
   expand({ name, metadata, spec }, context) {
     const target = targetOf(spec.at("scaleTargetRef"), context);
     const scaleTo = (replicas: number): void =>

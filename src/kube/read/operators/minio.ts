@@ -5,6 +5,8 @@ import type { Operator } from "./operator.js";
 export const MINIO_TENANT: Operator = {
   group: "minio.min.io",
   kind: "Tenant",
+  fields: { other: ["pools servers volumesPerServer"] },
+  // It has no `paths`, because editing a field cannot change the size of a pool.
   expand({ name, spec }) {
     const tenant = { "v1.min.io/tenant": name };
     const pools = spec

@@ -2,6 +2,8 @@
  * The MongoDB community operator. Source: controllers/construct/mongodbstatefulset.go. It creates no budget and no
  * anti-affinity.
  */
+
+import { placementAt, TEMPLATE } from "./field-paths.js";
 import {
   addressSecret,
   COUNT,
@@ -21,6 +23,11 @@ const ADDRESS_KEYS = ["connectionString.standard", "connectionString.standardSrv
 export const MONGODB_COMMUNITY: Operator = {
   group: "mongodbcommunity.mongodb.com",
   kind: "MongoDBCommunity",
+  fields: { text: ["db connectionStringSecretName"], other: ["arbiters"] },
+  paths: (workload, name) =>
+    workload === name
+      ? { replicas: ["spec", "members"], ...placementAt(["spec", "statefulSet", ...TEMPLATE]) }
+      : {},
   expand({ name, spec }) {
     const override = spec.in("statefulSet", "spec");
     const serviceName = override.at("serviceName").stringOr(`${name}-svc`);

@@ -22,6 +22,7 @@ function openSearch(group: string, labelPrefix: string): Operator {
   return {
     group,
     kind: "OpenSearchCluster",
+    fields: { text: ["component diskSize"], other: ["nodePools dashboards general pdb"] },
     expand({ name, spec }, context) {
       const cluster = { [`${labelPrefix}/opensearch-cluster`]: name };
       const pools = spec

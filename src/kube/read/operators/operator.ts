@@ -1,5 +1,6 @@
 /** The interface between the manifest reader and the files that each describe one operator. */
 import type { Field } from "../field.js";
+import type { FieldPaths } from "./field-paths.js";
 import type { Manifest, Mapping } from "./manifest.js";
 
 export interface Operator {
@@ -11,6 +12,17 @@ export interface Operator {
   readonly assumes?: string;
   /** Whether its pod templates are complete, so that the API server's validation applies to them unchanged. */
   readonly hasFullTemplates?: true;
+  /** The fields that `expand` reads and a reduced copy must keep, besides those in reduce/allowed-fields.ts. */
+  readonly fields?: {
+    /** Lines of names, separated by spaces, of the fields that hold text. */
+    readonly text?: readonly string[];
+    /** Those that hold a number, a switch or more fields. */
+    readonly other?: readonly string[];
+    /** For free-form configuration, the settings that are read. */
+    readonly closed?: Readonly<Record<string, string>>;
+  };
+  /** Returns the fields that a fix may edit for a workload of the resource `name`. Without it, a fix edits none. */
+  paths?(workload: string, name: string, resource: Mapping): FieldPaths;
   /** Returns the objects that the operator creates for a custom resource, without their namespace. */
   expand(resource: CustomResource, context: ExpansionContext): Manifest[];
 }

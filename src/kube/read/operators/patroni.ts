@@ -2,7 +2,9 @@
  * The operators that run PostgreSQL under Patroni. Sources: pkg/cluster/k8sres.go and pkg/util/config of
  * zalando/postgres-operator; internal/controller/postgrescluster and internal/naming of CrunchyData/postgres-operator.
  */
+
 import type { Field } from "../field.js";
+import { inItem, placementAt } from "./field-paths.js";
 import {
   addressSecret,
   antiAffinity,
@@ -33,6 +35,20 @@ export const ZALANDO_POSTGRESQL: Operator = {
   kind: "postgresql",
   reads: ["OperatorConfiguration"],
   assumes: "Zalando's operator has no pod anti-affinity, unless its configuration is in the manifests",
+  fields: {
+    text: ["dockerImage teamId podPriorityClassName"],
+    other: [
+      "numberOfInstances sidecars volume patroni enableMasterLoadBalancer enableReplicaLoadBalancer",
+      "connectionPooler enableConnectionPooler enableReplicaConnectionPooler configuration kubernetes",
+      "postgres_pod_resources data ttl loop_wait retry_timeout failsafe_mode synchronous_mode",
+      "synchronous_mode_strict synchronous_node_count",
+    ],
+    closed: {
+      ".data configuration.kubernetes configuration.postgres_pod_resources configuration.patroni":
+        "enable_pod_antiaffinity pod_antiaffinity_preferred_during_scheduling pod_antiaffinity_topology_key enable_patroni_failsafe_mode default_cpu_request default_memory_request",
+    },
+  },
+  paths: (workload, name) => (workload === name ? { replicas: ["spec", "numberOfInstances"] } : {}),
   expand(resource, context) {
     const { name, metadata, spec } = resource;
     const setting = operatorSettings(context);
@@ -144,6 +160,20 @@ const CRUNCHY = "postgres-operator.crunchydata.com";
 export const CRUNCHY_POSTGRES_CLUSTER: Operator = {
   group: CRUNCHY,
   kind: "PostgresCluster",
+  fields: {
+    other: [
+      "dynamicConfiguration leaderLeaseDurationSeconds syncPeriodSeconds disableDefaultPodScheduling",
+      "proxy dataVolumeClaimSpec",
+    ],
+    closed: {
+      "patroni.dynamicConfiguration":
+        "ttl loop_wait retry_timeout failsafe_mode synchronous_mode synchronous_mode_strict synchronous_node_count",
+    },
+  },
+  paths: (workload, name, resource) =>
+    inItem(resource, "instances", "replicas", placementAt, (item, index) =>
+      workload.endsWith(`${name}-${item.name || String(index).padStart(2, "0")}`),
+    ),
   expand({ name, spec }, context) {
     const cluster = { [`${CRUNCHY}/cluster`]: name };
     const sets = spec

@@ -22,6 +22,10 @@ const PORT = 27_017;
 export const PERCONA_MONGODB: Operator = {
   group: "psmdb.percona.com",
   kind: "PerconaServerMongoDB",
+  fields: {
+    text: ["antiAffinityTopologyKey"],
+    other: ["sharding replsets configsvrReplSet hidden nonvoting mongos expose arbiter volumeSpec"],
+  },
   expand({ name, spec }, context) {
     const cluster = {
       "app.kubernetes.io/name": "percona-server-mongodb",

@@ -19,6 +19,7 @@ export const LEADER_WORKER_SET: Operator = {
   kind: "LeaderWorkerSet",
   assumes: "a LeaderWorkerSet group serves while all its pods run, and only its lost pods are created again",
   hasFullTemplates: true,
+  fields: { other: ["leaderWorkerTemplate leaderTemplate workerTemplate"] },
   expand({ name, metadata, spec }) {
     const group = spec.at("leaderWorkerTemplate");
     const size = group.at("size").integerOr(1, { min: 1, max: 1000 });
@@ -52,6 +53,7 @@ export const JOB_SET: Operator = {
   kind: "JobSet",
   assumes: "the Jobs of a JobSet start together, and finish or fail independently",
   hasFullTemplates: true,
+  fields: { other: ["replicatedJobs"] },
   expand({ name, metadata, spec }) {
     const exclusiveIn = (meta: Field): Field => meta.in("annotations", `alpha.${JOBSET}/exclusive-topology`);
     const duration = metadata.in("annotations", DURATION_ANNOTATION).optionalString();

@@ -2,6 +2,8 @@
  * The Prometheus operator. Source: pkg/prometheus/server/statefulset.go and pkg/alertmanager/statefulset.go. Any
  * replica serves, and the operator creates no budget and no anti-affinity.
  */
+
+import { section } from "./field-paths.js";
 import {
   COUNT,
   claimFrom,
@@ -26,6 +28,8 @@ const RELOADER = {
 export const PROMETHEUS: Operator = {
   group: GROUP,
   kind: "Prometheus",
+  fields: { text: ["additionalLabelSelectors"], other: ["shards"] },
+  paths: () => section(["spec"]),
   expand(resource, context) {
     const { name, spec } = resource;
     const shards = Math.max(1, spec.at("shards").integerOr(1, COUNT));
@@ -44,6 +48,7 @@ export const PROMETHEUS: Operator = {
 export const ALERTMANAGER: Operator = {
   group: GROUP,
   kind: "Alertmanager",
+  paths: () => section(["spec"]),
   expand: (resource) => [
     pods(resource, "alertmanager", `alertmanager-${resource.name}`, {
       labels: {},

@@ -20,6 +20,8 @@ const NO_DEFAULT_SPREAD = "rabbitmq.com/disable-default-topology-spread-constrai
 export const RABBITMQ_CLUSTER: Operator = {
   group: "rabbitmq.com",
   kind: "RabbitmqCluster",
+  fields: { other: ["override"] },
+  paths: () => ({ replicas: ["spec", "replicas"] }),
   expand({ name, metadata, spec }) {
     const override = spec.in("override", "statefulSet", "spec");
     const replicas = override.at("replicas").integerOr(spec.at("replicas").integerOr(1, COUNT), COUNT);

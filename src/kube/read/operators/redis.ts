@@ -1,5 +1,7 @@
 /** Spotahome's Redis operator. Source: operator/redisfailover/service and api/redisfailover/v1/defaults.go. */
+
 import type { Field } from "../field.js";
+import { section } from "./field-paths.js";
 import {
   antiAffinity,
   budget,
@@ -19,6 +21,8 @@ import type { Operator } from "./operator.js";
 export const REDIS_FAILOVER: Operator = {
   group: "databases.spotahome.com",
   kind: "RedisFailover",
+  fields: { other: ["redis sentinel customConfig"] },
+  paths: (workload) => section(["spec", workload.startsWith("rfs-") ? "sentinel" : "redis"]),
   expand({ name, metadata, spec }) {
     const downAfter = spec
       .in("sentinel", "customConfig")

@@ -34,6 +34,14 @@ export const STRIMZI_KAFKA: Operator = {
   kind: "Kafka",
   reads: ["KafkaNodePool"],
   assumes: "Strimzi's operator is running when a pod has to be created again",
+  fields: {
+    text: ["class"],
+    other: ["kafka zookeeper id entityOperator topicOperator userOperator cruiseControl kafkaExporter"],
+    closed: {
+      config: "default.replication.factor min.insync.replicas",
+    },
+  },
+  // It has no `paths`, because editing a field cannot change the number of KRaft controllers.
   expand(resource, context) {
     const { name, spec } = resource;
     const kafka = spec.at("kafka");

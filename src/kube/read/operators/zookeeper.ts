@@ -1,4 +1,6 @@
 /** Pravega's ZooKeeper operator. Source: api/v1beta1/zookeepercluster_types.go. */
+
+import { placementAt } from "./field-paths.js";
 import {
   antiAffinity,
   budget,
@@ -16,6 +18,14 @@ import type { Operator } from "./operator.js";
 export const ZOOKEEPER_CLUSTER: Operator = {
   group: "zookeeper.pravega.io",
   kind: "ZookeeperCluster",
+  fields: {
+    text: ["storageType"],
+    other: ["maxUnavailableReplicas"],
+    closed: {
+      config: "tickTime syncLimit",
+    },
+  },
+  paths: () => ({ replicas: ["spec", "replicas"], ...placementAt(["spec", "pod"]) }),
   expand({ name, spec }) {
     const replicas = spec.at("replicas").integerOr(0, COUNT) || 3;
     const selector = { app: name };

@@ -4,6 +4,7 @@
  * A name allows its field at any depth, but only below fields that are allowed too: `name` does not reach into `env`.
  * test/kube/reduce.test.ts fails if a reader asks for a field that is missing here.
  */
+import { OPERATORS } from "../operators/registry.js";
 
 const names = (...lines: string[]): ReadonlySet<string> => new Set(lines.join(" ").split(" "));
 
@@ -99,10 +100,12 @@ export const MAPS = names(
 /** The mappings from a name to an attribute, a capacity or a counter of a device. Their values have the key `*`. */
 export const DEVICE_MAPS = names("attributes capacity counters");
 
-const closed = (table: Readonly<Record<string, string>>): ReadonlyMap<string, ReadonlySet<string>> =>
-  new Map(
-    Object.entries(table).flatMap(([keys, members]) => keys.split(" ").map((key) => [key, names(members)])),
-  );
+function closed(...tables: Readonly<Record<string, string>>[]): ReadonlyMap<string, ReadonlySet<string>> {
+  const all = new Map<string, ReadonlySet<string>>();
+  for (const [keys, members] of tables.flatMap((table) => Object.entries(table)))
+    for (const key of keys.split(" ")) all.set(key, names(...(all.get(key) ?? []), members));
+  return all;
+}
 
 /** These fields are allowed, but only with the members that are named here. Of most, only the presence matters. */
 export const CLOSED_FIELDS = closed({
@@ -129,49 +132,18 @@ export const PLACEHOLDER_FIELDS = names(
   "exec.command httpGet.host tcpSocket.host hostPath.path seccompProfile.localhostProfile spec.externalName",
 );
 
-/** The further fields of operators' custom resources that hold text. */
+/** The further fields of custom resources that hold text: those that several operators read, and each one's own. */
 export const OPERATOR_TEXT_FIELDS = names(
-  "imageName dockerImage component teamId db podPriorityClassName connectionStringSecretName containerName metricType",
-  "size diskSize storage class storageClass storageType roles selectorType disabledDefaultServices",
-  "additionalLabelSelectors podAntiAffinityType antiAffinityTopologyKey dataDurability",
+  "size storage storageClass roles",
+  ...OPERATORS.flatMap(({ fields }) => fields?.text ?? []),
 );
 
 /** Those that hold a number, a switch or more fields. */
 export const OPERATOR_FIELDS = names(
-  // Several operators
   "instances enabled users pod podTemplate podMetadata podDisruptionBudget statefulSet persistence pvc additionalLabels",
-  // Argo Rollouts, JobSet, KEDA and LeaderWorkerSet
-  "blueGreen canary replicatedJobs triggers advanced horizontalPodAutoscalerConfig minReplicaCount maxReplicaCount",
-  "leaderWorkerTemplate leaderTemplate workerTemplate",
-  // CloudNativePG
-  "replica inheritedMetadata stopDelay managed services additional serviceTemplate enablePDB cluster pvcTemplate",
-  "enablePodAntiAffinity additionalPodAffinity additionalPodAntiAffinity walStorage tablespaces failoverDelay",
-  "primaryLease leaseDurationSeconds postgresql synchronous maxSyncReplicas minSyncReplicas",
-  // The operators of Zalando and Crunchy Data
-  "numberOfInstances sidecars volume patroni enableMasterLoadBalancer enableReplicaLoadBalancer connectionPooler",
-  "enableConnectionPooler enableReplicaConnectionPooler configuration kubernetes postgres_pod_resources",
-  "dynamicConfiguration data leaderLeaseDurationSeconds syncPeriodSeconds disableDefaultPodScheduling proxy",
-  "dataVolumeClaimSpec ttl loop_wait retry_timeout failsafe_mode synchronous_mode synchronous_mode_strict",
-  "synchronous_node_count",
-  // Elasticsearch and OpenSearch
-  "nodeSets elasticsearchRef zoneAwareness config nodePools dashboards general pdb",
-  // MongoDB
-  "arbiters sharding replsets configsvrReplSet hidden nonvoting mongos expose arbiter volumeSpec",
-  // Strimzi
-  "kafka zookeeper id entityOperator topicOperator userOperator cruiseControl kafkaExporter",
-  // CockroachDB, MinIO, Prometheus, RabbitMQ, Redis and ZooKeeper
-  "dataStore pools servers volumesPerServer shards override redis sentinel customConfig",
-  "maxUnavailableReplicas",
+  "config",
+  ...OPERATORS.flatMap(({ fields }) => fields?.other ?? []),
 );
 
 /** The free-form configuration in a custom resource or an operator's ConfigMap, and the settings that are read. */
-export const OPERATOR_CLOSED_FIELDS = closed({
-  config:
-    "node node.roles node.master node.data node.ingest node.ml default.replication.factor min.insync.replicas tickTime syncLimit",
-  "config.node": "roles master data ingest ml",
-  "patroni.dynamicConfiguration":
-    "ttl loop_wait retry_timeout failsafe_mode synchronous_mode synchronous_mode_strict synchronous_node_count",
-  ".data configuration.kubernetes configuration.postgres_pod_resources configuration.patroni":
-    "enable_pod_antiaffinity pod_antiaffinity_preferred_during_scheduling pod_antiaffinity_topology_key enable_patroni_failsafe_mode default_cpu_request default_memory_request",
-  "triggers.metadata": "type value containerName",
-});
+export const OPERATOR_CLOSED_FIELDS = closed(...OPERATORS.map(({ fields }) => fields?.closed ?? {}));
