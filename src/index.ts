@@ -15,6 +15,7 @@ export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-p
 export type { CapacityPlan } from "./analysis/capacity/plan-capacity.js";
 export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
+export { type BindingConstraint, bindingConstraints } from "./analysis/diagnosis/binding.js";
 export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";
@@ -53,8 +54,6 @@ export type { RunIndex, Shard } from "./analysis/runner/runs.js";
 export type { Divergence } from "./analysis/search/divergence.js";
 export { firstDivergence } from "./analysis/search/divergence.js";
 export { searchWorstCase, type WorstCase, type WorstCaseOptions } from "./analysis/search/worst.js";
-export type { BindingConstraint } from "./analysis/snapshot/binding.js";
-export { bindingConstraints } from "./analysis/snapshot/binding-from-messages.js";
 export type { Change } from "./analysis/snapshot/changes.js";
 export { applyChanges } from "./analysis/snapshot/changes.js";
 export type { ClusterOptions, PlacedPod } from "./analysis/snapshot/cluster.js";

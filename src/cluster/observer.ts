@@ -7,6 +7,7 @@
 import type { FailureTarget } from "../base/failures/targets.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { ConditionRow } from "../base/metrics/conditions.js";
+import type { PendingReasons } from "../base/metrics/pending-reasons.js";
 import type { Micros } from "../base/units/time.js";
 import type { PathChange } from "./entry-points/path-change.js";
 import type { PodRecord } from "./store/records.js";
@@ -85,5 +86,5 @@ export interface Observer {
    * A scheduling attempt failed. `filterMessage` is the part of `message` that comes from the Filter plugins,
    * without the text about preemption that the PostFilter plugins append.
    */
-  unschedulable(pod: PodRecord, message: string, filterMessage?: string): void;
+  unschedulable(pod: PodRecord, message: string, reasons: PendingReasons, filterMessage?: string): void;
 }

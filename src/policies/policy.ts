@@ -2,6 +2,7 @@
  * Turns a policy definition, as an author writes it, into a plugin factory for the registry. `filter` and
  * `score` are called for one node at a time, with the scheduler's view, the pod and the node's id.
  */
+import { type Rejection, resolvable } from "./framework/decision.js";
 import type { DependsOn, Normalizer, Plugin, PluginContext, PluginFactory } from "./framework/plugin.js";
 import type { PodInfo } from "./framework/pod-info.js";
 import type { SchedulerView } from "./framework/view.js";
@@ -93,13 +94,13 @@ function extensionPoints(name: string, rules: PolicyRules): Partial<Plugin> {
  * is Unschedulable, because the framework must assume that preemption may help.
  */
 function filterOf(name: string, rules: PolicyRules): Plugin["filter"] & object {
-  const rejections = new Map<string, { plugin: string; code: "Unschedulable"; reasons: readonly string[] }>();
+  const rejections = new Map<string, Rejection>();
   return (view, pod, node) => {
     const reason = rules.filter?.(view, pod, node);
     if (reason === undefined) return undefined;
     let rejection = rejections.get(reason);
     if (rejection === undefined) {
-      rejection = { plugin: name, code: "Unschedulable", reasons: [reason] };
+      rejection = resolvable(name, { code: "other", reason });
       rejections.set(reason, rejection);
     }
     return rejection;

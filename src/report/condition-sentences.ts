@@ -7,6 +7,7 @@
 import { CAUSES, type CauseName, type ConditionRow } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
 import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
+import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { capitalised, countText, listText, nameText, rangeText, subjectText } from "../base/words.js";
@@ -103,7 +104,7 @@ function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   // gets its own sentence, because they can discover the Service in different ways (DNS or environment
   // variables).
   if (condition === "notStarted" && row.detail !== "") parts.push(of);
-  if (condition === "unscheduled") parts.push(pendingReasonSet(row.facts?.filterMessage ?? row.detail));
+  if (condition === "unscheduled") parts.push(pendingReasonSet(reasonsOfCondition(row)));
   if (row.facts?.reason !== undefined) parts.push(row.facts.reason);
   // Without a cause, the detail is the centre of the best remaining copy.
   if (condition === "dataLost" && cause === null && of !== "etcd") parts.push(row.detail);

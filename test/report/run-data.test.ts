@@ -148,20 +148,20 @@ describe("Pending pods", () => {
   it("are counted by their reasons in any order, in the run that has the most", () => {
     const conditions = [
       pending("a", 4, "9 Insufficient memory"),
-      pending("b", 2, "3 Insufficient cpu, 6 Insufficient pods"),
-      pending("c", 3, "1 Insufficient pods, 8 Insufficient cpu"),
+      pending("b", 2, "3 Insufficient cpu, 6 Insufficient gpu"),
+      pending("c", 3, "1 Insufficient gpu, 8 Insufficient cpu"),
     ];
     const runs = [runOf(0, [], { conditions: conditions.slice(1) }), runOf(1, [], { conditions })];
     expect(pendingGroups(runs)).toMatchObject({
       replication: 1,
       groups: [
-        { reason: "Insufficient cpu, pods", pods: 5, workloads: ["c", "b"] },
+        { reason: "Insufficient cpu, gpu", pods: 5, workloads: ["c", "b"] },
         { reason: "Insufficient memory", pods: 4, workloads: ["a"] },
       ],
     });
     expect(summaryOf(inputOf(runs.slice(1))).findings).toContainEqual(
       expect.stringMatching(
-        /^5 pods of Deployment b and Deployment c .*: 1 Insufficient pods, 8 Insufficient cpu/,
+        /^5 pods of Deployment b and Deployment c .*: 1 Insufficient gpu, 8 Insufficient cpu/,
       ),
     );
   });

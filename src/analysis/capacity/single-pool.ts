@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { VERSION } from "../../base/version.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
+import type { BindingConstraint } from "../diagnosis/binding.js";
 import { BadInput, stopOnErrors } from "../input/bad-input.js";
 import {
   checkPool,
@@ -19,7 +20,6 @@ import { inputsOfScenario } from "../input/provenance.js";
 import { writeResult } from "../results/csv.js";
 import { makeFolder, writeCollectingErrors } from "../results/results-folder.js";
 import type { Verdict } from "../runner/objectives.js";
-import type { BindingConstraint } from "../snapshot/binding.js";
 import type { SummaryRow } from "../statistics/summary.js";
 import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";

@@ -1,6 +1,8 @@
 /** Proposes changes that let a pod satisfy its spread constraints and pod affinity on a node. */
+
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
 import { labelOf } from "../../kube/api/selectors.js";
+import { hasReason, type Rejection } from "../../policies/framework/decision.js";
 import type { AffinityTerm, PodInfo, SpreadConstraint } from "../../policies/framework/pod-info.js";
 import type { AffinityRule, Change } from "./changes.js";
 import { keyOfInfo, type PlacementCluster, podKey } from "./cluster.js";
@@ -180,10 +182,9 @@ function spreadEvictions(sandbox: Sandbox, node: string, violated: readonly Spre
 
 // ── InterPodAffinity ──
 
-export function affinityFixes(sandbox: Sandbox, node: string, reasons: readonly string[], side: Side): Fix[] {
-  const [reason = ""] = reasons;
-  if (reason.includes("existing pods")) return existingAntiAffinityFixes(sandbox, node);
-  if (reason.includes("anti-affinity")) return antiAffinityFixes(sandbox, node);
+export function affinityFixes(sandbox: Sandbox, node: string, rejection: Rejection, side: Side): Fix[] {
+  if (hasReason(rejection, "existingAntiAffinity")) return existingAntiAffinityFixes(sandbox, node);
+  if (hasReason(rejection, "antiAffinity")) return antiAffinityFixes(sandbox, node);
   return side === "pod" ? dropAffinityFixes(sandbox, node) : joinDomainFixes(sandbox, node);
 }
 
@@ -253,7 +254,7 @@ function dropAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
     sandbox.apply(removal(term));
     const refusal = sandbox.check(node);
     sandbox.rollBack(mark);
-    return refusal === undefined || !refusal.reasons.includes(AFFINITY_REASON);
+    return !hasReason(refusal, "affinity");
   });
   return [{ side: "pod", changes: (single === undefined ? terms : [single]).map(removal) }];
 }
@@ -287,8 +288,6 @@ function isSibling({ cluster, pod }: Sandbox, other: PodInfo): boolean {
   const found = cluster.find(keyOfInfo(other));
   return found !== undefined && areSiblings(found.object, pod);
 }
-
-const AFFINITY_REASON = "node(s) didn't match pod affinity rules";
 
 function fewEvictions(changes: readonly Change[]): Fix[] {
   return changes.length > 0 && changes.length <= EVICTIONS_MAX ? [{ side: "evict", changes }] : [];

@@ -38,8 +38,8 @@ export function fixesFor(sandbox: Sandbox, node: string, refusal: Rejection, sid
  * topology spread and pod affinity are expensive to find, so those two cases compute only the fixes for
  * `side`.
  */
-function proposals(sandbox: Sandbox, node: string, { plugin, reasons }: Rejection, side: Side): Fix[] {
-  switch (plugin) {
+function proposals(sandbox: Sandbox, node: string, rejection: Rejection, side: Side): Fix[] {
+  switch (rejection.plugin) {
     case "NodeUnschedulable":
       return cordonFixes(sandbox, node);
     case "TaintToleration":
@@ -54,7 +54,7 @@ function proposals(sandbox: Sandbox, node: string, { plugin, reasons }: Rejectio
     case "PodTopologySpread":
       return spreadFixes(sandbox, node, side);
     case "InterPodAffinity":
-      return affinityFixes(sandbox, node, reasons, side);
+      return affinityFixes(sandbox, node, rejection, side);
     default:
       return [];
   }

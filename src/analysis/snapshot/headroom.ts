@@ -51,7 +51,7 @@ export function headroomFor(cluster: PlacementCluster, pod: Pod, limit = HEADROO
     const framework = copy.framework(info);
     if (framework === undefined) {
       const message = `no profile for the scheduler ${info.shape.schedulerName}`;
-      return { pod: key, more, limited: false, nodes, message, reasons: podLevelReason(message) };
+      return { pod: key, more, limited: false, nodes, message, reasons: podLevelReason("other", message) };
     }
     const decision = framework.schedule(info);
     if (decision.kind !== "scheduled") {

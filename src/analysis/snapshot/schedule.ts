@@ -131,7 +131,7 @@ class Scheduling {
       this.#end(key, this.#cluster.pod(key).info, {
         kind: "pending",
         message,
-        reasons: podLevelReason(message),
+        reasons: podLevelReason("podGroup", message),
       });
     }
     this.#waitingAtPermit.clear();

@@ -3,7 +3,9 @@
  * metrics. There is one row for each subject, condition and cause. To add a kind of condition, add its name
  * here.
  */
+
 import type { Micros } from "../units/time.js";
+import type { SchedulerReason } from "./pending-reasons.js";
 
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
@@ -155,6 +157,8 @@ export interface ConditionFacts {
    * add.
    */
   readonly filterMessage?: string;
+  /** For the condition `unscheduled`: the reasons in `filterMessage`. */
+  readonly reasons?: readonly SchedulerReason[];
   /** For the condition `drain`: the PodDisruptionBudgets that refused evictions, as `NAMESPACE/NAME`. */
   readonly budgets?: readonly string[];
   /** For the condition `volume`: the PersistentVolumeClaim, as `NAMESPACE/NAME`. */

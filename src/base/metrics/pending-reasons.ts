@@ -1,3 +1,5 @@
+import { sortTexts } from "../units/lists.js";
+
 /** Why the scheduler found no node for a pod: the data from which it writes its FailedScheduling message. */
 export interface PendingReasons {
   /** Why the filter plugins rejected the nodes. A node counts once for each of its reasons. */
@@ -6,17 +8,82 @@ export interface PendingReasons {
   readonly preemption: readonly ReasonCount[];
 }
 
-export interface ReasonCount {
-  readonly nodes: number;
-  /** One status reason of a plugin, such as `Insufficient cpu`. */
-  readonly reason: string;
-}
+/** `nodes` is 0 for a reason that concerns the pod itself rather than any node. */
+export type ReasonCount = SchedulerReason & { readonly nodes: number };
+
+/** One status reason of a plugin. Code decides by `code`; `reason` is the text, such as `Insufficient cpu`. */
+export type SchedulerReason = { readonly reason: string } & (
+  | { readonly code: "resource"; readonly resource: string }
+  /** Messages of Kubernetes 1.34.3 and later do not name the taint. */
+  | { readonly code: "taint"; readonly taint?: { readonly key: string; readonly value: string } }
+  | { readonly code: PlainReasonCode }
+);
+
+export type ReasonCode = SchedulerReason["code"];
+
+export type PlainReasonCode =
+  /** The node is at its pod limit. */
+  | "pods"
+  | "ports"
+  | "spread"
+  /** The node lacks the topologyKey label of a spread constraint. */
+  | "label"
+  | "affinity"
+  | "antiAffinity"
+  /** The anti-affinity of a pod that already runs rejects this pod. */
+  | "existingAntiAffinity"
+  /** The pod's nodeSelector, node affinity or nodeName. */
+  | "nodeSelector"
+  /** The `addedAffinity` of the scheduler's profile. */
+  | "addedAffinity"
+  | "cordon"
+  /** The node has the not-ready or the unreachable taint. */
+  | "nodeDown"
+  /** A bound volume cannot be reached from the node. */
+  | "volumeZone"
+  /** The node has attached as many volumes as it can. */
+  | "volumeLimit"
+  /** Another pod has exclusive use of the volume. */
+  | "volumeInUse"
+  /** No volume can be bound or provisioned on the node. */
+  | "noVolume"
+  /** A PersistentVolumeClaim is missing, unbound or unusable on every node. */
+  | "claim"
+  | "devices"
+  /** A shared ResourceClaim is allocated on another node. */
+  | "devicesElsewhere"
+  /** A ResourceClaim or its DeviceClass is missing. */
+  | "deviceClaim"
+  | "podGroup"
+  | "quota"
+  | "gate"
+  /** In preemption's dry run: the node has no pod of lower priority. */
+  | "noVictims"
+  | "other";
 
 export const NO_REASONS: PendingReasons = { filters: [], preemption: [] };
 
-/** Wraps a reason that concerns the pod itself rather than any node, so its node count is 0. */
-export function podLevelReason(reason: string): PendingReasons {
-  return { filters: [{ nodes: 0, reason }], preemption: [] };
+/** The taints that stand for a state of the node rather than for a decision about what may run on it. */
+const STATE_TAINTS = new Map<string, PlainReasonCode>([
+  ["node.kubernetes.io/not-ready", "nodeDown"],
+  ["node.kubernetes.io/unreachable", "nodeDown"],
+  ["node.kubernetes.io/unschedulable", "cordon"],
+]);
+
+export function untoleratedTaintReason(key: string, value: string): SchedulerReason {
+  const reason = `node(s) had untolerated taint {${key}: ${value}}`;
+  const code = STATE_TAINTS.get(key);
+  return code === undefined ? { code: "taint", reason, taint: { key, value } } : { code, reason };
+}
+
+/** Wraps a reason that concerns the pod itself rather than any node. */
+export function podLevelReason(code: PlainReasonCode, reason: string): PendingReasons {
+  return { filters: [{ code, reason, nodes: 0 }], preemption: [] };
+}
+
+/** Whether a node rejected the pod for lack of resources, pod slots or host ports. */
+export function lacksCapacity({ filters }: PendingReasons): boolean {
+  return filters.some(({ code }) => code === "resource" || code === "pods" || code === "ports");
 }
 
 /** A replacer for `JSON.stringify` that omits `reasons`. JSON output has the scheduler's message instead. */
@@ -25,26 +92,17 @@ export function omitReasons(key: string, value: unknown): unknown {
 }
 
 /**
- * Returns the reasons in a FailedScheduling message without their node counts, which differ between attempts and
- * between pods that are Pending for the same reasons.
+ * Lists the reasons in the order of the FailedScheduling message, without their node counts, which differ between
+ * attempts and between pods that are Pending for the same reasons.
  */
-export function pendingReasonText(filterMessage: string): string {
-  return filterMessage
-    .replace(/^\d+\/\d+ nodes are available: /, "")
-    .replace(/(^|, )\d+ /g, "$1")
-    .replace(/\.$/, "");
+export function pendingReasonText({ filters }: PendingReasons): string {
+  const byPart = new Map(filters.map(({ nodes, reason }) => [`${nodes} ${reason}`, reason]));
+  return sortTexts([...byPart.keys()])
+    .map((part) => byPart.get(part))
+    .join(", ");
 }
 
-/**
- * Like {@link pendingReasonText}, but the reasons are sorted and separated by semicolons. The scheduler orders them
- * by their node counts, so the same reasons come in many orders.
- */
-export function pendingReasonSet(filterMessage: string): string {
-  const counted = /^\d+\/\d+ nodes are available: (\d.*)$/.exec(filterMessage)?.[1];
-  if (counted === undefined) return pendingReasonText(filterMessage);
-  return counted
-    .split(/, (?=\d+ )/)
-    .map(pendingReasonText)
-    .sort()
-    .join("; ");
+/** Like {@link pendingReasonText}, but in an order that does not depend on the node counts. */
+export function pendingReasonSet(reasons: readonly SchedulerReason[]): string {
+  return sortTexts(reasons.map(({ reason }) => reason)).join("; ");
 }

@@ -5,7 +5,9 @@
  * each list. Things refer to each other by their index in these lists. Times are in seconds from the start of the
  * run, rounded down to milliseconds. A recording is plain JSON.
  */
+
 import type { FailureKindName } from "../failures/failure-kinds.js";
+import type { SchedulerReason } from "../metrics/pending-reasons.js";
 import type { TopologyTerms } from "../topology-terms.js";
 
 /** A recording ends early once it has this many state changes. That limits it to about 20 MB. */
@@ -187,6 +189,8 @@ export interface PodState {
   readonly phase: PodPhase;
   /** Why the scheduler found no node for a Pending pod, without the numbers of nodes. */
   readonly reason?: string;
+  /** The parts of `reason`. */
+  readonly reasons?: readonly SchedulerReason[];
 }
 
 /** `cutOff` and `learner` apply only to etcd members. A member that is `absent` is not part of the etcd cluster. */

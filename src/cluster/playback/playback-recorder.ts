@@ -2,8 +2,10 @@
  * Records a run for playback in the report and the web page (base/playback/recording.ts). It only reads the state of
  * the other components and schedules no events, so a run has the same results with and without it.
  */
+
 import { present } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import {
   type LogEntry,
   linkName,
@@ -86,8 +88,8 @@ export class PlaybackRecorder {
     this.#infrastructure.recordNode(node);
   }
 
-  unschedulable(pod: PodRecord, filterMessage: string): void {
-    this.#pods.unschedulable(pod, filterMessage);
+  unschedulable(pod: PodRecord, filterMessage: string, reasons: PendingReasons): void {
+    this.#pods.unschedulable(pod, filterMessage, reasons);
   }
 
   leader(of: LeaderOf, holder: number): void {

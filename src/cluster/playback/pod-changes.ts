@@ -1,5 +1,5 @@
 /** Records the pods and their workloads. */
-import { pendingReasonSet } from "../../base/metrics/pending-reasons.js";
+import { type PendingReasons, pendingReasonSet } from "../../base/metrics/pending-reasons.js";
 import { POD_PHASES, type PodPhase, type PodState, type Recording } from "../../base/playback/recording.js";
 import { isTerminal, type PodSpec } from "../../kube/api/pods.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
@@ -41,10 +41,13 @@ export class PodChanges {
     for (const workload of scalableWorkloads(this.#store)) this.#recordReplicas(workload);
   }
 
-  unschedulable(pod: PodRecord, filterMessage: string): void {
+  unschedulable(pod: PodRecord, filterMessage: string, { filters }: PendingReasons): void {
     let code = this.#codesByMessage.get(filterMessage);
     if (code === undefined) {
-      code = this.pods.codeOf({ phase: "pending", reason: pendingReasonSet(filterMessage) });
+      const reasons = filters
+        .map(({ nodes, ...reason }) => reason)
+        .sort((a, b) => (a.reason < b.reason ? -1 : 1));
+      code = this.pods.codeOf({ phase: "pending", reason: pendingReasonSet(reasons), reasons });
       this.#codesByMessage.set(filterMessage, code);
     }
     this.#reasonCodes.set(pod.id, code);

@@ -12,7 +12,7 @@ import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
-import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
+import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isActive } from "../controllers/pods.js";
@@ -114,10 +114,10 @@ export class PodLosses {
     this.#onChange(pod.workload);
   }
 
-  /** Records the scheduler's message about a Pending pod, without the part about preemption. */
-  unschedulable(pod: PodRecord, filterMessage: string): void {
+  /** Records why the scheduler found no node for a pod. */
+  unschedulable(pod: PodRecord, reasons: PendingReasons): void {
     if (pod.services.length === 0) return;
-    this.#pending.set(pod, pendingReasonText(filterMessage));
+    this.#pending.set(pod, pendingReasonText(reasons));
     this.#onChange(pod.workload);
   }
 

@@ -28,12 +28,11 @@ export function waitingPodRows(
   filterMessages: ReadonlyMap<string, string>,
 ): ConditionRow[] {
   const groups = new Map<string, { readonly reason: Reason; readonly pods: PodRecord[] }>();
-  const reasons = reasonsOfNodes(model, store, recovery, hasNoControllers);
+  const byNode = reasonsOfNodes(model, store, recovery, hasNoControllers);
   for (const pod of store.pods) {
-    const reason = whyPodWaits(store, pod, reasons);
+    const reason = whyPodWaits(store, pod, byNode);
     if (reason === undefined) continue;
-    const pending =
-      reason.cause === "message" ? pendingReasonText(filterMessages.get(pod.message) ?? "") : "";
+    const pending = reason.cause === "message" ? pendingReasonText(pod.reasons) : "";
     const key = `${pod.workload}\n${reason.cause}\n${pending}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, { reason, pods: [pod] });
@@ -44,6 +43,7 @@ export function waitingPodRows(
     const schedulerMessage =
       cause === "message" ? mostFrequent(pods.map(({ message }) => message)) : undefined;
     const filterMessage = filterMessages.get(schedulerMessage ?? "");
+    const reasons = pods.find(({ message }) => message === schedulerMessage)?.reasons.filters ?? [];
     return {
       of: pods[0]?.workload ?? "",
       condition: cause === "message" ? "unscheduled" : "notReplaced",
@@ -53,7 +53,7 @@ export function waitingPodRows(
       fromUs: Math.min(...since),
       untilUs: null,
       detail: schedulerMessage ?? (detail || nodesOfPods(model, pods)),
-      ...(filterMessage === undefined ? {} : { facts: { filterMessage } }),
+      ...(filterMessage === undefined ? {} : { facts: { filterMessage, reasons } }),
     };
   });
 }

@@ -8,6 +8,7 @@ import { unreachable } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Replication, StageName } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
@@ -380,12 +381,12 @@ export class ClusterRecorder implements Observer {
     this.#pods.attempt(pod);
   }
 
-  unschedulable(pod: PodRecord, message: string, filterMessage = message): void {
+  unschedulable(pod: PodRecord, message: string, reasons: PendingReasons, filterMessage = message): void {
     if (message !== pod.message) this.#conditions.unschedulable(message, filterMessage);
-    if (message !== pod.message) this.#losses.unschedulable(pod, filterMessage);
+    if (message !== pod.message) this.#losses.unschedulable(pod, reasons);
     this.#count("unschedulableAttempts");
     this.#log.unschedulable(pod, message, this.#now());
-    this.#playback?.unschedulable(pod, filterMessage);
+    this.#playback?.unschedulable(pod, filterMessage, reasons);
   }
 
   maintenance(node: number, isOff: boolean): void {

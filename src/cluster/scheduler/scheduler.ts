@@ -319,15 +319,10 @@ export class Scheduler {
     const { record, pod } = waiting;
     const view = this.#leaderView;
     view.unplace(pod, (assumed) => assumed === node);
-    observer.unschedulable(record, message);
+    const reasons = podLevelReason("podGroup", message);
+    observer.unschedulable(record, message, reasons);
     view.queue.rejected(waiting, REJECTED_BY_PERMIT, sim.now);
-    this.#client.submit({
-      type: "podUnschedulable",
-      pod: record.id,
-      message,
-      reasons: podLevelReason(message),
-      nominatedNode: -1,
-    });
+    this.#client.submit({ type: "podUnschedulable", pod: record.id, message, reasons, nominatedNode: -1 });
   }
 
   #flushPermit(): void {
@@ -363,7 +358,8 @@ export class Scheduler {
     const { observer, sim } = this.#core;
     const { record, pod } = waiting;
     const { nominator, queue } = this.#leaderView;
-    observer.unschedulable(record, decision.message, decision.filterMessage);
+    const reasons = record.message === decision.message ? record.reasons : pendingReasonsOf(decision);
+    observer.unschedulable(record, decision.message, reasons, decision.filterMessage);
     if (waiting.subQueue === "gone") {
       // During this attempt, the pod was deleted or an earlier bind succeeded. It therefore gets no nominated
       // node and preempts nothing.
@@ -391,7 +387,7 @@ export class Scheduler {
         type: "podUnschedulable",
         pod: record.id,
         message: decision.message,
-        reasons: pendingReasonsOf(decision),
+        reasons,
         nominatedNode,
       },
       done,

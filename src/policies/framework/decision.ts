@@ -1,4 +1,5 @@
 /** The outcome of a scheduling attempt, with kube-scheduler's status codes. */
+import type { PendingReasons, SchedulerReason } from "../../base/metrics/pending-reasons.js";
 import type { PreemptionResult } from "./post-filter.js";
 
 /**
@@ -12,8 +13,27 @@ export interface Rejection {
   readonly plugin: string;
   readonly code: RejectionCode;
   readonly reasons: readonly string[];
+  /** `reasons` with their codes. A user's plugin need not give them; read them with {@link codedReasons}. */
+  readonly coded?: readonly SchedulerReason[];
   /** Set if the filter failed. An error on one node ends the attempt for all nodes (SchedulerError). */
   readonly isError?: true;
+}
+
+/** Returns a rejection that the removal of pods may lift. */
+export function resolvable(plugin: string, ...coded: SchedulerReason[]): Rejection {
+  return { plugin, code: "Unschedulable", reasons: coded.map(({ reason }) => reason), coded };
+}
+
+export function unresolvable(plugin: string, ...coded: SchedulerReason[]): Rejection {
+  return { plugin, code: "UnschedulableAndUnresolvable", reasons: coded.map(({ reason }) => reason), coded };
+}
+
+export function codedReasons({ reasons, coded }: Rejection): readonly SchedulerReason[] {
+  return coded ?? reasons.map((reason) => ({ code: "other", reason }));
+}
+
+export function hasReason(rejection: Rejection | undefined, code: SchedulerReason["code"]): boolean {
+  return rejection?.coded?.some((reason) => reason.code === code) === true;
 }
 
 /** The result of one scheduling attempt. */
@@ -43,6 +63,8 @@ export type Decision =
        * on first use, which throws if the cluster has changed since the decision.
        */
       readonly rejections: ReadonlyMap<number, Rejection>;
+      /** Set if the reasons are not those of `rejections`, as for a member of a gang. */
+      readonly reasons?: PendingReasons;
       readonly evaluated: number;
       readonly preemption: PreemptionResult | undefined;
     };

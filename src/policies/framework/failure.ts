@@ -3,9 +3,9 @@
  * (framework.FitError).
  */
 
-import { type PendingReasons, podLevelReason, type ReasonCount } from "../../base/metrics/pending-reasons.js";
+import { type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.js";
 import { sortTexts } from "../../base/units/lists.js";
-import type { Decision, Rejection } from "./decision.js";
+import { type Decision, type Rejection, unresolvable } from "./decision.js";
 import { RejectionTally } from "./tally.js";
 
 /** The message for a cluster without nodes (scheduler.ErrNoNodesAvailable). */
@@ -95,19 +95,8 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
  */
 export function failureText(nodes: number, { byReason }: RejectionTally): string {
   const parts: string[] = [];
-  for (const [reason, count] of byReason) parts.push(`${count} ${reason}`);
+  for (const [text, counted] of byReason) parts.push(`${counted.nodes} ${text}`);
   return preFilterText(nodes, sortTexts(parts).join(", "));
-}
-
-/**
- * Splits a failure message into the filter rejections and the part that PostFilter plugins added (about
- * device claims and preemption). The second part is "" if they added nothing.
- */
-export function failureParts(message: string): readonly [filters: string, postFilter: string] {
-  const found =
-    /(?<=[.:]) (?=no new claims to deallocate|still not schedulable|preemption: |not found$)/.exec(message);
-  if (found === null) return [message, ""];
-  return [message.slice(0, found.index), message.slice(found.index + 1)];
 }
 
 /** Formats the failure message around one reason, as kube-scheduler does when PreFilter rejects the pod. */
@@ -117,11 +106,8 @@ export function preFilterText(nodes: number, message: string): string {
 
 /** Returns the rejection for the nodes that PreFilter's list of node names excludes. */
 export function excludedByPreFilter(plugins: readonly string[]): Rejection {
-  return {
-    plugin: "PreFilterResult",
-    code: "UnschedulableAndUnresolvable",
-    reasons: [`node(s) didn't satisfy plugin(s) [${plugins.join(" ")}]`],
-  };
+  const reason = `node(s) didn't satisfy plugin(s) [${plugins.join(" ")}]`;
+  return unresolvable("PreFilterResult", { code: "nodeSelector", reason });
 }
 
 /**
@@ -129,15 +115,9 @@ export function excludedByPreFilter(plugins: readonly string[]): Rejection {
  * message.
  */
 export function pendingReasonsOf(decision: Extract<Decision, { kind: "unschedulable" }>): PendingReasons {
-  const { message, rejections, preemption } = decision;
-  const { byReason } = RejectionMap.tallyOf(rejections);
-  if (byReason.size === 0) return podLevelReason(message);
-  const afterPreemption = preemption?.kind === "unschedulable" ? preemption.nodesByReason : undefined;
-  return { filters: reasonCounts(byReason), preemption: reasonCounts(afterPreemption ?? []) };
-}
-
-function reasonCounts(nodesByReason: Iterable<readonly [string, number]>): ReasonCount[] {
-  const counts: ReasonCount[] = [];
-  for (const [reason, nodes] of nodesByReason) counts.push({ nodes, reason });
-  return counts;
+  const { message, rejections, preemption, reasons } = decision;
+  if (reasons !== undefined) return reasons;
+  const filters = RejectionMap.tallyOf(rejections).reasonCounts;
+  if (filters.length === 0) return podLevelReason("other", message);
+  return { filters, preemption: (preemption?.kind === "unschedulable" && preemption.reasons) || [] };
 }

@@ -2,10 +2,11 @@
  * Runs the PreFilter and Filter plugins of one profile, and accounts for nominated pods as kube-scheduler
  * does.
  */
+
 import { assert } from "../../base/assert.js";
 import { ClusterGroups } from "../fast/cluster-groups.js";
 import type { BaseView, SchedulerCache } from "./cache.js";
-import type { Rejection } from "./decision.js";
+import { type Rejection, unresolvable } from "./decision.js";
 import type { Nominator } from "./nominator.js";
 import { Overlay } from "./overlay.js";
 import type { Plugin, PreFilterResult } from "./plugin.js";
@@ -191,7 +192,7 @@ function noNodeLeft(limitedBy: readonly string[]): Rejection {
     plugins.length === 1
       ? `node(s) didn't satisfy plugin ${plugins[0] ?? ""}`
       : `node(s) didn't satisfy plugin(s) [${plugins.join(" ")}] simultaneously`;
-  return { plugin: plugins.join(" "), code: "UnschedulableAndUnresolvable", reasons: [reason] };
+  return unresolvable(plugins.join(" "), { code: "nodeSelector", reason });
 }
 
 /**

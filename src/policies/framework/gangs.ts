@@ -3,14 +3,18 @@
  * are placed tentatively, one after the other and without backtracking. If too few find a node, none is bound,
  * and unlike under Coscheduling no capacity is held. With a topology constraint, this is tried in each domain.
  */
+
+import { podLevelReason } from "../../base/metrics/pending-reasons.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { SchedulerCache } from "./cache.js";
 import type { Decision, Rejection } from "./decision.js";
+import { failureText } from "./failure.js";
 import type { SchedulingFramework } from "./framework.js";
 import type { Nominator } from "./nominator.js";
 import { MAX_NODE_SCORE } from "./plugin.js";
 import type { DomainOf, PodInfo } from "./pod-info.js";
 import { CPU, MEMORY } from "./resource-ids.js";
+import { RejectionTally } from "./tally.js";
 
 type Failure = Extract<Decision, { kind: "unschedulable" }>;
 
@@ -265,13 +269,9 @@ function forAll(pods: readonly PodInfo[], decision: Decision): GangPlan {
 
 /** `rejections` has one entry for each node that was tried. */
 function failureOf(rejections: readonly Rejection[]): Failure {
-  const byReason = groupedBy(
-    rejections.flatMap(({ reasons }) => reasons),
-    (reason) => reason,
-  );
-  const counts = Array.from(byReason, ([reason, { length }]) => `${length} ${reason}`).sort();
-  const plugins = new Set(rejections.map(({ plugin }) => plugin));
-  return failure(`0/${rejections.length} nodes are available: ${counts.join(", ")}.`, plugins);
+  const tally = RejectionTally.of(rejections);
+  const reasons = { filters: tally.reasonCounts, preemption: [] };
+  return { ...failure(failureText(rejections.length, tally), tally.plugins), reasons };
 }
 
 function failure(message: string, plugins: ReadonlySet<string> = ANY_EVENT): Failure {
@@ -280,6 +280,7 @@ function failure(message: string, plugins: ReadonlySet<string> = ANY_EVENT): Fai
     message,
     plugins: plugins.size > 0 ? plugins : ANY_EVENT,
     rejections: new Map(),
+    reasons: podLevelReason("podGroup", message),
     evaluated: 0,
     preemption: undefined,
   };

@@ -1,4 +1,5 @@
 /** The input and the result of the PostFilter extension point, at which preemption runs. */
+import type { ReasonCount } from "../../base/metrics/pending-reasons.js";
 import type { Rejection } from "./decision.js";
 import type { LabelPredicate, PodInfo } from "./pod-info.js";
 import type { OverlayView, SchedulerView } from "./view.js";
@@ -67,7 +68,7 @@ export type PostFilterResult =
       readonly kind: "unschedulable";
       readonly message: string;
       /** The number of nodes for each reason in `message`. */
-      readonly nodesByReason?: ReadonlyMap<string, number>;
+      readonly reasons?: readonly ReasonCount[];
     }
   | { readonly kind: "notEligible"; readonly message: string }
   /** The plugin had nothing to do, and the next one runs. */

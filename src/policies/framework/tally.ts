@@ -1,9 +1,10 @@
-import type { Rejection } from "./decision.js";
+import type { ReasonCount, SchedulerReason } from "../../base/metrics/pending-reasons.js";
+import { codedReasons, type Rejection } from "./decision.js";
 
 /** Counts how many nodes rejected a pod and why, without recording which nodes they are. */
 export class RejectionTally {
-  /** The number of nodes for each rejection reason. A node counts once for each of its reasons. */
-  readonly byReason = new Map<string, number>();
+  /** The reasons by their text. A node counts once for each of its reasons. */
+  readonly byReason = new Map<string, { readonly reason: SchedulerReason; nodes: number }>();
   readonly #byPlugin = new Map<string, number>();
   /** The number of nodes with code Unschedulable, where removing pods may help. */
   resolvable = 0;
@@ -29,17 +30,25 @@ export class RejectionTally {
     return new Set(this.#byPlugin.keys());
   }
 
+  get reasonCounts(): ReasonCount[] {
+    return Array.from(this.byReason.values(), ({ reason, nodes }) => ({ ...reason, nodes }));
+  }
+
   /** Adds a rejection for `nodes` nodes. A negative number undoes an earlier addition. */
-  add({ plugin, code, reasons }: Rejection, nodes: number): this {
-    addToCount(this.#byPlugin, plugin, nodes);
-    if (code === "Unschedulable") this.resolvable += nodes;
-    for (const reason of reasons) this.addReason(reason, nodes);
+  add(rejection: Rejection, nodes: number): this {
+    addToCount(this.#byPlugin, rejection.plugin, nodes);
+    if (rejection.code === "Unschedulable") this.resolvable += nodes;
+    for (const reason of codedReasons(rejection)) this.addReason(reason, nodes);
     return this;
   }
 
   /** Adds a further reason for `nodes` of the nodes that were already added. */
-  addReason(reason: string, nodes: number): void {
-    addToCount(this.byReason, reason, nodes);
+  addReason(reason: SchedulerReason, nodes: number): void {
+    if (nodes === 0) return;
+    const counted = this.byReason.get(reason.reason);
+    if (counted === undefined) this.byReason.set(reason.reason, { reason, nodes });
+    else if (counted.nodes + nodes === 0) this.byReason.delete(reason.reason);
+    else counted.nodes += nodes;
   }
 }
 

@@ -1,27 +1,24 @@
 import { assert } from "../../base/assert.js";
 import type { Labels } from "../../kube/api/metadata.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
 import type { AffinityTerm, PodInfo, PodShape } from "../framework/pod-info.js";
 import type { NodeInfo, SchedulerView } from "../framework/view.js";
 import type { DomainColumn, TopologyDomains } from "./topology-domains.js";
 
-export const REQUIRED_AFFINITY: Rejection = {
-  plugin: "InterPodAffinity",
-  code: "UnschedulableAndUnresolvable",
-  reasons: ["node(s) didn't match pod affinity rules"],
-};
+export const REQUIRED_AFFINITY = unresolvable("InterPodAffinity", {
+  code: "affinity",
+  reason: "node(s) didn't match pod affinity rules",
+});
 
-export const REQUIRED_ANTI_AFFINITY: Rejection = {
-  plugin: "InterPodAffinity",
-  code: "Unschedulable",
-  reasons: ["node(s) didn't match pod anti-affinity rules"],
-};
+export const REQUIRED_ANTI_AFFINITY = resolvable("InterPodAffinity", {
+  code: "antiAffinity",
+  reason: "node(s) didn't match pod anti-affinity rules",
+});
 
-export const EXISTING_ANTI_AFFINITY: Rejection = {
-  plugin: "InterPodAffinity",
-  code: "Unschedulable",
-  reasons: ["node(s) didn't satisfy existing pods anti-affinity rules"],
-};
+export const EXISTING_ANTI_AFFINITY = resolvable("InterPodAffinity", {
+  code: "existingAntiAffinity",
+  reason: "node(s) didn't satisfy existing pods anti-affinity rules",
+});
 
 const NO_LABELS: Labels = {};
 

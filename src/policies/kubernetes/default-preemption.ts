@@ -1,5 +1,5 @@
 import { argsOr, DEFAULT_PREEMPTION_ARGS, type DefaultPreemptionArgs } from "../args.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, unresolvable } from "../framework/decision.js";
 import { failureText, RejectionMap } from "../framework/failure.js";
 import type { PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -67,8 +67,14 @@ export interface DryRun {
   readonly failures: ReadonlyMap<number, Rejection>;
 }
 
-const NOT_HELPFUL = rejection("Preemption is not helpful for scheduling");
-const NO_VICTIMS = rejection("No preemption victims found for incoming pod");
+const NOT_HELPFUL = unresolvable("DefaultPreemption", {
+  code: "other",
+  reason: "Preemption is not helpful for scheduling",
+});
+const NO_VICTIMS = unresolvable("DefaultPreemption", {
+  code: "noVictims",
+  reason: "No preemption victims found for incoming pod",
+});
 
 /** Returns the reason why the pod must not preempt, or undefined if it may. */
 function whyNotEligible(
@@ -192,7 +198,11 @@ class Trial {
         if (!this.#reprieve(cycle, other, node)) victims.push(other);
       }
       const name = overlay.node(node).name;
-      if (victims.length === 0) return rejection(`expected at least one victim pod on node "${name}"`);
+      if (victims.length === 0)
+        return unresolvable("DefaultPreemption", {
+          code: "other",
+          reason: `expected at least one victim pod on node "${name}"`,
+        });
       return { node, victims: victims.sort(byImportance), pdbViolations };
     } finally {
       overlay.reset();
@@ -297,10 +307,6 @@ function noCandidateResult(nodes: number, failures: RejectionTally, tried: numbe
   return {
     kind: "unschedulable",
     message: `preemption: ${failureText(nodes, failures.add(NOT_HELPFUL, nodes - tried))}`,
-    nodesByReason: failures.byReason,
+    reasons: failures.reasonCounts,
   };
-}
-
-function rejection(reason: string): Rejection {
-  return { plugin: "DefaultPreemption", code: "UnschedulableAndUnresolvable", reasons: [reason] };
 }

@@ -4,7 +4,7 @@ import type { PodClaim } from "../devices/catalog.js";
 import type { DeviceState } from "../devices/device-state.js";
 import { reaches } from "../devices/pools.js";
 import type { QueueEvent } from "../framework/cluster-events.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginContext, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import type { PostFilterResult } from "../framework/post-filter.js";
@@ -14,11 +14,14 @@ import type { SchedulerView } from "../framework/view.js";
 const NAME = "DynamicResources";
 
 const FAILED_SEARCHES = {
-  unavailable: rejection("cannot allocate all claims"),
-  invalidPools: rejection("invalid resource pools were encountered"),
-  timedOut: rejection("timed out trying to allocate devices"),
+  unavailable: unresolvable(NAME, { code: "devices", reason: "cannot allocate all claims" }),
+  invalidPools: unresolvable(NAME, { code: "devices", reason: "invalid resource pools were encountered" }),
+  timedOut: unresolvable(NAME, { code: "devices", reason: "timed out trying to allocate devices" }),
 };
-const NOT_ON_NODE = rejection("resourceclaim not available on the node");
+const NOT_ON_NODE = unresolvable(NAME, {
+  code: "devicesElsewhere",
+  reason: "resourceclaim not available on the node",
+});
 
 const NOTHING_TO_DEALLOCATE: PostFilterResult = { kind: "idle", message: "no new claims to deallocate" };
 const STILL_NOT_SCHEDULABLE: PostFilterResult = { kind: "idle", message: "still not schedulable" };
@@ -52,14 +55,14 @@ function create({ cache, kubernetesVersion }: PluginContext): Plugin<readonly Po
     preEnqueue(pod) {
       const missing =
         pod.shape.resourceClaims.length === 0 ? undefined : cache?.devices?.catalog.claimsOf(pod).missing;
-      return missing === undefined ? undefined : rejection(missing);
+      return missing === undefined ? undefined : unresolvable(NAME, { code: "deviceClaim", reason: missing });
     },
     preFilter({ devices }, pod) {
       if (devices?.isNeededBy(pod.shape) !== true) return SKIP;
       const { claims, missing = missingClass(devices, claims) } = devices.catalog.claimsOf(pod);
       return missing === undefined
         ? { kind: "state", state: claims }
-        : { kind: "reject", rejection: rejection(missing) };
+        : { kind: "reject", rejection: unresolvable(NAME, { code: "deviceClaim", reason: missing }) };
     },
     filter(view, pod, node, claims) {
       const result = allocationsOn(view, pod, node, claims);
@@ -104,7 +107,7 @@ function allocationsOn(
   const outcome = devices.search(open, info);
   if (outcome.kind === "error") {
     const reason = `running "${NAME}" filter plugin: claim ${open[outcome.claim]?.name}${outcome.text}`;
-    return { ...rejection(reason), isError: true };
+    return { ...unresolvable(NAME, { code: "other", reason }), isError: true };
   }
   if (outcome.kind !== "allocated") return FAILED_SEARCHES[outcome.kind];
   const all = claims.flatMap((claim) => {
@@ -145,8 +148,4 @@ function mayChangeClaims(devices: DeviceState | undefined, { shape }: PodInfo, e
         added.resourceClaims.some(({ sourceName }) => sourceName === own.sourceName),
     )
   );
-}
-
-function rejection(reason: string): Rejection {
-  return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons: [reason] };
 }

@@ -1,3 +1,4 @@
+import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
 import type { Rejection } from "../framework/decision.js";
 
 /**
@@ -16,9 +17,9 @@ export interface FitState {
 }
 
 /** The reason for a node that has reached its pod limit. */
-export const TOO_MANY_PODS = "Too many pods";
+export const TOO_MANY_PODS: SchedulerReason = { code: "pods", reason: "Too many pods" };
 
 /** Returns the reason for a node that has too little of a resource. */
-export function insufficient(resource: string): string {
-  return `Insufficient ${resource}`;
+export function insufficient(resource: string): SchedulerReason {
+  return { code: "resource", reason: `Insufficient ${resource}`, resource };
 }

@@ -1,5 +1,5 @@
 import { argsOr, DEFAULT_NODE_AFFINITY_ARGS } from "../args.js";
-import type { Rejection } from "../framework/decision.js";
+import { unresolvable } from "../framework/decision.js";
 import {
   compileNodeSelectorTerms,
   compilePreferredNodeAffinity,
@@ -11,9 +11,15 @@ import type { NodeInfo } from "../framework/view.js";
 
 const NAME = "NodeAffinity";
 
-const REJECTION = rejectionOf("node(s) didn't match Pod's node affinity/selector");
-const ADDED_REJECTION = rejectionOf("node(s) didn't match scheduler-enforced node affinity");
-const CONFLICT = rejectionOf("pod affinity terms conflict");
+const REJECTION = unresolvable(NAME, {
+  code: "nodeSelector",
+  reason: "node(s) didn't match Pod's node affinity/selector",
+});
+const ADDED_REJECTION = unresolvable(NAME, {
+  code: "addedAffinity",
+  reason: "node(s) didn't match scheduler-enforced node affinity",
+});
+const CONFLICT = unresolvable(NAME, { code: "nodeSelector", reason: "pod affinity terms conflict" });
 
 /**
  * NodeAffinity rejects nodes that do not match the pod's nodeSelector or required node affinity. It prefers
@@ -75,7 +81,3 @@ export const nodeAffinity: PluginFactory = {
     };
   },
 };
-
-function rejectionOf(reason: string): Rejection {
-  return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons: [reason] };
-}

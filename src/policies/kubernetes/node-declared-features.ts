@@ -1,4 +1,4 @@
-import type { Rejection } from "../framework/decision.js";
+import { unresolvable } from "../framework/decision.js";
 import type { PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import { SKIP } from "../framework/skip.js";
@@ -6,11 +6,10 @@ import type { NodeInfo } from "../framework/view.js";
 
 const NAME = "NodeDeclaredFeatures";
 
-const LACKS_FEATURE: Rejection = {
-  plugin: NAME,
-  code: "UnschedulableAndUnresolvable",
-  reasons: ["node(s) didn't match Pod's required features"],
-};
+const LACKS_FEATURE = unresolvable(NAME, {
+  code: "other",
+  reason: "node(s) didn't match Pod's required features",
+});
 
 /** NodeDeclaredFeatures of kube-scheduler v1.36. A node whose features are unknown passes. */
 export const nodeDeclaredFeatures: PluginFactory = {

@@ -1,11 +1,10 @@
-import type { Rejection } from "../framework/decision.js";
+import { unresolvable } from "../framework/decision.js";
 import type { PluginFactory } from "../framework/plugin.js";
 
-const REJECTION: Rejection = {
-  plugin: "NodeName",
-  code: "UnschedulableAndUnresolvable",
-  reasons: ["node(s) didn't match the requested node name"],
-};
+const REJECTION = unresolvable("NodeName", {
+  code: "nodeSelector",
+  reason: "node(s) didn't match the requested node name",
+});
 
 /** NodeName allows only the node named in spec.nodeName, if that is set. */
 export const nodeName: PluginFactory = {

@@ -1,13 +1,12 @@
-import type { Rejection } from "../framework/decision.js";
+import { resolvable } from "../framework/decision.js";
 import type { PluginFactory } from "../framework/plugin.js";
 import { UsedPorts } from "../framework/ports.js";
 import { SKIP } from "../framework/skip.js";
 
-const REJECTION: Rejection = {
-  plugin: "NodePorts",
-  code: "Unschedulable",
-  reasons: ["node(s) didn't have free ports for the requested pod ports"],
-};
+const REJECTION = resolvable("NodePorts", {
+  code: "ports",
+  reason: "node(s) didn't have free ports for the requested pod ports",
+});
 
 /** NodePorts rejects nodes where a host port that the pod requests is in use. */
 export const nodePorts: PluginFactory = {

@@ -1,7 +1,7 @@
 import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS, type NodeResourcesFitArgs } from "../args.js";
 import { GroupedFitRule } from "../fast/plugins/resource-rules.js";
 import type { EventNode } from "../framework/cluster-events.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginContext, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import { CPU, MEMORY } from "../framework/resource-ids.js";
@@ -163,7 +163,7 @@ function isIgnored(args: NodeResourcesFitArgs, name: string): boolean {
  */
 function rejectionOf(view: SchedulerView, node: number, state: FitState, tooManyPods: boolean): Rejection {
   const reasons = tooManyPods ? [TOO_MANY_PODS] : [];
-  let code: Rejection["code"] = "Unschedulable";
+  let isTooSmall = false;
   for (const { resource, amount } of state.bestEffort ? [] : state.requests) {
     const allocatable = view.allocatable(node, resource);
     if (
@@ -172,7 +172,7 @@ function rejectionOf(view: SchedulerView, node: number, state: FitState, tooMany
     )
       continue;
     reasons.push(insufficient(view.resources.nameOf(resource)));
-    if (amount > allocatable) code = "UnschedulableAndUnresolvable";
+    if (amount > allocatable) isTooSmall = true;
   }
-  return { plugin: NAME, code, reasons };
+  return isTooSmall ? unresolvable(NAME, ...reasons) : resolvable(NAME, ...reasons);
 }

@@ -1,15 +1,11 @@
 import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
 import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
-import type { Rejection } from "../framework/decision.js";
+import { unresolvable } from "../framework/decision.js";
 import type { PluginFactory } from "../framework/plugin.js";
 
 const TAINT: Taint = { key: TAINT_UNSCHEDULABLE, value: "", effect: "NoSchedule" };
 
-const REJECTION: Rejection = {
-  plugin: "NodeUnschedulable",
-  code: "UnschedulableAndUnresolvable",
-  reasons: ["node(s) were unschedulable"],
-};
+const REJECTION = unresolvable("NodeUnschedulable", { code: "cordon", reason: "node(s) were unschedulable" });
 
 /** NodeUnschedulable rejects a cordoned node unless the pod tolerates the unschedulable taint. */
 export const nodeUnschedulable: PluginFactory = {

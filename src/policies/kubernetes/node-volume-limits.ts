@@ -4,7 +4,7 @@ import type { PersistentVolumeClaim } from "../../kube/api/storage.js";
 import type { ClusterGroups } from "../fast/cluster-groups.js";
 import { VolumeNodes } from "../fast/plugins/volume-nodes.js";
 import { type VolumeExceptions, withVolumeRule } from "../fast/plugins/volume-rule.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import { SKIP } from "../framework/skip.js";
@@ -13,11 +13,7 @@ import { claimsOf, classOf, isClaim, notFound, whyNotOwned } from "./volume-clai
 
 const NAME = "NodeVolumeLimits";
 
-const TOO_MANY: Rejection = {
-  plugin: NAME,
-  code: "Unschedulable",
-  reasons: ["node(s) exceed max volume count"],
-};
+const TOO_MANY = resolvable(NAME, { code: "volumeLimit", reason: "node(s) exceed max volume count" });
 
 /**
  * NodeVolumeLimits of kube-scheduler v1.34. The number of a CSI driver's volumes on a node, including the
@@ -53,7 +49,10 @@ function create(): Plugin<AttachedVolumes | Rejection> {
         (driver) => volumes.csiNode(name)?.drivers.some((installed) => installed.name === driver) === false,
       );
       if (missing !== undefined)
-        return { ...TOO_MANY, reasons: [`${missing} CSI driver is not installed on the node`] };
+        return resolvable(NAME, {
+          code: "noVolume",
+          reason: `${missing} CSI driver is not installed on the node`,
+        });
       const limits =
         volumes.csiNode(name)?.drivers.filter(({ volumesMax }) => volumesMax !== undefined) ?? [];
       if (limits.length === 0) return undefined;
@@ -111,9 +110,13 @@ function volumesOfIncoming(volumes: VolumesView, pod: PodInfo): AttachedVolumes 
   const { namespace } = pod.shape;
   const found: AttachedVolumes = new Map();
   for (const { name, ephemeral, claim } of claimsOf(volumes, pod, isClaim)) {
-    if (claim === undefined) return unresolvable(`looking up PVC ${namespace}/${name}: ${notFound(name)}`);
+    if (claim === undefined)
+      return unresolvable(NAME, {
+        code: "claim",
+        reason: `looking up PVC ${namespace}/${name}: ${notFound(name)}`,
+      });
     const foreign = ephemeral ? whyNotOwned(claim, pod) : undefined;
-    if (foreign !== undefined) return unresolvable(foreign);
+    if (foreign !== undefined) return unresolvable(NAME, { code: "claim", reason: foreign });
     addVolume(volumes, claim, found);
   }
   addDisks(pod, found);
@@ -179,8 +182,4 @@ function countByDriver(volumes: Iterable<readonly [volume: string, driver: strin
   const counts = new Map<string, number>();
   for (const [, driver] of volumes) counts.set(driver, (counts.get(driver) ?? 0) + 1);
   return counts;
-}
-
-function unresolvable(reason: string): Rejection {
-  return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons: [reason] };
 }

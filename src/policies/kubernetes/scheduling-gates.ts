@@ -1,3 +1,4 @@
+import { unresolvable } from "../framework/decision.js";
 import type { PluginFactory } from "../framework/plugin.js";
 
 /** SchedulingGates keeps a pod out of the active queue while it has a scheduling gate. */
@@ -11,11 +12,10 @@ export const schedulingGates: PluginFactory = {
     preEnqueue(pod) {
       const gates = pod.shape.schedulingGates;
       if (gates.length === 0) return undefined;
-      return {
-        plugin: "SchedulingGates",
-        code: "UnschedulableAndUnresolvable",
-        reasons: [`waiting for scheduling gates: [${gates.join(" ")}]`],
-      };
+      return unresolvable("SchedulingGates", {
+        code: "gate",
+        reason: `waiting for scheduling gates: [${gates.join(" ")}]`,
+      });
     },
     requeueOn: ["PodUpdate"],
   }),

@@ -1,5 +1,5 @@
 import { assert } from "../../base/assert.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import type { SchedulerView } from "../framework/view.js";
 import {
@@ -12,17 +12,12 @@ import {
 
 const REASON = "node(s) didn't match pod topology spread constraints";
 
-export const SKEW_TOO_LARGE: Rejection = {
-  plugin: "PodTopologySpread",
-  code: "Unschedulable",
-  reasons: [REASON],
-};
+export const SKEW_TOO_LARGE = resolvable("PodTopologySpread", { code: "spread", reason: REASON });
 
-export const MISSING_KEY: Rejection = {
-  plugin: "PodTopologySpread",
-  code: "UnschedulableAndUnresolvable",
-  reasons: [`${REASON} (missing required label)`],
-};
+export const MISSING_KEY = unresolvable("PodTopologySpread", {
+  code: "label",
+  reason: `${REASON} (missing required label)`,
+});
 
 /**
  * PodTopologySpread's PreFilter state: the incoming pod's DoNotSchedule constraints and their pod counts.

@@ -1,5 +1,6 @@
+import { untoleratedTaintReason } from "../../base/metrics/pending-reasons.js";
 import { isTolerated, type Taint, type Toleration } from "../../kube/api/tolerations.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { NodeInfo } from "../framework/view.js";
 
@@ -26,7 +27,7 @@ export const taintToleration: PluginFactory = {
           if (taint.effect === "PreferNoSchedule" || isTolerated(pod.shape.tolerations, taint)) continue;
           let rejection = rejections.get(taint);
           if (rejection === undefined) {
-            rejection = untolerated(taint);
+            rejection = unresolvable("TaintToleration", untoleratedTaintReason(taint.key, taint.value));
             rejections.set(taint, rejection);
           }
           return rejection;
@@ -61,12 +62,4 @@ export const taintToleration: PluginFactory = {
 /** Returns true if the pod tolerates all NoSchedule and NoExecute taints of the node. */
 function tolerates(tolerations: readonly Toleration[], { taints }: NodeInfo): boolean {
   return taints.every((taint) => taint.effect === "PreferNoSchedule" || isTolerated(tolerations, taint));
-}
-
-function untolerated(taint: Taint): Rejection {
-  return {
-    plugin: "TaintToleration",
-    code: "UnschedulableAndUnresolvable",
-    reasons: [`node(s) had untolerated taint {${taint.key}: ${taint.value}}`],
-  };
 }

@@ -1,8 +1,9 @@
+import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
 import type { PersistentVolumeClaim, StorageClass } from "../../kube/api/storage.js";
 import { exceptionsForClaims } from "../fast/plugins/volume-binding-exceptions.js";
 import { withVolumeRule } from "../fast/plugins/volume-rule.js";
 import { VolumeVerdictCache } from "../fast/plugins/volume-verdict-cache.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import { SKIP } from "../framework/skip.js";
@@ -24,10 +25,19 @@ import {
 
 const NAME = "VolumeBinding";
 
-const NODE_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
-const BIND_CONFLICT = "node(s) didn't find available persistent volumes to bind";
-const NO_SPACE = "node(s) did not have enough free storage";
-const VOLUME_MISSING = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
+const NODE_CONFLICT: SchedulerReason = {
+  code: "volumeZone",
+  reason: "node(s) didn't match PersistentVolume's node affinity",
+};
+const BIND_CONFLICT: SchedulerReason = {
+  code: "noVolume",
+  reason: "node(s) didn't find available persistent volumes to bind",
+};
+const NO_SPACE: SchedulerReason = { code: "noVolume", reason: "node(s) did not have enough free storage" };
+const VOLUME_MISSING: SchedulerReason = {
+  code: "claim",
+  reason: "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)",
+};
 
 /**
  * VolumeBinding of kube-scheduler v1.34. The node must be able to mount the pod's bound volumes. Each
@@ -56,9 +66,9 @@ export interface PodVolumes {
 
 function create(): Plugin<PodClaims> {
   const rejections = new Map<string, Rejection>();
-  const rejectionFor = (reasons: readonly string[]) => {
-    const key = reasons.join();
-    const cached = rejections.get(key) ?? unresolvable(reasons);
+  const rejectionFor = (reasons: readonly SchedulerReason[]) => {
+    const key = reasons.map(({ reason }) => reason).join();
+    const cached = rejections.get(key) ?? unresolvable(NAME, ...reasons);
     rejections.set(key, cached);
     return cached;
   };
@@ -68,7 +78,8 @@ function create(): Plugin<PodClaims> {
     preFilter(view, pod) {
       if (view.volumes === undefined || !pod.shape.volumes.some(isClaim)) return SKIP;
       const sorted = classifyClaims(view.volumes, pod);
-      if (typeof sorted === "string") return { kind: "reject", rejection: unresolvable([sorted]) };
+      if (typeof sorted === "string")
+        return { kind: "reject", rejection: unresolvable(NAME, { code: "claim", reason: sorted }) };
       return { kind: "state", state: sorted };
     },
     filter(view, _pod, node, claims) {
@@ -143,7 +154,7 @@ export function findPodVolumes(
   volumes: VolumesView,
   { bound, delayed, preBound }: PodClaims,
   node: NodeInfo,
-): PodVolumes | string[] {
+): PodVolumes | SchedulerReason[] {
   const reasons = boundConflicts(volumes, bound, node);
   const conflict = [...reasons.filter((reason) => reason === NODE_CONFLICT), BIND_CONFLICT];
   const others = reasons.filter((reason) => reason !== NODE_CONFLICT);
@@ -185,7 +196,7 @@ function boundConflicts(
   volumes: VolumesView,
   bound: readonly PersistentVolumeClaim[],
   node: NodeInfo,
-): string[] {
+): SchedulerReason[] {
   for (const { spec } of bound) {
     const volume = volumes.volume(spec.volumeName ?? "");
     if (volume === undefined) return [VOLUME_MISSING];
@@ -217,8 +228,4 @@ function hasEnoughCapacity(
       ({ object: { volumeMax }, isFor }) =>
         volumeMax !== undefined && volumeMax >= spec.storage && isFor(node.labels),
     );
-}
-
-function unresolvable(reasons: readonly string[]): Rejection {
-  return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons };
 }

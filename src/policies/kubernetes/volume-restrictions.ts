@@ -1,6 +1,6 @@
 import type { InTreeDisk } from "../../kube/api/pods.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import type { Rejection } from "../framework/decision.js";
+import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
 import { observePods } from "../framework/observe-pods.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -11,19 +11,13 @@ import { claimsOf, isNamedClaim, notFound } from "./volume-claims.js";
 
 const NAME = "VolumeRestrictions";
 
-const DISK_CONFLICT: Rejection = {
-  plugin: NAME,
-  code: "Unschedulable",
-  reasons: ["node(s) had no available disk"],
-};
+const DISK_CONFLICT = resolvable(NAME, { code: "volumeInUse", reason: "node(s) had no available disk" });
 
-const CLAIM_IN_USE: Rejection = {
-  plugin: NAME,
-  code: "Unschedulable",
-  reasons: [
+const CLAIM_IN_USE = resolvable(NAME, {
+  code: "volumeInUse",
+  reason:
     "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
-  ],
-};
+});
 
 /**
  * VolumeRestrictions of kube-scheduler v1.34. Two pods on one node cannot mount the same disk unless both
@@ -112,7 +106,7 @@ function disksOf({ volumes }: PodInfo["shape"]): readonly InTreeDisk[] {
 }
 
 function missing(claimName: string): Rejection {
-  return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons: [notFound(claimName)] };
+  return unresolvable(NAME, { code: "claim", reason: notFound(claimName) });
 }
 
 /**

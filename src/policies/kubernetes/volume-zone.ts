@@ -1,7 +1,7 @@
 import { labelOf } from "../../kube/api/selectors.js";
 import type { PersistentVolume } from "../../kube/api/storage.js";
 import { LABEL_REGION, LABEL_REGION_BETA, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
-import type { Rejection } from "../framework/decision.js";
+import { unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import { SKIP } from "../framework/skip.js";
@@ -11,11 +11,7 @@ import { claimsOf, classOf, isNamedClaim, notFound } from "./volume-claims.js";
 
 const NAME = "VolumeZone";
 
-const CONFLICT: Rejection = {
-  plugin: NAME,
-  code: "UnschedulableAndUnresolvable",
-  reasons: ["node(s) had no available volume zone"],
-};
+const CONFLICT = unresolvable(NAME, { code: "volumeZone", reason: "node(s) had no available volume zone" });
 
 /** The deprecated beta topology labels and their current names. */
 const TOPOLOGY_LABELS: readonly string[] = [LABEL_ZONE_BETA, LABEL_REGION_BETA, LABEL_ZONE, LABEL_REGION];
@@ -47,7 +43,8 @@ function create(): Plugin<readonly VolumeTopology[]> {
     preFilter(view, pod) {
       if (view.volumes === undefined || !pod.shape.volumes.some(isNamedClaim)) return SKIP;
       const found = topologiesOf(view.volumes, pod);
-      if (typeof found === "string") return { kind: "reject", rejection: unresolvable(found) };
+      if (typeof found === "string")
+        return { kind: "reject", rejection: unresolvable(NAME, { code: "claim", reason: found }) };
       return found.length === 0 ? SKIP : { kind: "state", state: found };
     },
     filter: (view, _pod, node, topologies) => (fits(topologies, view.node(node)) ? undefined : CONFLICT),
@@ -109,8 +106,4 @@ function fits(topologies: readonly VolumeTopology[], { labels }: NodeInfo): bool
 function currentLabelName(key: string): string {
   if (key === LABEL_ZONE_BETA) return LABEL_ZONE;
   return key === LABEL_REGION_BETA ? LABEL_REGION : key;
-}
-
-function unresolvable(reason: string): Rejection {
-  return { plugin: NAME, code: "UnschedulableAndUnresolvable", reasons: [reason] };
 }

@@ -1,4 +1,5 @@
 import { present } from "../../base/assert.js";
+import { resolvable, unresolvable } from "../framework/decision.js";
 import { observePods } from "../framework/observe-pods.js";
 import type { PluginFactory, QueuedPod } from "../framework/plugin.js";
 import type { PodGroupInfo, PodInfo } from "../framework/pod-info.js";
@@ -41,19 +42,13 @@ export const coscheduling: PluginFactory = {
         if (podGroup === undefined) return { kind: "skip" };
         // Upstream rejects such a pod only at Permit, after it has held a node for a moment.
         if (podGroup.isMissing === true) {
-          const reasons = [`PodGroup ${podGroup.key} not found`];
-          return {
-            kind: "reject",
-            rejection: { plugin: "Coscheduling", code: "UnschedulableAndUnresolvable", reasons },
-          };
+          const reason = `PodGroup ${podGroup.key} not found`;
+          return { kind: "reject", rejection: unresolvable("Coscheduling", { code: "podGroup", reason }) };
         }
         const members = groups.of(podGroup.key).members.size;
         if (members >= podGroup.minMember) return { kind: "skip" };
         const reason = `cannot find enough sibling pods, current pods number: ${members}, minMember of group: ${podGroup.minMember}`;
-        return {
-          kind: "reject",
-          rejection: { plugin: "Coscheduling", code: "Unschedulable", reasons: [reason] },
-        };
+        return { kind: "reject", rejection: resolvable("Coscheduling", { code: "podGroup", reason }) };
       },
       permit: (pod) => {
         const podGroup = groupOf(pod);

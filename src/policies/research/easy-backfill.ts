@@ -1,15 +1,14 @@
 import { present } from "../../base/assert.js";
 import type { SchedulerCache } from "../framework/cache.js";
-import type { Rejection } from "../framework/decision.js";
+import { unresolvable } from "../framework/decision.js";
 import type { PluginFactory, QueuedPod } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import type { SchedulerView } from "../framework/view.js";
 
-const RESERVED: Rejection = {
-  plugin: "EasyBackfill",
-  code: "UnschedulableAndUnresolvable",
-  reasons: ["node(s) kept room for a pod that has waited longer"],
-};
+const RESERVED = unresolvable("EasyBackfill", {
+  code: "other",
+  reason: "node(s) kept room for a pod that has waited longer",
+});
 
 /** The plugins whose rejections go away when other pods finish. */
 const TEMPORARY_REJECTERS: ReadonlySet<string> = new Set(["NodeResourcesFit", RESERVED.plugin]);

@@ -1,5 +1,7 @@
 /** Results of one policy that both the first screen and the tables of the report show. */
+
 import { pendingReasonSet } from "../../base/metrics/pending-reasons.js";
+import { reasonsOfCondition } from "../../base/metrics/reasons-from-messages.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -75,10 +77,10 @@ export function pendingGroups(runs: ReportInput["runs"]): { replication: number;
     .sort((a, b) => total(b.rows) - total(a.rows));
   const byReason = groupedBy(
     rows.toSorted((a, b) => b.amount - a.amount),
-    ({ facts, detail }) => pendingReasonSet(facts?.filterMessage ?? detail),
+    (row) => pendingReasonSet(reasonsOfCondition(row)),
   );
-  const groups = [...byReason].map(([reason, same]) => ({
-    reason: shortReason(reason) || "no scheduling attempt was made",
+  const groups = [...byReason.values()].map((same) => ({
+    reason: shortReason(same.slice(0, 1).flatMap(reasonsOfCondition)) || "no scheduling attempt was made",
     pods: total(same),
     workloads: [...new Set(same.map(({ of }) => nameText(of)))],
     message: same[0]?.facts?.filterMessage ?? same[0]?.detail ?? "",

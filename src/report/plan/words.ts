@@ -1,7 +1,8 @@
 /** Phrases and amounts that the parts of a capacity plan's output share. */
+
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { FitResult } from "../../analysis/capacity/plan-cluster.js";
-import { constraintsOf } from "../../analysis/snapshot/binding.js";
+import { constraintsOf } from "../../analysis/diagnosis/binding.js";
 import { counted } from "../../base/text-table.js";
 import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
 
@@ -58,9 +59,7 @@ export function shortfallText({ lost, left, rule }: FitResult, terms: Terms): st
   // Counts can fail without a Pending pod only in a simulation.
   if (left.length === 0) return `the simulation misses an objective${when}`;
   const [binding] = constraintsOf(left);
-  const reason = binding?.reason.includes("node.kubernetes.io/unreachable")
-    ? "no other node may run them"
-    : binding?.reason;
+  const reason = binding?.code === "nodeDown" ? "no other node may run them" : binding?.reason;
   const why = reason === undefined ? "" : ` (${reason})`;
   return `${counted(left.length, "pod stays", "pods stay")} Pending${when}${why}`;
 }

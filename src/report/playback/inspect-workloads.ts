@@ -177,9 +177,9 @@ export function inspectService(state: ClusterState, id: number): Findings {
 }
 
 export function pendingItems(groups: readonly PendingGroup[]): Item[] {
-  return groups.map(({ reason, pods }) => ({
+  return groups.map(({ reason, reasons, pods }) => ({
     selection: { kind: "pending", name: reason },
-    text: shortReason(reason),
+    text: shortReason(reasons) || reason,
     detail: String(pods.length),
     health: "degraded",
   }));

@@ -1,6 +1,8 @@
 /** What the map shows at one time, apart from the single nodes. */
+
 import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import { amountText, percentText } from "../../base/metrics/metric-text.js";
+import type { ReasonCode, SchedulerReason } from "../../base/metrics/pending-reasons.js";
 import type { ProcessKind, ProcessState, RecordedFailure } from "../../base/playback/recording.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
@@ -238,18 +240,27 @@ export function missingLeaders(state: ClusterState): MapItem[] {
   return [...components, ...applications];
 }
 
+const SHORT_REASONS: Partial<Record<ReasonCode, string>> = {
+  nodeSelector: "node affinity",
+  taint: "untolerated taint",
+  nodeDown: "nodes down",
+  cordon: "nodes cordoned",
+  spread: "topology spread",
+  affinity: "pod affinity",
+  antiAffinity: "anti-affinity",
+  existingAntiAffinity: "anti-affinity",
+  volumeZone: "volume's zone",
+  ports: "host port",
+};
+
 /** Shortens the reasons of a group of Pending pods. The inspector has the scheduler's own words. */
-export function shortReason(reason: string): string {
-  const reasons = reason.split("; ");
-  const lacking = reasons.flatMap((one) => /^Insufficient (?:.*\/)?(.*)$/.exec(one)?.[1] ?? []);
-  const others = reasons
-    .filter((one) => !one.startsWith("Insufficient "))
-    .map((one) =>
-      one
-        .replace(/^node\(s\) (?:didn't match (?:Pod's |pod )?|had |were )?/, "")
-        .replace(/ \{.*\}$|\(s\)$| rules$| constraints$|\/selector$/, ""),
-    );
-  return [...(lacking.length === 0 ? [] : [`Insufficient ${lacking.join(", ")}`]), ...new Set(others)].join(
-    "; ",
+export function shortReason(reasons: readonly SchedulerReason[]): string {
+  const lacking = reasons.flatMap((one) =>
+    one.code === "resource" ? one.resource.split("/").slice(-1) : [],
   );
+  const others = reasons.flatMap(({ code, reason }) =>
+    code === "resource" ? [] : (SHORT_REASONS[code] ?? reason),
+  );
+  const resources = lacking.length === 0 ? [] : [`Insufficient ${lacking.sort().join(", ")}`];
+  return [...resources, ...new Set(others.sort())].join("; ");
 }

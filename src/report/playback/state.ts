@@ -5,6 +5,7 @@
  * recording. A playing map asks for many times at which little has changed, so the parts of the previous state that
  * are still current are reused.
  */
+import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
 import type { Changes, NodeState, PodPhase, PodState, States } from "../../base/playback/recording.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Period, Playback, PlaybackCause } from "./playback.js";
@@ -19,6 +20,7 @@ export type ClusterState = { readonly [Table in keyof States]: TableState<States
 
 export interface PendingGroup {
   readonly reason: string;
+  readonly reasons: readonly SchedulerReason[];
   readonly pods: readonly number[];
 }
 
@@ -157,7 +159,7 @@ export class Placement {
     }
     this.starting = starting;
     this.pending = [...groupedBy(waiting, (pod) => states.of(pod).reason ?? NOT_TRIED)]
-      .map(([reason, group]) => ({ reason, pods: group }))
+      .map(([reason, group]) => ({ reason, reasons: states.of(group[0] ?? 0).reasons ?? [], pods: group }))
       .sort((a, b) => b.pods.length - a.pods.length);
   }
 

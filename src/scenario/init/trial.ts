@@ -1,5 +1,5 @@
 /** Simulates the start of the workloads, to find out whether their pods fit on the nodes and how long they take. */
-import { lacksCapacity } from "../../analysis/snapshot/binding.js";
+import { lacksCapacity } from "../../base/metrics/pending-reasons.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { simulate } from "../../cluster/simulate.js";

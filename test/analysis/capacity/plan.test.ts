@@ -1,6 +1,7 @@
 /**
  * Tests capacity planning for several node pools. optimality.slow.test.ts compares the search with brute force.
  */
+
 import { describe, expect, it } from "vitest";
 import { monthsLeft, scaleWorkloads } from "../../../src/analysis/capacity/growth.js";
 import { Planner } from "../../../src/analysis/capacity/plan.js";
@@ -8,7 +9,7 @@ import { PlanCluster } from "../../../src/analysis/capacity/plan-cluster.js";
 import { priceOfReplica } from "../../../src/analysis/capacity/replicas.js";
 import { cheapest } from "../../../src/analysis/capacity/search/search.js";
 import type { Survival } from "../../../src/analysis/capacity/survivals.js";
-import { constraintsOf } from "../../../src/analysis/snapshot/binding.js";
+import { constraintsOf } from "../../../src/analysis/diagnosis/binding.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";

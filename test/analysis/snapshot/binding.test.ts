@@ -2,8 +2,10 @@
  * Tests how kube-scheduler's FailedScheduling messages are parsed to find the constraint that keeps a pod
  * Pending.
  */
+
 import { describe, expect, it } from "vitest";
-import { bindingConstraints, parseReasons } from "../../../src/analysis/snapshot/binding-from-messages.js";
+import { bindingConstraints } from "../../../src/analysis/diagnosis/binding.js";
+import { parseReasons } from "../../../src/base/metrics/reasons-from-messages.js";
 
 const TAINTED = "1 node(s) had untolerated taint {dedicated: gpu}";
 
@@ -11,8 +13,8 @@ describe("parsing a FailedScheduling message", () => {
   it("separates the Filter reasons from the preemption part", () => {
     const message = `0/5 nodes are available: ${TAINTED}, 4 Insufficient cpu. preemption: 0/5 nodes are available: 5 Preemption is not helpful for scheduling.`;
     expect(parseReasons(message).filters).toEqual([
-      { nodes: 1, reason: "node(s) had untolerated taint {dedicated: gpu}" },
-      { nodes: 4, reason: "Insufficient cpu" },
+      { nodes: 1, code: "taint", reason: TAINTED.slice(2), taint: { key: "dedicated", value: "gpu" } },
+      { nodes: 4, code: "resource", reason: "Insufficient cpu", resource: "cpu" },
     ]);
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { constraintsOf, lacksCapacity } from "../../../src/analysis/snapshot/binding.js";
-import { bindingConstraints } from "../../../src/analysis/snapshot/binding-from-messages.js";
+import { bindingConstraints, constraintsOf } from "../../../src/analysis/diagnosis/binding.js";
 import { present } from "../../../src/base/assert.js";
+import { lacksCapacity } from "../../../src/base/metrics/pending-reasons.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { studyOf } from "../../cluster/scenarios.js";
 
@@ -29,8 +29,8 @@ const policy = present(policies[0], "a scenario has a policy");
 it("a run reports why pods are Pending as data that agrees with the messages", () => {
   const { pods } = simulate(model, policy, 0, { pendingReasons: true });
   expect(pods[0]?.reasons).toEqual({
-    filters: [{ nodes: 2, reason: "Insufficient cpu" }],
-    preemption: [{ nodes: 2, reason: "Preemption is not helpful for scheduling" }],
+    filters: [{ nodes: 2, code: "resource", reason: "Insufficient cpu", resource: "cpu" }],
+    preemption: [{ nodes: 2, code: "other", reason: "Preemption is not helpful for scheduling" }],
   });
   expect(pods.map(({ reasons }) => reasons !== undefined && lacksCapacity(reasons))).toEqual([true, false]);
   expect(constraintsOf(pods).map(({ kind }) => kind)).toEqual(["resource", "nodeSelector"]);

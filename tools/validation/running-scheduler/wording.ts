@@ -1,5 +1,6 @@
+import { failureParts } from "../../../src/base/metrics/reasons-from-messages.js";
+
 /** Normalises messages that differ between patch releases of Kubernetes v1.34. */
-import { failureParts } from "../../../src/policies/framework/failure.js";
 
 const TAINT = /^node\(s\) had untolerated taint \{.*\}$/;
 

@@ -1,4 +1,5 @@
 /** Explains what goes wrong in a drain or a rollout. */
+import { lacksCapacity } from "../../../base/metrics/pending-reasons.js";
 import { counted } from "../../../base/text-table.js";
 import { listText, nameText, subjectText } from "../../../base/words.js";
 import type { PodDisruptionBudget } from "../../../kube/api/disruptions.js";
@@ -6,7 +7,6 @@ import { type IntOrPercent, resolveIntOrPercent } from "../../../kube/api/int-or
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { isWorkload, managedBy, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { lacksCapacity } from "../../snapshot/binding.js";
 import { causesBetween } from "../trials/causes.js";
 import { undrained } from "../trials/measure.js";
 import { podsAt, type TrialSetup } from "../trials/setup.js";

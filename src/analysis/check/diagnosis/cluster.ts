@@ -1,12 +1,13 @@
 /** Finds what concerns the cluster as a whole: its capacity, its control plane, and pods that never get a node. */
+
 import type { Figures } from "../../../base/check/result.js";
 import type { ConditionRow } from "../../../base/metrics/conditions.js";
+import { lacksCapacity } from "../../../base/metrics/pending-reasons.js";
 import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration, MINUTE } from "../../../base/units/time.js";
 import { listText, nameText, subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { lacksCapacity } from "../../snapshot/binding.js";
 import type { TimedTrial } from "../trials/plans.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { TrialRun } from "../trials/simulator.js";

@@ -80,12 +80,12 @@ export function isBlockedByOwnRules({ reasons }: PodRow): boolean {
   return reasons?.filters.some(({ reason }) => OWN_RULE.test(reason)) === true;
 }
 
-export function reasonText({ reasons, message }: PodRow): string {
+export function reasonText({ reasons }: PodRow): string {
   const own = (reasons?.filters ?? [])
     .map(({ reason }) => reason)
     .filter((reason) => !NODE_GONE.test(reason));
   if (own.length > 0) return own.join(", ");
-  return message.includes("nodes are available")
-    ? pendingReasonText(message.replace(/ preemption:.*/, ""))
+  return reasons?.filters.some(({ nodes }) => nodes > 0)
+    ? pendingReasonText(reasons)
     : "no other node fits it";
 }

@@ -1,7 +1,7 @@
 /** Reports where each pod is scheduled after what-if changes to a snapshot, such as a drain or a lost zone. */
 
 import { placeOf } from "../../../kube/read/snapshot.js";
-import { constraintsOf } from "../binding.js";
+import { constraintsOf } from "../../diagnosis/binding.js";
 import type { PlacementCluster } from "../cluster.js";
 import { Explainer } from "../explain.js";
 import type { QueuedWorkload } from "../queues.js";

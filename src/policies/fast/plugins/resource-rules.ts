@@ -4,10 +4,11 @@
  * arrays. When it searches the k-d trees of node usage instead, they only supply their scoring parameters
  * (see resource-query.ts).
  */
+
 import { assert } from "../../../base/assert.js";
 import type { ScoringStrategy } from "../../args.js";
 import type { BaseView, CacheColumns } from "../../framework/cache.js";
-import type { Rejection } from "../../framework/decision.js";
+import { type Rejection, resolvable, unresolvable } from "../../framework/decision.js";
 import type { Plugin } from "../../framework/plugin.js";
 import type { PodInfo } from "../../framework/pod-info.js";
 import { CPU, MEMORY } from "../../framework/resource-ids.js";
@@ -167,8 +168,8 @@ export class GroupedFitRule extends ResourceRule implements GroupedRule {
 
   tallyLacking(tally: RejectionTally, { nodes, tooSmall, pods, cpu, memory }: Shortages): void {
     const plugin = this.plugin.name;
-    tally.add({ plugin, code: "Unschedulable", reasons: [] }, nodes - tooSmall);
-    tally.add({ plugin, code: "UnschedulableAndUnresolvable", reasons: [] }, tooSmall);
+    tally.add(resolvable(plugin), nodes - tooSmall);
+    tally.add(unresolvable(plugin), tooSmall);
     tally.addReason(TOO_MANY_PODS, pods);
     tally.addReason(insufficient("cpu"), cpu);
     tally.addReason(insufficient("memory"), memory);

@@ -3,8 +3,9 @@
  * hold the pod. The node with the best score wins, and the policy then selects the cards. Ties go to the node
  * with the lowest rank, a number that each node gets at random once per run unless `nodeRanks` is given.
  */
+
 import type { CounterBasedStream } from "../../../engine/random.js";
-import type { Rejection } from "../../framework/decision.js";
+import { resolvable } from "../../framework/decision.js";
 import { keepOnlyBest } from "../../framework/normalize.js";
 import type { Plugin, PluginFactory } from "../../framework/plugin.js";
 import type { PodInfo } from "../../framework/pod-info.js";
@@ -65,11 +66,11 @@ export function defineGpuPolicy({
   rule,
   anyNode = false,
 }: GpuPolicyDefinition): PluginFactory & { create(...args: Parameters<PluginFactory["create"]>): GpuPlugin } {
-  const rejection: Rejection = {
-    plugin: name,
-    code: "Unschedulable",
-    reasons: ["Insufficient free GPU cards"],
-  };
+  const rejection = resolvable(name, {
+    code: "resource",
+    reason: "Insufficient free GPU cards",
+    resource: "GPU cards",
+  });
   return {
     name,
     description,

@@ -185,17 +185,17 @@ function Pending({ map }: { readonly map: MapContext }) {
         Pending pods: {total}
       </Chip>
 
-      {pending.slice(0, PENDING_GROUPS_SHOWN).map(({ reason, pods }) => (
+      {pending.slice(0, PENDING_GROUPS_SHOWN).map(({ reason, reasons, pods }) => (
         <Chip
           key={reason}
           map={map}
           item={{
             selection: { kind: "pending", name: reason },
-            text: `${pods.length} ${shortReason(reason)}`,
+            text: `${pods.length} ${shortReason(reasons) || reason}`,
             health: "degraded",
           }}
         >
-          <strong>{pods.length}</strong> <span>{shortReason(reason)}</span>
+          <strong>{pods.length}</strong> <span>{shortReason(reasons) || reason}</span>
         </Chip>
       ))}
       {further > 0 && (

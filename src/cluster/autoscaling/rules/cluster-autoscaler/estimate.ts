@@ -4,6 +4,7 @@
  */
 
 import { milliValue, wholeValue } from "../../../../base/units/quantity.js";
+import { hasReason } from "../../../../policies/framework/decision.js";
 import type { PodInfo } from "../../../../policies/framework/pod-info.js";
 import { CPU, MEMORY } from "../../../../policies/framework/resource-ids.js";
 import type { PodGroup } from "./equivalence.js";
@@ -12,7 +13,6 @@ import type { NodeTemplate } from "./types.js";
 
 const HOSTNAME = "kubernetes.io/hostname";
 /** podtopologyspread.ErrReasonConstraintsNotMatch */
-const SPREAD_REASON = "node(s) didn't match pod topology spread constraints";
 
 export interface Estimate {
   /** The number of new nodes that received at least one pod. */
@@ -113,7 +113,7 @@ class Packing {
     // If the newest node was rejected because of the pod's topology spread constraint on hostnames, another
     // node may satisfy the constraint, so the other nodes are tried.
     const spread = pod.shape.spreadConstraints.some(({ topologyKey }) => topologyKey === HOSTNAME);
-    if (!spread || !rejection.reasons.includes(SPREAD_REASON)) return false;
+    if (!spread || !hasReason(rejection, "spread")) return false;
     const node = this.#simulation.scheduleAnywhere(pod, (id) => id !== this.#last);
     if (node < 0) return false;
     this.#recordPlacement(pod, node);
