@@ -15,6 +15,7 @@ export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-p
 export type { CapacityPlan } from "./analysis/capacity/plan-capacity.js";
 export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
+export { checkJsonSchema } from "./analysis/check/config.js";
 export { type BindingConstraint, bindingConstraints } from "./analysis/diagnosis/binding.js";
 export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
@@ -149,7 +150,6 @@ export {
   starterScenario,
 } from "./scenario/init/starter.js";
 export {
-  checkJsonSchema,
   etcdStudyJsonSchema,
   scenarioJsonSchema,
   studyJsonSchema,

@@ -1,9 +1,7 @@
 /** Generates the JSON Schemas of the file formats, for editors and `seatrial schema`. */
-
 import { z } from "zod";
 import { etcdStudySchema } from "./etcd-study/schema.js";
 import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-schema-aliases.js";
-import { checkSchema } from "./schema/check.js";
 import { SCENARIO_API_VERSION, scenarioSchema } from "./schema/scenario.js";
 import { studySchema } from "./schema/study.js";
 
@@ -25,11 +23,6 @@ export function etcdStudyJsonSchema(): Readonly<Record<string, unknown>> {
   return jsonSchemaOf(etcdStudySchema, "etcd-study", "Seatrial etcd study");
 }
 
-/** Returns the JSON Schema of seatrial.yaml, the settings of `seatrial check`. */
-export function checkJsonSchema(): Readonly<Record<string, unknown>> {
-  return jsonSchemaOf(checkSchema, "check", "Seatrial check");
-}
-
 /** Returns a JSON Schema with only the documented names, for the field reference. */
 export function documentedJsonSchema(format: z.ZodType): JsonSchema {
   return documentedSchema(generated(format));
@@ -39,7 +32,11 @@ function generated(format: z.ZodType): JsonSchema {
   return z.toJSONSchema(format, { target: "draft-2020-12", io: "input" });
 }
 
-function jsonSchemaOf(format: z.ZodType, file: string, title: string): Readonly<Record<string, unknown>> {
+export function jsonSchemaOf(
+  format: z.ZodType,
+  file: string,
+  title: string,
+): Readonly<Record<string, unknown>> {
   const schema = schemaWithAliases(generated(format));
   return {
     $schema: schema.$schema,

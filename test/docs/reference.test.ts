@@ -4,9 +4,10 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { RULE_NAMES } from "../../src/analysis/check/rules/list.js";
 import { EXIT } from "../../src/app/cli/exit.js";
-import { RULES, type RuleName } from "../../src/base/check/rules.js";
 import { METRICS } from "../../src/base/metrics/metric-table.js";
+import { remedyTable } from "../../tools/docs/check-remedies.js";
 import { rulePage, ruleTable } from "../../tools/docs/check-rules.js";
 import { cliReference } from "../../tools/docs/cli-reference.js";
 import { failureKindsReference } from "../../tools/docs/failure-kinds.js";
@@ -52,11 +53,17 @@ describe("the reference", () => {
   });
 
   it("has an up-to-date page for every rule of seatrial check, and for no other", async () => {
-    const rules = Object.keys(RULES) as RuleName[];
+    const rules = RULE_NAMES;
     for (const rule of rules) await expect(rulePage(rule)).toMatchFileSnapshot(`../../docs/rules/${rule}.md`);
     expect(readdirSync("docs/rules").filter((page) => !rules.some((rule) => page === `${rule}.md`))).toEqual(
       [],
     );
+  });
+
+  it("has an up-to-date table of remedies", async () => {
+    const page = "docs/how-to/apply-fixes.md";
+    const updated = withGenerated(readFileSync(page, "utf8"), "remedies", remedyTable());
+    await expect(updated).toMatchFileSnapshot(`../../${page}`);
   });
 
   it("lists nested commands and their options, but no hidden alias", async () => {

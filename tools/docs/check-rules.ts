@@ -1,6 +1,5 @@
 /** Generates the list of the rules of `seatrial check`, and the page of each rule. */
-import { RULE_HELP } from "../../src/base/check/rule-help.js";
-import { RULES, type RuleName } from "../../src/base/check/rules.js";
+import { RULES, type RuleName } from "../../src/analysis/check/rules/list.js";
 import { codeBlock } from "../../src/report/check/markdown.js";
 import { wrapped } from "../../src/report/terminal/wrap.js";
 import { code, markdownTable } from "./markdown.js";
@@ -15,11 +14,11 @@ export function ruleTable(): string {
 }
 
 export function rulePage(rule: RuleName): string {
-  const { description, remedy, example } = RULE_HELP[rule];
+  const { description, remedy, example } = RULES[rule].help;
   const paragraph = (text: string): string => wrapped(text, PAGE_WIDTH).join("\n");
   const blocks = [
     `# ${rule}`,
-    "<!-- Generated from src/base/check/rule-help.ts by npm run docs. -->",
+    `<!-- Generated from src/analysis/check/rules/${rule}.ts by npm run docs. -->`,
     `${RULES[rule].summary}.`,
     paragraph(description),
     "## What to change",

@@ -1,7 +1,8 @@
 /** Generates the field tables of the Scenario, Study and EtcdStudy references from their schemas. */
+import { checkSchema } from "../../src/analysis/check/config.js";
 import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
 import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
-import { CLUSTER_FIELDS, checkSchema } from "../../src/scenario/schema/check.js";
+import { CLUSTER_FIELDS } from "../../src/scenario/schema/check.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 import { studySchema } from "../../src/scenario/schema/study.js";
 import { code, escaped, headingLink, markdownTable } from "./markdown.js";

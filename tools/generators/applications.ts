@@ -1,6 +1,6 @@
 /** Generates applications for the tests and the benchmark of `seatrial check`: well-built ones, and ones with one weakness. */
+import type { RuleName } from "../../src/analysis/check/rules/list.js";
 import type { Severity } from "../../src/base/check/result.js";
-import type { RuleName } from "../../src/base/check/rules.js";
 import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
 
 type Manifest = Record<string, unknown>;

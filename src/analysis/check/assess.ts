@@ -8,10 +8,11 @@ import { type RunnerOptions, runPlan } from "../runner/runner.js";
 import { type CheckedCluster, describeCluster, fieldsAt, SETTINGS_FILE } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
 import { inspectManifests } from "./diagnosis/inspect.js";
-import { compareHarm, mergeSymptoms, missedObjectives, worstOfEachKind } from "./findings.js";
+import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
 import { jobsOf, type PendingJob } from "./jobs.js";
 import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.js";
+import { detectAll } from "./rules/list.js";
 import { findingId, type Observation, type Symptom, type TrialResults } from "./trials/types.js";
 import type { Assess, Assessment, CheckInput } from "./types.js";
 import { listUnchecked } from "./unchecked.js";
@@ -43,7 +44,8 @@ export function createAssessor(options: AssessorOptions): Assess {
     const observations = results.flatMap((part) => part.observations);
     const symptoms = results.flatMap((part) => part.symptoms);
     const withDependents = dependentFinder(cluster, grouping);
-    const missed = missedObjectives(observations, symptoms, input.settings.objectives, withDependents);
+    const all = { observations, symptoms, objectives: input.settings.objectives, withDependents };
+    const missed = detectAll(({ inOutcomes }) => inOutcomes?.(all));
     const defects = inspectManifests(cluster, grouping, symptoms);
     const merged = mergeSymptoms([...symptoms, ...missed, ...defects], cluster, withDependents, input);
     const replayOf = (finding: Finding, fields: Fields | undefined, folder: string): Replay[] => {
@@ -167,8 +169,8 @@ function ownAssumptions({
   ];
 }
 
-function hasSharedCause({ rule, workloads, needsWholeCluster }: Symptom): boolean {
-  return needsWholeCluster === true || workloads.length === 0 || rule === "pods-pending";
+function hasSharedCause({ workloads, needsWholeCluster }: Symptom): boolean {
+  return needsWholeCluster === true || workloads.length === 0;
 }
 
 function outcomesOf(observations: readonly Observation[]): Assessment["outcomes"] {

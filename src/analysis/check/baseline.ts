@@ -10,6 +10,7 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Baseline, BaselineFinding, BaselineOutcome } from "../../scenario/check/baseline.js";
 import { lostSubjects } from "./lost.js";
+import { ruleOf } from "./rules/list.js";
 
 /** A figure is clearly higher if it exceeds the earlier one times `factor`, plus `margin`. */
 const NOISE = {
@@ -94,8 +95,7 @@ function isRemainder(old: BaselineFinding, finding: Finding): boolean {
   const earlier = outcomeIn(old, finding.trial.kind)?.figures ?? NO_HARM;
   if (earlier.failedRequests === 0 || finding.figures.failedRequests === 0) return false;
   if (earlier.downSeconds === 0 && finding.figures.downSeconds > 0) return false;
-  // An objective is missed on every placement, but it is not reported beside an outage of its severity.
-  const hidden = finding.rule === "objective-missed" ? { ...old, likelihood: undefined } : old;
+  const hidden = ruleOf(finding).isMaskedByOutages ? { ...old, likelihood: undefined } : old;
   return worsening(hidden, finding) === undefined && worsening(finding, old) !== undefined;
 }
 

@@ -6,10 +6,7 @@ import {
   TRIAL_KINDS,
   type TrialOutcome,
 } from "../../base/check/result.js";
-import { namePattern } from "../../base/name-pattern.js";
-import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Field } from "../../kube/read/field.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
@@ -17,9 +14,10 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { CheckedCluster } from "./cluster.js";
 import type { Dependents } from "./dependents.js";
 import { scaleTargetOf } from "./groups.js";
-import { distinctTitle, titleOf } from "./titles.js";
-import { type Defect, findingId, type Observation, type Symptom } from "./trials/types.js";
-import type { CheckInput, CheckObjective } from "./types.js";
+import { RULES } from "./rules/list.js";
+import { distinctTitle, titleParts } from "./titles.js";
+import { type Defect, findingId, type Symptom } from "./trials/types.js";
+import type { CheckInput } from "./types.js";
 
 /** The explanation only counts more callers than this, because `affected` lists them. */
 const NAMED_CALLERS_MAX = 3;
@@ -56,7 +54,7 @@ export function mergeSymptoms(
       callers.length === 0
         ? ""
         : ` ${callers.length > NAMED_CALLERS_MAX ? `${callers.length} Services` : listText(callers)} ${callers.length === 1 ? "depends" : "depend"} on it.`;
-    const isAnywhere = !cluster.isSnapshot && workloads.length > 0 && rule !== "pinned-placement";
+    const isAnywhere = !cluster.isSnapshot && workloads.length > 0 && !RULES[rule].concernsOnePlace;
     const finding = {
       id,
       severity,
@@ -66,7 +64,7 @@ export function mergeSymptoms(
       ...(object !== undefined && { object }),
       affected,
       ...locate(main),
-      title: titleOf(rule, subject, main, isAnywhere),
+      title: RULES[rule].title(titleParts(subject, main, isAnywhere)),
       why: `${main.why}${needs}`,
       trial,
       figures,
@@ -114,43 +112,8 @@ export function worstOfEachKind(outcomes: readonly TrialOutcome[]): TrialOutcome
   );
 }
 
-/**
- * Finds the Services that recover too slowly for an objective of their own, or of a Service that depends on them. It
- * leaves out those that a finding of at least that severity already explains.
- */
-export function missedObjectives(
-  observations: readonly Observation[],
-  symptoms: readonly Symptom[],
-  objectives: readonly CheckObjective[],
-  withDependents: Dependents,
-): Symptom[] {
-  const known = groupedBy(symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
-  return objectives.flatMap(({ of, atMostUs, severity }) => {
-    const pattern = namePattern(of);
-    return observations.flatMap((one): Symptom[] => {
-      // The outage of an unlucky placement is already a warning, and must not become critical here.
-      if (one.isAvoidable) return [];
-      if (one.service === undefined || one.figures.degradedSeconds * SECOND <= atMostUs) return [];
-      const isExplained = known
-        .get(`${one.service} ${one.trial.kind}`)
-        ?.some((other) => severityRank(other) <= SEVERITIES.indexOf(severity));
-      const owner = isExplained
-        ? undefined
-        : withDependents([one.service]).find((service) => pattern.test(service));
-      if (owner === undefined) return [];
-      const why = `The objective of ${nameText(owner)} allows ${durationText(atMostUs)}.`;
-      return [{ ...one, workloads: one.involved, rule: "objective-missed", severity, why, field: [] }];
-    });
-  });
-}
-
 function isHarmed({ figures, rule }: Symptom | Defect): boolean {
-  return (
-    rule !== "drain-blocked" &&
-    rule !== "rollout-stuck" &&
-    rule !== "replacement-blocked" &&
-    figures.lowestSuccessRate < 1
-  );
+  return !RULES[rule].isStall && figures.lowestSuccessRate < 1;
 }
 
 function severityRank({ severity }: Symptom | Defect): number {

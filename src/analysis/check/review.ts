@@ -10,8 +10,8 @@ import {
 import { namePattern } from "../../base/name-pattern.js";
 import { closestOf, formatProblem } from "../../kube/read/problems.js";
 import type { Baseline } from "../../scenario/check/baseline.js";
-import { type AcceptedPattern, type CheckConfig, NO_CONFIG } from "../../scenario/check/config.js";
 import { compareWithBaseline } from "./baseline.js";
+import { type AcceptedPattern, type CheckConfig, NO_CONFIG } from "./config.js";
 
 export interface ReviewOptions {
   readonly config?: CheckConfig | undefined;

@@ -3,7 +3,7 @@ import { posix, resolve } from "node:path";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { Problems } from "../../kube/read/problems.js";
 import { type Baseline, readBaseline } from "../../scenario/check/baseline.js";
-import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../../scenario/check/config.js";
+import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../check/config.js";
 import { stopOrWarn, type Warn } from "./bad-input.js";
 import { declaredKind } from "./file-kind.js";
 

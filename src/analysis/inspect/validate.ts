@@ -1,5 +1,4 @@
 /** Validates scenarios, studies, manifests, scheduler configurations and policy files. */
-
 import { extname } from "node:path";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
@@ -10,10 +9,10 @@ import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
-import { NO_CONFIG, readCheckConfig } from "../../scenario/check/config.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
+import { NO_CONFIG, readCheckConfig } from "../check/config.js";
 import { kindOfFile } from "../input/file-kind.js";
 import { userFiles } from "../input/files.js";
 import { checkStudy } from "../input/open-study.js";

@@ -3,7 +3,6 @@
  * Times are in seconds, as in the JSON output.
  */
 import type { Assumption } from "../assumption.js";
-import type { RuleName } from "./rules.js";
 
 /** From the most to the least severe. */
 export const SEVERITIES = ["critical", "warning", "info"] as const;
@@ -50,6 +49,16 @@ export interface Figures {
   readonly missingPods: number;
 }
 
+export const NO_HARM: Figures = {
+  downSeconds: 0,
+  degradedSeconds: 0,
+  lowestSuccessRate: 1,
+  failedRequests: 0,
+  untilRepair: false,
+  neverEnds: false,
+  missingPods: 0,
+};
+
 export interface TrialOutcome {
   readonly trial: Trial;
   readonly figures: Figures;
@@ -66,7 +75,8 @@ export interface Finding extends TrialOutcome, Location {
   /** `RULE:WORKLOAD`, `RULE:OBJECT` or `RULE:cluster`. It stays the same when lines move or figures change. */
   readonly id: string;
   readonly severity: Severity;
-  readonly rule: RuleName;
+  /** The name of the rule, such as `single-replica`. */
+  readonly rule: string;
   /** The workload's main Service, such as `service/shop/cart`. Without one, the workload, `object` or `cluster`. */
   readonly subject: string;
   /** The workloads to change, such as `deployment/shop/cart`, the main one first. */

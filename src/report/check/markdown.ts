@@ -1,6 +1,6 @@
 /** A check as Markdown, for a comment on a pull request or a job summary. GitHub and GitLab both render it. */
+import { ruleOf } from "../../analysis/check/rules/list.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
-import { RULES } from "../../base/check/rules.js";
 import { counted } from "../../base/text-table.js";
 import { type FindingGroup, groupFindings, shortened, subjectsText } from "./groups.js";
 import { GAPS_TITLE, HARMLESS_TITLE, LOST_TITLE, uncheckedParts, uncheckedTexts } from "./unchecked.js";
@@ -88,7 +88,7 @@ function severityText(finding: ReviewedFinding): string {
 
 function briefText(group: FindingGroup, max: number, showsSeverity: boolean): string {
   const [{ severity, rule }] = group;
-  return `${showsSeverity ? `${severity.toUpperCase()}: ` : ""}${RULES[rule].summary} (${rule}): ${subjectsText(group, max)}`;
+  return `${showsSeverity ? `${severity.toUpperCase()}: ` : ""}${ruleOf({ rule }).summary} (${rule}): ${subjectsText(group, max)}`;
 }
 
 function withinLength(blocks: readonly string[], lengthMax: number): string[] {

@@ -1,8 +1,7 @@
 /** A check as SARIF 2.1.0, with the properties that GitHub code scanning requires. */
+import { RULE_NAMES, RULES, type RuleName } from "../../analysis/check/rules/list.js";
 import type { Location, Severity, Unchecked } from "../../base/check/result.js";
 import type { AcceptedFinding, CheckReview, LostSubject, ReviewedFinding } from "../../base/check/review.js";
-import { RULE_HELP } from "../../base/check/rule-help.js";
-import { RULES, type RuleName } from "../../base/check/rules.js";
 import { codeBlock } from "./markdown.js";
 import { LOST_TITLE, lostText, uncheckedParts } from "./unchecked.js";
 import { assumptionTexts, checkVerdict, factsOf } from "./words.js";
@@ -11,7 +10,6 @@ const SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schem
 
 const LEVELS: Readonly<Record<Severity, string>> = { critical: "error", warning: "warning", info: "note" };
 const BASELINE_STATES = { new: "new", worse: "updated", known: "unchanged" } as const;
-const RULE_NAMES = Object.keys(RULES) as RuleName[];
 const LIST_MAX = 10;
 
 const LOST_DESCRIPTION =
@@ -33,7 +31,7 @@ type PathOf = (file: string) => string;
 export function checkSarif(review: CheckReview, version: string, pathOf: PathOf): object {
   const { findings, accepted, services, warnings, baseline } = review;
   const { lost, gaps, harmless } = uncheckedParts(review);
-  const rules = [...RULE_NAMES.map(ruleOf), ...(baseline === undefined ? [] : [LOST_RULE])];
+  const rules = [...RULE_NAMES.map(descriptorOf), ...(baseline === undefined ? [] : [LOST_RULE])];
   const notices = (level: string, texts: readonly string[]) =>
     texts.map((text) => ({ level, message: message(text) }));
   return {
@@ -68,8 +66,8 @@ export function checkSarif(review: CheckReview, version: string, pathOf: PathOf)
   };
 }
 
-function ruleOf(id: RuleName): object {
-  const { description, remedy, example } = RULE_HELP[id];
+function descriptorOf(id: RuleName): object {
+  const { description, remedy, example } = RULES[id].help;
   const plain = (markdown: string): string => markdown.replaceAll("`", "");
   return {
     id,
@@ -92,7 +90,7 @@ function resultOf(finding: ReviewedFinding | AcceptedFinding, pathOf: PathOf): o
   const baseline = "baseline" in finding ? finding.baseline : undefined;
   return {
     ruleId: rule,
-    ruleIndex: RULE_NAMES.indexOf(rule),
+    ruleIndex: RULE_NAMES.indexOf(rule as RuleName),
     level: LEVELS[severity],
     message: message([`${title}.`, ...facts].join("\n")),
     ...placeOf(id, subject, finding, pathOf),

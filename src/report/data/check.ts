@@ -1,4 +1,6 @@
 /** The data of the report on a check. */
+
+import { ruleOf } from "../../analysis/check/rules/list.js";
 import {
   type Finding,
   SEVERITIES,
@@ -150,13 +152,6 @@ function lengthText({ figures }: Finding): string {
   return figures.untilRepair ? "until repair" : secondsText(figures.downSeconds);
 }
 
-/** The findings that are read from the manifests have no figures to show. */
-const DEFECT_TEXTS: Partial<Record<Finding["rule"], string>> = {
-  "unreachable-port": "port not declared",
-  "budget-without-pods": "not protected",
-  "budget-allows-all": "not protected",
-};
-
 function matrixOf({ findings, accepted, services, trials }: CheckReview): ServiceMatrix {
   const kinds = TRIAL_KINDS.filter((kind) => trials[kind] > 0);
   const checked = new Set(services);
@@ -177,7 +172,7 @@ function matrixOf({ findings, accepted, services, trials }: CheckReview): Servic
   for (const { service, finding, isOwn } of entries.sort((a, b) => rank(a) - rank(b))) {
     const cells = rowOf(service);
     for (const { trial, figures } of [finding, ...finding.otherTrials]) {
-      const harm = DEFECT_TEXTS[finding.rule] ?? harmText(figures);
+      const harm = ruleOf(finding).harmLabel ?? harmText(figures);
       const text = isOwn ? harm : `fails with ${nameText(finding.subject)}`;
       // Pods that never start are missing in every trial.
       for (const [column, kind] of kinds.entries())

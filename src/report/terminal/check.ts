@@ -1,7 +1,7 @@
 /** The text output of `seatrial check`. */
+import { ruleOf } from "../../analysis/check/rules/list.js";
 import type { Severity } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
-import { RULES } from "../../base/check/rules.js";
 import { type FindingGroup, groupFindings, shortened, subjectsText } from "../check/groups.js";
 import {
   GAPS_TITLE,
@@ -141,7 +141,7 @@ function severityLabel(severity: Severity) {
 function briefLines(groups: readonly FindingGroup[], hasBaseline: boolean, { width, max }: Layout): Line[] {
   const lines = groups.flatMap((group) => {
     const [{ severity, rule }] = group;
-    const text = `${RULES[rule].summary} (${rule}): ${subjectsText(group, max)}`;
+    const text = `${ruleOf({ rule }).summary} (${rule}): ${subjectsText(group, max)}`;
     return labelledLines(severityLabel(severity), { text }, width);
   });
   return hasBaseline && lines.length > 0

@@ -1,7 +1,6 @@
 /** The schema of seatrial.yaml, the optional settings of `seatrial check`. */
 import { z } from "zod";
 import { SEVERITIES } from "../../base/check/result.js";
-import { RULES, type RuleName } from "../../base/check/rules.js";
 import { oneOf, optional, withExactlyOneOf } from "../fields.js";
 import { duration, name } from "../scalars.js";
 import { scenarioSchema } from "./scenario.js";
@@ -34,28 +33,29 @@ const objective = z.strictObject({
   ),
 });
 
-const accepted = withExactlyOneOf(
-  z.strictObject({
-    rule: z
-      .enum(Object.keys(RULES) as RuleName[], {
-        error: "expected the name of a rule, such as single-replica",
-      })
-      .meta({ title: "rule", description: "The rule of the finding." }),
-    subject: optional(
-      z.string().min(1),
-      "The subject of the finding, such as `service/shop/cart` or `cluster`. `*` matches any characters.",
-    ),
-    workload: optional(
-      z.string().min(1),
-      "A workload of the finding, such as `deployment/shop/cart`. `*` matches any characters.",
-    ),
-    reason: z
-      .string({ error: REASON_EXPECTED })
-      .regex(/\S/, { error: REASON_EXPECTED })
-      .describe("Why the finding is accepted. The output shows it."),
-  }),
-  ["subject", "workload"],
-);
+const accepted = <Name extends string>(rules: readonly Name[]) =>
+  withExactlyOneOf(
+    z.strictObject({
+      rule: z
+        .enum(rules, {
+          error: "expected the name of a rule, such as single-replica",
+        })
+        .meta({ title: "rule", description: "The rule of the finding." }),
+      subject: optional(
+        z.string().min(1),
+        "The subject of the finding, such as `service/shop/cart` or `cluster`. `*` matches any characters.",
+      ),
+      workload: optional(
+        z.string().min(1),
+        "A workload of the finding, such as `deployment/shop/cart`. `*` matches any characters.",
+      ),
+      reason: z
+        .string({ error: REASON_EXPECTED })
+        .regex(/\S/, { error: REASON_EXPECTED })
+        .describe("Why the finding is accepted. The output shows it."),
+    }),
+    ["subject", "workload"],
+  );
 
 const { apiVersion, spec: scenarioSpec } = scenarioSchema.shape;
 const { kubernetesVersion, topology, controlPlane, applications } = scenarioSpec.shape;
@@ -72,27 +72,29 @@ export const CLUSTER_FIELDS = {
   ),
 };
 
-export const checkSchema = z
-  .strictObject({
-    apiVersion,
-    kind: z.literal("Check", { error: "expected Check" }).describe("The kind of file."),
-    metadata: optional(
-      z.strictObject({
-        name: name.describe("The name in the report. Default: the name of the checked folder."),
-      }),
-      "The metadata of the check.",
-    ),
-    spec: optional(
-      z.strictObject({
-        ...CLUSTER_FIELDS,
-        objectives: optional(z.array(objective), "Bounds on the time for which requests may fail.", []),
-        accepted: optional(
-          z.array(accepted),
-          "Findings that do not fail the check and get no fix. Each entry needs `subject` or `workload`.",
-          [],
-        ),
-      }),
-      "The cluster, the objectives and the accepted findings.",
-    ),
-  })
-  .describe("The settings of seatrial check.");
+/** The names of the rules are passed in, because the rules belong to a higher layer. */
+export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
+  z
+    .strictObject({
+      apiVersion,
+      kind: z.literal("Check", { error: "expected Check" }).describe("The kind of file."),
+      metadata: optional(
+        z.strictObject({
+          name: name.describe("The name in the report. Default: the name of the checked folder."),
+        }),
+        "The metadata of the check.",
+      ),
+      spec: optional(
+        z.strictObject({
+          ...CLUSTER_FIELDS,
+          objectives: optional(z.array(objective), "Bounds on the time for which requests may fail.", []),
+          accepted: optional(
+            z.array(accepted(rules)),
+            "Findings that do not fail the check and get no fix. Each entry needs `subject` or `workload`.",
+            [],
+          ),
+        }),
+        "The cluster, the objectives and the accepted findings.",
+      ),
+    })
+    .describe("The settings of seatrial check.");

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { readCheckConfig } from "../../../src/analysis/check/config.js";
 import {
   SETTING_EXAMPLES,
   SETTINGS_TEMPLATE,
@@ -6,7 +7,6 @@ import {
 } from "../../../src/app/web/page/check-settings.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { readCheckConfig } from "../../../src/scenario/check/config.js";
 
 const HEAD = "apiVersion: seatrial.dev/v1alpha1\nkind: Check\n";
 

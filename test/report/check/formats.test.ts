@@ -4,10 +4,11 @@ import formats from "ajv-formats";
 import { marked } from "marked";
 import { SaxesParser } from "saxes";
 import { describe, expect, it } from "vitest";
+import { NO_CONFIG } from "../../../src/analysis/check/config.js";
 import { reviewCheck } from "../../../src/analysis/check/review.js";
+import { RULES } from "../../../src/analysis/check/rules/list.js";
 import type { Finding } from "../../../src/base/check/result.js";
 import type { CheckReview } from "../../../src/base/check/review.js";
-import { RULE_HELP } from "../../../src/base/check/rule-help.js";
 import { checkJunit } from "../../../src/report/check/junit.js";
 import { checkMarkdown } from "../../../src/report/check/markdown.js";
 import { checkSarif } from "../../../src/report/check/sarif.js";
@@ -16,7 +17,6 @@ import { checkReport } from "../../../src/report/data/check.js";
 import { checkLines } from "../../../src/report/terminal/check.js";
 import { editedLines } from "../../../src/report/terminal/fixes.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
-import { NO_CONFIG } from "../../../src/scenario/check/config.js";
 import { FIX, figures, finding, result, uncheckedService } from "./results.js";
 
 const ODD_TEXT = '<img src=x> [a](b) *c* `d` | {0} & "e" \u0007 @team #12 https://example.com\n# f';
@@ -188,7 +188,7 @@ describe("SARIF", () => {
         id: ruleId,
         help: { text: expect.stringMatching(/\S/) },
       });
-    expect(Object.values(RULE_HELP).filter(({ description }) => description.length > 1_000)).toEqual([]);
+    expect(Object.values(RULES).filter(({ help }) => help.description.length > 1_000)).toEqual([]);
   });
 });
 

@@ -1,27 +1,13 @@
 /** Decides whether the outcome of a trial is a finding, how severe it is, and which rule explains it. */
-import type { Figures, Severity } from "../../../base/check/result.js";
+import type { Severity } from "../../../base/check/result.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { ROLES } from "../../../cluster/applications/rules/model.js";
 import { quantile } from "../../../engine/variates.js";
-import type { TimedTrial } from "../trials/plans.js";
+import { detectAll, detectFirst } from "../rules/list.js";
+import type { ClusterImpact, Impact } from "../rules/rule.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
-import type { TrialRun } from "../trials/simulator.js";
-import type { Diagnosis } from "../trials/types.js";
-import { droppedRequests, outageInChange, stuckChange, unlimitedRollout } from "./changes.js";
-import { fixedPod, outageInFailure } from "./outages.js";
-import { blockedReplacements } from "./replacements.js";
-import { volumeHeldElsewhere } from "./shared-volumes.js";
-
-/** What one trial did to one target. */
-export interface Observation {
-  readonly setup: TrialSetup;
-  readonly run: TrialRun;
-  readonly timed: TimedTrial;
-  readonly target: TrialTarget;
-  readonly figures: Figures;
-}
-
-export type Explanation = Omit<Diagnosis, "severity">;
+import type { Diagnosis, Symptom } from "../trials/types.js";
+import { isChange } from "./outages.js";
 
 /**
  * A shorter outage is the time that endpoints need to reach the proxies. It is often just over kube-proxy's
@@ -33,41 +19,34 @@ const PROPAGATION_US = 10 * SECOND;
 /** An application's own failover time is the one that it stays below in 999 of 1,000 failovers. */
 const FAILOVER_QUANTILE = 0.999;
 
-export function diagnose(observation: Observation): Diagnosis[] {
-  const { kind } = observation.timed.trial;
-  const isChange = kind === "drain" || kind === "rollout";
-  const severity = outageSeverity(observation, isChange);
-  const stuck = observation.figures.neverEnds ? rated("warning", stuckChange(observation)) : [];
-  if (severity !== undefined) {
-    const explanation =
-      volumeHeldElsewhere(observation) ??
-      fixedPod(observation) ??
-      (isChange ? outageInChange(observation) : outageInFailure(observation));
-    return [...stuck, ...rated(severity, explanation ? [explanation] : [])];
-  }
-  if (kind === "zoneOutage") return rated("info", blockedReplacements(observation));
-  if (kind !== "rollout") return stuck;
-  return [
-    ...stuck,
-    ...rated("warning", unlimitedRollout(observation)),
-    ...rated("info", droppedRequests(observation)),
-  ];
+export function diagnose(impact: Impact): Diagnosis[] {
+  const severity = outageSeverity(impact);
+  const others = detectAll(({ inTrial }) => inTrial?.(impact, severity !== undefined));
+  if (severity === undefined) return others;
+  const explanation = detectFirst(({ outage }) => outage?.(impact));
+  return explanation === undefined ? others : [...others, { ...explanation, severity }];
 }
 
-function rated(severity: Severity, explanations: readonly Explanation[]): Diagnosis[] {
-  return explanations.map((one) => ({ severity, ...one }));
+/** Only a run of the whole cluster shows these, and only while the failure lasts to the end of the run. */
+export function clusterSymptoms(impact: ClusterImpact): Symptom[] {
+  const { trial, untilUs, replay } = impact.timed;
+  const isLoss = trial.kind === "zoneOutage" || trial.kind === "nodeFailure";
+  if (impact.setup.job.scope === "sampled" || !isLoss || untilUs < impact.run.model.horizonUs) return [];
+  const found = detectFirst(({ inCluster }) => inCluster?.(impact));
+  return found === undefined ? [] : [{ trial, replay, involved: [], workloads: [], field: [], ...found }];
 }
 
 /**
  * An outage is critical if it is longer than failure detection plus the application's own failover. A shorter one is
  * a warning, unless it is that failover, which the application cannot avoid.
  */
-function outageSeverity({ setup, target, figures }: Observation, isChange: boolean): Severity | undefined {
+function outageSeverity(impact: Impact): Severity | undefined {
+  const { setup, target, figures } = impact;
   const downUs = figures.downSeconds * SECOND;
   const failoverUs = failoverTimeUs(setup, target);
   const detectionUs = detectionTimeUs(setup);
-  if (downUs > detectionUs + failoverUs || (isChange && figures.untilRepair)) return "critical";
-  if (failoverUs > 0 && (!isChange || downUs <= failoverUs)) return undefined;
+  if (downUs > detectionUs + failoverUs || (isChange(impact) && figures.untilRepair)) return "critical";
+  if (failoverUs > 0 && (!isChange(impact) || downUs <= failoverUs)) return undefined;
   return downUs >= OUTAGE_MIN_US ? "warning" : undefined;
 }
 

@@ -6,9 +6,8 @@ import { controllerOf } from "../../../kube/rules/snapshot/controllers.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { CheckedCluster } from "../cluster.js";
 import type { Grouping } from "../groups.js";
+import { detectAll, RULES } from "../rules/list.js";
 import type { Defect, Symptom } from "../trials/types.js";
-import { ineffectiveBudgets } from "./budgets.js";
-import { unreachablePorts } from "./ports.js";
 
 /** `simulated` are the symptoms of the trials. A budget that one of them already blames is not reported again. */
 export function inspectManifests(
@@ -20,7 +19,9 @@ export function inspectManifests(
   const clients = serviceClients(objects);
   const services = objects.filter((object) => object.kind === "Service");
   const clientsOf = ({ metadata }: KubernetesObject) => clients.get(`${metadata.namespace}/${metadata.name}`);
-  const blamed = new Set(simulated.flatMap(({ rule, object }) => (rule === "drain-outage" ? object : [])));
+  const blamed = new Set(
+    simulated.flatMap(({ rule, object }) => (RULES[rule].isStall ? [] : (object ?? []))),
+  );
   const derived = new Set(
     [...fields].flatMap(([object, field]) => (field.isDerived ? subjectOf(object) : [])),
   );
@@ -33,11 +34,10 @@ export function inspectManifests(
     .filter((one) => ["outside", "inCluster"].includes(clientsOf(one) ?? ""))
     .map(subjectOf);
   const withService = (defect: Defect): Defect => {
-    const service = used.find((name) => backends.get(name)?.includes(defect.workloads[0] ?? ""));
+    const service =
+      defect.service ?? used.find((name) => backends.get(name)?.includes(defect.workloads[0] ?? ""));
     return service === undefined ? defect : { ...defect, service };
   };
-  return [
-    ...services.flatMap((service) => unreachablePorts(service, clientsOf(service), index)),
-    ...ineffectiveBudgets(budgets, objects, index).map(withService),
-  ];
+  const inspection = { objects, index, services, clientsOf, budgets };
+  return detectAll(({ inManifests }) => inManifests?.(inspection)).map(withService);
 }

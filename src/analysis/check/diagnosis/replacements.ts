@@ -3,21 +3,19 @@ import { pendingReasonText } from "../../../base/metrics/pending-reasons.js";
 import type { PodRow } from "../../../base/metrics/replication.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
-import { subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { missingPods } from "../trials/measure.js";
+import type { Impact } from "../rules/rule.js";
 import { tolerationSeconds } from "../trials/plans.js";
 import { podsAt } from "../trials/setup.js";
-import type { Explanation, Observation } from "./diagnose.js";
-import { exclusiveClaims, podField, specOf } from "./workload-facts.js";
+import { exclusiveClaims } from "./workload-facts.js";
 
 const OWN_RULE = /topology spread constraints|anti-affinity rules|pod affinity rules/;
 /** Every Pending pod has these reasons while nodes are down or cordoned, so they explain nothing. */
 const NODE_GONE = /node\.kubernetes\.io\/(?:unreachable|not-ready)|untolerated taint\(s\)|were unschedulable/;
 
 /** Says what the Service waits for, in full sentences. */
-export function replacementText(observation: Observation, workload: string): string {
-  const { setup, timed, figures } = observation;
+export function replacementText(impact: Impact, workload: string): string {
+  const { setup, timed, figures } = impact;
   const { kind } = timed.trial;
   if (kind === "drain" || kind === "rollout") return "Nothing answers until a new pod is Ready.";
   const controller = workloadKindOfSubject(workload)?.controller;
@@ -30,7 +28,7 @@ export function replacementText(observation: Observation, workload: string): str
   }
   if (seconds === Number.POSITIVE_INFINITY)
     return "Its pods tolerate an unreachable node without tolerationSeconds, so they are never evicted.";
-  const [pending] = pendingPods(observation, workload);
+  const [pending] = pendingPods(impact, workload);
   if (figures.untilRepair && pending !== undefined)
     return `The new pod stays Pending: ${reasonText(pending)}.`;
   if (figures.untilRepair && hasVolume)
@@ -39,36 +37,8 @@ export function replacementText(observation: Observation, workload: string): str
   return `Kubernetes marks the node NotReady after ${durationText(nodeMonitorGracePeriodUs)}, and replaces its pods after another ${durationText(seconds * SECOND)} (tolerationSeconds).`;
 }
 
-/** Finds the workloads that keep serving in a zone outage, but whose own settings keep them short of pods. */
-export function blockedReplacements(observation: Observation): Explanation[] {
-  const { setup, run, timed, target } = observation;
-  return target.backends.flatMap((workload): Explanation[] => {
-    const controller = workloadKindOfSubject(workload)?.controller;
-    // The pods of a StatefulSet always wait for their node.
-    if (controller === undefined || controller === "StatefulSet" || missingPods(run, timed, workload) === 0)
-      return [];
-    const base = { rule: "replacement-blocked", workloads: [workload] } as const;
-    if (tolerationSeconds(setup, workload) === Number.POSITIVE_INFINITY) {
-      const why = `The pods of ${subjectText(workload)} tolerate an unreachable node without tolerationSeconds, so they are never evicted.`;
-      return [{ ...base, why, field: podField(workload, "tolerations") }];
-    }
-    const pod = pendingPods(observation, workload).find(isBlockedByOwnRules);
-    if (pod === undefined) return [];
-    const countsLostZone = specOf(setup, workload).topologySpreadConstraints.some(
-      ({ whenUnsatisfiable, nodeTaintsPolicy }) =>
-        whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
-    );
-    const isSpread = reasonText(pod).includes("topology spread");
-    const why =
-      isSpread && countsLostZone
-        ? `The spread constraint of ${subjectText(workload)} still counts the lost zone, because nodeTaintsPolicy is not Honor.`
-        : `The new pods of ${subjectText(workload)} stay Pending: ${reasonText(pod)}.`;
-    return [{ ...base, why, field: podField(workload, isSpread ? "topologySpreadConstraints" : "affinity") }];
-  });
-}
-
 /** The pods that had no node at the end of the trial. */
-export function pendingPods({ run, timed }: Pick<Observation, "run" | "timed">, workload: string): PodRow[] {
+export function pendingPods({ run, timed }: Pick<Impact, "run" | "timed">, workload: string): PodRow[] {
   const atUs = timed.untilUs - 1;
   return podsAt(run.pods.get(workload), atUs).filter(
     ({ scheduledUs }) => scheduledUs === null || scheduledUs > atUs,

@@ -8,9 +8,9 @@ import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
 import { compileRequiredNodeAffinity } from "../../../policies/framework/node-selector.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import { scaleTargetOf } from "../groups.js";
+import type { Impact } from "../rules/rule.js";
 import { isHit } from "../trials/measure.js";
 import { startedAt, type TrialSetup } from "../trials/setup.js";
-import type { Observation } from "./diagnose.js";
 
 export const REPLICAS: YamlPath = ["spec", "replicas"];
 
@@ -35,7 +35,7 @@ export function initialPods({ start }: TrialSetup, workload: string): PodRow[] {
 
 /** The pods that served when the trial began, and those among them that it took away. */
 export function podsOf(
-  { run, timed }: Observation,
+  { run, timed }: Impact,
   workloads: readonly string[],
 ): { all: PodRow[]; hit: PodRow[] } {
   const all = workloads.flatMap((workload) => startedAt(run.pods.get(workload), timed.fromUs));

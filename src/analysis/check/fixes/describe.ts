@@ -1,5 +1,5 @@
 /** Puts the results of the search into words and figures. */
-import type { Figures, Finding, Fix } from "../../../base/check/result.js";
+import { type Figures, type Finding, type Fix, NO_HARM } from "../../../base/check/result.js";
 import { percentText } from "../../../base/metrics/metric-text.js";
 import { counted } from "../../../base/text-table.js";
 import { secondsText } from "../../../base/units/duration-text.js";
@@ -7,11 +7,10 @@ import { listText, nameText } from "../../../base/words.js";
 import { workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.js";
 import { worsening } from "../baseline.js";
-import { NO_HARM } from "../diagnosis/cluster.js";
 import { worstOfEachKind } from "../findings.js";
+import { ruleOf } from "../rules/list.js";
 import type { Assessment } from "../types.js";
 import { patchText } from "./patches.js";
-import { treatmentOf } from "./remedies/table.js";
 import { editsOf } from "./rounds.js";
 import {
   type Change,
@@ -25,6 +24,7 @@ import {
 import type { SpareNodes } from "./spare-nodes.js";
 import type { Stage } from "./stages.js";
 import type { Manifests } from "./targets.js";
+import { treatmentOf } from "./treatments.js";
 
 export function describeFix(
   finding: Finding,
@@ -145,27 +145,24 @@ function effectOn(
   { findings, outcomes }: Assessment,
 ): Pick<Fix, "resolves" | "figures" | "result"> {
   const remaining = findings.find(({ id }) => id === finding.id);
-  if (finding.rule === "budget-allows-all" && remaining === undefined)
-    return { resolves: true, figures: NO_HARM, result: "drains evict one pod at a time, and still finish" };
   // Another Service of the same application can stay down for a cause of its own.
   const own =
     outcomes.get(finding.subject) ??
     worstOfEachKind(finding.workloads.flatMap((one) => outcomes.get(one) ?? []));
-  const outcome = own.find(({ trial }) => trial.kind === finding.trial.kind);
-  const unmeasured =
-    finding.rule === "pods-pending" || finding.rule === "insufficient-capacity"
-      ? "every pod gets a node"
-      : "the finding is gone";
+  // No trial showed a finding that was read from the manifests, so none measures its fix.
+  const outcome =
+    finding.scenario === undefined ? undefined : own.find(({ trial }) => trial.kind === finding.trial.kind);
+  const { resolvedText = "the finding is gone" } = ruleOf(finding);
   const figures = (remaining ?? outcome)?.figures;
   return {
     resolves: remaining === undefined,
     figures: figures ?? NO_HARM,
-    result: figures === undefined ? unmeasured : resultText(finding, figures),
+    result: figures === undefined ? resolvedText : resultText(finding, figures),
   };
 }
 
-function resultText({ figures: before, trial, rule }: Finding, figures: Figures): string {
-  const { downSeconds, degradedSeconds, lowestSuccessRate, untilRepair, missingPods } = figures;
+function resultText(finding: Finding, figures: Figures): string {
+  const { downSeconds, degradedSeconds, lowestSuccessRate, untilRepair } = figures;
   const lasting = (seconds: number): string =>
     untilRepair ? "until the repair" : `for ${secondsText(seconds)}`;
   const requests =
@@ -174,11 +171,9 @@ function resultText({ figures: before, trial, rule }: Finding, figures: Figures)
       : degradedSeconds > 0
         ? `up to ${percentText(1 - lowestSuccessRate)} of requests fail ${lasting(degradedSeconds)}`
         : "no requests fail";
-  if (before.neverEnds && !figures.neverEnds) return `the ${trial.kind} finishes, and ${requests}`;
-  if (rule === "replacement-blocked" && missingPods === 0) return `all pods are replaced, and ${requests}`;
-  return rule === "insufficient-capacity"
-    ? `${requests}, with ${counted(missingPods, "pod")} Pending`
-    : requests;
+  if (finding.figures.neverEnds && !figures.neverEnds)
+    return `the ${finding.trial.kind} finishes, and ${requests}`;
+  return ruleOf(finding).resultText?.(requests, figures) ?? requests;
 }
 
 function costOf(changes: readonly Change[], before: State, after: State): Fix["cost"] {

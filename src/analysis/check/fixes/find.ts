@@ -6,11 +6,11 @@ import type { Assess, Assessment, CheckInput } from "../types.js";
 import { describeFailure, describeFix, describeSpareNodes } from "./describe.js";
 import type { Edit } from "./edits.js";
 import { kustomizeFiles } from "./kustomize.js";
-import { needsUser, treatmentOf } from "./remedies/table.js";
 import { editsOf, evaluator } from "./rounds.js";
 import { noFailure } from "./search.js";
 import { findSpareNodes } from "./spare-nodes.js";
 import { type Stage, searchInStages } from "./stages.js";
+import { needsUser, treatmentOf } from "./treatments.js";
 
 export interface FixOptions {
   /** The results folder, for the commands in the README of the patches. */

@@ -7,9 +7,9 @@ import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { ApplicationsInput } from "../../../scenario/schema/applications.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
 import { applyEdits, changesPods, type Edit } from "./edits.js";
-import { needsUser, workloadsThatNodesMayHelp } from "./remedies/table.js";
 import type { Change, FixResult, Search, State } from "./search.js";
 import { Manifests } from "./targets.js";
+import { needsUser, workloadsThatNodesMayHelp } from "./treatments.js";
 
 /** The input with some changes applied, and all its findings. */
 export interface Evaluation extends State {

@@ -6,11 +6,13 @@
  */
 import { type Finding, SEVERITIES } from "../../../base/check/result.js";
 import { worsening } from "../baseline.js";
+import { ruleOf } from "../rules/list.js";
 import { changesPods } from "./edits.js";
+import type { Candidate } from "./remedies/candidates.js";
 import type { ClusterTraits, RemedyStep } from "./remedies/remedy.js";
-import { type Candidate, treatmentOf } from "./remedies/table.js";
 import { questionAboutRestart } from "./replication.js";
 import type { Manifests } from "./targets.js";
+import { treatmentOf } from "./treatments.js";
 
 /**
  * How often a change may be extended to remove a finding that it brings itself. A second replica can need a stricter
@@ -137,9 +139,10 @@ export function regressions(before: readonly Finding[], after: readonly Finding[
     // A trial is blamed on one cause only. Its harm moves to this finding if a fix removes another cause.
     const related = before.filter(({ workloads }) => workloads.some((one) => old.workloads.includes(one)));
     const otherTrials = [old, ...related].flatMap((one) => [one, ...one.otherTrials]);
-    // The only pod with an exclusive volume must stop before its successor starts. That short outage is the price of
-    // a rollout that finishes at all, and the remedy asks the owner about it.
-    const wasStuck = related.some(({ rule }) => rule === "rollout-stuck") && finding.rule === "single-volume";
+    // The remedy for a stuck rollout asks the owner about the outage that it then needs.
+    const wasStuck =
+      ruleOf(finding).needsOutageToRollOut &&
+      related.some((one) => ruleOf(one).isStall && one.trial.kind === "rollout");
     const compared = finding.otherTrials.filter(
       ({ trial, figures }) => !(wasStuck && trial.kind === "rollout" && !figures.untilRepair),
     );
@@ -187,9 +190,8 @@ function* fixOne(
   });
   // A change that removes the finding is the better answer, even if its owner must confirm it.
   if (resolved === undefined && failure.hasUnsafeLeft) return undefined;
-  const { mitigation } = treatmentOf(finding);
-  // Next to a fix, the mitigation is only worth its simulation if the fix costs resources.
-  const isWanted = mitigation !== undefined && (resolved === undefined || finding.rule === "single-replica");
+  const { mitigation, offersAlternative } = treatmentOf(finding);
+  const isWanted = mitigation !== undefined && (resolved === undefined || offersAlternative);
   const [changes] = isWanted ? changesFor([mitigation], before, finding, options, noFailure()) : [];
   if (changes === undefined) return resolved && { before, after: resolved };
   if (resolved === undefined && isPostponed(changes, options, failure)) return undefined;

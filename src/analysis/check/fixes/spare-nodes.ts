@@ -1,8 +1,8 @@
 /** Finds how many more nodes remove a finding that no change to the manifests removes. */
 import type { Finding } from "../../../base/check/result.js";
-import { treatmentOf, workloadsThatNodesMayHelp } from "./remedies/table.js";
 import { type Evaluate, type Evaluation, usesExcerpts } from "./rounds.js";
 import { regressions } from "./search.js";
+import { treatmentOf, workloadsThatNodesMayHelp } from "./treatments.js";
 
 export interface SpareNodes {
   readonly perZone: number;

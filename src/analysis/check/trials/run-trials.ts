@@ -1,7 +1,6 @@
 /** Runs the trials of one group of workloads, in a worker. docs/concepts/check.md explains the method. */
 import { groupedBy } from "../../../base/units/lists.js";
-import { pendingAtStart, rejectedAtStart } from "../diagnosis/cluster.js";
-import { unattachedAtStart, unattachedIfSeparated } from "../diagnosis/shared-volumes.js";
+import { detectAll, RULES } from "../rules/list.js";
 import {
   bestPlacement,
   concentratedPlacements,
@@ -32,8 +31,7 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
   ]);
   const evidence =
     job.scope === "sampled" ? withOtherPlacements(setup, simulator, trials, best, onBest) : onBest;
-  const atStart =
-    part === 0 ? [...pendingAtStart(setup), ...rejectedAtStart(setup), ...unattachedAtStart(setup)] : [];
+  const atStart = part === 0 ? detectAll((detect) => detect.atStart?.(setup)) : [];
   const targets = part === 0 && coversServices(job) ? setup.targets : [];
   const workloads = new Set(targets.flatMap(({ backends }) => backends));
   return {
@@ -85,24 +83,22 @@ function withOtherPlacements(
   });
   const others = onBest.symptoms.filter((symptom) => !dependsOnPlacement(symptom));
   return {
-    symptoms: [...withSeparatedVolumes(setup, simulator, others), ...rated],
+    symptoms: [...withUnluckyStarts(setup, simulator, others), ...rated],
     observations: [...onBest.observations, ...rated],
   };
 }
 
 /**
- * Pods that started with a common volume lose it only if the scheduler separates them. If it can do so at their
- * start, the trials that separate them later add nothing.
+ * Adds the weaknesses that the pods have from the start on some placements. If they start well on the best one, the
+ * trials that bring the same weakness about later add nothing.
  */
-function withSeparatedVolumes(
-  setup: TrialSetup,
-  simulator: Simulator,
-  symptoms: readonly Symptom[],
-): Symptom[] {
-  const atStart = unattachedIfSeparated(setup, simulator);
-  const known = new Set(unattachedAtStart(setup).length > 0 ? [] : atStart.map(findingId));
-  return [...symptoms.filter((symptom) => !known.has(findingId(symptom))), ...atStart].map((symptom) =>
-    symptom.rule === "shared-volume" ? asAvoidable(symptom) : symptom,
+function withUnluckyStarts(setup: TrialSetup, simulator: Simulator, symptoms: readonly Symptom[]): Symptom[] {
+  const unlucky = detectAll(({ atUnluckyStart }) => atUnluckyStart?.(setup, simulator));
+  const known = new Set(
+    unlucky.filter(({ rule }) => !RULES[rule].detect.atStart?.(setup).length).map(findingId),
+  );
+  return [...symptoms.filter((symptom) => !known.has(findingId(symptom))), ...unlucky].map((symptom) =>
+    RULES[symptom.rule].detect.atUnluckyStart ? asAvoidable(symptom) : symptom,
   );
 }
 
@@ -126,7 +122,7 @@ function asAvoidable(symptom: Symptom): Symptom {
 }
 
 function dependsOnPlacement({ rule }: Symptom): boolean {
-  return rule === "replicas-not-spread" || rule === "quorum-not-spread" || rule === "operator-unavailable";
+  return RULES[rule].dependsOnPlacement === true;
 }
 
 function merged(all: readonly Evidence[]): Evidence {

@@ -1,8 +1,8 @@
 /** Runs each kind of trial on one placement, and has the outcomes diagnosed. */
 import type { Trial } from "../../../base/check/result.js";
 import { groupedBy } from "../../../base/units/lists.js";
-import { clusterSymptoms } from "../diagnosis/cluster.js";
-import { diagnose } from "../diagnosis/diagnose.js";
+import { clusterSymptoms, diagnose } from "../diagnosis/diagnose.js";
+import { RULES } from "../rules/list.js";
 import { measure } from "./measure.js";
 import type { Placement } from "./placement.js";
 import { inTurn, type PlannedTrial, rollingUpgrade, rollsOut, type TimedTrial } from "./plans.js";
@@ -99,7 +99,7 @@ export class Trials {
     const alone = new Collected();
     this.#runAll(placement, rest, alone);
     // These drains do not give their node back, so only a drain that never ends says something about an upgrade.
-    found.symptoms.push(...alone.symptoms.filter(({ rule }) => rule === "drain-blocked"));
+    found.symptoms.push(...alone.symptoms.filter(({ rule }) => RULES[rule].isStall));
     return found;
   }
 
@@ -143,7 +143,7 @@ export class Trials {
     const setup = this.#setup;
     const { trial, replay } = timed;
     const outcomes = timed.targets.map((target) => ({ target, figures: measure(run, timed, target) }));
-    found.symptoms.push(...clusterSymptoms(setup, run, timed, outcomes));
+    found.symptoms.push(...clusterSymptoms({ setup, run, timed, outcomes }));
     const isCovered = coversServices(setup.job);
     for (const { target, figures } of outcomes) {
       const { service, involved } = target;

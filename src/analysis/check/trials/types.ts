@@ -3,6 +3,7 @@ import type { Finding, TrialOutcome } from "../../../base/check/result.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import type { Fields } from "../../../scenario/init/part.js";
+import type { RuleName } from "../rules/list.js";
 
 /**
  * - `sampled`: a group of workloads by itself, on the placements that the scheduler can produce.
@@ -44,7 +45,8 @@ export interface Observation extends TrialOutcome {
 }
 
 /** A root cause, as far as one trial shows it. */
-export interface Diagnosis extends Pick<Finding, "rule" | "severity" | "workloads" | "why" | "object"> {
+export interface Diagnosis extends Pick<Finding, "severity" | "workloads" | "why" | "object"> {
+  readonly rule: RuleName;
   /** The field to look at, in `object` if that is set and otherwise in the first workload. */
   readonly field: YamlPath;
   /** Set if the cause lies in the nodes or the quota that the workload shares with others. */

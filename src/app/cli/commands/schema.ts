@@ -1,11 +1,7 @@
 /** `seatrial schema`: the file formats as JSON Schemas. */
 import { Argument, type Command } from "commander";
-import {
-  checkJsonSchema,
-  etcdStudyJsonSchema,
-  scenarioJsonSchema,
-  studyJsonSchema,
-} from "../../../scenario/json-schema.js";
+import { checkJsonSchema } from "../../../analysis/check/config.js";
+import { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "../../../scenario/json-schema.js";
 import { EXIT } from "../exit.js";
 import type { Run } from "../program.js";
 

@@ -1,10 +1,10 @@
 /** Tests the search against a scripted assessment, whose rules are simple enough to know the right answer. */
 import { describe, expect, it } from "vitest";
 import { type FixOptions, findFixes } from "../../../../src/analysis/check/fixes/find.js";
-import { treatmentOf } from "../../../../src/analysis/check/fixes/remedies/table.js";
+import { treatmentOf } from "../../../../src/analysis/check/fixes/treatments.js";
+import type { RuleName } from "../../../../src/analysis/check/rules/list.js";
 import type { Assess } from "../../../../src/analysis/check/types.js";
 import type { Finding } from "../../../../src/base/check/result.js";
-import type { RuleName } from "../../../../src/base/check/rules.js";
 import type { Deployment } from "../../../../src/kube/api/workloads.js";
 import { readManifests } from "../../../../src/kube/read/manifests.js";
 import { Problems } from "../../../../src/kube/read/problems.js";

@@ -1,18 +1,26 @@
 /** Reads seatrial.yaml, the optional settings of `seatrial check`. */
 import type { Location, Severity } from "../../base/check/result.js";
 import type { Acceptance } from "../../base/check/review.js";
-import type { RuleName } from "../../base/check/rules.js";
 import type { Micros } from "../../base/units/time.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { CHECK_LIMITS } from "../../kube/read/size-limits.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { checkScenario } from "../checks.js";
-import { durationUs } from "../scalars.js";
-import { readOnlyDocument } from "../scenario.js";
-import { CHECK_OBJECTIVE_DEFAULTS, checkSchema } from "../schema/check.js";
-import type { ScenarioSpec } from "../schema/scenario.js";
-import { checkShape } from "../shape.js";
+import { checkScenario } from "../../scenario/checks.js";
+import { jsonSchemaOf } from "../../scenario/json-schema.js";
+import { durationUs } from "../../scenario/scalars.js";
+import { readOnlyDocument } from "../../scenario/scenario.js";
+import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor } from "../../scenario/schema/check.js";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import { checkShape } from "../../scenario/shape.js";
+import { RULE_NAMES, type RuleName } from "./rules/list.js";
+
+export const checkSchema = checkSchemaFor(RULE_NAMES);
+
+/** Returns the JSON Schema of seatrial.yaml. */
+export function checkJsonSchema(): Readonly<Record<string, unknown>> {
+  return jsonSchemaOf(checkSchema, "check", "Seatrial check");
+}
 
 export interface CheckConfig {
   readonly name?: string;

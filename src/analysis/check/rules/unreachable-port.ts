@@ -1,27 +1,46 @@
 /** Reports Service ports that lead to no container. The simulation has no ports, so no trial would show them. */
-
+import { NO_HARM } from "../../../base/check/result.js";
 import { listText, subjectText } from "../../../base/words.js";
 import type { Service, ServicePort } from "../../../kube/api/services.js";
-import { ownersOf, type PodIndex, type PodSource } from "../../../kube/rules/pod-index.js";
-import type { ServiceClients } from "../../../kube/rules/service-clients.js";
+import { ownersOf, type PodSource } from "../../../kube/rules/pod-index.js";
 import { runningContainers } from "../../../kube/rules/target-ports.js";
 import { getsSidecar, isNamed, missedPorts } from "../../../kube/rules/unreachable-ports.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { Defect } from "../trials/types.js";
-import { NO_HARM } from "./cluster.js";
+import type { Detected, Inspection, Rule } from "./rule.js";
 
-export function unreachablePorts(
-  service: Service,
-  clients: ServiceClients | undefined,
-  index: PodIndex,
-): Defect[] {
-  const found = missedPorts(service, clients, index);
+export const unreachablePort: Rule = {
+  summary: "A Service port that leads to no container",
+  help: {
+    description:
+      "The `targetPort` of a Service, which defaults to its `port`, matches no port of the selected pods. A name that no container declares gets no endpoints. That is critical if it concerns every port that clients use, and otherwise a warning. A number works even if it is not declared, so it is only reported if the pods declare other ports and no probe uses it. It is a warning if no port of the Service matches and every container declares ports, and otherwise info. A port for metrics is always info.",
+    remedy:
+      "Set `targetPort` to the port on which the container listens. If the container does listen on that port, declare it in the container's `ports`.",
+    example: `containers:
+  - name: example
+    ports:
+      - { name: http, containerPort: 8080 }`,
+  },
+  detect: { inManifests: (input) => input.services.flatMap((service) => unreachablePorts(service, input)) },
+  title: ({ name, severity }) =>
+    severity === "critical"
+      ? `${name} forwards no request to a container`
+      : `${name} forwards to a port that no container declares`,
+  treatment: {
+    candidates: [],
+    advice:
+      "Set targetPort to the port on which the container listens, or declare that port in the container.",
+  },
+  harmLabel: "port not declared",
+};
+
+function unreachablePorts(service: Service, { clientsOf, index }: Inspection): Detected<Defect>[] {
+  const found = missedPorts(service, clientsOf(service), index);
   if (found === undefined) return [];
   const { missed, main, severity, pods } = found;
   const [name, workloads] = [subjectOf(service), ownersOf(pods).map(subjectOf)];
   return [
     {
-      rule: "unreachable-port",
       severity,
       trial: { kind: "start", target: "" },
       figures: severity === "critical" ? { ...NO_HARM, lowestSuccessRate: 0, untilRepair: true } : NO_HARM,

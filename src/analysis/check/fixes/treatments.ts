@@ -1,0 +1,21 @@
+/** Looks up the remedies for a finding. */
+import type { Finding } from "../../../base/check/result.js";
+import { ruleOf } from "../rules/list.js";
+import type { Treatment } from "../rules/rule.js";
+
+export function treatmentOf(finding: Pick<Finding, "rule" | "object">): Treatment {
+  const { treatment, treatmentOverQuota = treatment } = ruleOf(finding);
+  return finding.object?.startsWith("resourcequota/") === true ? treatmentOverQuota : treatment;
+}
+
+/**
+ * Whether only the user can say what a manifest was meant to be. No remedy removes or causes such a finding, so the
+ * search for fixes leaves it out.
+ */
+export function needsUser(finding: Finding): boolean {
+  return finding.scenario === undefined && treatmentOf(finding).candidates.length === 0;
+}
+
+export function workloadsThatNodesMayHelp(findings: readonly Finding[]): string[] {
+  return findings.flatMap((finding) => (treatmentOf(finding).spareNodesMax ? finding.workloads : []));
+}

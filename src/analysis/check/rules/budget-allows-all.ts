@@ -1,0 +1,72 @@
+/**
+ * The simulated upgrade drains one node at a time, so it shows the lack of a limit only if pods start slowly. Real
+ * upgrades and autoscalers also drain several nodes at once.
+ */
+import { counted } from "../../../base/text-table.js";
+import { listText, subjectText } from "../../../base/words.js";
+import type { PodDisruptionBudget } from "../../../kube/api/disruptions.js";
+import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
+import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { ownersOf, type PodSource } from "../../../kube/rules/pod-index.js";
+import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { budgetDefect, budgetText, limitField, podsOfBudget } from "../diagnosis/budgets.js";
+import { oneAtATime } from "../fixes/remedies/disruptions.js";
+import { minimumReplicas } from "../groups.js";
+import type { Defect } from "../trials/types.js";
+import type { Detected, Inspection, Rated, Rule } from "./rule.js";
+
+export const budgetAllowsAll: Rule = {
+  summary: "A PodDisruptionBudget that allows the eviction of all replicas",
+  help: {
+    description:
+      "A PodDisruptionBudget with `minAvailable: 0`, or with a `maxUnavailable` that covers all replicas, never delays an eviction. An upgrade or an autoscaler that drains several nodes at once can then take the Service down. A percentage is rounded up, and an autoscaled workload counts with its `minReplicas`. The budget of a single replica is not reported, because a stricter one would block every drain.",
+    remedy: "Allow one disruption at a time.",
+    example: "spec:\n  maxUnavailable: 1",
+  },
+  detect: { inManifests: budgetsWithoutLimit },
+  title: ({ object }) => `PodDisruptionBudget ${object} lets drains evict all its pods at once`,
+  treatment: {
+    candidates: [[oneAtATime]],
+    advice: "Set maxUnavailable to 1.",
+  },
+  harmLabel: "not protected",
+  resolvedText: "drains evict one pod at a time, and still finish",
+};
+
+function budgetsWithoutLimit({ budgets, objects, index }: Inspection): Detected<Defect>[] {
+  const minimums = minimumReplicas(objects);
+  const replicasOf = (owner: KubernetesObject): number =>
+    isScalable(owner) && owner.replicas > 0 ? (minimums.get(subjectOf(owner)) ?? owner.replicas) : 0;
+  return budgets.flatMap((budget) => {
+    const weakness = withoutLimit(budget, podsOfBudget(budget, index), replicasOf);
+    return weakness === undefined ? [] : budgetDefect(budget, weakness);
+  });
+}
+
+function withoutLimit(
+  budget: PodDisruptionBudget,
+  selected: readonly PodSource[],
+  replicasOf: (owner: KubernetesObject) => number,
+): Rated | undefined {
+  const owners = ownersOf(selected);
+  if (!owners.every(isScalable)) return undefined;
+  const replicas = owners.reduce((sum, owner) => sum + replicasOf(owner), 0);
+  // A budget must let a single replica go, or it blocks every drain.
+  if (replicas < 2 || !allowsAll(budget, replicas)) return undefined;
+  const workloads = owners.map(subjectOf);
+  const { maxUnavailable } = budget;
+  const isRounded =
+    maxUnavailable !== undefined && "percent" in maxUnavailable && maxUnavailable.percent < 100;
+  return {
+    severity: "warning",
+    workloads,
+    why: `${budgetText(budget)} requires no Ready pod among the ${counted(replicas, "replica")} of ${listText(workloads.map(subjectText))}${isRounded ? ", because a percentage is rounded up" : ""}. Drains of several nodes can evict them all before a replacement is Ready.`,
+    field: limitField(budget),
+  };
+}
+
+/** A budget with neither limit allows no disruption at all, which the drains find. */
+function allowsAll({ minAvailable, maxUnavailable }: PodDisruptionBudget, replicas: number): boolean {
+  if (maxUnavailable !== undefined) return resolveIntOrPercent(maxUnavailable, replicas, "up") >= replicas;
+  return minAvailable !== undefined && resolveIntOrPercent(minAvailable, replicas, "up") === 0;
+}

@@ -1,0 +1,49 @@
+import { subjectText } from "../../../base/words.js";
+import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
+import { subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { budgetsOf, budgetText, limitField } from "../diagnosis/budgets.js";
+import { causeText } from "../diagnosis/outages.js";
+import { oneAtATime } from "../fixes/remedies/disruptions.js";
+import { preferSpread } from "../fixes/remedies/placement.js";
+import { readinessProbe } from "../fixes/remedies/pods.js";
+import { oddMembers, secondReplica } from "../fixes/remedies/replicas.js";
+import { outageTitle } from "../titles.js";
+import { ONE_DISRUPTION } from "./examples.js";
+import type { Explanation, Impact, Rule } from "./rule.js";
+
+export const drainOutage: Rule = {
+  summary: "A node drain that takes a Service down",
+  help: {
+    description:
+      "A drain evicts all pods of a node at once, and does not wait for their replacements unless a PodDisruptionBudget makes it wait. If the Service has no other Ready pod, or loses its quorum, a routine node upgrade takes it down.",
+    remedy: "Run at least two replicas, and add a PodDisruptionBudget that allows one disruption at a time.",
+    example: ONE_DISRUPTION,
+  },
+  detect: { outage: unprotectedPods },
+  title: outageTitle,
+  treatment: {
+    candidates: [
+      [secondReplica, preferSpread, oneAtATime],
+      [oneAtATime],
+      [readinessProbe, oneAtATime],
+      [oddMembers],
+    ],
+    advice: "Run at least two replicas, with a PodDisruptionBudget that allows one eviction at a time.",
+  },
+};
+
+function unprotectedPods(impact: Impact): Explanation | undefined {
+  const { setup, timed, target } = impact;
+  if (timed.trial.kind !== "drain") return undefined;
+  const workloads = target.backends;
+  const [workload = ""] = workloads;
+  const [budget] = budgetsOf(setup, workload);
+  if (budget !== undefined) {
+    const why = `${budgetText(budget)} does not keep enough pods Ready. ${causeText(impact)}`;
+    return { workloads, why, object: subjectOf(budget), field: limitField(budget) };
+  }
+  const object = setup.workloads.get(workload);
+  if (object !== undefined && isManagedByOperator(object) && setup.job.scope !== "snapshot") return undefined;
+  const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.`;
+  return { workloads, why, field: [] };
+}

@@ -1,0 +1,49 @@
+import { subjectText } from "../../../base/words.js";
+import { subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { causesOfDrops } from "../diagnosis/changes.js";
+import { podField, specOf } from "../diagnosis/workload-facts.js";
+import { PRE_STOP } from "../fixes/remedies/candidates.js";
+import { outageTitle } from "../titles.js";
+import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
+
+export const missingPrestop: Rule = {
+  summary: "Terminating pods that exit while they still get requests",
+  help: {
+    description:
+      "When a pod is deleted, the kubelet sends SIGTERM while kube-proxy and load balancers are still removing the pod from their endpoints. If the application exits at once, the requests that arrive in between fail. This happens in every rollout and drain.",
+    remedy:
+      "Delay SIGTERM with a `preStop` hook. If the application keeps serving after SIGTERM, say so in `spec.workload.timings` of seatrial.yaml.",
+    example: `containers:
+  - name: example
+    lifecycle:
+      preStop:
+        sleep: { seconds: 5 }`,
+  },
+  detect: { inTrial: (impact, isOutage) => (isOutage ? [] : rated("info", earlyExit(impact))) },
+  title: outageTitle,
+  treatment: {
+    candidates: PRE_STOP,
+    advice:
+      "Keep serving for a few seconds after the pod is deleted, with a preStop hook or in the application.",
+  },
+};
+
+function earlyExit(impact: Impact): Explanation | undefined {
+  const kinds = causesOfDrops(impact);
+  if (!kinds.has("exitedEarly") && !kinds.has("lateDeregistration")) return undefined;
+  const { setup, timed, target } = impact;
+  const workload = timed.trial.target;
+  const name = subjectText(workload);
+  const hasHook = specOf(setup, workload).containers.some(({ preStop }) => preStop !== undefined);
+  const hook = hasHook ? `The preStop hook of ${name} is too short` : `${name} has no preStop hook`;
+  const isHeadless = setup.objects
+    .get("Service")
+    ?.some((one) => one.kind === "Service" && one.headless && subjectOf(one) === target.service);
+  const sender = kinds.has("lateDeregistration")
+    ? "the load balancer has"
+    : isHeadless
+      ? "clients with cached DNS answers have"
+      : "the proxies have";
+  const why = `${hook}. A pod that exits on SIGTERM is gone before ${sender} stopped sending to it.`;
+  return { workloads: [workload], why, field: podField(workload, "containers", 0) };
+}

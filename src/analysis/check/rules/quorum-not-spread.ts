@@ -1,0 +1,33 @@
+import { lostQuorum, runThere, spreadOf } from "../diagnosis/outages.js";
+import { SPREAD } from "../fixes/remedies/candidates.js";
+import { requireSpread, spreadAllMembers, unpin } from "../fixes/remedies/placement.js";
+import { oddMembers } from "../fixes/remedies/replicas.js";
+import { outageTitle } from "../titles.js";
+import { ZONE_SPREAD } from "./examples.js";
+import type { Explanation, Impact, Rule } from "./rule.js";
+
+export const quorumNotSpread: Rule = {
+  summary: "Members whose quorum the scheduler can put in one zone or on one node",
+  help: {
+    description:
+      "The application has enough members, but the scheduler may put so many of them in one zone or on one node that the others are no majority. The failure of that zone or node then stops the application, although some members still run. The finding is critical if they are placed like that in a snapshot or on every placement, and otherwise a warning.",
+    remedy:
+      "Require the members to spread over zones. A member whose zonal volume already exists stays in that zone, so move existing members one at a time, each with a new volume.",
+    example: `spec:\n${ZONE_SPREAD}`,
+  },
+  detect: { outage: membersTogether },
+  title: outageTitle,
+  treatment: {
+    candidates: [[spreadAllMembers], ...SPREAD, [unpin, requireSpread], [oddMembers, requireSpread]],
+    advice: "Spread the members over at least three zones, so that no zone has half of them.",
+  },
+  dependsOnPlacement: true,
+};
+
+function membersTogether(impact: Impact): Explanation | undefined {
+  const lost = lostQuorum(impact);
+  if (lost === undefined) return undefined;
+  const { main, workloads, needs, lostCount } = lost;
+  const { text, field } = spreadOf(impact, main);
+  return { workloads, why: `${needs}, and ${lostCount} of them ${runThere(impact)}, ${text}.`, field };
+}

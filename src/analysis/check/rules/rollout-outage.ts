@@ -1,0 +1,72 @@
+import { counted } from "../../../base/text-table.js";
+import { subjectText } from "../../../base/words.js";
+import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
+import { limitText } from "../diagnosis/budgets.js";
+import { causesOfDrops, rolledOutDeployment, STRATEGY } from "../diagnosis/changes.js";
+import { causeText } from "../diagnosis/outages.js";
+import { initialPods } from "../diagnosis/workload-facts.js";
+import { MORE_REPLICAS } from "../fixes/remedies/candidates.js";
+import { replaceOne, surgeFirst } from "../fixes/remedies/disruptions.js";
+import { readinessProbe } from "../fixes/remedies/pods.js";
+import { outageTitle } from "../titles.js";
+import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
+
+export const rolloutOutage: Rule = {
+  summary: "A rollout that takes a Service down",
+  help: {
+    description:
+      "The rollout stops all old pods before a new one is Ready, so every release takes the Service down. This happens with the strategy `Recreate`, with a `maxUnavailable` that covers all replicas, and with a StatefulSet of one replica.",
+    remedy:
+      "Use a rolling update that keeps pods available. If two versions must never run at the same time, accept the finding.",
+    example: `spec:
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }`,
+  },
+  detect: {
+    outage: outageInRollout,
+    inTrial: (impact, isOutage) => (isOutage ? [] : rated("warning", unlimitedRollout(impact))),
+  },
+  title: (parts) =>
+    parts.figures.downSeconds < 1 ? `${parts.name} has no Ready pod ${parts.when}` : outageTitle(parts),
+  treatment: {
+    candidates: [
+      [surgeFirst],
+      [replaceOne],
+      [surgeFirst, readinessProbe],
+      [readinessProbe],
+      ...MORE_REPLICAS,
+    ],
+    advice: "Keep an old pod until a new one is Ready.",
+  },
+};
+
+function outageInRollout(impact: Impact): Explanation | undefined {
+  const { kind, target: workload } = impact.timed.trial;
+  if (kind !== "rollout") return undefined;
+  const workloads = [workload];
+  const deployment = rolledOutDeployment(impact);
+  if (deployment?.strategy.type === "Recreate") {
+    const why = `${subjectText(workload)} has the strategy Recreate, which stops all old pods before it starts new ones.`;
+    return { workloads, why, field: STRATEGY };
+  }
+  const unlimited = unlimitedRollout(impact);
+  if (unlimited !== undefined || causesOfDrops(impact).has("noReadinessProbe")) return unlimited;
+  return { workloads, why: causeText(impact), field: deployment ? STRATEGY : ["spec", "updateStrategy"] };
+}
+
+/**
+ * Finds a rollout that may terminate all pods at once. Even if they outlast the simulated start of the new ones, a
+ * slower start is an outage, and so is any proxy that uses only Ready pods.
+ */
+function unlimitedRollout(impact: Impact): Explanation | undefined {
+  const { setup, timed, target } = impact;
+  const workload = timed.trial.target;
+  const strategy = rolledOutDeployment(impact)?.strategy;
+  if (strategy?.type !== "RollingUpdate" || target.service === undefined || target.backends.length > 1)
+    return undefined;
+  const replicas = initialPods(setup, workload).length;
+  if (resolveIntOrPercent(strategy.maxUnavailable, replicas, "down") < replicas) return undefined;
+  const why = `${subjectText(workload)} has maxUnavailable: ${limitText(strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout terminates all its pods before a new one is Ready.`;
+  return { workloads: [workload], why, field: [...STRATEGY, "rollingUpdate", "maxUnavailable"] };
+}

@@ -1,0 +1,39 @@
+import { subjectText } from "../../../base/words.js";
+import { newPodProblem, STRATEGY } from "../diagnosis/changes.js";
+import { UNBLOCK } from "../fixes/remedies/candidates.js";
+import { replaceOne, replaceOneWithoutSurge, stopFirst } from "../fixes/remedies/disruptions.js";
+import type { Impact, Rated, Rule } from "./rule.js";
+
+export const rolloutStuck: Rule = {
+  summary: "A rollout that never finishes",
+  help: {
+    description:
+      "The rollout must start a new pod before it may stop an old one, but the new pod cannot start while the old ones run. The usual reasons are a required anti-affinity, a host port, a volume that attaches to one node, a ResourceQuota, or full nodes. The old version keeps serving, and the new one never arrives.",
+    remedy: "Let the rollout stop an old pod first, or provide the node or quota that one more pod needs.",
+    example: `spec:
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }`,
+  },
+  detect: { inTrial: stuckRollout },
+  title: ({ name }) => `a rollout of ${name} never finishes`,
+  treatment: {
+    candidates: [[stopFirst], [replaceOne], [replaceOneWithoutSurge], ...UNBLOCK],
+    spareNodesMax: 1,
+    advice:
+      "Leave a node and quota for one more pod, or let the rollout stop an old pod first (maxUnavailable 1).",
+  },
+  treatmentOverQuota: {
+    candidates: [[stopFirst], [replaceOne], [replaceOneWithoutSurge]],
+    advice: "Raise the ResourceQuota until it admits all replicas and one more pod.",
+  },
+  isStall: true,
+};
+
+function stuckRollout(impact: Impact): Rated[] {
+  const { kind, target: workload } = impact.timed.trial;
+  if (kind !== "rollout" || !impact.figures.neverEnds) return [];
+  const { text = "that never happens", ...place } = newPodProblem(impact, workload) ?? {};
+  const why = `The rollout of ${subjectText(workload)} waits until its new pod is Ready, but ${text}.`;
+  return [{ severity: "warning", workloads: [workload], why, field: STRATEGY, ...place }];
+}

@@ -1,0 +1,32 @@
+import { causeText, isChange, lostPods } from "../diagnosis/outages.js";
+import { replacementText } from "../diagnosis/replacements.js";
+import { ANY_OUTAGE } from "../fixes/remedies/candidates.js";
+import { shorterTolerations } from "../fixes/remedies/pods.js";
+import { outageTitle } from "../titles.js";
+import type { Explanation, Impact, Rule } from "./rule.js";
+
+export const serviceDown: Rule = {
+  summary: "A Service that a failure takes down for a reason without a rule of its own",
+  help: {
+    description:
+      "A zone or node failure takes the Service completely down for longer than failure detection and the application's own failover take. None of the more specific rules explains it.",
+    remedy:
+      "Run the finding's replay command. Its summary names the causes of the failed requests and the stages of the recovery, each with the setting that controls it.",
+  },
+  detect: { outage: otherOutage },
+  title: outageTitle,
+  treatment: {
+    candidates: ANY_OUTAGE,
+    mitigation: shorterTolerations,
+    spareNodesMax: 1,
+    advice: "Replay the trial to see what the Service waits for.",
+  },
+};
+
+function otherOutage(impact: Impact): Explanation | undefined {
+  if (isChange(impact)) return undefined;
+  const lost = lostPods(impact);
+  if (lost === undefined) return { workloads: impact.target.backends, why: causeText(impact), field: [] };
+  const why = `${lost.pods} runs there. ${replacementText(impact, lost.main)}`;
+  return { workloads: lost.workloads, why, field: [] };
+}

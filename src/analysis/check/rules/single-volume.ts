@@ -1,0 +1,38 @@
+import { nameText, subjectText } from "../../../base/words.js";
+import { oneReplicaText, singlePoint } from "../diagnosis/outages.js";
+import { replacementText } from "../diagnosis/replacements.js";
+import { exclusiveClaims, podField, REPLICAS } from "../diagnosis/workload-facts.js";
+import { MORE_REPLICAS } from "../fixes/remedies/candidates.js";
+import { outageTitle } from "../titles.js";
+import type { Explanation, Impact, Rule } from "./rule.js";
+
+export const singleVolume: Rule = {
+  summary: "A Service whose pods all depend on one volume that attaches to one node",
+  help: {
+    description:
+      "The pods of the Service need one volume that attaches to one node at a time. A zonal disk cannot move to another zone, so the Service is down for as long as that zone is. After a node failure, the replacement pod waits until the volume is detached from the lost node.",
+    remedy:
+      "More replicas do not help while they share the volume. Replicate the data with a database operator, use a managed service, or use storage that spans zones. If the outage is tolerable, accept the finding.",
+  },
+  detect: { outage: onlyVolume },
+  title: outageTitle,
+  treatment: {
+    candidates: MORE_REPLICAS,
+    advice: "Keep a second copy of the data in another zone.",
+  },
+  needsOutageToRollOut: true,
+};
+
+function onlyVolume(impact: Impact): Explanation | undefined {
+  const single = singlePoint(impact);
+  if (single === undefined) return undefined;
+  const { workload, sharedClaim } = single;
+  if (exclusiveClaims(impact.setup, workload).length === 0) return undefined;
+  const wait = replacementText(impact, workload);
+  if (sharedClaim !== undefined) {
+    const why = `All replicas of ${subjectText(workload)} share the ReadWriteOnce claim ${nameText(sharedClaim)}, which attaches to one node at a time. ${wait}`;
+    return { workloads: [workload], why, field: podField(workload, "volumes") };
+  }
+  const why = `${oneReplicaText(impact, workload)}, and its data is on one ReadWriteOnce volume. ${wait}`;
+  return { workloads: [workload], why, field: REPLICAS };
+}

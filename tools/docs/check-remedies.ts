@@ -1,0 +1,52 @@
+/** Generates the table of the remedies that `seatrial check` tries for each rule. */
+import { PRE_STOP, PRE_STOP_SECONDS } from "../../src/analysis/check/fixes/remedies/candidates.js";
+import * as disruptions from "../../src/analysis/check/fixes/remedies/disruptions.js";
+import * as placement from "../../src/analysis/check/fixes/remedies/placement.js";
+import * as pods from "../../src/analysis/check/fixes/remedies/pods.js";
+import type { Remedy } from "../../src/analysis/check/fixes/remedies/remedy.js";
+import * as replicas from "../../src/analysis/check/fixes/remedies/replicas.js";
+import { RULE_NAMES, RULES } from "../../src/analysis/check/rules/list.js";
+import { fail } from "../../src/base/assert.js";
+import { code, markdownTable } from "./markdown.js";
+
+const { preStopSleep: _, ...REMEDIES } = { ...disruptions, ...placement, ...pods, ...replicas };
+
+const PHRASES: Readonly<Record<keyof typeof REMEDIES, string>> = {
+  secondReplica: "two replicas",
+  thirdReplica: "three replicas",
+  oneMoreReplica: "one more replica",
+  oddMembers: "the next odd number of members",
+  preferSpread: "a preferred spread",
+  requireSpread: "a required spread",
+  requireSpreadOverNodes: "a required spread over nodes",
+  spreadAllMembers: "one spread for the members of several workloads",
+  honorTaints: "`nodeTaintsPolicy: Honor`",
+  dropMinDomains: "no `minDomains`",
+  unpin: "no pin",
+  relaxAntiAffinity: "a spread instead of a required anti-affinity",
+  oneAtATime: "a budget",
+  surgeFirst: "a rollout that starts the new pod first",
+  replaceOne: "`maxUnavailable: 1`",
+  replaceOneWithoutSurge: "`maxUnavailable: 1` and `maxSurge: 0`",
+  stopFirst: "a rollout that stops the only pod first",
+  readinessProbe: "a readiness probe",
+  shorterTolerations: "a shorter `tolerationSeconds`",
+  higherPriority: "a PriorityClass for the Services that go down",
+};
+
+export function remedyTable(): string {
+  const rows = RULE_NAMES.map((name) => {
+    const { candidates, mitigation, spareNodesMax } = RULES[name].treatment;
+    const tried = candidates.map((remedies) => remedies.map(phraseOf).join(" + "));
+    const all = [...tried, ...(spareNodesMax ? ["spare nodes"] : [])];
+    return [code(name), all.join("; ") || "none", mitigation ? phraseOf(mitigation) : ""];
+  });
+  return markdownTable(["Rule", "Tried in this order", "Only reduces the harm"], rows);
+}
+
+function phraseOf(remedy: Remedy): string {
+  const seconds = PRE_STOP_SECONDS[PRE_STOP.findIndex(([one]) => one === remedy)];
+  if (seconds !== undefined) return `a preStop sleep of ${seconds}s`;
+  const name = (Object.keys(REMEDIES) as (keyof typeof REMEDIES)[]).find((one) => REMEDIES[one] === remedy);
+  return PHRASES[name ?? fail("every remedy is exported from one of the files above")];
+}
