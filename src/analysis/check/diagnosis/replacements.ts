@@ -1,5 +1,5 @@
 /** Explains why the pods that a trial took away were replaced late, or not at all. */
-import { pendingReasonText } from "../../../base/metrics/pending-reasons.js";
+import { pendingReasonText, type ReasonCode } from "../../../base/metrics/pending-reasons.js";
 import type { PodRow } from "../../../base/metrics/replication.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
@@ -9,9 +9,15 @@ import { tolerationSeconds } from "../trials/plans.js";
 import { podsAt } from "../trials/setup.js";
 import { exclusiveClaims } from "./workload-facts.js";
 
-const OWN_RULE = /topology spread constraints|anti-affinity rules|pod affinity rules/;
+const PLACEMENT_RULES: readonly ReasonCode[] = [
+  "spread",
+  "label",
+  "affinity",
+  "antiAffinity",
+  "existingAntiAffinity",
+];
 /** Every Pending pod has these reasons while nodes are down or cordoned, so they explain nothing. */
-const NODE_GONE = /node\.kubernetes\.io\/(?:unreachable|not-ready)|untolerated taint\(s\)|were unschedulable/;
+const NODE_GONE: readonly ReasonCode[] = ["nodeDown", "cordon"];
 
 /** Says what the Service waits for, in full sentences. */
 export function replacementText(impact: Impact, workload: string): string {
@@ -46,14 +52,18 @@ export function pendingPods({ run, timed }: Pick<Impact, "run" | "timed">, workl
 }
 
 /** Whether a node with enough free resources rejected the pod for one of the pod's own placement rules. */
-export function isBlockedByOwnRules({ reasons }: PodRow): boolean {
-  return reasons?.filters.some(({ reason }) => OWN_RULE.test(reason)) === true;
+export function isBlockedByOwnRules(pod: PodRow): boolean {
+  return isRejectedFor(pod, PLACEMENT_RULES);
+}
+
+export function isRejectedFor({ reasons }: PodRow, codes: readonly ReasonCode[]): boolean {
+  return reasons?.filters.some(({ code }) => codes.includes(code)) === true;
 }
 
 export function reasonText({ reasons }: PodRow): string {
   const own = (reasons?.filters ?? [])
-    .map(({ reason }) => reason)
-    .filter((reason) => !NODE_GONE.test(reason));
+    .filter(({ code }) => !NODE_GONE.includes(code))
+    .map(({ reason }) => reason);
   if (own.length > 0) return own.join(", ");
   return reasons?.filters.some(({ nodes }) => nodes > 0)
     ? pendingReasonText(reasons)

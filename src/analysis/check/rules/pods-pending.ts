@@ -5,7 +5,7 @@ import { formatDuration } from "../../../base/units/time.js";
 import { subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { quotaOf } from "../diagnosis/changes.js";
-import { isBlockedByOwnRules, reasonText } from "../diagnosis/replacements.js";
+import { isBlockedByOwnRules, isRejectedFor, reasonText } from "../diagnosis/replacements.js";
 import { podField } from "../diagnosis/workload-facts.js";
 import { dropMinDomains, honorTaints, relaxAntiAffinity } from "../fixes/remedies/placement.js";
 import type { TrialSetup } from "../trials/setup.js";
@@ -44,8 +44,7 @@ function pendingAtStart(setup: TrialSetup): Detected<Symptom>[] {
       pod.outcome === "Pending" &&
       !job.supporting.includes(pod.workload) &&
       workloadKindOfSubject(pod.workload)?.controller !== "Job" &&
-      (job.knowsNodes ||
-        (isBlockedByOwnRules(pod) && !/pod affinity|missing required label/.test(pod.message))),
+      (job.knowsNodes || (isBlockedByOwnRules(pod) && !isRejectedFor(pod, ["affinity", "label"]))),
   );
   return [...groupedBy(pending, ({ workload }) => workload)].flatMap(([workload, pods]) =>
     pods.slice(0, 1).map((pod) => ({

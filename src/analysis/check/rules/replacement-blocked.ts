@@ -1,7 +1,7 @@
 import { counted } from "../../../base/text-table.js";
 import { subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { isBlockedByOwnRules, pendingPods, reasonText } from "../diagnosis/replacements.js";
+import { isBlockedByOwnRules, isRejectedFor, pendingPods, reasonText } from "../diagnosis/replacements.js";
 import { podField, specOf } from "../diagnosis/workload-facts.js";
 import { UNBLOCK } from "../fixes/remedies/candidates.js";
 import { shorterTolerations } from "../fixes/remedies/pods.js";
@@ -52,7 +52,7 @@ function blockedReplacements(impact: Impact, isOutage: boolean): Rated[] {
       ({ whenUnsatisfiable, nodeTaintsPolicy }) =>
         whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
     );
-    const isSpread = reasonText(pod).includes("topology spread");
+    const isSpread = isRejectedFor(pod, ["spread", "label"]);
     const why =
       isSpread && countsLostZone
         ? `The spread constraint of ${subjectText(workload)} still counts the lost zone, because nodeTaintsPolicy is not Honor.`
