@@ -10,7 +10,7 @@ export const quorumNotSpread: Rule = {
   summary: "Members whose quorum the scheduler can put in one zone or on one node",
   help: {
     description:
-      "The application has enough members, but the scheduler may put so many of them in one zone or on one node that the others are no majority. The failure of that zone or node then stops the application, although some members still run. The finding is critical if they are placed like that in a snapshot or on every placement, and otherwise a warning.",
+      "The application has enough members, but the scheduler may put so many of them in one zone or on one node that the others do not form a majority. The failure of that zone or node then stops the application, although some members still run. The finding is critical if they are placed like that in a snapshot or on every placement, and otherwise a warning.",
     remedy:
       "Require the members to spread over zones. A member whose zonal volume already exists stays in that zone, so move existing members one at a time, each with a new volume.",
     example: `spec:\n${ZONE_SPREAD}`,

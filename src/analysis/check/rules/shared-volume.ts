@@ -27,7 +27,7 @@ export const sharedVolume: Rule = {
       "kind: PersistentVolumeClaim\nspec:\n  accessModes: [ReadWriteMany]\n  storageClassName: example-nfs",
   },
   detect: { outage: volumeHeldElsewhere, atStart: unattachedAtStart, atUnluckyStart: unattachedIfSeparated },
-  title: title,
+  title,
   treatment: {
     candidates: [],
     advice:

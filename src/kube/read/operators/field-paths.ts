@@ -23,14 +23,17 @@ export const WORKLOAD_PATHS: FieldPaths = {
   ...placementAt(TEMPLATE),
 };
 
+/** The paths below a mapping that has the placement fields of a pod spec. */
 export function placementAt(path: YamlPath): FieldPaths {
   return { spread: path, nodeSelector: path, affinity: [...path, "affinity"] };
 }
 
+/** The paths below a mapping that has `replicas` beside those placement fields. */
 export function section(path: YamlPath): FieldPaths {
   return { replicas: [...path, "replicas"], ...placementAt(path) };
 }
 
+/** The paths in the wanted item of the list `spec.LIST`. `count` is the name of its field for the replicas. */
 export function inItem(
   resource: Mapping,
   list: string,
