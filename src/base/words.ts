@@ -1,4 +1,5 @@
 /** Formats numbers and names for use in sentences. */
+import type { BudgetLimit } from "./metrics/cause-facts.js";
 import { subjectOf } from "./metrics/subject.js";
 
 /** The number of nines of an availability: 0.999 has 3, and 0.9995 has 3.3. */
@@ -60,4 +61,9 @@ export function subjectText(of: string): string {
 export function capitalised(text: string): string {
   if (/^(?:etcd|kube-|zone-|[^\s/]+\/)/.test(text)) return text;
   return text.slice(0, 1).toUpperCase() + text.slice(1);
+}
+
+/** For example `shop/web (minAvailable: 2)`. */
+export function budgetText({ of, field, limit }: BudgetLimit): string {
+  return `${nameText(of)}${limit === undefined ? "" : ` (${field}: ${limit})`}`;
 }

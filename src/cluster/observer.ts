@@ -5,6 +5,7 @@
  */
 
 import type { FailureTarget } from "../base/failures/targets.js";
+import type { Eviction } from "../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { PendingReasons } from "../base/metrics/pending-reasons.js";
@@ -36,6 +37,8 @@ export interface Observer {
    * cause until the pod, or its replacement, is Ready.
    */
   podFailed(pod: PodRecord, cause: CauseKindName, detail?: string): void;
+  /** The descheduler or the scheduler is about to remove a pod, and reports the rule that it follows. */
+  evicting(pod: PodRecord, eviction: Eviction): void;
   /**
    * Reports a change of leader. `holder` is the member id for etcd and the centre for other components, or -1
    * if there is no leader. `term` is the Raft term for etcd, and otherwise the number of leaders so far.

@@ -10,7 +10,15 @@ import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
-import { capitalised, countText, listText, nameText, rangeText, subjectText } from "../base/words.js";
+import {
+  budgetText,
+  capitalised,
+  countText,
+  listText,
+  nameText,
+  rangeText,
+  subjectText,
+} from "../base/words.js";
 import type { ReportInput } from "./report-input.js";
 
 /**
@@ -304,9 +312,9 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
       const started = `the drain of ${node}${isMixed ? "" : `, started at ${from},`}`;
       const tookUs = untilUs === null ? Number.POSITIVE_INFINITY : mean(lengthsUs);
       const budget =
-        facts.budgets === undefined
+        facts.blockedBy === undefined
           ? "its PodDisruptionBudget"
-          : `PodDisruptionBudget ${listText(facts.budgets)}`;
+          : `PodDisruptionBudget ${listText(facts.blockedBy.map(budgetText))}`;
       if (wasEmptyDrain({ row, lengthsUs })) {
         const elsewhere =
           row.cause === null
@@ -318,7 +326,7 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
       const why =
         row.cause === null
           ? ""
-          : facts.budgets === undefined
+          : facts.blockedBy === undefined
             ? `: the PodDisruptionBudget of ${detail} allowed no disruption`
             : `: ${budget} allowed no disruption of ${detail}`;
       return `${started} ${end}${why}`;

@@ -373,6 +373,7 @@ const NO_ETCD: Etcd = {
 };
 
 const SILENT: Observer = {
+  evicting: () => {},
   pod: () => {},
   podFailed: () => {},
   leader: () => {},

@@ -3,13 +3,14 @@
  * on where the pods of another run: through a Service, a disruption budget, a volume, an affinity or an
  * application. A group's findings therefore do not change when other manifests do.
  */
+
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { emptyPodSpec, podAffinityTermsOf } from "../../kube/api/pods.js";
 import { keepsRunning, ownersOf, PodIndex, type PodSource } from "../../kube/rules/pod-index.js";
 import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 
 export interface Group {
   /** The names of the workloads, and of the Services and other objects that belong to them. */
@@ -68,13 +69,6 @@ export function relatedTo(groups: readonly Group[], workloads: ReadonlySet<strin
     [...own, ...supporting].some((name) => workloads.has(name)),
   );
   return new Set(related.flatMap(({ own }) => own));
-}
-
-/** Returns the workload that a HorizontalPodAutoscaler scales, or undefined for any other object. */
-export function scaleTargetOf(object: KubernetesObject): string | undefined {
-  if (object.kind !== "HorizontalPodAutoscaler") return undefined;
-  const { kind, name } = object.spec.scaleTargetRef;
-  return subjectOf({ kind, metadata: { namespace: object.metadata.namespace, name } });
 }
 
 /** Returns the `minReplicas` of each autoscaled workload. */

@@ -3,6 +3,7 @@
  * fails, so the rows of a Service add up to its `requestsLost`. cause-kinds.ts has the table of causes.
  */
 import type { Micros } from "../units/time.js";
+import type { CauseFacts } from "./cause-facts.js";
 import type { CauseKindName } from "./cause-kinds.js";
 
 /** How a cause made requests fail. Each text completes the sentence "..., so". */
@@ -33,6 +34,8 @@ export interface Cause {
   readonly detail?: string | undefined;
   /** A further observation, as a sentence without its full stop, such as what an autoscaler did meanwhile. */
   readonly note?: string | undefined;
+  /** The same and more as data, for the diagnosis. It is not written to causes.csv. */
+  readonly facts?: CauseFacts | undefined;
 }
 
 /** One period in which one cause made the requests to one Service fail. */
@@ -44,8 +47,6 @@ export interface CauseRow extends Cause {
   /** True if requests were still failing when the run ended, at `untilUs`. */
   readonly ongoing: boolean;
   readonly failedRequests: number;
-  /** For the reports only. `holdsData` is set if `object` is one of the model's `unreplicatedStores`. */
-  readonly facts?: { readonly holdsData: true };
 }
 
 /** The user requests to one Service after the warm-up. `sent` is the sum of the other three counts. */

@@ -6,6 +6,7 @@
 
 import type { Micros } from "../units/time.js";
 import type { SchedulerReason } from "./pending-reasons.js";
+import type { BudgetLimit } from "./cause-facts.js";
 
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
@@ -159,8 +160,10 @@ export interface ConditionFacts {
   readonly filterMessage?: string;
   /** For the condition `unscheduled`: the reasons in `filterMessage`. */
   readonly reasons?: readonly SchedulerReason[];
-  /** For the condition `drain`: the PodDisruptionBudgets that refused evictions, as `NAMESPACE/NAME`. */
-  readonly budgets?: readonly string[];
+  /** For the condition `drain`: the PodDisruptionBudgets that refused evictions. */
+  readonly blockedBy?: readonly BudgetLimit[];
+  /** For the condition `overQuota`: the ResourceQuota, as `resourcequota/NAMESPACE/NAME`. */
+  readonly quota?: string;
   /** For the condition `volume`: the PersistentVolumeClaim, as `NAMESPACE/NAME`. */
   readonly claim?: string;
   /**

@@ -53,14 +53,16 @@ export class Descheduler {
 
   /** `granted` is the number of evictions that the round has achieved so far. */
   #evictNext(round: Evictions, wasGranted: boolean, granted: number): void {
-    const { sim, model, observer } = this.#core;
+    const { sim, model, observer, store } = this.#core;
     const next = round.next(wasGranted);
     this.#isInRound = next.done !== true;
     if (next.done === true) {
       if (granted > 0) observer.actor("descheduler", `${granted} evicted`);
       return;
     }
-    this.#client.submit({ type: "evictPod", pod: next.value }, (outcome) => {
+    const { pod, ...rule } = next.value;
+    observer.evicting(store.pod(pod), { by: "descheduler", ...rule });
+    this.#client.submit({ type: "evictPod", pod }, (outcome) => {
       const isGranted = outcome === "ok";
       if (isGranted && sim.now >= model.warmUpUs) this.#evictions++;
       this.#evictNext(round, isGranted, granted + Number(isGranted));

@@ -12,7 +12,8 @@ import { MINUTE, type Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isTerminal } from "../../kube/api/pods.js";
-import { Quotas } from "../../kube/rules/quotas.js";
+import { type QuotaAnswer, Quotas } from "../../kube/rules/quotas.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange, NewPod } from "../store/writes.js";
@@ -61,9 +62,9 @@ export class QuotaAdmission {
   #admits({ template, namespace, workload }: NewPod): boolean {
     const periods = Math.floor((this.#core.sim.now - this.#phaseUs) / RECOUNT_US);
     this.#recount(namespace, this.#phaseUs + periods * RECOUNT_US);
-    const { reason } = this.#quotas.create(template.spec, namespace, 1);
-    this.#report(workload, reason);
-    return reason === undefined;
+    const answer = this.#quotas.create(template.spec, namespace, 1);
+    this.#report(workload, answer);
+    return answer.reason === undefined;
   }
 
   #onChange(change: ApiChange): void {
@@ -89,7 +90,7 @@ export class QuotaAdmission {
     if (this.#charged.delete(pod.id)) this.#quotas.release(pod.template.spec, pod.namespace);
   }
 
-  #report(workload: string, reason: string | undefined): void {
+  #report(workload: string, { reason, quota }: QuotaAnswer): void {
     const { now } = this.#core.sim;
     const before = this.#rejections.get(workload);
     if (reason === undefined) {
@@ -105,6 +106,7 @@ export class QuotaAdmission {
       fromUs: before?.fromUs ?? now,
       untilUs: null,
       detail: reason,
+      ...(quota && { facts: { quota: subjectOf(quota) } }),
     });
   }
 }

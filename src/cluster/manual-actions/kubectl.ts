@@ -158,7 +158,7 @@ export class Kubectl {
       amount: names.length,
       unit: "pods",
       detail: names.slice(0, MAX_NAMES).join(", "),
-      ...(names.length === 0 ? {} : { facts: { budgets: blockingBudgets(this.#core.store, blocked) } }),
+      ...(names.length === 0 ? {} : { facts: { blockedBy: blockingBudgets(this.#core.store, blocked) } }),
     };
     observer.condition(`drain/${node}`, fact);
   }

@@ -10,6 +10,8 @@ export interface ControlPlaneModel {
    * no failures and no traffic.
    */
   readonly mode: "full" | "ideal";
+  /** Set if a provider runs the control plane. This affects only the remedies in the output. */
+  readonly isManaged?: true;
   /**
    * The control plane nodes and the provider's network, if processes run there; undefined if all processes
    * run directly in centres. The `centre` of a process is a location id (network/rules/locations.ts).

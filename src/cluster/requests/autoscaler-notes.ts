@@ -23,6 +23,12 @@ interface Scaling {
   readonly to: number;
 }
 
+interface Note {
+  readonly text: string;
+  /** Set if this limit kept the autoscaler from reacting at all. */
+  readonly maxReplicas?: number;
+}
+
 export class AutoscalerNotes {
   readonly #controller: HorizontalController;
   readonly #scalings = new Map<AutoscalerState, Scaling[]>();
@@ -37,17 +43,25 @@ export class AutoscalerNotes {
     const overloads = rows.filter(
       (row) => row.note === undefined && (row.effect === "overload" || OVERLOADS.has(row.kind)),
     );
-    const notes = new Map<CauseRow, string>();
+    const notes = new Map<CauseRow, Note>();
     for (const group of groupedBy(overloads, ({ object, kind }) => `${kind}\n${object}`).values()) {
       const scaled = this.#controller.scaled.find(({ target }) => target.workload === group[0]?.object);
       if (scaled === undefined) continue;
       const note = this.#noteOn(scaled, group);
       for (const row of group) notes.set(row, note);
     }
-    return rows.map((row) => (notes.has(row) ? { ...row, note: notes.get(row) } : row));
+    return rows.map((row) => {
+      const { text, maxReplicas } = notes.get(row) ?? {};
+      if (text === undefined) return row;
+      return {
+        ...row,
+        note: text,
+        ...(maxReplicas !== undefined && { facts: { ...row.facts, maxReplicas } }),
+      };
+    });
   }
 
-  #noteOn(scaled: AutoscalerState, rows: readonly CauseRow[]): string {
+  #noteOn(scaled: AutoscalerState, rows: readonly CauseRow[]): Note {
     const largest = rows.reduce((max, row) => Math.max(max, row.failedRequests), 0);
     const main = rows.filter(({ failedRequests }) => failedRequests >= ROW_MIN_FRACTION * largest);
     const fromUs = main.reduce((min, row) => Math.min(min, row.fromUs), Number.POSITIVE_INFINITY);
@@ -61,11 +75,15 @@ export class AutoscalerNotes {
       const shown = steps.filter((_, i) => i < STEPS_MAX || i === steps.length - 1);
       const texts = shown.map(({ atUs, to }) => `${to} at ${durationText(atUs)}`);
       const limit = steps.at(-1)?.to === spec.maxReplicas ? ", which is its maxReplicas" : "";
-      return `${name} raised the replicas from ${first.from} to ${texts.join(", then ")}${limit}`;
+      return { text: `${name} raised the replicas from ${first.from} to ${texts.join(", then ")}${limit}` };
     }
     const replicas = all.find(({ atUs }) => atUs > untilUs)?.from ?? this.#controller.replicasOf(scaled);
-    if (replicas >= spec.maxReplicas) return `${name} was already at its maxReplicas of ${spec.maxReplicas}`;
+    const { maxReplicas } = spec;
+    if (replicas >= maxReplicas)
+      return { text: `${name} was already at its maxReplicas of ${maxReplicas}`, maxReplicas };
     const isByMean = rows[0]?.kind === "hotZone" && scaled.status.conditions.ScalingActive?.status === true;
-    return `${name} added no replica to the ${replicas}${isByMean ? ", because it looks at the mean of all pods" : ""}`;
+    return {
+      text: `${name} added no replica to the ${replicas}${isByMean ? ", because it looks at the mean of all pods" : ""}`,
+    };
   }
 }

@@ -48,7 +48,7 @@ export class Blame {
   }
 }
 
-/** Causes that differ only in their note count as the same. */
+/** Causes that differ only in their note and their facts count as the same. */
 function keyOf({ kind, object, effect, failure = "", via = "", detail = "" }: Cause): string {
   return `${kind}\n${object}\n${effect}\n${failure}\n${via}\n${detail}`;
 }

@@ -9,12 +9,15 @@
  */
 import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
+import type { CauseFacts, Eviction } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL } from "../autoscaling/node-removals.js";
+import { limitOf } from "../controllers/pod-disruption-budget.js";
 import { isActive } from "../controllers/pods.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf } from "../failures/failure-targets.js";
@@ -31,9 +34,9 @@ import { isOutdated, scalableWorkloads } from "./workload-replicas.js";
 type Reason = Omit<Cause, "object" | "effect" | "via">;
 
 /** The autoscalers that remove nodes, by the taint that they put on them first. */
-const NODE_REMOVERS: ReadonlyMap<string, string> = new Map([
-  ["karpenter.sh/disrupted", "Karpenter"],
-  ["ToBeDeletedByClusterAutoscaler", "the Cluster Autoscaler"],
+const NODE_REMOVERS: ReadonlyMap<string, "karpenter" | "clusterAutoscaler"> = new Map([
+  [KARPENTER_REMOVAL.taint.key, "karpenter"],
+  [CLUSTER_AUTOSCALER_REMOVAL.taint.key, "clusterAutoscaler"],
 ]);
 
 /** The conditions that keep a workload's new or restarted containers from starting. */
@@ -76,6 +79,7 @@ export class PodLosses {
   readonly #reasons = new WeakMap<PodRecord, Reason>();
   /** Why the scheduler found no node for a pod. */
   readonly #pending = new WeakMap<PodRecord, string>();
+  readonly #evictions = new WeakMap<PodRecord, Eviction>();
   readonly #ready = new Set<PodRecord>();
   readonly #obstacleOwners = new Map<string, Workload>();
   readonly #onChange: (workload?: string) => void;
@@ -112,6 +116,10 @@ export class PodLosses {
         : this.#failureBehind(pod.workload);
     this.#reasons.set(pod, { kind, detail, failure });
     this.#onChange(pod.workload);
+  }
+
+  evicting(pod: PodRecord, eviction: Eviction): void {
+    if (pod.services.length > 0) this.#evictions.set(pod, eviction);
   }
 
   /** Records why the scheduler found no node for a pod. */
@@ -285,7 +293,8 @@ export class PodLosses {
         : lostAll.pods === 2
           ? "both replicas"
           : `all ${lostAll.pods} replicas`;
-    return { kind: "allReplicasLost", detail: `${pods} ${failure.place}`, failure: failure.name };
+    const facts = { lostReplicas: lostAll.pods };
+    return { kind: "allReplicasLost", detail: `${pods} ${failure.place}`, failure: failure.name, facts };
   }
 
   #nodeText({ node }: PodRecord): string {
@@ -389,7 +398,8 @@ export class PodLosses {
   #whyEnded(pod: PodRecord, isSurplus: boolean): Reason {
     const { store } = this.#core;
     if (pod.disruptionReason === "PreemptionByScheduler") {
-      return { kind: "preempted", failure: this.failures.active(({ nodes }) => nodes.size > 0)?.name };
+      const failure = this.failures.active(({ nodes }) => nodes.size > 0)?.name;
+      return { kind: "preempted", failure, facts: this.#reportedEviction(pod) };
     }
     const problem = this.#nodeProblem(pod);
     if (problem !== undefined) return problem;
@@ -403,18 +413,31 @@ export class PodLosses {
   }
 
   #whyEvicted(pod: PodRecord): Reason {
-    const { taints, unschedulable } = this.#core.store.node(pod.node);
+    const { store, model } = this.#core;
+    const { taints, unschedulable } = store.node(pod.node);
     const [remover] = taints.flatMap(({ key }) => NODE_REMOVERS.get(key) ?? []);
-    if (remover !== undefined) return { kind: "consolidation", detail: remover };
-    if (!unschedulable) return { kind: "descheduled" };
-    const budgets = this.#core.store.budgetCounts
-      .of(pod)
-      .map(({ record }) => `${record.namespace}/${record.name}`);
+    const records = store.budgetCounts.of(pod).map(({ record }) => record);
+    const budgets = records.map(limitOf);
+    if (remover === "karpenter")
+      return { kind: "consolidation", detail: "Karpenter", facts: { eviction: { by: remover, budgets } } };
+    if (remover === "clusterAutoscaler") {
+      const autoscaler = model.autoscaling?.nodes?.autoscaler;
+      const threshold = (autoscaler?.by === "cluster-autoscaler" && autoscaler.scaleDown?.utilizationThreshold) || 0;
+      const facts = { eviction: { by: remover, budgets, threshold } };
+      return { kind: "consolidation", detail: "the Cluster Autoscaler", facts };
+    }
+    if (!unschedulable) return { kind: "descheduled", facts: this.#reportedEviction(pod) };
     const note =
       budgets.length === 0
         ? "no PodDisruptionBudget covers these pods"
-        : `PodDisruptionBudget ${budgets.join(", ")} allowed the evictions`;
-    return { kind: "drain", note, failure: this.failures.active(({ nodes }) => nodes.has(pod.node))?.name };
+        : `PodDisruptionBudget ${records.map(({ namespace, name }) => `${namespace}/${name}`).join(", ")} allowed the evictions`;
+    const failure = this.failures.active(({ nodes }) => nodes.has(pod.node))?.name;
+    return { kind: "drain", note, failure, facts: { eviction: { by: "drain", budgets } } };
+  }
+
+  #reportedEviction(pod: PodRecord): CauseFacts | undefined {
+    const eviction = this.#evictions.get(pod);
+    return eviction && { eviction };
   }
 
   #workload(name: string): Workload {

@@ -29,7 +29,7 @@ export class RecentFailures {
   readonly #core: ClusterCore;
   /** In the order in which they began. */
   #failures: RecentFailure[] = [];
-  readonly #beganUs = new Map<string, Micros>();
+  readonly #begun = new Map<string, { readonly atUs: Micros; readonly nodes: ReadonlySet<number> }>();
 
   constructor(core: ClusterCore) {
     this.#core = core;
@@ -43,7 +43,7 @@ export class RecentFailures {
   ): RecentFailure {
     const { kind } = this.#core.model.failures[failure] as FailureModel;
     const name = this.#nameOf(failure, occurrence);
-    this.#beganUs.set(name, this.#core.sim.now);
+    this.#begun.set(name, { atUs: this.#core.sim.now, nodes });
     const isOnPods = targets.every((target) => target.kind === "podsOf");
     const begun = { name, kind, isOnPods, nodes, place: this.#placeOf(targets), endedUs: undefined };
     this.#failures = [...this.#failures.filter((one) => this.#isRecent(one)), begun];
@@ -58,7 +58,12 @@ export class RecentFailures {
 
   /** Returns when the failure of this name began, or 0 for no failure. */
   beganUs(name: string | undefined): Micros {
-    return this.#beganUs.get(name ?? "") ?? 0;
+    return this.#begun.get(name ?? "")?.atUs ?? 0;
+  }
+
+  /** Returns the nodes that the failure of this name affected, however long ago. */
+  nodesOf(name: string): ReadonlySet<number> | undefined {
+    return this.#begun.get(name)?.nodes;
   }
 
   /** Returns the latest matching failure that is in effect, or else the latest that was repaired recently. */

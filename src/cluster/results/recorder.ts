@@ -6,6 +6,7 @@
 
 import { unreachable } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
+import type { Eviction } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
@@ -23,6 +24,7 @@ import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange } from "../store/writes.js";
 import type { SuccessRateCause } from "../traffic/traffic.js";
+import { withFacts } from "./cause-facts.js";
 import { Conditions } from "./conditions.js";
 import { earlyStopRows } from "./conditions-users.js";
 import { jobMetrics, jobOutcomes } from "./jobs.js";
@@ -134,10 +136,9 @@ export class ClusterRecorder implements Observer {
   ): Replication {
     const { horizonUs } = this.#model;
     this.#users.finishCounting(horizonUs);
-    const stores = new Set(this.#model.unreplicatedStores);
-    const causes = this.#users
-      .causes()
-      .map((row) => (stores.has(row.object) ? { ...row, facts: { holdsData: true } as const } : row));
+    const causes = withFacts(this.#users.causes(), this.#model, this.#store, (failure) =>
+      this.#losses.failures.nodesOf(failure),
+    );
     const failures = this.#recovery.rows(
       (workload) => this.#users.historiesOf(workload),
       (workload, fault, rtoUs) => this.#causes.breakdown(this.#users.servicesOf(workload), fault, rtoUs),
@@ -375,6 +376,10 @@ export class ClusterRecorder implements Observer {
 
   podFailed(pod: PodRecord, cause: CauseKindName, detail?: string): void {
     this.#losses.podFailed(pod, cause, detail);
+  }
+
+  evicting(pod: PodRecord, eviction: Eviction): void {
+    this.#losses.evicting(pod, eviction);
   }
 
   attempt(pod: PodRecord): void {

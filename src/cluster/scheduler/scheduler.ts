@@ -422,14 +422,14 @@ export class Scheduler {
         hasExecutor && last !== undefined && !last.terminating && !store.pod(last.id).removed;
       if (last === undefined) return;
       if (waiting.preempting) this.#heldBack.set(last.id, [...(this.#heldBack.get(last.id) ?? []), waiting]);
-      this.#evict(last, () => this.#releasePreemptors(last.id));
+      this.#evict(last, waiting, () => this.#releasePreemptors(last.id));
     };
     if (remaining <= 0) {
       evictLast();
       return;
     }
     for (const victim of victims.slice(0, -1)) {
-      this.#evict(victim, () => {
+      this.#evict(victim, waiting, () => {
         if (--remaining === 0) evictLast();
       });
     }
@@ -441,8 +441,14 @@ export class Scheduler {
     this.#heldBack.delete(victim);
   }
 
-  #evict(victim: PodInfo, done: () => void): void {
+  #evict(victim: PodInfo, preemptor: WaitingPod, done: () => void): void {
     const record = this.#core.store.pod(victim.id);
+    this.#core.observer.evicting(record, {
+      by: "scheduler",
+      preemptor: preemptor.record.workload,
+      priority: preemptor.pod.shape.priority,
+      victimPriority: victim.shape.priority,
+    });
     const graceUs = gracePeriodUs(record.template.spec);
     this.#client.submit({ type: "disruptionTarget", pod: victim.id, reason: "PreemptionByScheduler" }, () => {
       this.#client.submit({ type: "deletePod", pod: victim.id, gracePeriodUs: graceUs }, done);

@@ -42,6 +42,8 @@ export interface QuotaAnswer {
   readonly pods: number;
   /** The API server's message for the first pod that was rejected. */
   readonly reason: string | undefined;
+  /** The quota that rejected it. */
+  readonly quota?: ResourceQuota;
 }
 
 interface QuotaUsage {
@@ -96,7 +98,7 @@ export class Quotas {
     for (let pods = 0; pods < count; pods++) {
       for (const { quota, used } of own) {
         const reason = missingResourcesMessage(quota, spec) ?? exceededMessage(quota, used, usage);
-        if (reason !== undefined) return { pods, reason };
+        if (reason !== undefined) return { pods, reason, quota };
       }
       for (const { used } of own) take(used, usage);
     }

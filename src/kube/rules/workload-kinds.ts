@@ -206,3 +206,10 @@ export function podSpecOf(object: KubernetesObject): PodSpec | undefined {
   if (object.kind === "Pod") return object.spec;
   return isWorkload(object) ? object.template.spec : undefined;
 }
+
+/** Returns the workload that a HorizontalPodAutoscaler scales, or undefined for any other object. */
+export function scaleTargetOf(object: KubernetesObject): string | undefined {
+  if (object.kind !== "HorizontalPodAutoscaler") return undefined;
+  const { kind, name } = object.spec.scaleTargetRef;
+  return subjectOf({ kind, metadata: { namespace: object.metadata.namespace, name } });
+}

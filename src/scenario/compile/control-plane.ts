@@ -57,6 +57,7 @@ export function compileControlPlane(
   );
   return {
     mode: input.mode ?? "full",
+    ...(input.managed === true && { isManaged: true }),
     ...(hosts.length === 0 ? {} : { hosts }),
     etcd: compileEtcd(input.etcd ?? {}, members),
     apiServers: compileApiServers(

@@ -91,8 +91,8 @@ function evicted(
   const round = deschedule({ nodes, namespaceLabels: new Map() }, policy);
   const granted: number[] = [];
   for (let next = round.next(); next.done !== true; ) {
-    const isGranted = !options.refused?.includes(next.value);
-    if (isGranted) granted.push(next.value);
+    const isGranted = !options.refused?.includes(next.value.pod);
+    if (isGranted) granted.push(next.value.pod);
     next = round.next(isGranted);
   }
   return granted;

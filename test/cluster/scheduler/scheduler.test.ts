@@ -63,7 +63,7 @@ spec:
   } as unknown as Api;
   const attempts: string[] = [];
   const attempt = ({ name }: { readonly name: string }): number => attempts.push(name);
-  const observer = { attempt, unschedulable: () => {} } as unknown as Observer;
+  const observer = { attempt, unschedulable: () => {}, evicting: () => {} } as unknown as Observer;
   const noise = new Noise(streams, () => sim.now);
   const core = { model, sim, streams, store, api, observer, noise } as unknown as ClusterCore;
   const scheduler = new Scheduler(core, policy, registryWith(), () => []);

@@ -17,9 +17,8 @@ import { Problems } from "../../../kube/read/problems.js";
 import { groupOf } from "../../../kube/read/unmodelled.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { controllerOf } from "../../../kube/rules/snapshot/controllers.js";
-import { isWorkload, subjectOf, WORKLOAD_KINDS } from "../../../kube/rules/workload-kinds.js";
+import { isWorkload, scaleTargetOf, subjectOf, WORKLOAD_KINDS } from "../../../kube/rules/workload-kinds.js";
 import type { ApplicationsInput } from "../../../scenario/schema/applications.js";
-import { scaleTargetOf } from "../groups.js";
 import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
 
 export interface FixTarget {

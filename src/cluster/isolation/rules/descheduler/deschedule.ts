@@ -18,7 +18,10 @@ export function* deschedule(view: ClusterView, policy: DeschedulerPolicy): Evict
   for (const point of ["deschedule", "balance"] as const) {
     for (const profile of policy.profiles) {
       const evictor = new Evictor(profile.evictor, view, log, requests);
-      for (const plugin of profile[point]) yield* run(plugin, nodes, evictor);
+      for (const plugin of profile[point]) {
+        log.plugin = plugin.name;
+        yield* run(plugin, nodes, evictor);
+      }
     }
   }
 }

@@ -1,4 +1,5 @@
 /** The DefaultEvictor's filters (plugins/defaultevictor) and the limits of one round (pkg/descheduler/evictions). */
+import type { ExceededThreshold } from "../../../../base/metrics/cause-facts.js";
 import type { LabelSelector } from "../../../../kube/api/metadata.js";
 import { isMirrorPod } from "../../../../kube/api/pods.js";
 import { compileLabelSelector, type LabelsMatcher } from "../../../../kube/api/selectors.js";
@@ -9,11 +10,19 @@ import type { DeschedulerPolicy, EvictorArgs, PodProtection, PodScope } from "./
 const EVICT_ANNOTATION = "descheduler.alpha.kubernetes.io/evict";
 export const NO_EVICTION_ANNOTATION = "descheduler.alpha.kubernetes.io/prefer-no-eviction";
 
-/** Yields the id of each pod to evict, and is resumed with whether the API server granted the eviction. */
-export type Evictions<Result = void> = Generator<number, Result, boolean>;
+export interface EvictionRequest {
+  readonly pod: number;
+  readonly plugin: string;
+  readonly threshold?: ExceededThreshold;
+}
+
+/** Yields each pod to evict, and is resumed with whether the API server granted the eviction. */
+export type Evictions<Result = void> = Generator<EvictionRequest, Result, boolean>;
 
 /** The evictions that were granted in one round, across all profiles. */
 export class EvictionLog {
+  /** The name of the plugin that is running. */
+  plugin = "";
   readonly #policy: DeschedulerPolicy;
   readonly #evicted = new Set<BoundPod>();
   readonly #byNode = new Map<number, number>();
@@ -28,13 +37,17 @@ export class EvictionLog {
   }
 
   /** Requests the eviction unless a limit is reached, and returns whether it was granted. */
-  *evict(pod: BoundPod): Evictions<boolean> {
+  *evict(pod: BoundPod, threshold?: ExceededThreshold): Evictions<boolean> {
     const { perNodeMax, perNamespaceMax, totalMax } = this.#policy;
     const onNode = this.#byNode.get(pod.node) ?? 0;
     const inNamespace = this.#byNamespace.get(pod.namespace) ?? 0;
     if (this.#evicted.size >= totalMax || onNode >= perNodeMax || inNamespace >= perNamespaceMax)
       return false;
-    if (this.isTerminating(pod) || !(yield pod.id)) return false;
+    if (
+      this.isTerminating(pod) ||
+      !(yield { pod: pod.id, plugin: this.plugin, ...(threshold && { threshold }) })
+    )
+      return false;
     this.#evicted.add(pod);
     this.#byNode.set(pod.node, onNode + 1);
     this.#byNamespace.set(pod.namespace, inNamespace + 1);

@@ -3,6 +3,7 @@
  * HighNodeUtilization, which evicts from nearly empty nodes (plugins/nodeutilization). Utilisation is the sum of
  * the pods' requests. Neither plugin controls where the scheduler puts the replacements.
  */
+import type { ExceededThreshold } from "../../../../base/metrics/cause-facts.js";
 import { qosClassOf } from "../../../../kube/api/qos.js";
 import { allocatableOf, type BoundPod, type ReadyNode, toleratesNode } from "./cluster-view.js";
 import { type Evictions, type Evictor, NO_EVICTION_ANNOTATION, scopeTest } from "./evictor.js";
@@ -91,13 +92,32 @@ function* evictFromSources(move: Move, evictor: Evictor): Evictions {
       if (evicted >= move.perNodeMax || (move.stopsAtTarget && headroom.every((amount) => amount >= 0)))
         break;
       if (!move.mayEvict(pod) || !destinations.some((other) => toleratesNode(pod.spec, other))) continue;
-      if (!evictor.preEvictionFilter(pod) || !(yield* evictor.log.evict(pod))) continue;
+      if (!evictor.preEvictionFilter(pod)) continue;
+      if (!(yield* evictor.log.evict(pod, exceededThreshold(node, pod, target, evictor)))) continue;
       evicted++;
       const freed = resources.map((name) => requests.ofPod(pod).get(name) ?? 0);
       available = available.map((amount, i) => amount - (freed[i] ?? 0));
       headroom = headroom.map((amount, i) => amount + (freed[i] ?? 0));
     }
   }
+}
+
+/** Returns the threshold that the node exceeds. If there are several, it is the one to which the pod adds most. */
+function exceededThreshold(
+  node: ReadyNode,
+  pod: BoundPod,
+  thresholds: Thresholds,
+  evictor: Evictor,
+): ExceededThreshold | undefined {
+  return Object.entries(thresholds)
+    .map(([resource, target]) => ({
+      resource,
+      target,
+      nodeRequests: percentOf(node, resource, evictor),
+      podRequests: (100 * (evictor.requests.ofPod(pod).get(resource) ?? 0)) / allocatableOf(node, resource),
+    }))
+    .filter(({ nodeRequests, target }) => nodeRequests > target)
+    .sort((a, b) => b.podRequests - b.target - (a.podRequests - a.target))[0];
 }
 
 const QOS_ORDER = ["BestEffort", "Burstable", "Guaranteed"];

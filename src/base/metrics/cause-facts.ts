@@ -1,0 +1,75 @@
+/**
+ * What a run observed about a cause of failed requests, as data. The diagnosis (analysis/diagnosis) reads only these
+ * facts, and never the `detail` or `note` of causes.csv. Results stored by older versions lack them.
+ */
+import type { PendingReasons } from "./pending-reasons.js";
+
+export interface CauseFacts {
+  /** The object keeps data that further replicas would not have. */
+  readonly holdsData?: true;
+  /** The user cannot change the flags of the control plane. */
+  readonly isControlPlaneManaged?: true;
+  /** The number of replicas that one failure took, if it took all of them. */
+  readonly lostReplicas?: number;
+  readonly placement?: Placement;
+  /** Why the scheduler found no node for the pods, or for their replacements. */
+  readonly pending?: PendingReasons;
+  readonly eviction?: Eviction;
+  /** The HorizontalPodAutoscaler that sets the object's replicas, as `horizontalpodautoscaler/NAMESPACE/NAME`. */
+  readonly autoscaler?: string;
+  /** Set if that autoscaler had reached this value of `maxReplicas` during an overload. */
+  readonly maxReplicas?: number;
+}
+
+/** The fields of a pod spec that exclude nodes whatever runs on them. */
+export type NodeRule = "nodeName" | "nodeSelector" | "nodeAffinity" | "volumes" | "tolerations";
+
+/** Why the pods of a workload were on the nodes that failed. */
+export type Placement =
+  | { readonly kind: "nowhereElse" }
+  /** Without `rules`, a node outside the failure would accept the pods. `node` is set if they allow only that one. */
+  | { readonly kind: "pinned"; readonly rules: readonly NodeRule[]; readonly node?: string }
+  | { readonly kind: "drawnTogether" }
+  | {
+      readonly kind: "notKeptApart";
+      readonly rule: "topologySpreadConstraints" | "podAntiAffinity";
+      /** Set if the rule spreads the pods over the values of this label, several of which failed together. */
+      readonly topologyKey?: string;
+    }
+  | { readonly kind: "noRule"; readonly domain: "zones" | "nodes" };
+
+/** A PodDisruptionBudget with its limit. */
+export interface BudgetLimit {
+  /** `poddisruptionbudget/NAMESPACE/NAME` */
+  readonly of: string;
+  readonly field: "minAvailable" | "maxUnavailable";
+  /** For example `2` or `50%`. It is undefined for a budget without a limit. */
+  readonly limit?: string;
+}
+
+/** The controller that removed a pod, and the rule that it followed. */
+export type Eviction =
+  | { readonly by: "drain"; readonly budgets: readonly BudgetLimit[] }
+  | { readonly by: "karpenter"; readonly budgets: readonly BudgetLimit[] }
+  | {
+      readonly by: "clusterAutoscaler";
+      readonly budgets: readonly BudgetLimit[];
+      /** --scale-down-utilization-threshold, from 0 to 1. */
+      readonly threshold: number;
+    }
+  | { readonly by: "descheduler"; readonly plugin: string; readonly threshold?: ExceededThreshold }
+  | {
+      readonly by: "scheduler";
+      /** The workload of the pod that took its place. */
+      readonly preemptor: string;
+      readonly priority: number;
+      readonly victimPriority: number;
+    };
+
+/** The values are percentages of the node's allocatable amount. */
+export interface ExceededThreshold {
+  readonly resource: string;
+  readonly target: number;
+  readonly nodeRequests: number;
+  readonly podRequests: number;
+}
