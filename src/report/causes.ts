@@ -1,10 +1,17 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
+
+import { diagnose } from "../analysis/diagnosis/diagnose.js";
+import { failedIn, largestFirst, mainCause } from "../analysis/diagnosis/main-cause.js";
+import { chainText } from "../analysis/diagnosis/root-text.js";
+import type { BlamedField, Diagnosis, Root } from "../analysis/diagnosis/types.js";
+import { adviceFor } from "../analysis/remedies/table.js";
+import { present } from "../base/assert.js";
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
 import { type CauseRow, EFFECTS } from "../base/metrics/causes.js";
 import { amountText } from "../base/metrics/metric-text.js";
 import type { Replication } from "../base/metrics/replication.js";
+import type { ObjectLines } from "../base/metrics/settings.js";
 import { durationText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { capitalised, listText, subjectText } from "../base/words.js";
 
@@ -16,6 +23,8 @@ const PERIODS_FRACTION = 0.99;
 /** One kind of cause, over all the Services and objects that it affected. */
 export interface RankedCause {
   readonly kind: CauseKindName;
+  /** The chain of its diagnosis, which ends with the root cause. */
+  readonly roots: readonly Root["kind"][];
   /** The affected Services and the objects at fault, each in descending order of failed requests. */
   readonly services: readonly string[];
   readonly objects: readonly string[];
@@ -46,6 +55,8 @@ export interface RankedCause {
   readonly when: string;
   /** The Kubernetes setting involved, or "". */
   readonly setting: string;
+  /** Where that setting is, or would be added, as `FILE:LINE`. It is "" if that is in no manifest. */
+  readonly location: string;
   /** A full sentence. It is "" if the cause does not matter or has no known remedy. */
   readonly remedy: string;
 }
@@ -60,14 +71,14 @@ interface RunRow extends CauseRow {
  * Returns the causes in descending order of failed requests. `runs` are the runs of one policy. With `service`
  * (`service/NAMESPACE/NAME`), only the requests to that Service count.
  */
-export function rankCauses(runs: readonly Run[], service?: string): RankedCause[] {
+export function rankCauses(runs: readonly Run[], service?: string, lines: ObjectLines = {}): RankedCause[] {
   const rows = runs.flatMap((run) =>
     (run.causes ?? [])
       .filter(({ of }) => service === undefined || of === service)
       .map((row) => ({ ...row, run })),
   );
   const total = failedIn(rows);
-  return largestFirst(rows, ({ kind }) => kind).map((group) => rank(group, total, runs.length));
+  return largestFirst(rows, ({ kind }) => kind).map((group) => rank(group, total, runs.length, lines));
 }
 
 /** Says for how long and when the requests to a Service failed in one run, or returns "" if none did. */
@@ -92,11 +103,12 @@ export function failingTimeText(
     : `in ${length}, from ${from} to ${until}`;
 }
 
-function rank(rows: readonly RunRow[], total: number, runCount: number): RankedCause {
+function rank(rows: readonly RunRow[], total: number, runCount: number, lines: ObjectLines): RankedCause {
   const byRun = largestFirst(rows, ({ run }) => run);
   const worstRows = byRun[0] ?? [];
   const byObject = largestFirst(worstRows, ({ object }) => object);
-  const main = mainRow(byObject[0] ?? []);
+  const main = mainRow(worstRows);
+  const diagnosis = diagnose(main.run, main);
   const kind = causeKind(main.kind);
   const differsBetweenRuns = byRun.some((ofRun) => {
     const own = ofRun.filter(({ object }) => object === main.object);
@@ -105,25 +117,20 @@ function rank(rows: readonly RunRow[], total: number, runCount: number): RankedC
   const clause = (differsBetweenRuns && kind.anywhere) || kind.sentence;
   const words = {
     object: subjectText(main.object),
-    detail: main.detail ?? "",
+    // The diagnosis of Pending pods says more than the scheduler's message.
+    detail: main.facts?.pending && diagnosis.chain.length > 0 ? "" : (main.detail ?? ""),
     allDetails: detailsText(byObject[0] ?? []),
-    effect: main.effect,
-    holdsData: main.facts?.holdsData === true,
+    replicas: main.facts?.replicas,
   };
   const share = failedIn(rows) / total;
   const matters = share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1;
-  const { note = main.note, fix = kind.remedy(words), setting = kind.setting } = underlyingProblem(main);
-  const remedy = matters ? fix : "";
   const periods = periodsOf(worstRows);
   const others = byObject.slice(1).map((group) => subjectText(mainRow(group).object));
-  const sentences = [
-    [clause(words), EFFECTS[main.effect]].filter((part) => part !== "").join(", so "),
-    main.via === undefined ? "" : `requests to ${subjectText(main.of)} depend on ${subjectText(main.via)}`,
-    note ?? "",
-    others.length === 0 ? "" : `the same kind of problem affected ${listText(others)}`,
-  ];
+  const first = [clause(words), EFFECTS[main.effect]].filter((part) => part !== "").join(", so ");
+  const notes = [main.note ?? "", reasonText(diagnosis)];
   return {
     kind: main.kind,
+    roots: diagnosis.chain.map((root) => root.kind),
     services: largestFirst(rows, ({ of }) => of).map((group) => mainRow(group).of),
     objects: largestFirst(rows, ({ object }) => object).map((group) => mainRow(group).object),
     share,
@@ -131,16 +138,42 @@ function rank(rows: readonly RunRow[], total: number, runCount: number): RankedC
     runs: byRun.length,
     worst: { replication: main.run.replication, failedRequests: failedIn(worstRows), ...extentOf(periods) },
     matters,
-    clause: sentences[0] ?? "",
-    note: note ? `${capitalised(note)}.` : "",
-    sentence: sentences
-      .filter((text) => text !== "")
-      .map((text) => `${capitalised(text)}.`)
-      .join(" "),
+    clause: first,
+    note: sentencesOf(notes),
+    sentence: sentencesOf([
+      first,
+      ...notes,
+      main.via === undefined ? "" : `requests to ${subjectText(main.of)} depend on ${subjectText(main.via)}`,
+      others.length === 0 ? "" : `the same kind of problem affected ${listText(others)}`,
+    ]),
     when: whenText(periods),
-    setting,
-    remedy: remedy === "" ? "" : `${capitalised(remedy)}.`,
+    setting: diagnosis.field?.setting ?? "",
+    location: locationText(diagnosis.field, lines),
+    remedy: matters ? sentencesOf([adviceFor(diagnosis)]) : "",
   };
+}
+
+/** The cause itself says that a workload had one replica, and its note that an autoscaler was at its limit. */
+function reasonText({ chain, cause }: Diagnosis): string {
+  const isKnown = ({ kind }: Root): boolean =>
+    kind === "maxReplicas" || (kind === "oneReplica" && cause.kind === "allReplicasLost");
+  const text = chainText(chain.filter((root) => !isKnown(root)));
+  return text === "" ? "" : `reason: ${text}`;
+}
+
+/** Returns `FILE:LINE`, or "" if the field is in no manifest. */
+export function locationText(field: BlamedField | undefined, lines: ObjectLines): string {
+  const object = field && lines[field.object];
+  const line = field && object?.lines[field.setting];
+  return line === undefined ? "" : `${object?.file}:${line}`;
+}
+
+function sentencesOf(clauses: readonly string[]): string {
+  return clauses.flatMap((text) => (text === "" ? [] : `${capitalised(text)}.`)).join(" ");
+}
+
+function mainRow(rows: readonly RunRow[]): RunRow {
+  return present(mainCause(rows), "a group has a row");
 }
 
 /** For example `a`, or `a (300 failed requests) and b (120)`. */
@@ -152,51 +185,6 @@ function detailsText(rows: readonly RunRow[]): string {
       return `${group[0]?.detail}${groups.length === 1 ? "" : ` (${count})`}`;
     }),
   );
-}
-
-/** Returns the texts to use instead of the usual ones if a condition of the run explains most of the row's period. */
-function underlyingProblem(row: RunRow): { note?: string; fix?: string; setting?: string } {
-  const { run, kind, effect, object, fromUs, untilUs } = row;
-  const during = (run.conditions ?? []).filter(
-    (one) =>
-      Math.min(untilUs, one.untilUs ?? untilUs) - Math.max(fromUs, one.fromUs) > (untilUs - fromUs) / 2,
-  );
-  const isLeaderless = during.some(
-    ({ condition, of }) => condition === "noLeader" && of !== "kube-scheduler",
-  );
-  if (isLeaderless && effect === "deadEndpoint" && (kind === "nodeFailure" || kind === "allReplicasLost")) {
-    return {
-      note: "the control plane had no leader, so it could not remove these pods from the endpoints",
-      // If no replica is left, neither a quorum nor a retry helps.
-      ...(kind === "nodeFailure" && {
-        fix: "place the etcd members so that a quorum survives this failure, or retry failed requests on another pod",
-        setting: "",
-      }),
-    };
-  }
-  if (kind === "unschedulable" && row.detail?.includes("unbound immediate PersistentVolumeClaims"))
-    return { fix: "add the StorageClass or PersistentVolume that their claims wait for", setting: "" };
-  if (kind === "unschedulable" && row.detail?.includes("PersistentVolume's node affinity"))
-    return { fix: "keep capacity where their volumes are, or use storage that spans zones", setting: "" };
-  const own = kind === "notCreated" ? during.filter(({ of }) => of === object) : [];
-  if (own.some(({ condition }) => condition === "overQuota"))
-    return {
-      note: "a ResourceQuota rejected them",
-      fix: "raise the ResourceQuota, or fit the pods' requests to it",
-    };
-  if (own.some(({ condition }) => condition === "refused")) {
-    return {
-      note: "an admission webhook did not respond",
-      fix: "keep the webhook available, or set its failurePolicy to Ignore",
-    };
-  }
-  return {};
-}
-
-/** Returns the largest row among those with the effect that failed the most requests. */
-function mainRow(rows: readonly RunRow[]): RunRow {
-  const [sameEffect = []] = largestFirst(rows, ({ effect }) => effect);
-  return sameEffect.reduce((best, row) => (row.failedRequests > best.failedRequests ? row : best));
 }
 
 type Period = Pick<CauseRow, "fromUs" | "untilUs" | "ongoing">;
@@ -242,16 +230,4 @@ function whenText(periods: readonly Period[]): string {
   if (periods.length > 1)
     return `in ${periods.length} periods between ${from} and ${until} (${length} in total)`;
   return from === until ? `at ${from} (${length})` : `from ${from} to ${until} (${length})`;
-}
-
-/** Groups rows by a key, in descending order of failed requests. Ties keep the order of the rows. */
-function largestFirst<Row extends CauseRow>(rows: readonly Row[], keyOf: (row: Row) => unknown): Row[][] {
-  return [...groupedBy(rows, keyOf).values()]
-    .map((group) => ({ group, failed: failedIn(group) }))
-    .sort((a, b) => b.failed - a.failed)
-    .map(({ group }) => group);
-}
-
-function failedIn(rows: readonly CauseRow[]): number {
-  return rows.reduce((sum, { failedRequests }) => sum + failedRequests, 0);
 }

@@ -6,6 +6,7 @@ import type { Verdict } from "../analysis/runner/objectives.js";
 import type { Assumption } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication, RunValue } from "../base/metrics/replication.js";
+import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Unmodelled } from "../base/unmodelled.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
@@ -96,6 +97,7 @@ export interface ReportInput {
   readonly declaredMetrics?: readonly MetricRef[];
   readonly assumptions?: readonly Assumption[];
   readonly unmodelled?: readonly Unmodelled[];
+  readonly settingLines?: ObjectLines | undefined;
   /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
   readonly separateFailures?: readonly string[];
 }

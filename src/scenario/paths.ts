@@ -15,6 +15,14 @@ export function pathBeside(file: string, path: string): string {
   return join(dirname(file), path);
 }
 
+/** The reverse of {@link pathBeside}. A path outside the folder of `file` is reduced to its name. */
+export function pathFrom(file: string, path: string): string {
+  const folder = pathBeside(file, "x").slice(0, -1);
+  return path.startsWith(folder) && !posix.isAbsolute(path.slice(folder.length))
+    ? path.slice(folder.length)
+    : win32.basename(path);
+}
+
 /** Matches an absolute Windows path, such as `C:\…` or `\\server\…`. */
 const WINDOWS_ABSOLUTE_PATH = /^(?:[A-Za-z]:[\\/]|\\\\)/;
 

@@ -417,6 +417,7 @@ function silentObserver(): Observer {
   return {
     pod: nothing,
     podFailed: nothing,
+    evicting: nothing,
     leader: nothing,
     voters: nothing,
     restoring: nothing,

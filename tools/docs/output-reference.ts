@@ -1,5 +1,5 @@
 /** Generates the tables of docs/reference/output-files.md that explain the values of a column. */
-import { CAUSE_KINDS } from "../../src/base/metrics/cause-kinds.js";
+import { CAUSE_KINDS, type CauseKind } from "../../src/base/metrics/cause-kinds.js";
 import { CAUSES, CONDITIONS } from "../../src/base/metrics/conditions.js";
 import { EVENT_KINDS, type EventKindDefinition } from "../../src/base/metrics/event-kinds.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../../src/base/metrics/recovery-breakdown.js";
@@ -16,7 +16,7 @@ export function outputReference(): Record<string, string> {
     causes: valueTable(["Cause", "Meaning"], CAUSES),
     "causes of failed requests": markdownTable(
       ["Cause of failed requests", "Meaning", "Setting"],
-      Object.entries(CAUSE_KINDS).map(([kind, { description, setting }]) => [
+      Object.entries<CauseKind>(CAUSE_KINDS).map(([kind, { description, setting = "" }]) => [
         code(kind),
         description,
         setting,

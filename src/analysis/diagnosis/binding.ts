@@ -4,9 +4,11 @@
  */
 import {
   NO_REASONS,
+  type Obstacle,
   type PendingReasons,
   type ReasonCode,
   type ReasonCount,
+  type SchedulerReason,
 } from "../../base/metrics/pending-reasons.js";
 import { parseReasons } from "../../base/metrics/reasons-from-messages.js";
 import { pendingRemedy } from "../remedies/pending.js";
@@ -59,11 +61,72 @@ export interface BindingConstraint {
   readonly text: string;
 }
 
+/** What keeps a pod from the nodes that come closest to accepting it. The reason with the highest rank is first. */
+export interface Binding extends Obstacle {
+  /** Set if the nodes that the pod is meant for are down or cordoned. */
+  readonly ownNodes?: "down" | "cordoned";
+}
+
+/** The reasons that say which nodes a pod is meant for. They hold whatever else happens in the cluster. */
+const LASTING: readonly ReasonCode[] = ["nodeSelector", "addedAffinity", "taint", "volumeZone", "label"];
+
+/** Returns undefined if the scheduler gave no reason. */
+export function bindingOf(pending: PendingReasons): Binding | undefined {
+  const { obstacles } = pending;
+  if (obstacles === undefined)
+    return closest(
+      decisiveReasons(pending).map(({ nodes, ...reason }) => ({ nodes, reasons: [reason], rules: [] })),
+    );
+  const has = ({ reasons }: Obstacle, ...codes: readonly ReasonCode[]): boolean =>
+    reasons.some(({ code }) => codes.includes(code));
+  const own = obstacles.filter((one) => !has(one, ...LASTING));
+  const usable = closest(own.filter((one) => !has(one, "nodeDown", "cordon")));
+  if (usable !== undefined) return usable;
+  const cordoned = own.filter((one) => !has(one, "nodeDown"));
+  const other = closest(obstacles.filter((one) => has(one, ...LASTING) && !has(one, "nodeDown", "cordon")));
+  const nodes = cordoned.reduce((sum, one) => sum + one.nodes, 0);
+  // A drain of a pod's only node is routine, so the fault lies with the rule that allows no other.
+  if (nodes > (other === undefined ? 0 : 1)) return only("cordon", cordoned);
+  if (other === undefined) return own.length > 0 ? only("nodeDown", own) : closest(obstacles);
+  return own.length === 0 ? other : { ...other, ownNodes: nodes > 0 ? "cordoned" : "down" };
+}
+
 /** Returns the reason that keeps a pod Pending, or undefined if the scheduler gave none. */
-export function bindingReason(reasons: PendingReasons): ReasonCount | undefined {
-  return decisiveReasons(reasons).toSorted(
-    (a, b) => CODES[b.code].rank - CODES[a.code].rank || b.nodes - a.nodes || (a.reason < b.reason ? -1 : 1),
+export function bindingReason(reasons: PendingReasons): SchedulerReason | undefined {
+  return bindingOf(reasons)?.reasons[0];
+}
+
+/** Returns the obstacle that needs the fewest changes. */
+function closest(obstacles: readonly Obstacle[]): Obstacle | undefined {
+  const ranked = obstacles.map((one) => ({
+    ...one,
+    reasons: one.reasons.toSorted((a, b) => rankOf(b) - rankOf(a)),
+  }));
+  // Larger nodes or a smaller pod cure the lack of several resources at once.
+  const changes = ({ reasons, rules }: Obstacle): number =>
+    new Set(reasons.map(({ code }) => code)).size + Math.max(0, rules.length - 1);
+  const textOf = ({ reasons }: Obstacle): string => reasons[0]?.reason ?? "";
+  return ranked.sort(
+    (a, b) =>
+      changes(a) - changes(b) ||
+      rankOf(b.reasons[0]) - rankOf(a.reasons[0]) ||
+      b.nodes - a.nodes ||
+      (textOf(a) < textOf(b) ? -1 : 1),
   )[0];
+}
+
+function rankOf(reason: SchedulerReason | undefined): number {
+  return CODES[reason?.code ?? "other"].rank;
+}
+
+/** Merges obstacles into one with only the reason that they share. */
+function only(code: ReasonCode, obstacles: readonly Obstacle[]): Obstacle {
+  const reasons = obstacles.flatMap((one) => one.reasons).filter((reason) => reason.code === code);
+  return {
+    nodes: obstacles.reduce((sum, { nodes }) => sum + nodes, 0),
+    reasons: reasons.slice(0, 1),
+    rules: [],
+  };
 }
 
 /** Returns the constraints that keep pods Pending. The constraint that blocks the most pods comes first. */

@@ -48,6 +48,7 @@ export interface ValidatedScenario {
   readonly study: ScenarioModel;
   readonly objectives: CompiledScenario["objectives"];
   readonly plan: CompiledScenario["plan"];
+  readonly settingLines: CompiledScenario["settingLines"];
   /** Formatted for the user. */
   readonly warnings: readonly string[];
 }
@@ -131,6 +132,7 @@ export function compileOpened(
     study: { ...compiled.study, policies: chosen },
     objectives: compiled.objectives,
     plan: compiled.plan,
+    settingLines: compiled.settingLines,
   };
 }
 

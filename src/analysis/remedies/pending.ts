@@ -1,5 +1,6 @@
 /** What each of the scheduler's rejections means for a Pending pod, and what to do about it. */
 import type { ReasonCode, SchedulerReason } from "../../base/metrics/pending-reasons.js";
+import type { Binding } from "../diagnosis/binding.js";
 
 export interface PendingRemedy {
   /** Whether more nodes of an existing type would help. */
@@ -119,6 +120,20 @@ export function pendingRemedy<Code extends ReasonCode>(
 ): PendingRemedy {
   const code: Code = reason.code;
   return REMEDIES[code](reason);
+}
+
+/** Returns what must be done about all of a pod's obstacles, as an imperative clause, or "" if nothing is known to help. */
+export function pendingAdvice({ reasons, rules, ownNodes, countsTaintedNodes }: Binding): string {
+  const advice = reasons.map((reason) => {
+    if (reason.code === "nodeSelector" && rules.length > 0)
+      return `relax ${rules.map((rule) => `its ${rule}`).join(" and ")}, or add nodes${ownNodes ? " elsewhere" : ""} that match`;
+    if (reason.code === "spread" && !countsTaintedNodes) return "raise maxSkew, or use ScheduleAnyway";
+    if (reason.code === "volumeZone" && ownNodes === "down")
+      return "replicate the data, or use storage that spans zones";
+    if (reason.code === "taint") return "tolerate the taint, or add nodes without it";
+    return pendingRemedy(reason).advice;
+  });
+  return advice.includes(undefined) ? "" : [...new Set(advice)].join("; and ");
 }
 
 function antiAffinity(): PendingRemedy {

@@ -32,6 +32,7 @@ import { evaluateObjectives } from "../../analysis/runner/objectives.js";
 import type { ExpectRuns } from "../../analysis/runner/pool.js";
 import { planRuns } from "../../analysis/runner/runs.js";
 import { constantWarnings } from "../../analysis/statistics/summary.js";
+import type { ObjectLines } from "../../base/metrics/settings.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
@@ -69,18 +70,20 @@ interface Setup {
   readonly nodes: readonly NodePoolCount[];
   /** The number of the scenario's policies that `run` left out by default. Older shards lack it. */
   readonly skippedPolicies?: number;
+  /** Older shards lack it. */
+  readonly settingLines?: ObjectLines | undefined;
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   evaluate(
-    { scenario, question, objectives, inputs, warnings, repeat, nodes, skippedPolicies = 0 },
+    { scenario, question, objectives, inputs, warnings, repeat, nodes, skippedPolicies = 0, settingLines },
     outcomes,
   ) {
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
       repeatCommand(repeat, run, nodes),
     );
     const verdicts = evaluateObjectives(objectives, result.study.policies, result.summary);
-    const report = reportInputOf(result, verdicts, question, scenario);
+    const report = { ...reportInputOf(result, verdicts, question, scenario), settingLines };
     const answer = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.study.seed }, nodes),
     );
@@ -158,7 +161,7 @@ export async function openScenarioExperiment(
   const replications =
     options.replications ?? opened.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
   expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
-  const { study: compiled, objectives, warnings } = await compileAndValidate(opened, nodes);
+  const { study: compiled, objectives, warnings, settingLines } = await compileAndValidate(opened, nodes);
   const scenario = withSelection(compiled, options);
   const inputs = inputsOfScenario(opened, scenario, options);
   const runs =
@@ -180,6 +183,7 @@ export async function openScenarioExperiment(
       warnings,
       repeat: repeatOptions(opened),
       nodes,
+      settingLines,
       skippedPolicies: Math.max(0, ownPolicies - opened.policies.length),
     },
     plan: scenarioPlan(withPlayback(scenario), runs, renderRun),

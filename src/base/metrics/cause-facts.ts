@@ -9,10 +9,10 @@ export interface CauseFacts {
   readonly holdsData?: true;
   /** The user cannot change the flags of the control plane. */
   readonly isControlPlaneManaged?: true;
-  /** The number of replicas that one failure took, if it took all of them. */
-  readonly lostReplicas?: number;
+  /** The number of replicas that the object had when a failure took all of them, or when one was evicted. */
+  readonly replicas?: number | undefined;
   readonly placement?: Placement;
-  /** Why the scheduler found no node for the pods, or for their replacements. */
+  /** Why the scheduler found no node for the pods. */
   readonly pending?: PendingReasons;
   readonly eviction?: Eviction;
   /** The HorizontalPodAutoscaler that sets the object's replicas, as `horizontalpodautoscaler/NAMESPACE/NAME`. */
@@ -36,7 +36,16 @@ export type Placement =
       /** Set if the rule spreads the pods over the values of this label, several of which failed together. */
       readonly topologyKey?: string;
     }
-  | { readonly kind: "noRule"; readonly domain: "zones" | "nodes" };
+  | { readonly kind: "noRule"; readonly domain: Domain }
+  /** No placement keeps a quorum. `over` is set if it would survive the loss of a single member. */
+  | {
+      readonly kind: "tooFewMembers";
+      readonly members: number;
+      readonly quorum: number;
+      readonly over?: { readonly domain: Domain; readonly count: number };
+    };
+
+export type Domain = "zone" | "node";
 
 /** A PodDisruptionBudget with its limit. */
 export interface BudgetLimit {

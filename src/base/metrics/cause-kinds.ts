@@ -2,7 +2,7 @@
  * The table of reasons for which requests fail. The summary, causes.csv and the manual all read it.
  * CONTRIBUTING.md explains how to add one.
  */
-import type { Effect } from "./causes.js";
+import type { Setting } from "./settings.js";
 
 /** The parts of a cause, formatted for use in a sentence. */
 export interface CauseWords {
@@ -11,9 +11,8 @@ export interface CauseWords {
   readonly detail: string;
   /** A list of the details of all the object's rows, the largest first. Several come with their failed requests. */
   readonly allDetails: string;
-  readonly effect: Effect;
-  /** True if the object keeps data that further replicas would not have. */
-  readonly holdsData?: boolean;
+  /** See `CauseFacts`. */
+  readonly replicas?: number | undefined;
 }
 
 export interface CauseKind {
@@ -23,10 +22,8 @@ export interface CauseKind {
   sentence(words: CauseWords): string;
   /** The clause to use instead of `sentence` if the detail is a place, and that differs between runs. */
   anywhere?(words: CauseWords): string;
-  /** The setting of Kubernetes or of the scenario that decides how much harm the cause does, or "" if there is none. */
-  readonly setting: string;
-  /** What to change, as an imperative clause, or "" if the model cannot tell. */
-  remedy(words: CauseWords): string;
+  /** The setting that decides how much harm the cause does, unless the diagnosis finds a deeper one. */
+  readonly setting?: Setting;
   /**
    * True if the cause arises from demand or from a planned change. Its failed requests then do not count
    * towards the recovery from an injected failure that happens to occur at the same time.
@@ -34,37 +31,8 @@ export interface CauseKind {
   readonly isIndependent?: true;
 }
 
-const SPREAD = "topologySpreadConstraints";
 /** The kubelet probes pods from their own node, so probes do not cross the degraded network. */
 const UNNOTICED = "which Kubernetes does not detect";
-const AVOID_NETWORK =
-  "shift traffic away from the affected zone, or keep requests in their zone with trafficDistribution";
-
-/** The usual advice to run a second replica would split the data, or leave that pod without its volume. */
-function replicationRemedy(object: string, then: string): string {
-  return `replicate the data of ${object} with failover and ${then}, or use a managed service; more replicas alone would not share the data`;
-}
-
-function evictionRemedy({ object, effect, holdsData }: CauseWords): string {
-  if (holdsData) return replicationRemedy(object, "protect the copies with a PodDisruptionBudget");
-  return effect === "overload"
-    ? `give ${object} spare replicas, and a PodDisruptionBudget that keeps enough of them Ready`
-    : `give ${object} a PodDisruptionBudget that keeps one pod Ready, which needs at least 2 replicas`;
-}
-
-function lostPodsRemedy({ object, effect, holdsData }: CauseWords): string {
-  if (holdsData && effect !== "deadEndpoint")
-    return replicationRemedy(object, `spread the copies over zones with ${SPREAD}`);
-  if (effect === "noReadyPod") {
-    // A second pod of a database has its own volume, so it does not help by itself.
-    const caveat = object.startsWith("StatefulSet ")
-      ? "; if it holds data, the application must also replicate it and fail over"
-      : "";
-    return `run at least 2 replicas of ${object}, and spread them over nodes and zones with ${SPREAD}${caveat}`;
-  }
-  if (effect === "overload") return `run enough replicas of ${object} for the survivors to carry the load`;
-  return "retry failed requests on another pod, or shorten node-monitor-grace-period if you run the control plane";
-}
 
 export const CAUSE_KINDS = {
   // Infrastructure
@@ -73,98 +41,70 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) => `${object} lost its pods ${detail}`,
     anywhere: ({ object }) => `${object} lost its pods on the nodes that failed`,
     setting: "node-monitor-grace-period",
-    remedy: lostPodsRemedy,
   },
   allReplicasLost: {
     description: "One failure took every replica of a workload (detail: the replicas and where they ran).",
     sentence: ({ object, detail }) => `${object} had ${detail}, which failed`,
-    anywhere: ({ object, detail }) =>
-      `${object} lost ${detail.startsWith("its only") ? "its only replica" : "all its replicas"} to one failure`,
-    setting: SPREAD,
-    remedy: (words) =>
-      words.detail.startsWith("its only")
-        ? lostPodsRemedy({ ...words, effect: "noReadyPod" })
-        : `spread the replicas of ${words.object} with ${SPREAD}, so that some run on nodes outside what failed`,
+    anywhere: ({ object, replicas }) =>
+      `${object} lost ${replicas === 1 ? "its only replica" : "all its replicas"} to one failure`,
   },
   spotInterruption: {
     description:
       "Pods were evicted from, or lost with, spot instances that were reclaimed (detail: the nodes).",
     sentence: ({ object, detail }) => `a spot interruption took the pods of ${object} ${detail}`,
     anywhere: ({ object }) => `a spot interruption took pods of ${object}`,
-    setting: "",
-    remedy: ({ object, effect }) =>
-      effect === "deadEndpoint"
-        ? `let the pods of ${object} leave within the notice: check its PodDisruptionBudget and its start-up time`
-        : `run some replicas of ${object} on on-demand nodes, or on other instance types`,
   },
   nodeNotReady: {
     description: "Running pods were taken out of service because their node was marked NotReady.",
     sentence: ({ object }) => `the nodes of running pods of ${object} were marked NotReady`,
     setting: "node-monitor-grace-period",
-    remedy: (words) => (words.effect === "deadEndpoint" ? "" : lostPodsRemedy(words)),
   },
   partition: {
     description: "Proxies sent requests to pods that they could not reach (detail: the proxies' centre).",
     sentence: ({ object, allDetails }) =>
       `proxies in ${allDetails} sent requests to pods of ${object} that they could not reach`,
     setting: "trafficDistribution",
-    remedy: () => "keep requests in their zone with trafficDistribution, or retry them on another pod",
   },
   packetLoss: {
     description: "The network dropped packets, and TCP's retransmissions took longer than clients wait.",
     sentence: ({ object }) => `the network dropped packets on the way to the pods of ${object}, ${UNNOTICED}`,
     setting: "trafficDistribution",
-    remedy: () => AVOID_NETWORK,
   },
   slowNetwork: {
     description: "Round trips over the network took longer than a timeout allows.",
     sentence: ({ object }) =>
       `the network to the pods of ${object} was too slow for the timeout, ${UNNOTICED}`,
     setting: "trafficDistribution",
-    remedy: () => AVOID_NETWORK,
   },
   deadConnection: {
     description:
       "Clients sent requests into keep-alive connections whose pod had vanished without closing them.",
     sentence: ({ object }) => `clients kept using their open connections to vanished pods of ${object}`,
-    setting: "",
-    remedy: () => "make the clients detect dead connections, with gRPC keepalive pings or TCP_USER_TIMEOUT",
   },
   entryFailover: {
     description: "Users entered at a centre without power, and had not been moved yet (detail: the centre).",
     sentence: ({ detail }) => `users' requests entered at ${detail}, which was down`,
     anywhere: () => "users kept entering the cluster where it was down",
     setting: "network.entryFailover",
-    remedy: () =>
-      "move clients sooner, with faster health checks or a shorter DNS TTL (in the scenario: an entry point, or network.entryFailover)",
   },
   noCentreLeft: {
     description:
       "Every centre that the clients could use was without power (detail: the one that they used).",
     sentence: ({ detail }) => `${detail} was down, and clients had nowhere else to go`,
     anywhere: () => "every location that clients could use was down",
-    setting: "",
-    remedy: () => "run the application in one more location, which does not fail together with these",
   },
   entryPoint: {
     description: "An entry point had no working host or backend, or still used one that was down.",
     sentence: ({ object }) => `${object} was down or sent requests to a target that was down`,
-    setting: "",
-    remedy: ({ object }) =>
-      `give ${object} redundant hosts, and health checks that remove dead targets quickly`,
   },
   ejected: {
     description: "A proxy's passive health checks still kept working backends out of rotation.",
     sentence: ({ object }) =>
       `after earlier errors, the proxy kept the working backends of ${object} out of rotation`,
-    setting: "",
-    remedy: () => "shorten the proxy's ejection time (fail_timeout in nginx), or let it tolerate more errors",
   },
   deadTarget: {
     description: "A load balancer still used a node, or the address of a zone, that was down.",
     sentence: ({ object }) => `${object} kept sending requests to a node or zone that was down`,
-    setting: "",
-    remedy: ({ object }) => `give ${object} faster health checks, and let clients retry on another address`,
   },
   nodeWithoutPod: {
     description:
@@ -172,8 +112,6 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `${object} has externalTrafficPolicy: Local, and load balancer ${detail} kept sending to nodes that had no pod left`,
     setting: "externalTrafficPolicy",
-    remedy: () =>
-      "use faster health checks and a preStop sleep that outlasts them, or start each new pod first with maxSurge",
   },
   lateDeregistration: {
     description:
@@ -181,8 +119,6 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `terminating pods of ${object} exited before load balancer ${detail} had stopped sending to them`,
     setting: "lifecycle.preStop",
-    remedy: () =>
-      "add a preStop sleep that outlasts the load balancer's deregistration, within terminationGracePeriodSeconds",
     isIndependent: true,
   },
   pendingTarget: {
@@ -191,8 +127,6 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `load balancer ${detail} had not started to use the Ready pods of ${object}`,
     setting: "readinessGates",
-    remedy: () =>
-      "keep old pods until the load balancer uses the new ones, with a readiness gate or minReadySeconds",
   },
   zoneWithoutTarget: {
     description:
@@ -200,119 +134,96 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `clients still used load balancer ${detail} in a zone where ${object} had no target`,
     setting: "load_balancing.cross_zone.enabled",
-    remedy: () => "turn on cross-zone load balancing, or keep a pod in every zone",
   },
   entryPointCapacity: {
     description: "The hosts of an entry point received more requests than they can forward.",
     sentence: ({ object }) => `${object} received more requests than its hosts can forward`,
-    setting: "",
-    remedy: ({ object }) => `give ${object} more or larger hosts`,
   },
 
   // Containers
   crash: {
     description: "An injected failure killed the containers.",
     sentence: ({ object }) => `containers of ${object} crashed and had to restart`,
-    setting: "",
-    remedy: () => "",
   },
   slowStartKilled: {
     description: "A probe killed containers before the application had started (detail: the probe).",
     sentence: ({ object, detail }) =>
       `the ${detail} of ${object} killed its containers before they had started`,
     setting: "startupProbe",
-    remedy: ({ object }) =>
-      `give ${object} a startupProbe whose failureThreshold × periodSeconds is longer than its start-up`,
     isIndependent: true,
   },
   livenessKill: {
     description: "Overloaded pods failed their liveness probe and were restarted.",
     sentence: ({ object }) => `overloaded pods of ${object} failed their livenessProbe and were restarted`,
     setting: "livenessProbe",
-    remedy: () =>
-      "raise timeoutSeconds and failureThreshold of the livenessProbe, or remove it, and add capacity for the peak",
     isIndependent: true,
   },
   readinessFailed: {
     description: "Overloaded pods failed their readiness probe and left the endpoints.",
     sentence: ({ object }) => `overloaded pods of ${object} failed their readinessProbe and were not Ready`,
     setting: "readinessProbe",
-    remedy: () =>
-      "raise timeoutSeconds and failureThreshold of the readinessProbe, and keep enough replicas for the peak",
     isIndependent: true,
   },
   oomKill: {
     description: "The kernel killed containers for lack of memory (detail: whose memory ran out).",
     sentence: ({ object, detail }) => `containers of ${object} were OOM-killed at ${detail}`,
     setting: "resources.limits.memory",
-    remedy: ({ object }) => `raise the memory request and limit of ${object}, or bound its request queue`,
     isIndependent: true,
   },
   memoryEviction: {
     description: "The kubelet evicted pods because their node was short of memory.",
     sentence: ({ object }) => `the kubelet evicted pods of ${object} under memory pressure`,
     setting: "resources.requests.memory",
-    remedy: ({ object }) => `raise the memory request of ${object} to what its pods use`,
     isIndependent: true,
   },
   brokenVersion: {
     description: "A rollout installed a version that crashes or never responds (detail: its image).",
     sentence: ({ object, detail }) => `${object} ran a broken version${detail === "" ? "" : ` (${detail})`}`,
     setting: "readinessProbe",
-    remedy: ({ object }) => `give ${object} a readinessProbe and a rolling update with maxUnavailable 0`,
     isIndependent: true,
   },
   portConflict: {
     description: "Two containers of a pod listen on the same port, so the pod never becomes Ready.",
     sentence: ({ object }) => `two containers of ${object} used the same port and kept crashing`,
     setting: "containerPort",
-    remedy: () => "give each container its own port",
   },
   imagePull: {
     description: "Pods waited for an image because the registry was unreachable.",
     sentence: ({ object }) => `pods of ${object} could not pull their image from the unreachable registry`,
     setting: "image",
-    remedy: () => "mirror the registry, or pull the image onto every node in advance",
   },
   imagePullAlways: {
     description: "The image was on the node, but `imagePullPolicy: Always` needs the unreachable registry.",
     sentence: ({ object }) =>
       `containers of ${object} could not start although their image was on the node: imagePullPolicy: Always needs the registry, which was unreachable`,
     setting: "imagePullPolicy",
-    remedy: () => "set imagePullPolicy: IfNotPresent, with a fixed tag or digest",
   },
   volume: {
     description: "Pods waited for a volume to be attached.",
     sentence: ({ object }) => `pods of ${object} waited for their volumes to be attached`,
     setting: "node.kubernetes.io/out-of-service",
-    remedy: () => "if a failed node holds the volume, taint it with node.kubernetes.io/out-of-service",
   },
   multiAttach: {
     description: "Pods could not start because a pod on another node used their ReadWriteOnce volume.",
     sentence: ({ object }) =>
       `pods of ${object} could not attach a volume that a pod on another node was using`,
     setting: "accessModes",
-    remedy: () =>
-      "use a ReadWriteMany volume, give each pod its own claim, or keep the pods on one node with a required pod affinity",
   },
   noAddress: {
     description: "Pods waited for an IP address.",
     sentence: ({ object }) => `pods of ${object} got no IP address`,
     setting: "podCIDR",
-    remedy: () => "enlarge the address range or the subnets for pods",
   },
   noReadinessProbe: {
     description: "Pods without a readiness probe got requests before the application had started.",
     sentence: ({ object }) => `pods of ${object} got requests before they had started to listen`,
     setting: "readinessProbe",
-    remedy: ({ object }) => `give ${object} a readinessProbe`,
     isIndependent: true,
   },
   exitedEarly: {
     description: "Terminating pods exited before the proxies had removed them.",
     sentence: ({ object }) => `terminating pods of ${object} exited while they were still getting requests`,
     setting: "lifecycle.preStop",
-    remedy: () => "add a preStop sleep that lasts until the proxies have removed the pod",
     isIndependent: true,
   },
 
@@ -320,84 +231,58 @@ export const CAUSE_KINDS = {
   noQuorum: {
     description: "Running members of an application refused requests because it had no quorum (detail: why).",
     sentence: ({ object, detail }) => `${object} had no quorum: ${detail}`,
-    setting: SPREAD,
-    remedy: ({ object }) =>
-      `spread the members of ${object} so that no node or zone holds half of them or more`,
   },
   noPrimary: {
     description: "An application had no primary that accepted writes (detail: why).",
     sentence: ({ object, detail }) => `${object} had no primary that accepted writes: ${detail}`,
-    setting: "",
-    remedy: () => "",
   },
 
   // Scheduling and changes to workloads
   starting: {
     description: "New pods had not become Ready yet, at the start of the run or after a scale-up.",
     sentence: ({ object }) => `the pods of ${object} were still starting`,
-    setting: "",
-    remedy: () => "",
   },
   unschedulable: {
     description: "Pods were Pending (detail: the scheduler's reasons).",
-    sentence: ({ object, detail }) => `pods of ${object} were Pending (${detail})`,
-    setting: "resources.requests",
-    remedy: () => "add nodes that fit these pods, or relax their requests and constraints",
+    sentence: ({ object, detail }) => `pods of ${object} were Pending${detail === "" ? "" : ` (${detail})`}`,
   },
   notCreated: {
     description: "The controller had not created the pods, for example because admission rejected them.",
     sentence: ({ object }) => `pods of ${object} had not been created`,
-    setting: "",
-    remedy: () => "",
   },
   preempted: {
     description: "The scheduler preempted pods for pods of higher priority.",
     sentence: ({ object }) => `pods of ${object} were preempted by pods of higher priority`,
     setting: "priorityClassName",
-    remedy: ({ object }) => `give ${object} a higher priorityClassName, or add nodes for both workloads`,
     isIndependent: true,
   },
   rollout: {
     description: "A rollout removed old pods before the new ones were Ready.",
     sentence: ({ object }) => `the rollout of ${object} removed old pods before new ones were Ready`,
-    setting: "strategy.rollingUpdate.maxUnavailable",
-    remedy: ({ object, holdsData }) => {
-      if (holdsData) return replicationRemedy(object, "update one copy at a time");
-      return object.startsWith("Deployment")
-        ? "use the RollingUpdate strategy with maxUnavailable: 0"
-        : `run more replicas of ${object} than a rollout takes down at once`;
-    },
+    setting: "strategy",
     isIndependent: true,
   },
   scaledDown: {
     description: "A manual action or an applied manifest lowered `replicas` (detail: both counts, and when).",
     sentence: ({ object, detail }) => `${object} was scaled ${detail}`,
     setting: "spec.replicas",
-    remedy: ({ effect }) =>
-      effect === "overload"
-        ? "keep enough replicas; if a HorizontalPodAutoscaler sets them, leave spec.replicas out of the manifest"
-        : "keep at least one replica while the Service is in use",
     isIndependent: true,
   },
   noReplicas: {
     description: "The workload has `replicas: 0`.",
     sentence: ({ object }) => `${object} had 0 replicas`,
     setting: "spec.replicas",
-    remedy: () => "keep at least one replica while the Service is in use",
     isIndependent: true,
   },
   podDeleted: {
     description:
       "Pods were deleted or ended for a reason that no other cause covers, such as `kubectl delete`.",
     sentence: ({ object }) => `pods of ${object} were deleted or had ended`,
-    setting: "",
-    remedy: () => "",
   },
   drain: {
     description: "A drain, alone or as part of an upgrade, evicted pods before others were Ready.",
     sentence: ({ object }) => `node drains evicted pods of ${object} before their replacements were Ready`,
     setting: "PodDisruptionBudget",
-    remedy: evictionRemedy,
     isIndependent: true,
   },
   consolidation: {
@@ -405,14 +290,12 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `${detail} evicted pods of ${object} to consolidate nodes, before their replacements were Ready`,
     setting: "PodDisruptionBudget",
-    remedy: evictionRemedy,
     isIndependent: true,
   },
   descheduled: {
     description: "The descheduler evicted pods.",
     sentence: ({ object }) => `the descheduler evicted pods of ${object}`,
     setting: "PodDisruptionBudget",
-    remedy: evictionRemedy,
     isIndependent: true,
   },
 
@@ -421,32 +304,23 @@ export const CAUSE_KINDS = {
     description: "Requests were refused or timed out because demand was too high for the pods.",
     sentence: ({ object }) => `the pods of ${object} got more requests than they could answer in time`,
     setting: "spec.replicas",
-    remedy: ({ object }) => `give ${object} more replicas or more CPU before demand peaks`,
     isIndependent: true,
   },
   retryStorm: {
     description: "Retries kept pods overloaded that had enough capacity for the new requests alone.",
     sentence: ({ object }) =>
       `retries kept the pods of ${object} overloaded, although they could have carried the new requests`,
-    setting: "",
-    remedy: ({ object }) =>
-      `bound the request queue of ${object} so that it answers or refuses within the clients' timeout, or retry less`,
     isIndependent: true,
   },
   slowResponse: {
     description: "Requests timed out on pods that had spare capacity.",
     sentence: ({ object }) => `responses of ${object} took longer than the clients' timeout`,
-    setting: "",
-    remedy: () => "raise the clients' timeout, or make requests cheaper",
     isIndependent: true,
   },
   slowDependency: {
     description:
       "Pods used up their concurrency on requests that waited for a blocking call (detail: the callee). The note says why the callee was slow.",
     sentence: ({ object, detail }) => `the pods of ${object} were tied up waiting for ${detail}`,
-    setting: "",
-    remedy: ({ detail }) =>
-      `make the calls to ${detail} fail sooner, with a short timeout and a bounded queue, or give it more capacity`,
     isIndependent: true,
   },
   hotZone: {
@@ -455,63 +329,50 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `the pods of ${object} were overloaded in ${detail} kept requests from the spare capacity elsewhere`,
     setting: "trafficDistribution",
-    remedy: () => "let requests cross zones, or size each zone for its own demand",
     isIndependent: true,
   },
   localTrafficPolicy: {
     description: "A traffic policy of `Local` found no pod where the request arrived (detail: the field).",
     sentence: ({ object, detail }) =>
       `${object} has ${detail}: Local, and requests arrived where it had no pod`,
-    setting: "",
-    remedy: ({ detail }) => `run a pod wherever requests arrive, or set ${detail}: Cluster`,
   },
   noPods: {
     description: "The Service's selector matches no pod.",
     sentence: ({ object }) => `${object} selected no pod`,
     setting: "spec.selector",
-    remedy: () => "check that the selector matches the labels of the pods",
   },
   invalidBackend: {
     description:
       "An Ingress or HTTPRoute has a backend that the proxies cannot use (detail: the route and the fault).",
     sentence: ({ detail }) => detail,
     setting: "backendRefs",
-    remedy: () => "correct the route's backend, or add the object that it needs",
     isIndependent: true,
   },
   staleEndpoints: {
     description: "Pods were Ready, but the EndpointSlices, the proxies or cached DNS answers lacked them.",
     sentence: ({ object }) => `the Ready pods of ${object} had not reached the proxies or DNS caches yet`,
-    setting: "",
-    remedy: () => "",
   },
   notReadyPublished: {
     description: "A Service with `publishNotReadyAddresses` kept pods as endpoints that were not Ready.",
     sentence: ({ object }) =>
       `${object} has publishNotReadyAddresses, so requests kept going to pods that were not Ready`,
     setting: "publishNotReadyAddresses",
-    remedy: () => "give clients a Service without publishNotReadyAddresses, and keep this one for the peers",
     isIndependent: true,
   },
   networkPolicy: {
     description: "A NetworkPolicy dropped the requests.",
     sentence: ({ object }) => `a NetworkPolicy blocked requests to ${object}`,
     setting: "NetworkPolicy",
-    remedy: () => "allow this traffic in the NetworkPolicy",
     isIndependent: true,
   },
   serviceMissing: {
     description: "The Service had not been created yet, or its callers had not learned of it.",
     sentence: ({ object }) => `${object} did not exist yet, or its callers had not learned of it`,
-    setting: "",
-    remedy: () => "create the Service before its callers start",
     isIndependent: true,
   },
   unknown: {
     description: "The model cannot tell why these requests failed.",
     sentence: ({ object }) => `requests to ${object} failed for a reason that the model cannot name`,
-    setting: "",
-    remedy: () => "",
   },
 } satisfies Record<string, CauseKind>;
 

@@ -5,8 +5,8 @@
  */
 
 import type { Micros } from "../units/time.js";
-import type { SchedulerReason } from "./pending-reasons.js";
 import type { BudgetLimit } from "./cause-facts.js";
+import type { PendingReasons } from "./pending-reasons.js";
 
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
@@ -158,8 +158,8 @@ export interface ConditionFacts {
    * add.
    */
   readonly filterMessage?: string;
-  /** For the condition `unscheduled`: the reasons in `filterMessage`. */
-  readonly reasons?: readonly SchedulerReason[];
+  /** For the condition `unscheduled`: the same as data. */
+  readonly pending?: PendingReasons;
   /** For the condition `drain`: the PodDisruptionBudgets that refused evictions. */
   readonly blockedBy?: readonly BudgetLimit[];
   /** For the condition `overQuota`: the ResourceQuota, as `resourcequota/NAMESPACE/NAME`. */

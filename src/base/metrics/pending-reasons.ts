@@ -6,6 +6,18 @@ export interface PendingReasons {
   readonly filters: readonly ReasonCount[];
   /** Why the nodes still reject the pod in preemption's dry run. Empty if there was no dry run. */
   readonly preemption: readonly ReasonCount[];
+  /** What all filters together say, and not only the first that rejects a node. Only a simulation finds this out. */
+  readonly obstacles?: readonly Obstacle[];
+}
+
+/** Everything that keeps a pod from some nodes. All of it must change for one of them to accept the pod. */
+export interface Obstacle {
+  readonly nodes: number;
+  readonly reasons: readonly SchedulerReason[];
+  /** The fields behind a reason with the code `nodeSelector`. */
+  readonly rules: readonly ("nodeSelector" | "nodeAffinity")[];
+  /** Set if a required spread constraint of the pod has `nodeTaintsPolicy: Ignore`. */
+  readonly countsTaintedNodes?: true;
 }
 
 /** `nodes` is 0 for a reason that concerns the pod itself rather than any node. */

@@ -40,7 +40,7 @@ const PATTERNS: readonly (readonly [RegExp, PlainReasonCode])[] = [
 
 /** Returns the reasons of a condition `unscheduled`. A row from conditions.csv has only the message. */
 export function reasonsOfCondition({ facts, detail }: ConditionRow): readonly SchedulerReason[] {
-  return facts?.reasons ?? parseReasons(detail).filters;
+  return facts?.pending?.filters ?? parseReasons(detail).filters;
 }
 
 export function parseReasons(message: string): PendingReasons {

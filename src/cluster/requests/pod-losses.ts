@@ -78,7 +78,7 @@ export class PodLosses {
   /** Why a pod is out of service. A replacement starts with the reason of the pod that it replaces. */
   readonly #reasons = new WeakMap<PodRecord, Reason>();
   /** Why the scheduler found no node for a pod. */
-  readonly #pending = new WeakMap<PodRecord, string>();
+  readonly #pending = new WeakMap<PodRecord, Pick<Reason, "detail" | "facts">>();
   readonly #evictions = new WeakMap<PodRecord, Eviction>();
   readonly #ready = new Set<PodRecord>();
   readonly #obstacleOwners = new Map<string, Workload>();
@@ -125,7 +125,7 @@ export class PodLosses {
   /** Records why the scheduler found no node for a pod. */
   unschedulable(pod: PodRecord, reasons: PendingReasons): void {
     if (pod.services.length === 0) return;
-    this.#pending.set(pod, pendingReasonText(reasons));
+    this.#pending.set(pod, { detail: pendingReasonText(reasons), facts: { pending: reasons } });
     this.#onChange(pod.workload);
   }
 
@@ -260,12 +260,12 @@ export class PodLosses {
   #whyUnavailable(pod: PodRecord): Reason {
     const known = this.#reasons.get(pod);
     if (pod.node < 0) {
-      const detail = this.#pending.get(pod);
-      if (detail === undefined) return known ?? { kind: "starting" };
+      const pending = this.#pending.get(pod);
+      if (pending === undefined) return known ?? { kind: "starting" };
       // A preempted pod is expected to find no node, because that is why it was preempted.
       if (known?.kind === "preempted")
-        return { ...known, note: `their replacements were Pending (${detail})` };
-      return { kind: "unschedulable", detail, failure: known?.failure };
+        return { ...known, note: `their replacements were Pending (${pending.detail})` };
+      return { kind: "unschedulable", ...pending, failure: known?.failure };
     }
     const [obstacle] = this.#workload(pod.workload).obstacles.values();
     const isNodeUp = this.#core.network.nodeOnNetwork(pod.node);
@@ -293,7 +293,7 @@ export class PodLosses {
         : lostAll.pods === 2
           ? "both replicas"
           : `all ${lostAll.pods} replicas`;
-    const facts = { lostReplicas: lostAll.pods };
+    const facts = { replicas: lostAll.pods };
     return { kind: "allReplicasLost", detail: `${pods} ${failure.place}`, failure: failure.name, facts };
   }
 
@@ -418,12 +418,18 @@ export class PodLosses {
     const [remover] = taints.flatMap(({ key }) => NODE_REMOVERS.get(key) ?? []);
     const records = store.budgetCounts.of(pod).map(({ record }) => record);
     const budgets = records.map(limitOf);
+    const replicas = this.#workload(pod.workload).spec?.replicas;
     if (remover === "karpenter")
-      return { kind: "consolidation", detail: "Karpenter", facts: { eviction: { by: remover, budgets } } };
+      return {
+        kind: "consolidation",
+        detail: "Karpenter",
+        facts: { replicas, eviction: { by: remover, budgets } },
+      };
     if (remover === "clusterAutoscaler") {
       const autoscaler = model.autoscaling?.nodes?.autoscaler;
-      const threshold = (autoscaler?.by === "cluster-autoscaler" && autoscaler.scaleDown?.utilizationThreshold) || 0;
-      const facts = { eviction: { by: remover, budgets, threshold } };
+      const threshold =
+        (autoscaler?.by === "cluster-autoscaler" && autoscaler.scaleDown?.utilizationThreshold) || 0;
+      const facts = { replicas, eviction: { by: remover, budgets, threshold } };
       return { kind: "consolidation", detail: "the Cluster Autoscaler", facts };
     }
     if (!unschedulable) return { kind: "descheduled", facts: this.#reportedEviction(pod) };
@@ -432,7 +438,7 @@ export class PodLosses {
         ? "no PodDisruptionBudget covers these pods"
         : `PodDisruptionBudget ${records.map(({ namespace, name }) => `${namespace}/${name}`).join(", ")} allowed the evictions`;
     const failure = this.failures.active(({ nodes }) => nodes.has(pod.node))?.name;
-    return { kind: "drain", note, failure, facts: { eviction: { by: "drain", budgets } } };
+    return { kind: "drain", note, failure, facts: { replicas, eviction: { by: "drain", budgets } } };
   }
 
   #reportedEviction(pod: PodRecord): CauseFacts | undefined {

@@ -3,6 +3,8 @@ import type { CauseFacts, Placement } from "../../base/metrics/cause-facts.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { TopologyNode } from "../../topology/topology.js";
+import { quorumOf } from "../applications/rules/model.js";
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -32,7 +34,7 @@ export function withFacts(
   });
 }
 
-/** The placement matters only if one failure took all replicas, or a quorum of them. */
+/** The placement matters only if one failure took all replicas, or too many members for a quorum. */
 function placementFinder(
   model: Model,
   store: ClusterStore,
@@ -41,24 +43,34 @@ function placementFinder(
   const known = new Map<string, Placement | undefined>();
   let placements: Placements | undefined;
   let podsOf: ReadonlyMap<string, readonly PodRecord[]> | undefined;
-  return ({ kind, object, failure, fromUs }) => {
-    if (failure === undefined || (kind !== "allReplicasLost" && kind !== "noQuorum")) return undefined;
-    const key = `${object}\n${failure}`;
-    if (known.has(key)) return known.get(key);
-    const failed = nodesOf(failure) ?? new Set();
-    podsOf ??= groupedBy(store.pods, ({ workload }) => workload);
-    const lost = (podsOf.get(object) ?? []).filter(
-      ({ node, boundUs, endedUs }) =>
-        failed.has(node) && boundUs <= fromUs && (endedUs < 0 || endedUs >= fromUs),
-    );
-    const [pod] = lost;
-    // If one member is too many to lose, it does not matter where the members are.
-    const matters = pod !== undefined && (kind === "allReplicasLost" || lost.length > 1);
+  const explain = (
+    { kind, object, fromUs }: CauseRow,
+    failed: ReadonlySet<number>,
+  ): Placement | undefined => {
     placements ??= new Placements(model);
-    const placement = matters
-      ? placements.explain({ namespace: pod.namespace, ...pod.template }, ({ id }) => failed.has(id))
-      : undefined;
-    known.set(key, placement);
-    return placement;
+    podsOf ??= groupedBy(store.pods, ({ workload }) => workload);
+    const application = model.applications?.find(({ name }) => name === object);
+    const voters = kind === "allReplicasLost" ? undefined : application && quorumOf(application);
+    const lost = (voters?.workloads ?? [object])
+      .flatMap((workload) => podsOf?.get(workload) ?? [])
+      .filter(
+        ({ node, boundUs, endedUs }) =>
+          failed.has(node) && boundUs <= fromUs && (endedUs < 0 || endedUs >= fromUs),
+      );
+    const first = lost.find(({ workload }) => workload === object) ?? lost[0];
+    if (first === undefined) return undefined;
+    const pod = { namespace: first.namespace, ...first.template };
+    const hasFailed = ({ id }: TopologyNode): boolean => failed.has(id);
+    if (kind === "allReplicasLost") return placements.explain(pod, hasFailed);
+    const isQuorumLost = voters !== undefined && voters.members - lost.length < voters.quorum;
+    return isQuorumLost ? placements.explainQuorum(pod, hasFailed, voters) : undefined;
+  };
+  return (row) => {
+    const { kind, object, failure } = row;
+    if (failure === undefined || !["allReplicasLost", "noQuorum", "noPrimary"].includes(kind))
+      return undefined;
+    const key = `${kind}\n${object}\n${failure}`;
+    if (!known.has(key)) known.set(key, explain(row, nodesOf(failure) ?? new Set()));
+    return known.get(key);
   };
 }

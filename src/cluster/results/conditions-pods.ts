@@ -4,7 +4,7 @@
  */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
+import { NO_REASONS, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { Model } from "../model/model.js";
@@ -43,7 +43,7 @@ export function waitingPodRows(
     const schedulerMessage =
       cause === "message" ? mostFrequent(pods.map(({ message }) => message)) : undefined;
     const filterMessage = filterMessages.get(schedulerMessage ?? "");
-    const reasons = pods.find(({ message }) => message === schedulerMessage)?.reasons.filters ?? [];
+    const pending = pods.find(({ message }) => message === schedulerMessage)?.reasons ?? NO_REASONS;
     return {
       of: pods[0]?.workload ?? "",
       condition: cause === "message" ? "unscheduled" : "notReplaced",
@@ -53,7 +53,7 @@ export function waitingPodRows(
       fromUs: Math.min(...since),
       untilUs: null,
       detail: schedulerMessage ?? (detail || nodesOfPods(model, pods)),
-      ...(filterMessage === undefined ? {} : { facts: { filterMessage, reasons } }),
+      ...(filterMessage === undefined ? {} : { facts: { filterMessage, pending } }),
     };
   });
 }

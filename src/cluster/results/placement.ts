@@ -5,7 +5,7 @@
  * outside the failure. If such a node passes all rules, none of them is the reason. Otherwise the reason is the smallest
  * set of rules that one of these nodes fails, because removing exactly those opens that node.
  */
-import type { NodeRule, Placement } from "../../base/metrics/cause-facts.js";
+import type { Domain, NodeRule, Placement } from "../../base/metrics/cause-facts.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
@@ -15,6 +15,7 @@ import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
 import { compileAffinityTerm } from "../../policies/framework/pod-terms.js";
 import type { TopologyNode } from "../../topology/topology.js";
+import type { Quorum } from "../applications/rules/model.js";
 import type { Model } from "../model/model.js";
 
 export interface PlacedPod {
@@ -59,6 +60,20 @@ export class Placements {
     if (best === undefined) return { kind: "nowhereElse" };
     const [node, other] = this.eligibleNodes(pod);
     return { kind: "pinned", rules: best.rules, ...(node && other === undefined && { node: node.name }) };
+  }
+
+  /** Explains the loss of a quorum. `pod` stands for all voting members. */
+  explainQuorum(pod: PlacedPod, hasFailed: NodeTest, { members, quorum }: Quorum): Placement {
+    if (members - 1 < quorum) return { kind: "tooFewMembers", members, quorum };
+    const placement = this.explain(pod, hasFailed);
+    if (placement.kind === "pinned" || placement.kind === "nowhereElse") return placement;
+    const failed = this.#nodes.filter(hasFailed);
+    const domain = this.#domainOf(failed);
+    const countOf = (nodes: readonly TopologyNode[]): number =>
+      new Set(nodes.map(({ id, centre }) => (domain === "zone" ? centre : id))).size;
+    const count = countOf(this.eligibleNodes(pod));
+    const isUnavoidable = countOf(failed) === 1 && members - Math.ceil(members / count) < quorum;
+    return isUnavoidable ? { kind: "tooFewMembers", members, quorum, over: { domain, count } } : placement;
   }
 
   /** A toleration comes last, because a taint usually reserves its nodes for other pods. */
@@ -129,7 +144,11 @@ export class Placements {
     const [other] = rules;
     if (other !== undefined)
       return { kind: "notKeptApart", rule: other.rule, topologyKey: other.term.topologyKey };
-    return { kind: "noRule", domain: this.#confines(undefined, failed) ? "zones" : "nodes" };
+    return { kind: "noRule", domain: this.#domainOf(failed) };
+  }
+
+  #domainOf(failed: readonly TopologyNode[]): Domain {
+    return this.#model.topology.centres.length > 1 && this.#confines(undefined, failed) ? "zone" : "node";
   }
 
   /** Whether the failure took whole domains of the term's label, or without a term whole zones. */

@@ -32,6 +32,7 @@ import type { ApiChange } from "../store/writes.js";
 import { ClusterDevices } from "./cluster-devices.js";
 import { DeviceUsage } from "./device-usage.js";
 import { InitialPlacement } from "./initial-placement.js";
+import { ObstacleFinder } from "./obstacles.js";
 import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.js";
 import { type SchedulerSetup, SchedulerView } from "./scheduler-view.js";
 import { attemptCostUs } from "./scheduling-cost.js";
@@ -54,6 +55,7 @@ export class Scheduler {
   readonly #client: ApiClient;
   /** Holds the events that arrive while the leading process is paused. */
   readonly #inbox = new Inbox();
+  readonly #obstacles = new ObstacleFinder();
   readonly #awaitingPermit = new PodsAwaitingPermit();
   /** The preemptors that are held back until their last victim is seen to terminate, by that victim's id. */
   readonly #heldBack = new Map<number, WaitingPod[]>();
@@ -358,7 +360,10 @@ export class Scheduler {
     const { observer, sim } = this.#core;
     const { record, pod } = waiting;
     const { nominator, queue } = this.#leaderView;
-    const reasons = record.message === decision.message ? record.reasons : pendingReasonsOf(decision);
+    const reasons =
+      record.message === decision.message
+        ? record.reasons
+        : this.#obstacles.withObstacles(pendingReasonsOf(decision), waiting, this.#leaderView, sim.now);
     observer.unschedulable(record, decision.message, reasons, decision.filterMessage);
     if (waiting.subQueue === "gone") {
       // During this attempt, the pod was deleted or an earlier bind succeeded. It therefore gets no nominated

@@ -140,6 +140,13 @@ export class FilterRunner {
     return undefined;
   }
 
+  /** Runs every filter on the node, instead of stopping at the first that rejects it. */
+  filterAll(view: BaseView, { states }: CycleState, pod: PodInfo, node: number): Rejection[] {
+    return this.#plugins.flatMap((plugin, i) =>
+      states[i] === SKIPPED ? [] : (plugin.filter?.(view, pod, node, states[i]) ?? []),
+    );
+  }
+
   addPod(overlay: OverlayView, cycle: CycleState, pod: PodInfo, added: PodInfo, node: number): void {
     overlay.addPod(added, node);
     for (let i = 0; i < this.#plugins.length; i++) {

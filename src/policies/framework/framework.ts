@@ -254,6 +254,15 @@ export class SchedulingFramework {
     return this.#filters.filter(cache, preFilter.cycle, pod, node);
   }
 
+  /** Yields each node with the rejections of all filters, or nothing if PreFilter rejects the pod. It changes nothing. */
+  *allRejections(pod: PodInfo): Generator<readonly [node: number, rejections: Rejection[]]> {
+    const { cache } = this.#context;
+    const preFilter = this.#filters.preFilter(cache, pod);
+    if (preFilter.kind === "rejected") return;
+    for (const node of cache.nodeOrder)
+      yield [node, this.#filters.filterAll(cache, preFilter.cycle, pod, node)];
+  }
+
   /** Rejects a pod that must not enter the active queue, for example because of scheduling gates. */
   preEnqueue(pod: PodInfo): Rejection | undefined {
     for (const plugin of this.#plugins.values()) {

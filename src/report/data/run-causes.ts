@@ -1,5 +1,5 @@
 /** The causes of failed requests, as the report lists them. */
-import { causeText, mainCauses } from "../summary/prose.js";
+import { causeText, mainCauses, settingText } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
 
 export interface Cause {
@@ -27,7 +27,7 @@ export function causesOf(summary: Summary): Cause[] {
       fraction: cause.share,
       sentence: cause.sentence,
       text: causeText(cause, summary.runs),
-      setting: cause.remedy.includes(cause.setting) ? "" : cause.setting,
+      setting: settingText(cause),
       remedy: cause.remedy,
     }));
 }

@@ -26,12 +26,11 @@ export function causeLanes(causes: readonly CauseRow[]): Lane[] {
   });
 }
 
-function causeSegment({ kind, object, detail = "", effect, fromUs, untilUs }: CauseRow): Segment {
+function causeSegment({ kind, object, detail = "", fromUs, untilUs }: CauseRow): Segment {
   const clause = causeKind(kind).sentence({
     object: subjectText(object),
     detail,
     allDetails: detail,
-    effect,
   });
   return { from: fromUs / SECOND, to: untilUs / SECOND, text: capitalised(clause), health: "down" };
 }

@@ -39,6 +39,11 @@ export function causeText(cause: RankedCause, runs: number): string {
   return `${cause.sentence} Requests failed ${cause.when}${inRuns}.`;
 }
 
+/** For example `nodeSelector (app.yaml:14)`, or "" if no setting is to blame. */
+export function settingText({ setting, location }: RankedCause): string {
+  return location === "" ? setting : `${setting} (${location})`;
+}
+
 /** Returns "" if nothing was assumed. `max` does not limit the key assumptions. */
 export function assumptionsText(
   { assumptions }: Pick<Summary, "assumptions">,

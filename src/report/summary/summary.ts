@@ -63,7 +63,7 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
     keyNumbers,
     services,
     failures: failureRows(results, services[0]),
-    causes: rankCauses(results.runs),
+    causes: rankCauses(results.runs, undefined, input.settingLines),
     findings: findingsOf(results, horizonUs - warmUpUs),
     worstRun: worstRunOf(input, policies, keyNumbers, replayCommand),
     objectives,

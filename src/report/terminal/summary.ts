@@ -7,6 +7,7 @@ import {
   causeText,
   mainCauses,
   STATUS_LABELS,
+  settingText,
   withoutRepetition,
   withPolicy,
 } from "../summary/prose.js";
@@ -68,8 +69,7 @@ export function verdictLines({ status, headline, detail }: Headline, width: numb
 function causeLines(summary: Summary, width: number): Line[] {
   const lines = mainCauses(summary).flatMap((cause) => {
     const label = { text: `${Math.round(100 * cause.share)} %  `.padStart(9), style: "bold" } as const;
-    const setting =
-      cause.setting === "" || cause.remedy.includes(cause.setting) ? "" : ` Setting: ${cause.setting}.`;
+    const setting = settingText(cause) === "" ? "" : ` Setting: ${settingText(cause)}.`;
     const remedy = cause.remedy === "" ? "" : `Fix: ${cause.remedy}`;
     return [
       ...labelledLines(label, { text: `${causeText(cause, summary.runs)}${setting}` }, width),

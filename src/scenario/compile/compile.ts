@@ -3,6 +3,7 @@
  * objectives.
  */
 
+import type { ObjectLines } from "../../base/metrics/settings.js";
 import type { Micros } from "../../base/units/time.js";
 import { hostsOf } from "../../cluster/entry-points/rules/model.js";
 import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
@@ -116,6 +117,7 @@ export interface CompiledScenario {
   readonly study?: ScenarioModel;
   readonly objectives: readonly Objective[];
   readonly plan?: PlanRange;
+  readonly settingLines?: ObjectLines;
   /** The errors and warnings from compilation. */
   readonly problems: Problems;
 }
@@ -156,7 +158,14 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   const policies = compilePolicies(spec.policies ?? [DEFAULT_POLICY], clusterScheduler, place, policyContext);
   const policyOf: PolicyLookup = (name, at) =>
     policyNamed(name, policies, clusterScheduler, at, policyContext);
-  const model = compileModel(parsed, clusterScheduler, overrides, { file, from, place, problems }, policyOf);
+  const settingLines: ObjectLines = {};
+  const model = compileModel(
+    parsed,
+    clusterScheduler,
+    overrides,
+    { file, from, place, problems, settingLines },
+    policyOf,
+  );
   checkSchedulerNames(model, policies, place, problems);
   checkQueues(model, policies, place, problems);
   const objectives = compileObjectives(spec.objectives ?? []);
@@ -182,7 +191,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
     ...(unmodelled.length > 0 && { unmodelled }),
     declaredMetrics: declaredMetricsOf(spec).map(({ name }) => name),
   };
-  return { study, objectives, ...plan, problems };
+  return { study, objectives, ...plan, settingLines, problems };
 }
 
 /**

@@ -3,6 +3,7 @@
  * arrive during the run.
  */
 
+import type { ObjectLines } from "../../base/metrics/settings.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { type Micros, parseDuration } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
@@ -20,6 +21,7 @@ import { readManifests } from "../../kube/read/manifests.js";
 import { OPERATORS, operatorId } from "../../kube/read/operators/registry.js";
 import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
+import { addSettingLines } from "../../kube/read/setting-lines.js";
 import { describeMissing, missingStorage } from "../../kube/read/storage.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { readManifestYaml } from "../../kube/read/yaml-reader.js";
@@ -32,7 +34,7 @@ import {
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { addAssumption, addKeyAssumption } from "../assumptions.js";
-import { pathBeside } from "../paths.js";
+import { pathBeside, pathFrom } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
 import type { ArrivalInput } from "../schema/workload.js";
@@ -63,6 +65,8 @@ export interface ObjectContext {
   /** If set, these objects are used and the manifest files are not read. */
   readonly manifestObjects?: readonly KubernetesObject[];
   readonly configuration?: PodConfiguration;
+  /** If set, it is filled with the lines of the objects in the manifests. */
+  readonly settingLines?: ObjectLines;
 }
 
 function admissionOptions({
@@ -180,7 +184,7 @@ function readTogether(
   documents: readonly YamlDocument[],
   inline: readonly Readonly<Record<string, unknown>>[],
   { configuration, deschedulerPolicies }: Collected,
-  { place, problems, scaleToZero = false }: ObjectContext,
+  { file: scenarioFile, place, problems, scaleToZero = false, settingLines }: ObjectContext,
 ): KubernetesObject[] {
   const { document } = place;
   const localProblems = new Problems();
@@ -198,6 +202,11 @@ function readTogether(
     scaleToZero,
     configuration,
     claims,
+    onObject: (object, field) => {
+      const [path = ""] = field.file.split(INLINE);
+      if (settingLines !== undefined)
+        addSettingLines(settingLines, object, field, pathFrom(scenarioFile, path));
+    },
   });
   for (const problem of localProblems.list()) {
     const [file = "", index] = problem.file.split(INLINE);

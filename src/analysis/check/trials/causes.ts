@@ -20,6 +20,6 @@ export function causesBetween(
 /** Describes the largest cause, as a clause in the past tense. */
 export function causeSentence(result: Replication, service: string, fromUs: Micros, untilUs: Micros): string {
   const [main] = causesBetween(result, service, fromUs, untilUs);
-  const { kind = "unknown", object = service, detail = "", effect = "direct" } = main ?? {};
-  return causeKind(kind).sentence({ object: subjectText(object), detail, allDetails: detail, effect });
+  const { kind = "unknown", object = service, detail = "" } = main ?? {};
+  return causeKind(kind).sentence({ object: subjectText(object), detail, allDetails: detail });
 }

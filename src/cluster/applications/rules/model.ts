@@ -1,6 +1,8 @@
 /** The compiled form of an application whose pods depend on each other, such as a database. */
+
 import type { Micros } from "../../../base/units/time.js";
 import type { Variate } from "../../../base/units/variate.js";
+import { majorityOf } from "./quorum.js";
 
 /** What the pods of a workload do in their application. */
 export const ROLES = {
@@ -92,4 +94,23 @@ export interface ApplicationService {
    * the API. With `direct`, clients learn from the application which pods to use.
    */
   readonly endpoints: "all" | "primaryLabel" | "replicaLabel" | "direct";
+}
+
+export interface Quorum {
+  /** The workloads whose pods vote, and the number of these pods. */
+  readonly workloads: readonly string[];
+  readonly members: number;
+  readonly quorum: number;
+}
+
+/** Returns undefined for an application that serves without a quorum of its own members. */
+export function quorumOf({ serves, election, members, quorum }: ApplicationModel): Quorum | undefined {
+  const voting = members.filter(({ role }) => ROLES[role].votes);
+  const count = voting.reduce((sum, { replicas }) => sum + replicas, 0);
+  if ((serves === "primary" && election !== "members") || count < 2) return undefined;
+  return {
+    workloads: voting.map(({ workload }) => workload),
+    members: count,
+    quorum: quorum ?? majorityOf(count),
+  };
 }

@@ -1,0 +1,66 @@
+/** Names the field behind each root cause. A root without one has no remedy in the manifests. */
+import { unreachable } from "../../base/assert.js";
+import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
+import type { Setting } from "../../base/metrics/settings.js";
+import type { Binding } from "./binding.js";
+import type { BlamedField, Root } from "./types.js";
+
+/** `workload` is the object of the cause. */
+export function fieldOfRoot(root: Root, workload: string): BlamedField | undefined {
+  const own = (setting: Setting | undefined): BlamedField | undefined =>
+    setting && { object: workload, setting };
+  switch (root.kind) {
+    case "oneReplica":
+      return root.autoscaler ? { object: root.autoscaler, setting: "minReplicas" } : own("spec.replicas");
+    case "tooFewMembers":
+      return own("spec.replicas");
+    case "maxReplicas":
+      return { object: root.autoscaler, setting: "maxReplicas" };
+    case "pinned":
+      return own(root.rules[0]);
+    case "drawnTogether":
+      return own("podAffinity");
+    case "notKeptApart":
+      return own(root.rule);
+    case "noRule":
+      return own("topologySpreadConstraints");
+    case "rejected":
+      return own(settingOfBinding(root));
+    case "blockedDrain":
+      return root.budgets.map(({ of, field }) => ({ object: of, setting: field }))[0];
+    case "overQuota":
+      return root.quota === undefined ? undefined : { object: root.quota, setting: "spec.hard" };
+    case "webhook":
+      return own("failurePolicy");
+    case "evicted":
+      if (root.by === "scheduler") return own("priorityClassName");
+      if (root.by === "descheduler") return own(root.threshold ? "targetThresholds" : "DeschedulerPolicy");
+      return root.budgets[0]
+        ? { object: root.budgets[0].of, setting: root.budgets[0].field }
+        : own("PodDisruptionBudget");
+    case "nowhereElse":
+    case "cordoned":
+    case "noLeader":
+      return undefined;
+    default:
+      return unreachable(root);
+  }
+}
+
+const SETTINGS_OF_REASONS: Partial<Record<ReasonCode, Setting>> = {
+  spread: "topologySpreadConstraints",
+  label: "topologySpreadConstraints",
+  affinity: "podAffinity",
+  antiAffinity: "podAntiAffinity",
+  taint: "tolerations",
+  ports: "hostPort",
+  volumeZone: "volumes",
+  volumeInUse: "volumes",
+  resource: "resources.requests",
+};
+
+/** A placement rule comes before the requests, because it would also keep the pod off new or larger nodes. */
+function settingOfBinding({ reasons, rules }: Binding): Setting | undefined {
+  const settings = [...rules, ...reasons.flatMap(({ code }) => SETTINGS_OF_REASONS[code] ?? [])];
+  return settings.find((setting) => setting !== "resources.requests") ?? settings[0];
+}

@@ -1,0 +1,125 @@
+/** Puts the chain of a diagnosis into words. */
+import { unreachable } from "../../base/assert.js";
+import type { NodeRule } from "../../base/metrics/cause-facts.js";
+import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
+import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.js";
+import { LABEL_HOSTNAME } from "../../topology/topology.js";
+import { pendingRemedy } from "../remedies/pending.js";
+import type { Binding } from "./binding.js";
+import type { Root } from "./types.js";
+
+/** Returns a clause in which "it" is the workload, or "" for an empty chain. */
+export function chainText(chain: readonly Root[]): string {
+  // A control plane without a leader prolongs an outage, but does not follow from the next link.
+  return chain.reduce(
+    (text, root, index) =>
+      index === 0
+        ? rootText(root)
+        : `${text}${chain[index - 1]?.kind === "noLeader" ? "; also," : ", because"} ${rootText(root)}`,
+    "",
+  );
+}
+
+export const RULE_NAMES: Readonly<Record<NodeRule, string>> = {
+  nodeName: "its nodeName",
+  nodeSelector: "its nodeSelector",
+  nodeAffinity: "its node affinity",
+  volumes: "the StorageClass of its volumes",
+  tolerations: "its tolerations",
+};
+
+export function rootText(root: Root): string {
+  switch (root.kind) {
+    case "oneReplica":
+      return `it has one replica${root.autoscaler ? " at the minimum of its autoscaler" : ""}`;
+    case "nowhereElse":
+      return "the cluster has no node outside the failure";
+    case "pinned":
+      return `${allowText(root.rules)} ${root.node ? `only the node ${root.node}` : "no node elsewhere"}`;
+    case "drawnTogether":
+      return "its pod affinity draws its pods together";
+    case "notKeptApart":
+      if (root.topologyKey === LABEL_HOSTNAME) return "its pods are spread over nodes, but not over zones";
+      if (root.topologyKey !== undefined) return `its pods are spread only by ${root.topologyKey}`;
+      return `its ${root.rule === "podAntiAffinity" ? "pod anti-affinity" : root.rule} did not keep its pods apart`;
+    case "noRule":
+      return `no rule spreads its pods over ${root.domain}s`;
+    case "tooFewMembers": {
+      const { members, quorum, over } = root;
+      const needs = `it needs ${quorum} of its ${members} members`;
+      if (over === undefined) return `${needs}, so it cannot lose any of them`;
+      return `${needs}, and however they are spread over ${countText(over.count, over.domain)}, one has ${Math.ceil(members / over.count)} of them`;
+    }
+    case "maxReplicas":
+      return `its autoscaler may not exceed ${countText(root.maxReplicas, "replica")}`;
+    case "rejected":
+      return bindingText(root);
+    case "cordoned":
+      return `${root.nodes === 1 ? "the only" : "every"} node that can run its pods is cordoned`;
+    case "blockedDrain":
+      return `PodDisruptionBudget ${listText(root.budgets.map(budgetText))} blocks the ${root.nodes.length === 1 ? "drain" : "drains"} of ${listText(root.nodes.map(nameText))}`;
+    case "overQuota":
+      return `${root.quota ? `ResourceQuota ${nameText(root.quota)}` : "a ResourceQuota"} rejects its new pods`;
+    case "webhook":
+      return `the admission webhook ${root.webhook} does not respond`;
+    case "noLeader":
+      return "the control plane had no leader, so it could not remove these pods from the endpoints";
+    case "evicted":
+      return evictionText(root);
+    default:
+      return unreachable(root);
+  }
+}
+
+function allowText(rules: readonly NodeRule[]): string {
+  const isSingular = rules.length === 1 && rules[0] !== "tolerations";
+  return `${listText(rules.map((rule) => RULE_NAMES[rule]))} ${isSingular ? "allows" : "allow"}`;
+}
+
+/** The reasons that are one of the pod's own rules. */
+const OWN_RULES: Partial<Record<ReasonCode, string>> = {
+  spread: "its spread constraint",
+  affinity: "its required pod affinity",
+  antiAffinity: "its required pod anti-affinity",
+};
+
+function bindingText({ reasons, rules, ownNodes, countsTaintedNodes }: Binding): string {
+  const only = `only nodes that are ${ownNodes}`;
+  const clauses = reasons.map((reason) => {
+    const { code } = reason;
+    if (code === "nodeSelector" && rules.length > 0)
+      return `${allowText(rules)} ${ownNodes ? only : "no node"}`;
+    if (code === "volumeZone" && ownNodes) return `its volume can be mounted on ${only}`;
+    if (code === "taint" && ownNodes) return `${allowText(["tolerations"])} ${only}`;
+    const own = OWN_RULES[code];
+    if (own === undefined) return pendingRemedy(reason).problem;
+    return `${own} rejects the available nodes${code === "spread" && countsTaintedNodes ? " (with nodeTaintsPolicy: Ignore, lost and cordoned nodes still count)" : ""}`;
+  });
+  return [...new Set(clauses)].join(", and ");
+}
+
+function evictionText(root: Extract<Root, { kind: "evicted" }>): string {
+  switch (root.by) {
+    case "scheduler":
+      return `${subjectText(root.preemptor)} has the priority ${root.priority}, and its own is ${root.victimPriority}`;
+    case "karpenter":
+      return "the consolidationPolicy WhenEmptyOrUnderutilized removes a node whose pods fit on other or cheaper ones";
+    case "clusterAutoscaler":
+      return `the node's requests were at most ${percent(100 * root.threshold)} of its capacity (scale-down-utilization-threshold)`;
+    case "descheduler": {
+      const { plugin, threshold } = root;
+      if (threshold === undefined) return `the DeschedulerPolicy enables the plugin ${plugin}`;
+      const { resource, target, podRequests, nodeRequests } = threshold;
+      const rule = `the plugin ${plugin} evicts from nodes above ${percent(target)} of their ${resource} (targetThresholds)`;
+      return podRequests > target
+        ? `${rule}, and one of its pods alone requests ${percent(podRequests)}`
+        : `${rule}, and its node was at ${percent(nodeRequests)}`;
+    }
+    default:
+      return unreachable(root);
+  }
+}
+
+export function percent(value: number): string {
+  return `${Number(value.toFixed(1))} %`;
+}

@@ -1,0 +1,181 @@
+/**
+ * Splits an outage into consecutive stages, each of which ends with an event of the run.
+ *
+ * If the outage ended with the recovery from a failure, the recovery breakdown (ledgers.csv) supplies the events. The
+ * steps by which lost pods were replaced, and the ends of the waits in causes.csv, divide it further. They are all that
+ * there is for a drain, a rollout, or an outage that never ended. Every instant of the outage belongs to the next event,
+ * so the stages add up to its length.
+ */
+import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
+import type { CauseRow } from "../../base/metrics/causes.js";
+import { type Milestone, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
+import type { FailureRow, StageName } from "../../base/metrics/replication.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { DiagnosedRun, Period } from "./types.js";
+
+/** Each stage with the event that ends it. */
+export const OUTAGE_STAGES = {
+  ...USER_STAGES,
+  tainted: "their nodes get the NoExecute taint",
+  evicted: "they are evicted (tolerationSeconds)",
+  created: "new pods are created",
+  scheduled: "the new pods are scheduled",
+  attached: "the volumes are attached",
+  pulled: "the images are pulled",
+  addressed: "the pods have IP addresses",
+  quorum: "the application has a quorum",
+  serving: "a new or restarted pod gets requests",
+  recovered: "requests succeed again",
+} as const;
+
+export type OutageStage = keyof typeof OUTAGE_STAGES;
+
+export interface Stage {
+  readonly stage: OutageStage;
+  readonly durationUs: Micros;
+  /** Set on the last stage of an outage that did not end. Its event never came. */
+  readonly isOpen?: true;
+}
+
+/** The causes that are a wait for one event. */
+const WAITS: Partial<Record<CauseKindName, OutageStage>> = {
+  notCreated: "created",
+  unschedulable: "scheduled",
+  volume: "attached",
+  multiAttach: "attached",
+  imagePull: "pulled",
+  imagePullAlways: "pulled",
+  noAddress: "addressed",
+  noQuorum: "quorum",
+  noPrimary: "failover",
+  entryFailover: "clients",
+};
+
+/** The steps by which Kubernetes replaces the pods of a failed node, with their columns in failures.csv. */
+const REPLACEMENT: readonly (readonly [OutageStage, StageName])[] = [
+  ["noticed", "nodeUnknown"],
+  ["tainted", "noExecute"],
+  ["evicted", "evicted"],
+  ["created", "replacementCreated"],
+  ["scheduled", "scheduled"],
+];
+
+const LOST_PODS: readonly CauseKindName[] = [
+  "nodeFailure",
+  "allReplicasLost",
+  "spotInterruption",
+  "nodeNotReady",
+];
+
+/** A load model notices a recovery only at its next step. */
+const SAME_TIME_US = SECOND / 10;
+
+/** `rows` are the causes of the Service's failed requests in `periods`, which are disjoint and in order. */
+export function stagesOf(run: DiagnosedRun, rows: readonly CauseRow[], periods: readonly Period[]): Stage[] {
+  const last = periods.at(-1);
+  if (last === undefined) return [];
+  const milestones = periods.flatMap((period) => milestonesOf(run, rows, period));
+  const stages = new Map<OutageStage, Micros>();
+  let open: Stage | undefined;
+  for (const period of periods) {
+    let fromUs = period.fromUs;
+    for (const { stage, atUs } of milestones) {
+      if (atUs <= fromUs || atUs > period.untilUs) continue;
+      if (period.ongoing && atUs === period.untilUs)
+        open = { stage, durationUs: atUs - fromUs, isOpen: true };
+      else stages.set(stage, (stages.get(stage) ?? 0) + atUs - fromUs);
+      fromUs = atUs;
+    }
+  }
+  return [...Array.from(stages, ([stage, durationUs]) => ({ stage, durationUs })), ...(open ? [open] : [])];
+}
+
+/** Returns the events of a period in order, with absolute times. The last one is at its end. */
+function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Period): Milestone<OutageStage>[] {
+  const { fromUs, untilUs, ongoing } = period;
+  const rows = all.filter((row) => row.fromUs < untilUs && row.untilUs > fromUs);
+  const lost = lostPodsRow(run, rows);
+  const steps = [
+    ...replacementSteps(lost, rows),
+    ...rows.flatMap(({ kind, untilUs: atUs }) => (WAITS[kind] ? [{ stage: WAITS[kind], atUs }] : [])),
+  ].filter(({ atUs }) => atUs > fromUs && atUs < untilUs - SAME_TIME_US);
+  const recovery = ongoing ? undefined : recoveryRow(run, rows, untilUs);
+  if (recovery?.users === undefined) {
+    const leaderUs = Math.max(lost?.stages.etcdLeader ?? 0, lost?.stages.kcmLeader ?? 0);
+    const leader =
+      lost && leaderUs > 0 ? [{ stage: "controlPlane", atUs: lost.atUs + leaderUs } as const] : [];
+    const earlier = inOrder([...leader.filter(({ atUs }) => atUs < untilUs), ...steps]);
+    return [...earlier, { stage: lastStage(rows, lost, period), atUs: untilUs }];
+  }
+  return recovery.users.flatMap(({ stage, ...span }, index, spans) => {
+    const [startUs, endUs] = [recovery.atUs + span.fromUs, recovery.atUs + span.toUs];
+    const within = stage === "podsReady" ? steps.filter(({ atUs }) => atUs > startUs && atUs < endUs) : [];
+    return [
+      ...inOrder(within),
+      { stage, atUs: index === spans.length - 1 ? untilUs : Math.min(endUs, untilUs) },
+    ];
+  });
+}
+
+/** Returns the record of the pods whose loss made most of the requests fail. */
+function lostPodsRow({ failures = [] }: DiagnosedRun, rows: readonly CauseRow[]): FailureRow | undefined {
+  const [main] = rows
+    .filter(({ kind }) => LOST_PODS.includes(kind))
+    .sort((a, b) => b.failedRequests - a.failedRequests);
+  return (
+    main && failures.find(({ failure, workload }) => failure === main.failure && workload === main.object)
+  );
+}
+
+/** A step belongs to the outage only if requests were failing for want of those pods at the time. */
+function replacementSteps(lost: FailureRow | undefined, rows: readonly CauseRow[]): Milestone<OutageStage>[] {
+  if (lost === undefined) return [];
+  const own = rows.filter(({ object, effect }) => object === lost.workload && effect !== "direct");
+  return REPLACEMENT.flatMap(([stage, column]) => {
+    const afterUs = lost.stages[column];
+    const atUs = lost.atUs + (afterUs ?? 0);
+    return afterUs !== null && own.some((row) => row.fromUs <= atUs && atUs <= row.untilUs)
+      ? [{ stage, atUs }]
+      : [];
+  });
+}
+
+/** Returns the failure whose recovery ended the period. */
+function recoveryRow(
+  { failures = [], backends }: DiagnosedRun,
+  rows: readonly CauseRow[],
+  untilUs: Micros,
+): FailureRow | undefined {
+  const workloads = backends?.[rows[0]?.of ?? ""];
+  return failures.find(
+    ({ workload, atUs, rtoUs, users = [] }) =>
+      users.length > 0 &&
+      Math.abs(atUs + (rtoUs ?? 0) - untilUs) <= SAME_TIME_US &&
+      (workloads?.includes(workload) ?? true),
+  );
+}
+
+/** Names the event that ended the period, or for which it was still waiting. */
+function lastStage(
+  rows: readonly CauseRow[],
+  lost: FailureRow | undefined,
+  { untilUs, ongoing }: Period,
+): OutageStage {
+  const endUs = rows.reduce((latest, row) => Math.max(latest, Math.min(row.untilUs, untilUs)), 0);
+  const rateOf = (row: CauseRow): number => row.failedRequests / Math.max(1, row.untilUs - row.fromUs);
+  const [last] = rows.filter((row) => row.untilUs >= endUs).sort((a, b) => rateOf(b) - rateOf(a));
+  if (last === undefined) return "recovered";
+  const wait = WAITS[last.kind];
+  if (wait !== undefined) return wait;
+  if (ongoing && lost !== undefined && LOST_PODS.includes(last.kind)) {
+    const reached = REPLACEMENT.findLastIndex(
+      ([, column]) => lost.atUs + (lost.stages[column] ?? untilUs) < untilUs,
+    );
+    return REPLACEMENT[reached + 1]?.[0] ?? "serving";
+  }
+  return last.effect === "noReadyPod" ? "serving" : "recovered";
+}
+
+function inOrder(milestones: readonly Milestone<OutageStage>[]): Milestone<OutageStage>[] {
+  return milestones.toSorted((a, b) => a.atUs - b.atUs);
+}

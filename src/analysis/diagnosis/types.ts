@@ -1,0 +1,65 @@
+/** What a diagnosis consists of. It is data; root-text.ts and stage-text.ts put it into words. */
+import type { BudgetLimit, Eviction, Placement } from "../../base/metrics/cause-facts.js";
+import type { CauseRow } from "../../base/metrics/causes.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import type { Setting } from "../../base/metrics/settings.js";
+import type { Micros } from "../../base/units/time.js";
+import type { Binding } from "./binding.js";
+import type { Stage } from "./stages.js";
+
+/** The tables of a run that a diagnosis reads. */
+export type DiagnosedRun = Partial<Pick<Replication, "causes" | "conditions" | "failures" | "backends">>;
+
+export interface Period {
+  readonly fromUs: Micros;
+  readonly untilUs: Micros;
+  /** True if the period was cut off at `untilUs`, by the end of the run or of a trial. */
+  readonly ongoing: boolean;
+}
+
+/** One link in the chain that explains a cause. */
+export type Root =
+  | Placement
+  | { readonly kind: "oneReplica"; readonly autoscaler: string | undefined }
+  | { readonly kind: "maxReplicas"; readonly autoscaler: string; readonly maxReplicas: number }
+  | ({ readonly kind: "rejected" } & Binding)
+  | { readonly kind: "cordoned"; readonly nodes: number }
+  | {
+      readonly kind: "blockedDrain";
+      readonly budgets: readonly BudgetLimit[];
+      /** The nodes whose drains wait, as `node/NAME`. */
+      readonly nodes: readonly string[];
+    }
+  | { readonly kind: "overQuota"; readonly quota: string | undefined }
+  | { readonly kind: "webhook"; readonly webhook: string }
+  | { readonly kind: "noLeader" }
+  | ({ readonly kind: "evicted" } & Exclude<Eviction, { by: "drain" }>);
+
+/** A setting whose change would alter the outcome. */
+export interface BlamedField {
+  /** The object that has the setting, or should have it. */
+  readonly object: string;
+  readonly setting: Setting;
+}
+
+/** Why a workload lacks pods, or why an operation waits. */
+export interface Explanation {
+  /** The workload, Service or entry point to look at. */
+  readonly object: string;
+  /** Each link explains the one before it. The last is the root cause. */
+  readonly chain: readonly Root[];
+  /** It is undefined if the model knows of no setting that would make a difference. */
+  readonly field: BlamedField | undefined;
+}
+
+/** Why requests failed. */
+export interface Diagnosis extends Explanation {
+  readonly cause: CauseRow;
+}
+
+export interface OutageDiagnosis extends Diagnosis {
+  /** In order. They add up to the length of the outage. */
+  readonly stages: readonly Stage[];
+  /** If the outage did not end: why requests were failing at the end. */
+  readonly atEnd: Diagnosis | undefined;
+}

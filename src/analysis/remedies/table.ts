@@ -1,0 +1,235 @@
+/**
+ * What to change, for each diagnosis. The root of the diagnosis selects the entry, or its cause if it has no root.
+ * Each entry returns an imperative clause, or "" if the model knows of nothing that would help in this case.
+ */
+import type { CauseFacts } from "../../base/metrics/cause-facts.js";
+import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
+import type { Effect } from "../../base/metrics/causes.js";
+import { subjectOf } from "../../base/metrics/subject.js";
+import { budgetText, listText, nameText, subjectText } from "../../base/words.js";
+import { percent, RULE_NAMES } from "../diagnosis/root-text.js";
+import type { Diagnosis, Explanation, Root } from "../diagnosis/types.js";
+import { pendingAdvice } from "./pending.js";
+
+interface Words {
+  /** For example `Deployment shop/web`, whose `kind` is `deployment`. */
+  readonly object: string;
+  readonly kind: string;
+  readonly detail: string;
+  readonly effect: Effect;
+  readonly facts: CauseFacts;
+}
+
+export function adviceFor(diagnosis: Explanation & Partial<Pick<Diagnosis, "cause">>): string {
+  const { object, chain, cause } = diagnosis;
+  const { detail = "", effect = "noReadyPod", facts = {} } = cause ?? {};
+  const words = { object: subjectText(object), kind: subjectOf(object).kind, detail, effect, facts };
+  const root = chain.at(-1);
+  if (root !== undefined) return adviceForRoot(root, words);
+  return cause === undefined ? "" : CAUSE_REMEDIES[cause.kind](words);
+}
+
+function adviceForRoot<Kind extends Root["kind"]>(
+  root: Root & { readonly kind: Kind },
+  words: Words,
+): string {
+  const kind: Kind = root.kind;
+  return ROOT_REMEDIES[kind](root, words);
+}
+
+const SPREAD = "topologySpreadConstraints";
+const AVOID_NETWORK =
+  "shift traffic away from the affected zone, or keep requests in their zone with trafficDistribution";
+const RETRY = "retry failed requests on another pod";
+
+const ROOT_REMEDIES: {
+  readonly [Kind in Root["kind"]]: (root: Root & { readonly kind: Kind }, words: Words) => string;
+} = {
+  oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
+  nowhereElse: () => "add nodes that do not fail together with these",
+  pinned: ({ rules }, words) => {
+    const nodes = rules.includes("nodeName") ? "" : ", or add nodes elsewhere that it accepts";
+    const free = `change ${listText(rules.map((rule) => RULE_NAMES[rule]))} so that ${words.object} can run elsewhere${nodes}`;
+    return words.facts.replicas === 1 ? `${free}; then ${secondReplica(words)}` : free;
+  },
+  drawnTogether: (_, { object }) =>
+    `remove the pod affinity of ${object}, and spread its pods with ${SPREAD}`,
+  notKeptApart: ({ topologyKey }, { object }) =>
+    topologyKey === undefined
+      ? `make the spread of ${object} a requirement, with maxSkew: 1 and DoNotSchedule`
+      : `also spread the pods of ${object} by a label that separates what failed from the rest, with ${SPREAD}`,
+  noRule: ({ domain }, { object }) => `spread the pods of ${object} over ${domain}s with ${SPREAD}`,
+  tooFewMembers: ({ over }, { object }) =>
+    over !== undefined && over.count < 3
+      ? `run the members of ${object} in at least three ${over.domain}s`
+      : `run an odd number of members of ${object}, at least 3, and spread them evenly`,
+  maxReplicas: ({ autoscaler }) => `raise the maxReplicas of HorizontalPodAutoscaler ${nameText(autoscaler)}`,
+  rejected: (binding) => pendingAdvice(binding),
+  cordoned: ({ nodes }) =>
+    nodes === 1
+      ? "add a node before the drain, for example with maxSurge"
+      : "drain fewer nodes at a time, or add nodes first with maxSurge",
+  blockedDrain: ({ budgets, nodes }, { object }) =>
+    `${nodes.length > 1 ? "drain one node at a time, " : ""}add nodes first with maxSurge, let PodDisruptionBudget ${listText(budgets.map(({ of }) => nameText(of)))} allow a disruption, or protect ${object} with a budget of its own`,
+  overQuota: () => "raise the ResourceQuota, or fit the pods' requests to it",
+  webhook: () => "keep the webhook available, or set its failurePolicy to Ignore",
+  noLeader: (_, { facts }) =>
+    facts.isControlPlaneManaged
+      ? RETRY
+      : `place the etcd members so that a quorum survives this failure, or ${RETRY}`,
+  evicted: (root, words) => {
+    const { object } = words;
+    if (root.by === "scheduler")
+      return `give ${object} a priority of at least ${root.priority}, or add nodes for both workloads`;
+    if (root.by === "karpenter")
+      return `${protect(words)}; or annotate its pods with karpenter.sh/do-not-disrupt: "true"`;
+    if (root.by === "clusterAutoscaler")
+      return `${protect(words)}; or annotate its pods with cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`;
+    const exempt = `exempt ${object} with the labelSelector of the DefaultEvictor`;
+    const { threshold } = root;
+    // Such a pod overloads whichever node it gets, so further replicas would only be evicted in turn.
+    if (threshold !== undefined && threshold.podRequests > threshold.target)
+      return `raise targetThresholds for ${threshold.resource} above the ${percent(threshold.nodeRequests)} of its node, or ${exempt}`;
+    return `${protect(words)}; or ${exempt}`;
+  },
+};
+
+const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> = {
+  // Infrastructure
+  nodeFailure: lostPods,
+  allReplicasLost: lostPods,
+  spotInterruption: ({ object, effect }) =>
+    effect === "deadEndpoint"
+      ? `let the pods of ${object} leave within the notice: check its PodDisruptionBudget and its start-up time`
+      : `run some replicas of ${object} on on-demand nodes, or on other instance types`,
+  nodeNotReady: (words) => (words.effect === "deadEndpoint" ? "" : lostPods(words)),
+  partition: () => "keep requests in their zone with trafficDistribution, or retry them on another pod",
+  packetLoss: () => AVOID_NETWORK,
+  slowNetwork: () => AVOID_NETWORK,
+  deadConnection: () =>
+    "make the clients detect dead connections, with gRPC keepalive pings or TCP_USER_TIMEOUT",
+  entryFailover: () =>
+    "move clients sooner, with faster health checks or a shorter DNS TTL (in the scenario: an entry point, or network.entryFailover)",
+  noCentreLeft: () => "run the application in one more location, which does not fail together with these",
+  entryPoint: ({ object }) =>
+    `give ${object} redundant hosts, and health checks that remove dead targets quickly`,
+  ejected: () => "shorten the proxy's ejection time (fail_timeout in nginx), or let it tolerate more errors",
+  deadTarget: ({ object }) => `give ${object} faster health checks, and let clients retry on another address`,
+  nodeWithoutPod: () =>
+    "use faster health checks and a preStop sleep that outlasts them, or start each new pod first with maxSurge",
+  lateDeregistration: () =>
+    "add a preStop sleep that outlasts the load balancer's deregistration, within terminationGracePeriodSeconds",
+  pendingTarget: () =>
+    "keep old pods until the load balancer uses the new ones, with a readiness gate or minReadySeconds",
+  zoneWithoutTarget: () => "turn on cross-zone load balancing, or keep a pod in every zone",
+  entryPointCapacity: ({ object }) => `give ${object} more or larger hosts`,
+
+  // Containers
+  crash: none,
+  slowStartKilled: ({ object }) =>
+    `give ${object} a startupProbe whose failureThreshold × periodSeconds is longer than its start-up`,
+  livenessKill: () =>
+    "raise timeoutSeconds and failureThreshold of the livenessProbe, or remove it, and add capacity for the peak",
+  readinessFailed: () =>
+    "raise timeoutSeconds and failureThreshold of the readinessProbe, and keep enough replicas for the peak",
+  oomKill: ({ object }) => `raise the memory request and limit of ${object}, or bound its request queue`,
+  memoryEviction: ({ object }) => `raise the memory request of ${object} to what its pods use`,
+  brokenVersion: ({ object }) => `give ${object} a readinessProbe and a rolling update with maxUnavailable 0`,
+  portConflict: () => "give each container its own port",
+  imagePull: () => "mirror the registry, or pull the image onto every node in advance",
+  imagePullAlways: () => "set imagePullPolicy: IfNotPresent, with a fixed tag or digest",
+  volume: () => "if a failed node holds the volume, taint it with node.kubernetes.io/out-of-service",
+  multiAttach: () =>
+    "use a ReadWriteMany volume, give each pod its own claim, or keep the pods on one node with a required pod affinity",
+  noAddress: () => "enlarge the address range or the subnets for pods",
+  noReadinessProbe: ({ object }) => `give ${object} a readinessProbe`,
+  exitedEarly: () => "add a preStop sleep that lasts until the proxies have removed the pod",
+
+  // Replicated applications
+  noQuorum: none,
+  noPrimary: none,
+
+  // Scheduling and changes to workloads
+  starting: none,
+  unschedulable: none,
+  notCreated: none,
+  preempted: none,
+  rollout: (words) => {
+    if (words.facts.holdsData) return replicate(words, "update one copy at a time");
+    return words.kind === "deployment"
+      ? "use the RollingUpdate strategy with maxUnavailable: 0"
+      : `run more replicas of ${words.object} than a rollout takes down at once`;
+  },
+  scaledDown: ({ effect }) =>
+    effect === "overload"
+      ? "keep enough replicas; if a HorizontalPodAutoscaler sets them, leave spec.replicas out of the manifest"
+      : "keep at least one replica while the Service is in use",
+  noReplicas: () => "keep at least one replica while the Service is in use",
+  podDeleted: none,
+  drain: protect,
+  consolidation: protect,
+  descheduled: protect,
+
+  // Demand and routing
+  overloaded: ({ object, facts }) =>
+    facts.autoscaler === undefined
+      ? `give ${object} more replicas or more CPU before demand peaks`
+      : `raise the minReplicas of ${object} before demand peaks, or let its autoscaler start earlier with a lower target`,
+  retryStorm: ({ object }) =>
+    `bound the request queue of ${object} so that it answers or refuses within the clients' timeout, or retry less`,
+  slowResponse: () => "raise the clients' timeout, or make requests cheaper",
+  slowDependency: ({ detail }) =>
+    `make the calls to ${detail} fail sooner, with a short timeout and a bounded queue, or give it more capacity`,
+  hotZone: () => "let requests cross zones, or size each zone for its own demand",
+  localTrafficPolicy: ({ detail }) => `run a pod wherever requests arrive, or set ${detail}: Cluster`,
+  noPods: () => "check that the selector matches the labels of the pods",
+  invalidBackend: () => "correct the route's backend, or add the object that it needs",
+  staleEndpoints: none,
+  notReadyPublished: () =>
+    "give clients a Service without publishNotReadyAddresses, and keep this one for the peers",
+  networkPolicy: () => "allow this traffic in the NetworkPolicy",
+  serviceMissing: () => "create the Service before its callers start",
+  unknown: none,
+};
+
+function none(): string {
+  return "";
+}
+
+function lostPods(words: Words): string {
+  const { object, effect, facts } = words;
+  if (effect === "overload" && !facts.holdsData)
+    return `run enough replicas of ${object} for the survivors to carry the load`;
+  if (effect !== "deadEndpoint") return secondReplica(words);
+  return facts.isControlPlaneManaged
+    ? RETRY
+    : `${RETRY}, or shorten node-monitor-grace-period if you run the control plane`;
+}
+
+function secondReplica(words: Words): string {
+  if (words.facts.holdsData) return replicate(words, `spread the copies over zones with ${SPREAD}`);
+  // A second pod of a database has its own volume, so it does not help by itself.
+  const caveat =
+    words.kind === "statefulset"
+      ? "; if it holds data, the application must also replicate it and fail over"
+      : "";
+  return `run at least 2 replicas of ${words.object}, and spread them over nodes and zones with ${SPREAD}${caveat}`;
+}
+
+/** The advice against evictions. */
+function protect(words: Words): string {
+  const { object, effect, facts } = words;
+  if (facts.holdsData) return replicate(words, "protect the copies with a PodDisruptionBudget");
+  const [budget] = facts.eviction && "budgets" in facts.eviction ? facts.eviction.budgets : [];
+  const keeps = `keeps ${effect === "overload" ? "enough pods" : "one pod"} Ready`;
+  const limit = budget
+    ? `tighten PodDisruptionBudget ${budgetText(budget)} so that it ${keeps}`
+    : `give ${object} a PodDisruptionBudget that ${keeps}`;
+  if (effect === "overload") return `run spare replicas, and ${limit}`;
+  return (facts.replicas ?? 1) > 1 ? limit : `${limit}, which needs at least 2 replicas`;
+}
+
+/** The usual advice to run a second replica would split the data, or leave that pod without its volume. */
+function replicate({ object }: Words, then: string): string {
+  return `replicate the data of ${object} with failover and ${then}, or use a managed service; more replicas alone would not share the data`;
+}

@@ -1,0 +1,74 @@
+/** The settings that a diagnosis can blame, and where each of them is in a manifest. */
+
+/** What a path starts from. A `service` setting belongs to the Service, even if the cause lies with its pods. */
+type Parent = "object" | "service" | "pod" | "container";
+
+type FieldPlace = readonly [Parent, ...string[]];
+
+/** The value is undefined for a flag, a field of the scenario, or an object that is yet to be written. */
+export const SETTINGS = {
+  "spec.replicas": ["object", "spec", "replicas"],
+  minReplicas: ["object", "spec", "minReplicas"],
+  maxReplicas: ["object", "spec", "maxReplicas"],
+  strategy: ["object", "spec", "strategy"],
+  updateStrategy: ["object", "spec", "updateStrategy"],
+  minAvailable: ["object", "spec", "minAvailable"],
+  maxUnavailable: ["object", "spec", "maxUnavailable"],
+  "spec.hard": ["object", "spec", "hard"],
+
+  "spec.selector": ["service", "spec", "selector"],
+  trafficDistribution: ["service", "spec", "trafficDistribution"],
+  externalTrafficPolicy: ["service", "spec", "externalTrafficPolicy"],
+  publishNotReadyAddresses: ["service", "spec", "publishNotReadyAddresses"],
+
+  nodeName: ["pod", "nodeName"],
+  nodeSelector: ["pod", "nodeSelector"],
+  nodeAffinity: ["pod", "affinity", "nodeAffinity"],
+  podAffinity: ["pod", "affinity", "podAffinity"],
+  podAntiAffinity: ["pod", "affinity", "podAntiAffinity"],
+  topologySpreadConstraints: ["pod", "topologySpreadConstraints"],
+  tolerations: ["pod", "tolerations"],
+  volumes: ["pod", "volumes"],
+  priorityClassName: ["pod", "priorityClassName"],
+  readinessGates: ["pod", "readinessGates"],
+
+  "resources.requests": ["container", "resources", "requests"],
+  "resources.requests.memory": ["container", "resources", "requests", "memory"],
+  "resources.limits.memory": ["container", "resources", "limits", "memory"],
+  startupProbe: ["container", "startupProbe"],
+  readinessProbe: ["container", "readinessProbe"],
+  livenessProbe: ["container", "livenessProbe"],
+  "lifecycle.preStop": ["container", "lifecycle", "preStop"],
+  containerPort: ["container", "ports"],
+  hostPort: ["container", "ports"],
+  image: ["container", "image"],
+  imagePullPolicy: ["container", "imagePullPolicy"],
+
+  PodDisruptionBudget: undefined,
+  NetworkPolicy: undefined,
+  accessModes: undefined,
+  backendRefs: undefined,
+  podCIDR: undefined,
+  failurePolicy: undefined,
+  targetThresholds: undefined,
+  DeschedulerPolicy: undefined,
+  "node-monitor-grace-period": undefined,
+  "node.kubernetes.io/out-of-service": undefined,
+  "network.entryFailover": undefined,
+  "load_balancing.cross_zone.enabled": undefined,
+} as const satisfies Record<string, FieldPlace | undefined>;
+
+export type Setting = keyof typeof SETTINGS;
+
+export function placeOfSetting(setting: Setting): FieldPlace | undefined {
+  return SETTINGS[setting];
+}
+
+/** Where the settings of one object are written, or would be added. */
+export interface SettingLines {
+  readonly file: string;
+  readonly lines: Partial<Record<Setting, number>>;
+}
+
+/** By the subject of each object, such as `deployment/shop/web`. */
+export type ObjectLines = Readonly<Record<string, SettingLines>>;

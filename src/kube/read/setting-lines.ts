@@ -1,0 +1,75 @@
+/** Finds the settings that a diagnosis can blame in the user's manifests. */
+
+import {
+  type ObjectLines,
+  placeOfSetting,
+  SETTINGS,
+  type Setting,
+  type SettingLines,
+} from "../../base/metrics/settings.js";
+import type { KubernetesObject } from "../api/objects.js";
+import { subjectOf } from "../rules/workload-kinds.js";
+import type { Field } from "./field.js";
+import type { YamlPath } from "./yaml-document.js";
+
+/** Returns the field at a path, or the nearest parent that is present, which is where the field would be added. */
+export function nearestField(object: Field, path: YamlPath): Field {
+  let field = object;
+  for (const step of path) {
+    const below = typeof step === "string" ? field.at(step) : field.list()[step];
+    if (below?.present !== true) break;
+    field = below;
+  }
+  return field;
+}
+
+/** Returns the path of a setting in an object, or undefined if the setting is no field of a manifest. */
+export function pathOfSetting(object: Field, setting: Setting): YamlPath | undefined {
+  const [parent, ...path] = placeOfSetting(setting) ?? [];
+  if (parent !== "pod" && parent !== "container") return parent && path;
+  const pod = object.at("kind").value === "Pod" ? ["spec"] : ["spec", "template", "spec"];
+  if (setting === "volumes" && object.at("spec").at("volumeClaimTemplates").present)
+    return ["spec", "volumeClaimTemplates"];
+  if (parent === "pod") return [...pod, ...path];
+  // The run does not say which of several containers is at fault.
+  const containers = nearestField(object, [...pod, "containers"]).value;
+  return [
+    ...pod,
+    "containers",
+    ...(Array.isArray(containers) && containers.length === 1 ? [0, ...path] : []),
+  ];
+}
+
+/** The kinds of which a diagnosis can blame a field. */
+const BLAMED_KINDS = new Set([
+  "Deployment",
+  "StatefulSet",
+  "DaemonSet",
+  "Service",
+  "PodDisruptionBudget",
+  "ResourceQuota",
+  "HorizontalPodAutoscaler",
+]);
+
+/**
+ * Adds an object to `table`. Finding a line parses the document again, and few objects are ever blamed, so the entry is
+ * a getter. A copy of the table, such as the one in a shard, has plain values.
+ */
+export function addSettingLines(
+  table: ObjectLines,
+  object: KubernetesObject,
+  field: Field,
+  file: string,
+): void {
+  if (!BLAMED_KINDS.has(object.kind)) return;
+  const get = (): SettingLines => {
+    const lines = (Object.keys(SETTINGS) as Setting[]).flatMap((setting) => {
+      const path = pathOfSetting(field, setting);
+      const applies =
+        path !== undefined && (object.kind === "Service") === (placeOfSetting(setting)?.[0] === "service");
+      return applies ? [[setting, nearestField(field, path).line()] as const] : [];
+    });
+    return { file, lines: Object.fromEntries(lines) };
+  };
+  Object.defineProperty(table, subjectOf(object), { get, enumerable: true, configurable: true });
+}
