@@ -118,7 +118,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a replacement that fits nowhere",
     "unschedulable",
-    /Pending \(.*Insufficient cpu/,
+    /Pending.*no single node has enough free cpu/,
     {
       objects: [...ONE, ...app("filler", { replicas: 1, resources: 'requests: { cpu: "2" }' })],
       nodes: [2],
@@ -332,7 +332,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a ResourceQuota",
     "notCreated",
-    /A ResourceQuota rejected them.*Raise the ResourceQuota/,
+    /ResourceQuota small rejects its new pods.*Raise the ResourceQuota/,
     {
       objects: [
         ...app("web"),
@@ -495,7 +495,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "preemption",
     "preempted",
-    /preempted.*Pending \(Insufficient cpu\).*priorityClassName/,
+    /preempted.*Pending \(Insufficient cpu\).*vip has the priority 10.*at least 10/,
     {
       objects: [
         ...app("web"),

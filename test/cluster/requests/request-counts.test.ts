@@ -185,7 +185,7 @@ describe("conditions", () => {
     const spec = ["failures: [{ kind: drain, scope: { nodeOf: deployment/default/web }, at: 2m }]"];
     const runs = [run({ objects: [...app("web"), budget], spec })];
     expect(conditionSentences({ runs }, runs[0]?.policy ?? "").join()).toContain(
-      "never finished: PodDisruptionBudget default/keep (minAvailable: 2) allowed no disruption",
+      "never finished: PodDisruptionBudget keep (minAvailable: 2) allowed no disruption",
     );
   });
 });
