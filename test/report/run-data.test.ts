@@ -55,7 +55,7 @@ describe("an outage in two of five runs", () => {
 
   it("says in how many runs the Service was down entirely", () => {
     expect(tableOf(input, "Services")?.rows.map(([name, state]) => [name, state])).toEqual([
-      ["shop/cart", { text: "outage", health: "down", note: "0 % in 2 of 5 runs" }],
+      ["shop/cart", { text: "outage", health: "down", note: "down in 2 of 5 runs" }],
       ["shop/web", { text: "available", health: "ok" }],
     ]);
   });

@@ -152,6 +152,8 @@ describe("the summary of one policy", () => {
     expect(headlineOf([1, 0, 0, 0, 1])).toBe(
       "shop/db was down for up to 3m when centre a lost its power (2 of 3 runs).",
     );
+    expect(headlineOf([1, 0.004, 0.004, 0.004, 1])).toMatch(/^shop\/db was down /);
+    expect(headlineOf([1, 0.01, 0.01, 0.01, 1])).toMatch(/^Some or all requests /);
     expect(headlineOf([1, 0, 0.6, 0.6, 1])).toMatch(/^Some or all requests to shop\/db failed for 3m /);
   });
 

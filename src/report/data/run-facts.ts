@@ -19,15 +19,9 @@ export function serviceState(service: ServiceRow): { health: Health; text: strin
   if (service.successRate === null) return { health: "unknown", text: "no requests" };
   if (!isHarmed(service)) return { health: "ok", text: "available" };
   if (isUnrecovered(service)) return { health: "down", text: "not recovered" };
-  return hadOutage(service) ? { health: "down", text: "outage" } : { health: "degraded", text: "degraded" };
-}
-
-/** An overloaded Service can answer a vanishing fraction of its requests, which is shown as 0 %. */
-const OUTAGE_RATE_MAX = 5e-6;
-
-/** Whether a Service answered no requests at some time in some run. */
-export function hadOutage({ lowestSuccess }: ServiceRow): boolean {
-  return lowestSuccess !== null && lowestSuccess.worst.value < OUTAGE_RATE_MAX;
+  return service.outageRuns > 0
+    ? { health: "down", text: "outage" }
+    : { health: "degraded", text: "degraded" };
 }
 
 export interface RuleResult {

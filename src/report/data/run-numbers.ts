@@ -13,7 +13,6 @@ import { isHarmed } from "../summary/services.js";
 import { PolicyResults, runValueText } from "../summary/spread.js";
 import type { KeyNumber, ServiceRow, Spread, Summary } from "../summary/types.js";
 import type { LargeNumber } from "./report.js";
-import { hadOutage } from "./run-facts.js";
 import { areObjectivesAssumed, objectiveHealth } from "./verdict.js";
 
 const NUMBERS_MAX = 4;
@@ -145,7 +144,7 @@ function lowestSuccess(service: ServiceRow, results: PolicyResults): LargeNumber
       subject: name,
       value,
       notes: [...notes, ...(isAveragedAway ? [`brief; chart has ${durationText(intervalUs)} means`] : [])],
-      ...(hadOutage(service) && { health: "down" }),
+      ...(service.outageRuns > 0 && { health: "down" }),
     },
   ];
 }

@@ -97,7 +97,7 @@ function serviceTable({ services, runs }: Summary): ResultTable {
       service.name,
       {
         ...serviceState(service),
-        ...(service.outageRuns > 0 && runs > 1 && { note: `0 % in ${service.outageRuns} of ${runs} runs` }),
+        ...(service.outageRuns > 0 && runs > 1 && { note: `down in ${service.outageRuns} of ${runs} runs` }),
       },
       spreadCell(service.lowestSuccess, "share"),
       spreadCell(service.recovery, "s"),

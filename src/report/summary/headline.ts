@@ -4,6 +4,7 @@
  * runs that ended alike.
  */
 
+import { isDown } from "../../base/metrics/down.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import type { FailureRow, RunValue } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
@@ -12,7 +13,7 @@ import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import { failingTimeText } from "../causes.js";
 import { type Incident, incidentClause, incidentsOf } from "../incidents.js";
-import { isOutage, isUnrecovered, type RunHarm, runHarms, slowestFailure } from "./services.js";
+import { isUnrecovered, type RunHarm, runHarms, slowestFailure } from "./services.js";
 import type { PolicyResults } from "./spread.js";
 import type { ServiceRow } from "./types.js";
 
@@ -26,8 +27,6 @@ export interface HarmHeadline {
 
 /** Success rates that are closer than this are reported as one. */
 export const SIMILAR_RATE_MAX = 0.1;
-/** From this fraction of failed requests on, the headline speaks of all requests. */
-const ALL_FAILED_MIN = 0.999;
 
 export function harmHeadline(results: PolicyResults, service: ServiceRow): HarmHeadline {
   const outages = runHarms(results, service.of).flatMap((harm) => outageOf(results, service, harm) ?? []);
@@ -38,12 +37,12 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow): HarmH
   if (isUnrecovered(service)) {
     const same = outages.filter(({ censored }) => censored);
     const time = amountText(Math.min(...same.map(({ value }) => value)), "s");
-    const state = same.every(({ isDown }) => isDown) ? "was still down at" : "had not recovered by";
+    const state = same.every(({ stayedDown }) => stayedDown) ? "was still down at" : "had not recovered by";
     const text = `${name} ${state} the end of the run, ${time} after ${failureText(results, same).text}`;
     return { text: `${text}${runsText(same, results)}.`, lowestSuccess: 0, isAboutFailure: true };
   }
-  if (worst.isDown) {
-    const same = outages.filter(({ isDown }) => isDown);
+  if (worst.stayedDown) {
+    const same = outages.filter(({ stayedDown }) => stayedDown);
     const upTo = same.every((one) => timeText(one) === timeText(worst)) ? "" : "up to ";
     const text = `${name} was down for ${upTo}${timeText(worst)} ${whenText(results, same)}`;
     return { text: `${text}${runsText(same, results)}.`, lowestSuccess: 0, isAboutFailure: true };
@@ -61,7 +60,7 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow): HarmH
 
 function partialClause(service: string, outage: Outage): string {
   const failing = 1 - outage.lowestSuccess;
-  const part = failing >= ALL_FAILED_MIN ? "some or all" : `up to ${amountText(failing, "share")} of the`;
+  const part = isDown(outage.lowestSuccess) ? "some or all" : `up to ${amountText(failing, "share")} of the`;
   return `${part} requests to ${service} failed for ${timeText(outage)}`;
 }
 
@@ -91,8 +90,8 @@ export function noHarmHeadline(results: PolicyResults): string {
 /** The slowest recovery of a Service in one run. `value` is its length in seconds. */
 interface Outage extends RunValue {
   readonly lowestSuccess: number;
-  /** Whether practically no request succeeded until the recovery. */
-  readonly isDown: boolean;
+  /** Whether the Service was down from the failure until the recovery. */
+  readonly stayedDown: boolean;
   /**
    * The failure from which the recovery is measured, and the harmful ones that began before it ended. If the
    * control plane delayed the recovery, every failure that overlapped it counts.
@@ -117,16 +116,13 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
       ? atUs < untilUs && (endedUs ?? untilUs) > row.atUs
       : atUs < untilUs && atUs >= row.atUs && harmful.has(name),
   );
-  const isDown = isOutage(minShare) && staysDown(run, service, row.atUs, untilUs);
-  return { ...recovery, lowestSuccess: minShare, isDown, incidents };
+  const stayedDown = isDown(minShare) && staysDown(run, service, row.atUs, untilUs);
+  return { ...recovery, lowestSuccess: minShare, stayedDown, incidents };
 }
 
 function isHarmful({ workload, lostRequests }: FailureRow, { workloads }: ServiceRow): boolean {
   return lostRequests > 0 && workloads.includes(workload);
 }
-
-/** A Service counts as down if its mean success rate is at most this. */
-const DOWN_SUCCESS_MAX = 0.02;
 
 /** Checks the intervals of the time series that lie wholly within the period. Without any, it cannot tell. */
 function staysDown(
@@ -142,7 +138,7 @@ function staysDown(
     Math.floor(untilUs / series.intervalUs),
   );
   const total = rows.reduce((sum, row) => sum + (row[column] ?? 1), 0);
-  return rows.length > 0 && total <= DOWN_SUCCESS_MAX * rows.length;
+  return rows.length > 0 && isDown(total / rows.length);
 }
 
 function timeText({ value }: Outage): string {

@@ -1,5 +1,6 @@
 /** Computes how much each Service was harmed in the median run and in the worst run. */
 
+import { isDown } from "../../base/metrics/down.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { subjectOf } from "../../base/metrics/subject.js";
@@ -12,11 +13,6 @@ import type { FailureHarm, ServiceRow } from "./types.js";
 
 /** Requests are a continuous flow, so less than this rounds to no failed request. */
 const FAILED_MIN = 0.5;
-
-/** Under a load model, the success rate of an overwhelmed Service only approaches 0. */
-export function isOutage(successRate: number): boolean {
-  return successRate < 1e-6;
-}
 
 /** Returns a row for each Service with traffic, the most harmed first. */
 export function serviceRows(results: PolicyResults): ServiceRow[] {
@@ -116,7 +112,7 @@ function serviceRow(results: PolicyResults, of: string, runs: readonly RunHarm[]
     workloads: workloadsOf(results, of),
     successRate: spread("successRate", "higher"),
     lowestSuccess: spread("lowestSuccess", "higher"),
-    outageRuns: harms.filter(({ lowestSuccess }) => isOutage(lowestSuccess?.value ?? 1)).length,
+    outageRuns: harms.filter(({ lowestSuccess }) => isDown(lowestSuccess?.value ?? 1)).length,
     recovery: spread("recovery", "lower"),
     failedRequests,
   };

@@ -92,7 +92,7 @@ export interface ServiceRow {
   readonly successRate: Spread | null;
   /** The lowest success rate at any time. */
   readonly lowestSuccess: Spread | null;
-  /** The number of runs in which no request succeeded for some time. */
+  /** The number of runs in which the Service was down for some time. */
   readonly outageRuns: number;
   /** In seconds, over the runs in which a failure affected the Service. It is null if none did. */
   readonly recovery: Spread | null;

@@ -1,5 +1,7 @@
 /** Measures what one trial of a run did to one target. */
+
 import type { Figures } from "../../../base/check/result.js";
+import { isDown } from "../../../base/metrics/down.js";
 import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import { intervalsOf } from "../../../cluster/requests/success-history.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
@@ -7,8 +9,7 @@ import type { TimedTrial } from "./plans.js";
 import { podsAt, startedAt, type TrialTarget } from "./setup.js";
 import type { TrialRun } from "./simulator.js";
 
-/** Below this success rate a Service is completely down. */
-const DOWN_RATE = 0.005;
+/** Below this success rate a Service is degraded. */
 const FULL_RATE = 0.9995;
 
 export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): Figures {
@@ -19,7 +20,7 @@ export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): 
   for (const interval of history ? intervalsOf(history, fromUs, untilUs, run.model.horizonUs) : []) {
     const lengthUs = interval.toUs - interval.fromUs;
     last = interval.successRate;
-    if (last < DOWN_RATE) downUs += lengthUs;
+    if (isDown(last)) downUs += lengthUs;
     if (last < FULL_RATE) degradedUs += lengthUs;
     lowest = Math.min(lowest, last);
     failed += interval.failed;
@@ -30,7 +31,7 @@ export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): 
     degradedSeconds: inSeconds(degradedUs),
     lowestSuccessRate: Math.round(lowest * 1000) / 1000,
     failedRequests: Math.round(failed),
-    untilRepair: last < DOWN_RATE && (trial.kind !== "drain" || !recoversAfter(run, target, untilUs)),
+    untilRepair: isDown(last) && (trial.kind !== "drain" || !recoversAfter(run, target, untilUs)),
     neverEnds,
     missingPods: target.backends.reduce((sum, workload) => sum + missingPods(run, timed, workload), 0),
   };
@@ -44,7 +45,7 @@ function recoversAfter(
 ): boolean {
   const history = histories.get(service);
   const later = history ? [...intervalsOf(history, atUs, horizonUs, horizonUs)] : [];
-  return later.some(({ successRate }) => successRate >= DOWN_RATE);
+  return later.some(({ successRate }) => !isDown(successRate));
 }
 
 /** Whether the trial took this pod's node away. */
