@@ -20,6 +20,11 @@ export function rangeText(counts: readonly number[], noun: string): string {
   return lowest === highest ? countText(highest, noun) : `${lowest} to ${countText(highest, noun)}`;
 }
 
+/** For example `3`, or `3 to 4` if the runs differ. */
+export function boundsText(counts: readonly number[]): string {
+  return [...new Set([Math.min(...counts), Math.max(...counts)])].join(" to ");
+}
+
 /** For example `a`, `a and b` or `a, b, c and 3 more`. */
 export function listText(names: readonly string[], max = 3): string {
   if (names.length <= 1) return names[0] ?? "";

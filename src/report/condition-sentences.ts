@@ -4,13 +4,17 @@
  * the cause, and the number of affected runs if not all were affected.
  */
 
-import { CAUSES, type CauseName, type ConditionRow } from "../base/metrics/conditions.js";
+import { present } from "../base/assert.js";
+import { CAUSES, type CauseName, type ConditionRow, type LaunchOutcome } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
 import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
+import { subjectOf } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
+import { groupedBy } from "../base/units/lists.js";
 import { SECOND } from "../base/units/time.js";
 import {
+  boundsText,
   budgetText,
   capitalised,
   countText,
@@ -25,12 +29,12 @@ import type { ReportInput } from "./report-input.js";
  * Rows of conditions.csv that describe the same problem and cause, collected from the runs of one policy.
  * Each group becomes one sentence.
  */
-interface ConditionGroup {
+export interface ConditionGroup {
+  /** The first of the rows. */
   readonly row: ConditionRow;
-  /** The `amount` of each row in the group. */
+  readonly rows: readonly ConditionRow[];
+  /** The `amount` of each row. The Pending pods of all workloads add up within a run. */
   readonly amounts: readonly number[];
-  /** The duration of each row that ended before its run did. */
-  readonly lengthsUs: readonly number[];
   /**
    * The distinct workloads, nodes or Services that the rows are about. There can be several only for the
    * conditions in {@link MERGED_ACROSS_SUBJECTS}.
@@ -41,49 +45,52 @@ interface ConditionGroup {
 
 /** Returns the sentences for a policy's runs, the most severe first. */
 export function conditionSentences(result: Pick<ReportInput, "runs">, policy: string): string[] {
-  const runs = result.runs.filter((run) => run.policy === policy);
-  const groups = new Map<
-    string,
-    { row: ConditionRow; amounts: number[]; lengthsUs: number[]; subjects: Set<string>; runs: Set<number> }
-  >();
-  for (const run of runs) {
-    for (const row of largestPendingFirst(run.conditions ?? [])) {
-      const key = keyOf(row, run.conditions ?? []);
-      let group = groups.get(key);
-      if (group === undefined) {
-        group = { row, amounts: [], lengthsUs: [], subjects: new Set(), runs: new Set() };
-        groups.set(key, group);
-      }
-      // The Pending pods of all workloads that share a reason add up within a run.
-      const isSummed = row.condition === "unscheduled" && group.runs.has(run.replication);
-      group.amounts.push(row.amount + (isSummed ? (group.amounts.pop() ?? 0) : 0));
-      if (row.untilUs !== null) group.lengthsUs.push(row.untilUs - row.fromUs);
-      group.subjects.add(row.of);
-      group.runs.add(run.replication);
-    }
-  }
-  const all = [...groups.values()].map(
-    (one): ConditionGroup => ({ ...one, subjects: [...one.subjects], runs: one.runs.size }),
+  return describedConditions(result.runs.filter((run) => run.policy === policy)).map(
+    ({ sentence }) => sentence,
   );
-  const isDrainStuck = all.some(({ row }) => row.condition === "drain" && row.untilUs === null);
-  const hasUpgrade = all.some(({ row }) => row.condition === "upgrade");
-  const hasNoLeader = all.some(({ row }) => row.of === "etcd" && row.untilUs === null);
-  return all
-    .map((one) => ({ one, rank: rankOf(one.row) }))
-    .sort((a, b) => a.rank - b.rank)
-    .flatMap(({ one }) => {
+}
+
+/** Returns the groups that are worth a sentence, the most severe first. `runs` are those of one policy. */
+export function describedConditions(runs: ReportInput["runs"]): (ConditionGroup & { sentence: string })[] {
+  const groups = groupsOf(runs);
+  const isDrainStuck = groups.some(({ row }) => row.condition === "drain" && row.untilUs === null);
+  const hasUpgrade = groups.some(({ row }) => row.condition === "upgrade");
+  const hasNoLeader = groups.some(({ row }) => row.of === "etcd" && row.untilUs === null);
+  return groups
+    .sort((a, b) => rankOf(a.row) - rankOf(b.row))
+    .flatMap((group) => {
+      const { condition, cause, untilUs } = group.row;
       // If etcd never regained a leader, the summary already says that no controller could act. Omit the
       // conditions whose cause is `noControllers`.
-      if (hasNoLeader && one.row.cause === "noControllers") return [];
+      if (hasNoLeader && cause === "noControllers") return [];
       // If one drain never finished, the drains that had nothing to evict add no information.
-      if (isDrainStuck && wasEmptyDrain(one)) return [];
+      if (isDrainStuck && wasEmptyDrain(group)) return [];
       // The sentence about an upgrade covers the drains that nothing held up.
-      const { condition, cause, untilUs } = one.row;
       if (hasUpgrade && condition === "drain" && cause === null && untilUs !== null) return [];
-      const text = textOf(one);
-      const often = one.runs < runs.length ? ` (in ${one.runs} of ${runs.length} runs)` : "";
-      return text === "" ? [] : [`${capitalised(text)}${often}.`];
+      const text = textOf(group);
+      const often = group.runs < runs.length ? ` (in ${group.runs} of ${runs.length} runs)` : "";
+      return text === "" ? [] : { ...group, sentence: `${capitalised(text)}${often}.` };
     });
+}
+
+function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
+  const entries = runs.flatMap(({ replication, conditions = [] }) =>
+    largestPendingFirst(conditions.flatMap(splitByOutcome)).map((row) => ({
+      row,
+      replication,
+      key: keyOf(row, conditions),
+    })),
+  );
+  return [...groupedBy(entries, ({ key }) => key).values()].map((same) => {
+    const rows = same.map(({ row }) => row);
+    const row = present(rows[0], "a group has a row");
+    const byRun = [...groupedBy(same, ({ replication }) => replication).values()];
+    const amounts =
+      row.condition === "unscheduled"
+        ? byRun.map((own) => own.reduce((sum, one) => sum + one.row.amount, 0))
+        : rows.map(({ amount }) => amount);
+    return { row, rows, amounts, subjects: [...new Set(rows.map(({ of }) => of))], runs: byRun.length };
+  });
 }
 
 /**
@@ -97,6 +104,20 @@ const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
   "unscheduled",
 ]);
 
+/** Gives the requested nodes one row for each outcome, because only those that joined were added. */
+function splitByOutcome(row: ConditionRow): ConditionRow[] {
+  if (row.facts?.launches === undefined) return [row];
+  return [...groupedBy(row.facts.launches, ({ outcome }) => outcome).values()].map((launches) => ({
+    ...row,
+    amount: launches.reduce((sum, { count }) => sum + count, 0),
+    facts: { ...row.facts, launches },
+  }));
+}
+
+function launchOutcomeOf({ facts }: ConditionRow): LaunchOutcome | undefined {
+  return facts?.launches?.[0]?.outcome;
+}
+
 /** The first row of a group supplies its message, which should be that of the most pods. */
 function largestPendingFirst(rows: readonly ConditionRow[]): ConditionRow[] {
   const pendingPods = ({ condition, amount }: ConditionRow): number =>
@@ -107,7 +128,14 @@ function largestPendingFirst(rows: readonly ConditionRow[]): ConditionRow[] {
 /** Returns a key that is equal for the rows that belong in one sentence. */
 function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   const { condition, cause, of, fromUs, untilUs } = row;
-  const parts: unknown[] = [condition, cause, MERGED_ACROSS_SUBJECTS.has(condition) ? "" : of];
+  // A condition that ended in one run and lasted in another needs two sentences.
+  const parts: unknown[] = [
+    condition,
+    cause,
+    untilUs === null,
+    launchOutcomeOf(row),
+    MERGED_ACROSS_SUBJECTS.has(condition) ? "" : of,
+  ];
   // A non-empty `detail` means that the subject waited for a Service that was created late. Each such subject
   // gets its own sentence, because they can discover the Service in different ways (DNS or environment
   // variables).
@@ -118,14 +146,11 @@ function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   if (condition === "dataLost" && cause === null && of !== "etcd") parts.push(row.detail);
   if (condition === "rollOut") parts.push(fromUs);
   if (condition === "unanswered") parts.push(fromUs === 0);
-  if (condition === "upgrade") parts.push(untilUs === null);
-  if (condition === "notReplaced") parts.push(untilUs === null);
-  if (condition === "drain") {
-    if (untilUs === null) return [...parts, "never"].join("\n");
+  if (condition === "drain" && untilUs !== null) {
     // An operator starts a drain at a different time in each run, and possibly on a different node. Drains
     // are therefore matched across runs by their order.
     const started = new Set(rowsOfRun.filter((one) => one.condition === "drain").map((one) => one.fromUs));
-    parts.push(untilUs === null, [...started].sort((a, b) => a - b).indexOf(fromUs));
+    parts.push([...started].sort((a, b) => a - b).indexOf(fromUs));
   }
   return parts.join("\n");
 }
@@ -168,32 +193,44 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "nodesKept",
 ];
 
-function rankOf({ condition, detail }: ConditionRow): number {
+function rankOf(row: ConditionRow): number {
+  const { condition, detail } = row;
+  if ((launchOutcomeOf(row) ?? "joined") !== "joined") return SEVERITY_ORDER.indexOf("noNewNode");
   // A `notStarted` row with a `detail` means that requests failed while waiting for another Service. That
   // ranks as an outage, and not as the harmless startup of an empty cluster.
   return SEVERITY_ORDER.indexOf(condition === "notStarted" && detail !== "" ? "unanswered" : condition);
 }
 
-function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): string {
+function textOf(group: ConditionGroup): string {
+  const { row, rows, amounts, subjects, runs } = group;
   const { of, fromUs, untilUs, detail, facts = {} } = row;
   const isOne = Math.max(...amounts) === 1;
+  const was = isOne ? "was" : "were";
   const from = at(fromUs);
+  const lengthsUs = lengthsOf(group);
+  const length = untilUs === null ? "" : durationText(mean(lengthsUs));
+  const when = untilUs === null ? `from ${from} onwards` : `for ${length}`;
+  const whenWithStart = untilUs === null ? when : `${when} starting at ${from}`;
   switch (row.condition) {
     case "noLeader": {
-      const when = untilUs === null ? `from ${from} onwards` : `from ${from} to ${at(untilUs)}`;
       const what = of === "etcd" ? "no writes were possible and no controller could act" : "it did no work";
       const often = Math.max(...amounts);
       if (often > 1) {
         const end = untilUs === null ? "the end of the run" : at(untilUs);
         return `${of} lost its leader repeatedly between ${from} and ${end} (up to ${often} times, each for longer than an election takes): ${noLeaderCause(row.cause, detail)}; each time, ${what}`;
       }
-      return `${of} had no leader ${when}: ${noLeaderCause(row.cause, detail)}; ${what}`;
+      const period =
+        runs > 1
+          ? `for up to ${durationText(Math.max(...lengthsUs))}`
+          : `from ${from} to ${at(untilUs ?? 0)}`;
+      return `${of} had no leader ${untilUs === null ? when : period}: ${noLeaderCause(row.cause, detail)}; ${what}`;
     }
     case "notRecovered":
       return `etcd could not be recovered at ${from}: ${detail}`;
     case "notReady": {
-      const when = untilUs === null ? `from ${from} onwards` : `between ${from} and ${at(untilUs)}`;
-      const { failures = [], evictedPods = 0 } = facts;
+      const period = untilUs === null ? when : `between ${from} and ${at(untilUs)}`;
+      const { failures = [] } = facts;
+      const evicted = rows.map((one) => one.facts?.evictedPods ?? 0);
       const during = failures.join(", ");
       const consequence =
         row.cause === "allUnheard"
@@ -201,29 +238,28 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
           : row.cause === "shortGrace"
             ? ", which is shorter than two heartbeat intervals, so one late heartbeat is enough"
             : "";
-      const suffix = evictedPods === 0 ? "" : `; ${countText(evictedPods, "pod")} evicted`;
+      const suffix = Math.max(...evicted) === 0 ? "" : `; ${rangeText(evicted, "pod")} evicted`;
       if (row.cause === "clock") {
-        return `${rangeText(amounts, "node")} ${isOne ? "was" : "were"} repeatedly marked NotReady ${when}: ${isOne ? "its clock" : "their clocks"} had been set back, so ${isOne ? "its" : "their"} Lease renewals looked stale until the clock caught up${suffix}`;
+        return `${rangeText(amounts, "node")} ${was} repeatedly marked NotReady ${period}: ${isOne ? "its clock" : "their clocks"} had been set back, so ${isOne ? "its" : "their"} Lease renewals looked stale until the clock caught up${suffix}`;
       }
-      return `${rangeText(amounts, "healthy node")} ${isOne ? "was" : "were"} marked NotReady ${when}${during === "" ? "" : ` (during ${during})`}: the control plane received no heartbeat from ${isOne ? "its kubelet" : "their kubelets"} within node-monitor-grace-period${consequence}${suffix}`;
+      return `${rangeText(amounts, "healthy node")} ${was} marked NotReady ${period}${during === "" ? "" : ` (during ${during})`}: the control plane received no heartbeat from ${isOne ? "its kubelet" : "their kubelets"} within node-monitor-grace-period${consequence}${suffix}`;
     }
     case "unanswered":
       return `${fromUs === 0 ? "over the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(amounts))} of the requests to ${nameText(of)} failed`;
     case "notReplaced":
       if (untilUs !== null) {
-        return `${subjectText(of)} waited ${durationText(mean(lengthsUs))} for its node ${detail}: no replacement is created until the old pod terminates on that node or is removed by an operator`;
+        return `${subjectText(of)} waited ${length} for its node ${detail}: no replacement is created until the old pod terminates on that node or is removed by an operator`;
       }
       return notReplacedText(row, amounts);
     case "jobFailed": {
       const why = row.cause === null ? "" : `: ${CAUSES[row.cause].replaceAll("`", "")}`;
-      return of.startsWith("job/")
+      return subjectOf(of).kind === "job"
         ? `${subjectText(of)} failed at ${from}${why}`
         : `${subjectText(of)} had ${rangeText(amounts, "failed Job")}${why}`;
     }
     case "notComplete":
       return `${subjectText(of)} replaced its lost pods and finished its work by ${from}, but is not marked Complete until its old pod on ${detail} terminates`;
     case "shutOut": {
-      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
       const names = subjects.map(nameText);
       // True if the condition affected exactly one node in each run in which it occurred, though not
       // necessarily the same node.
@@ -243,66 +279,44 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
     case "preempted": {
       const { preemptors = [] } = facts;
       const owner = preemptors.length === 0 ? "" : ` of ${listText(preemptors.map(subjectText))}`;
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} preempted by higher-priority pods${owner}, starting at ${from}`;
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${was} preempted by higher-priority pods${owner}, starting at ${from}`;
     }
     case "noQuorum":
     case "noPrimary": {
       const missing = row.condition === "noQuorum" ? "no quorum" : "no working primary";
-      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
       return `${subjectText(of)} had ${missing} ${when}: ${CAUSES[row.cause ?? "failover"]}`;
     }
     case "dataLost":
       return dataLostText(row, amounts);
-    case "unscheduled": {
-      return `${rangeText(amounts, "pod")} of ${listText(subjects.toSorted().map(subjectText))} ${isOne ? "was" : "were"} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}`;
-    }
+    case "unscheduled":
+      return `${rangeText(amounts, "pod")} of ${listText(subjects.toSorted().map(subjectText))} ${was} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}`;
     case "volume": {
       const { claim = "", nodes = "" } = facts;
-      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
       const wait = `${subjectText(of)} waited ${when} for its volume ${nameText(`claim/${claim}`)}`;
       if (row.cause === "multiAttach")
         return `${wait}: a pod on node ${nodes} was using it (Multi-Attach error)`;
       return `${wait}: it stays attached to the unresponsive node ${nodes} until 6 minutes after the old Pod object is gone, or until that node gets the out-of-service taint`;
     }
-    case "image": {
-      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
+    case "image":
       return `${rangeText(amounts, "pod")} of ${subjectText(of)} waited ${when} for ${isOne ? "its" : "their"} images: the registry in ${detail} was unreachable${row.cause === "pullAlways" ? ", and imagePullPolicy is Always" : ""}`;
-    }
-    case "refused": {
-      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
+    case "refused":
       return `no new pod of ${subjectText(of)} could be created ${when}: the admission webhook ${detail} did not respond, and its failurePolicy is Fail`;
-    }
     case "nodesAdded":
-    case "nodesRemoved": {
-      const verb = row.condition === "nodesAdded" ? "added" : "removed";
-      return `${facts.autoscaler} ${verb} ${rangeText(amounts, "node")}${runs === 1 ? ` (${detail})` : ""}`;
-    }
+      return launchText(group);
+    case "nodesRemoved":
+      return `${facts.autoscaler} removed ${rangeText(amounts, "node")}${runs === 1 ? ` (${detail})` : ""}`;
     case "noNewNode":
       return `${facts.autoscaler} adds no node for ${rangeText(amounts, "Pending pod")}: ${detail}`;
     case "nodesKept":
       return `at the end, ${facts.autoscaler} keeps ${isOne ? `node ${facts.nodes}` : `${rangeText(amounts, "node")}, such as ${facts.nodes}`}: ${detail}`;
-    case "overQuota": {
-      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
+    case "overQuota":
       return `a ResourceQuota rejected new pods of ${subjectText(of)} ${when}: ${detail}`;
-    }
-    case "tooManyRequests": {
-      const when =
-        untilUs === null
-          ? `from ${from} onwards`
-          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
-      return `${nameText(of)} rejected ${rangeText(amounts, "request")} ${when} (429 Too Many Requests): it had reached its limit of requests in flight`;
-    }
-    case "address": {
-      const when = untilUs === null ? `from ${from} onwards` : `for ${durationText(mean(lengthsUs))}`;
-      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${isOne ? "was" : "were"} stuck in ContainerCreating ${when}: no IP address was available on ${detail}`;
-    }
-    case "noNames": {
-      const when =
-        untilUs === null
-          ? `from ${from} onwards`
-          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
-      return `DNS lookups failed ${when}: no pod behind ${nameText(of)} responded`;
-    }
+    case "tooManyRequests":
+      return `${nameText(of)} rejected ${rangeText(amounts, "request")} ${whenWithStart} (429 Too Many Requests): it had reached its limit of requests in flight`;
+    case "address":
+      return `${rangeText(amounts, "pod")} of ${subjectText(of)} ${was} stuck in ContainerCreating ${when}: no IP address was available on ${detail}`;
+    case "noNames":
+      return `DNS lookups failed ${whenWithStart}: no pod behind ${nameText(of)} responded`;
     case "noRange":
       return `${rangeText(amounts, "node")} never became Ready: the pod CIDR has ranges for only ${detail} nodes`;
     case "drain": {
@@ -310,19 +324,18 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
       const node = amounts.length === runs ? names.slice(0, 3).join(" or ") : listText(names);
       const isMixed = untilUs === null && subjects.length > 1;
       const started = `the drain of ${node}${isMixed ? "" : `, started at ${from},`}`;
-      const tookUs = untilUs === null ? Number.POSITIVE_INFINITY : mean(lengthsUs);
       const budget =
         facts.blockedBy === undefined
           ? "its PodDisruptionBudget"
           : `PodDisruptionBudget ${listText(facts.blockedBy.map(budgetText))}`;
-      if (wasEmptyDrain({ row, lengthsUs })) {
+      if (wasEmptyDrain(group)) {
         const elsewhere =
           row.cause === null
             ? ""
             : `; draining the node of ${detail} would never finish, because ${budget} allows no disruption`;
         return `${started} found no pod to evict${elsewhere}`;
       }
-      const end = untilUs === null ? "never finished" : `finished after ${durationText(tookUs)}`;
+      const end = untilUs === null ? "never finished" : `finished after ${length}`;
       const why =
         row.cause === null
           ? ""
@@ -332,35 +345,29 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
       return `${started} ${end}${why}`;
     }
     case "noAccess": {
-      const when =
-        untilUs === null
-          ? `from ${from} onwards`
-          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
       const why =
         row.cause === "expired"
           ? "the API servers' certificates had expired, so only existing connections worked"
           : row.cause === "noApi"
             ? "no API server accepted their requests"
             : "etcd accepted no writes";
-      return `operators could not make changes ${when}: ${why}`;
+      return `operators could not make changes ${whenWithStart}: ${why}`;
     }
-    case "ranTwice": {
-      const when =
-        untilUs === null
-          ? `from ${from} onwards`
-          : `for ${durationText(mean(lengthsUs))} starting at ${from}`;
-      return `pod ${detail} of ${subjectText(of)} ran on two nodes at once ${when}: the old pod kept running on an unreachable node after its replacement had started`;
-    }
+    case "ranTwice":
+      return `pod ${detail} of ${subjectText(of)} ran on two nodes at once ${whenWithStart}: the old pod kept running on an unreachable node after its replacement had started`;
     case "upgrade": {
       const what = `the upgrade of ${countText(facts.total ?? 0, "node")}, started at ${from},`;
-      if (untilUs !== null) return `${what} finished after ${durationText(mean(lengthsUs))}`;
+      if (untilUs !== null) return `${what} finished after ${length}`;
       return `${what} had reached ${rangeText(amounts, "node")} by the end of the run`;
     }
     case "rollOut": {
       if (untilUs !== null) {
-        return `the rollout of ${subjectText(of)}, started at ${from}, finished after ${durationText(mean(lengthsUs))}`;
+        return `the rollout of ${subjectText(of)}, started at ${from}, finished after ${length}`;
       }
-      const progress = `${row.amount} of ${facts.total}`;
+      const progress = `${boundsText(amounts)} of ${rangeText(
+        rows.map((one) => one.facts?.total ?? 0),
+        "pod",
+      )}`;
       const lost = `the pod on the lost node ${facts.nodes} uses up maxUnavailable`;
       const unfinished =
         row.cause === "paused"
@@ -369,11 +376,10 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
             ? "it was rolled back"
             : "it was still in progress when the run ended";
       const why = row.cause === "lostPods" ? lost : unfinished;
-      return `the rollout of ${subjectText(of)}, started at ${from}, updated ${progress} pods: ${why}`;
+      return `the rollout of ${subjectText(of)}, started at ${from}, did not finish and updated ${progress}: ${why}`;
     }
     case "rollOutFailed": {
-      const end =
-        untilUs === null ? "it was not rolled back" : `it resumed after ${durationText(mean(lengthsUs))}`;
+      const end = untilUs === null ? "it was not rolled back" : `it resumed after ${length}`;
       return `the rollout of ${subjectText(of)} made no progress for ${durationText(facts.durationUs ?? 0)} (progressDeadlineSeconds) and was marked as failed at ${from}; ${end}`;
     }
     case "unprobed":
@@ -397,8 +403,35 @@ function textOf({ row, amounts, lengthsUs, subjects, runs }: ConditionGroup): st
  * Whether the row is a node drain that had no pod to evict, which is inferred from its finishing in under a
  * second.
  */
-function wasEmptyDrain({ row, lengthsUs }: Pick<ConditionGroup, "row" | "lengthsUs">): boolean {
-  return row.condition === "drain" && row.untilUs !== null && mean(lengthsUs) < SECOND;
+function wasEmptyDrain(group: ConditionGroup): boolean {
+  return group.row.condition === "drain" && group.row.untilUs !== null && mean(lengthsOf(group)) < SECOND;
+}
+
+/** The duration of each row that ended before its run did. */
+function lengthsOf({ rows }: ConditionGroup): number[] {
+  return rows.flatMap(({ fromUs, untilUs }) => (untilUs === null ? [] : untilUs - fromUs));
+}
+
+const NOT_JOINED: Readonly<Record<Exclude<LaunchOutcome, "joined">, string>> = {
+  zoneDown: "never joined: the zone had no power",
+  outOfStock: "never joined: the provider had no more machines for the pool",
+  notRegistered: "never joined: the machines did not register as Nodes",
+  cancelled: "never joined: the requests were cancelled before the machines started",
+  provisioning: "had not joined yet when the run ended",
+};
+
+function launchText({ row, rows, amounts, runs }: ConditionGroup): string {
+  const [autoscaler, outcome] = [row.facts?.autoscaler, launchOutcomeOf(row)];
+  const nodes = rangeText(amounts, "node");
+  // A run that an earlier version stored does not say whether the nodes joined.
+  if (outcome === undefined) return `${autoscaler} requested ${nodes}`;
+  const launches = rows.flatMap(({ facts }) => facts?.launches ?? []);
+  if (outcome !== "joined") {
+    const pools = listText([...new Set(launches.map(({ pool }) => pool))]);
+    return `${autoscaler} requested ${nodes} in ${pools} that ${NOT_JOINED[outcome]}`;
+  }
+  const counts = launches.map(({ pool, count }) => `${count} in ${pool}`);
+  return `${autoscaler} added ${nodes}${runs === 1 ? ` (${counts.join(", ")})` : ""}`;
 }
 
 function noLeaderCause(cause: CauseName | null, detail: string): string {
@@ -416,8 +449,9 @@ function noLeaderCause(cause: CauseName | null, detail: string): string {
 function notReplacedText({ of, cause, detail }: ConditionRow, amounts: readonly number[]): string {
   const pods = rangeText(amounts, "pod");
   const isOne = Math.max(...amounts) === 1;
+  const was = isOne ? "was" : "were";
   const stay = isOne ? "stays" : "stay";
-  const lost = `${pods} of ${subjectText(of)} ${isOne ? "was" : "were"} not replaced`;
+  const lost = `${pods} of ${subjectText(of)} ${was} not replaced`;
   switch (cause) {
     case "waitsForNode":
       return `${subjectText(of)} is waiting for its node ${detail}: ${pods} ${stay} Terminating, without a replacement, until the node returns or its Node object is deleted`;
@@ -428,7 +462,7 @@ function notReplacedText({ of, cause, detail }: ConditionRow, amounts: readonly 
     case "noControllers":
       return `${lost}: without a leader, the control plane cannot evict or replace pods`;
     case "noOwner":
-      return `${pods} of ${subjectText(of)} ${isOne ? "was" : "were"} evicted and not replaced: no controller recreates a bare pod`;
+      return `${pods} of ${subjectText(of)} ${was} evicted and not replaced: no controller recreates a bare pod`;
     default:
       return `${lost}: when the run ended, ${isOne ? "it" : "they"} still tolerated the lost node's taint (tolerationSeconds)`;
   }
@@ -439,8 +473,8 @@ function dataLostText(
   amounts: readonly number[],
 ): string {
   const when = at(fromUs);
-  const lost = Math.round(mean(amounts));
-  const writes = countText(lost, "acknowledged write");
+  const lost = Math.round(Math.max(...amounts));
+  const writes = rangeText(amounts.map(Math.round), "acknowledged write");
   if (cause === "restored") {
     if (Math.max(...amounts) === 0) return `etcd was recovered at ${when} without data loss`;
     return `etcd was restored to an earlier state at ${when}: ${writes} from the last ${durationText(facts?.durationUs ?? 0)} ${lost === 1 ? "was" : "were"} lost, and every change since that state was reverted`;

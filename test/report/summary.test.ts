@@ -1,7 +1,7 @@
 /** Tests the sentences about failures and conditions, using hand-made results. */
 
 import { describe, expect, it } from "vitest";
-import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import type { ConditionRow, LaunchCount } from "../../src/base/metrics/conditions.js";
 import { percentText } from "../../src/base/metrics/metric-text.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { durationText } from "../../src/base/units/duration-text.js";
@@ -257,6 +257,29 @@ describe("the writes that a failover loses", () => {
     expect(conditionSentences({ runs }, "default")).toEqual([
       expect.stringMatching(/to the copy in b loses 9 .* \(in 2 of 3 runs\)\.$/),
       expect.stringMatching(/to the copy in c loses 9 .* \(in 1 of 3 runs\)\.$/),
+    ]);
+  });
+});
+
+describe("the nodes that an autoscaler requested", () => {
+  const sentencesOf = (...runs: readonly (readonly LaunchCount[])[]): string[] => {
+    const row = { of: "nodes", condition: "nodesAdded", cause: null, unit: "nodes", detail: "" } as const;
+    const input = resultOf(runs.map(() => []));
+    const withRows = input.runs.map((run, index) => {
+      const launches = runs[index] ?? [];
+      const amount = launches.reduce((sum, { count }) => sum + count, 0);
+      const facts = { autoscaler: "Karpenter", launches };
+      return { ...run, conditions: [{ ...row, amount, fromUs: 0, untilUs: MINUTE, facts }] };
+    });
+    return conditionSentences({ runs: withRows }, "default");
+  };
+  const joined = (count: number): LaunchCount => ({ pool: "b/apps", outcome: "joined", count });
+  const lost: LaunchCount = { pool: "a/apps", outcome: "zoneDown", count: 2 };
+
+  it("count as added only if they joined, and only in the runs in which they did", () => {
+    expect(sentencesOf([joined(1), lost], [lost], [joined(4)])).toEqual([
+      "Karpenter requested 2 nodes in a/apps that never joined: the zone had no power (in 2 of 3 runs).",
+      "Karpenter added 1 to 4 nodes (in 2 of 3 runs).",
     ]);
   });
 });

@@ -55,7 +55,8 @@ export const CONDITIONS = {
     "nodes whose kubelets started while no API server had a valid certificate, so that their pods could not start",
   noNames: "the fraction of cluster DNS lookups that failed, which is 1 because no DNS pod responded",
   noRange: "nodes that never became Ready because no pod CIDR was left for them",
-  nodesAdded: "nodes that the node autoscaler requested (detail: the number in each pool)",
+  nodesAdded:
+    "nodes that the node autoscaler requested, whether or not they joined the cluster (detail: the number in each pool)",
   nodesRemoved: "nodes that the node autoscaler removed (detail: the number in each pool)",
   noNewNode:
     "pods that were Pending at the end and for which the node autoscaler adds no node (detail: the reason)",
@@ -143,10 +144,27 @@ export interface ConditionRow {
   readonly facts?: ConditionFacts;
 }
 
+export type LaunchOutcome =
+  | "joined"
+  | "zoneDown"
+  | "outOfStock"
+  | "notRegistered"
+  | "provisioning"
+  | "cancelled";
+
+/** The nodes of one pool that an autoscaler requested, and that had the same outcome. */
+export interface LaunchCount {
+  readonly pool: string;
+  readonly outcome: LaunchOutcome;
+  readonly count: number;
+}
+
 export interface ConditionFacts {
   /** For the conditions of a node autoscaler: its name, and what identifies its reason across runs. */
   readonly autoscaler?: string;
   readonly reason?: string;
+  /** For the condition `nodesAdded`: what became of the requested nodes. */
+  readonly launches?: readonly LaunchCount[];
   /** For the condition `notReady`: the names of the failures that were in effect. */
   readonly failures?: readonly string[];
   /** For the condition `notReady`: the number of pods that were evicted from the nodes. */

@@ -1,9 +1,9 @@
 /** Records what a node autoscaler did during a run, and turns its reasons at the end into rows of conditions.csv. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { ConditionRow, LaunchCount } from "../../base/metrics/conditions.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { NodeGroups } from "./node-groups.js";
+import type { Launch, NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 import type { NodeVerdict, PodVerdict } from "./rules/verdicts.js";
 
@@ -15,13 +15,13 @@ interface Change {
 export class AutoscalerConditions {
   readonly #core: ClusterCore;
   readonly #autoscaler: string;
-  readonly #added: Change[] = [];
+  readonly #groups: NodeGroups;
   readonly #removed: Change[] = [];
 
   constructor(core: ClusterCore, autoscaler: string, groups: NodeGroups, removals: NodeRemovals) {
     this.#core = core;
     this.#autoscaler = autoscaler;
-    groups.onLaunch(({ model }) => this.#added.push({ group: model.name, atUs: core.sim.now }));
+    this.#groups = groups;
     removals.onRemoval(({ model }) => this.#removed.push({ group: model.name, atUs: core.sim.now }));
   }
 
@@ -46,9 +46,13 @@ export class AutoscalerConditions {
       const row = { ...common, ...period, condition, amount: changes.length, detail: counts.join(", ") };
       return changes.length === 0 ? [] : [{ ...row, unit: "nodes", facts: { autoscaler } }];
     };
+    const launches = this.#groups.launches();
     const lasting = nodes.filter(({ isPassing }) => !isPassing);
     return [
-      ...changed("nodesAdded", this.#added),
+      ...changed("nodesAdded", launches).map((row) => ({
+        ...row,
+        facts: { autoscaler, launches: launchCounts(launches) },
+      })),
       ...changed("nodesRemoved", this.#removed),
       ...Array.from(
         groupedBy(pods, ({ text }) => text),
@@ -74,4 +78,13 @@ export class AutoscalerConditions {
       ),
     ];
   }
+}
+
+function launchCounts(launches: readonly Launch[]): LaunchCount[] {
+  return [...groupedBy(launches, ({ outcome }) => outcome)].flatMap(([outcome, own]) =>
+    Array.from(
+      groupedBy(own, ({ group }) => group),
+      ([pool, { length }]) => ({ pool, outcome, count: length }),
+    ),
+  );
 }

@@ -3,6 +3,8 @@
  * time, and a request is never fulfilled if its centre is down or the pool is out of stock.
  */
 
+import { present } from "../../base/assert.js";
+import type { LaunchOutcome } from "../../base/metrics/conditions.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Instances } from "../nodes/instances.js";
@@ -12,6 +14,16 @@ interface ProvisioningRequest {
   readonly sinceUs: Micros;
   /** Whether the machine has been provisioned. Its Node may not be registered yet. */
   delivered: boolean;
+  /** Why the provider could not fulfil the request. */
+  obstacle?: "zoneDown" | "outOfStock";
+  hasJoined?: boolean;
+}
+
+/** A machine that an autoscaler requested. */
+export interface Launch {
+  readonly group: string;
+  readonly atUs: Micros;
+  readonly outcome: LaunchOutcome;
 }
 
 export class Group {
@@ -54,7 +66,7 @@ export class NodeGroups {
   readonly #model: NodeAutoscalingModel;
   readonly #machines: Instances;
   readonly #listeners: ((group: Group) => void)[] = [];
-  readonly #launchListeners: ((group: Group) => void)[] = [];
+  readonly #launches: { group: Group; node: number; request: ProvisioningRequest }[] = [];
   /** The node ids that an earlier machine has used. */
   readonly #used = new Set<number>();
   #version = 0;
@@ -77,9 +89,17 @@ export class NodeGroups {
     this.#listeners.push(listener);
   }
 
-  /** `listener` is called for each machine that an autoscaler requests. */
-  onLaunch(listener: (group: Group) => void): void {
-    this.#launchListeners.push(listener);
+  /** Returns what has become of each machine that an autoscaler requested. */
+  launches(): Launch[] {
+    return this.#launches.map(({ group, node, request }) => {
+      const launch = { group: group.model.name, atUs: request.sinceUs };
+      const isOpen = group.orders.get(node) === request;
+      if (request.hasJoined || (isOpen && this.#isRegistered(node, request)))
+        return { ...launch, outcome: "joined" };
+      if (request.obstacle !== undefined) return { ...launch, outcome: request.obstacle };
+      if (isOpen) return { ...launch, outcome: "provisioning" };
+      return { ...launch, outcome: request.delivered ? "notRegistered" : "cancelled" };
+    });
   }
 
   /** Puts the group in backoff for a fixed time. */
@@ -101,7 +121,8 @@ export class NodeGroups {
   /** Requests up to `count` machines and returns their node ids. */
   grow(group: Group, count: number): readonly number[] {
     const ordered = this.#order(group, count);
-    for (const _ of ordered) for (const listener of this.#launchListeners) listener(group);
+    for (const node of ordered)
+      this.#launches.push({ group, node, request: present(group.orders.get(node), "the node was ordered") });
     this.#notify(group);
     return ordered;
   }
@@ -147,7 +168,9 @@ export class NodeGroups {
     if (group === undefined || order?.sinceUs !== orderedUs) return;
     const centre = model.topology.nodes[node]?.centre ?? -1;
     const provisioned = [...group.wanted].filter((one) => group.orders.get(one)?.delivered !== false).length;
-    if (!network.isCentrePowered(centre) || provisioned >= group.model.stock) return;
+    if (!network.isCentrePowered(centre)) order.obstacle = "zoneDown";
+    else if (provisioned >= group.model.stock) order.obstacle = "outOfStock";
+    if (order.obstacle !== undefined) return;
     if (!this.#machines.isVacant(node)) {
       sim.after(SECOND, sim.kinds["node-delivered"], node, orderedUs);
       return;
@@ -178,7 +201,7 @@ export class NodeGroups {
   /** Gives the place of `old` in its group to the machine that a surge upgrade has added. */
   swap(group: Group, old: number, fresh: number): void {
     group.wanted.delete(old);
-    group.orders.delete(old);
+    this.#closeRequest(group, old);
     this.#used.add(old);
     if (group.size < group.model.maxSize) group.wanted.add(fresh);
     this.#notify(group);
@@ -199,7 +222,7 @@ export class NodeGroups {
   /** Removes the machine from its group, and orders another if the group would be smaller than `sizeMin`. */
   #remove(group: Group, node: number, sizeMin: number): void {
     group.wanted.delete(node);
-    group.orders.delete(node);
+    this.#closeRequest(group, node);
     this.#used.add(node);
     if (group.size < sizeMin) this.#order(group, 1);
     this.#notify(group);
@@ -210,16 +233,25 @@ export class NodeGroups {
    * group in backoff.
    */
   reconcileRequests(): void {
-    const { store, sim } = this.#core;
     for (const group of this.groups) {
-      for (const [node, { sinceUs, delivered }] of [...group.orders]) {
-        if (delivered && store.node(node).exists) group.orders.delete(node);
-        else if (sim.now - sinceUs > PROVISION_MAX_US) {
+      for (const [node, request] of [...group.orders]) {
+        if (this.#isRegistered(node, request)) this.#closeRequest(group, node);
+        else if (this.#core.sim.now - request.sinceUs > PROVISION_MAX_US) {
           this.release(node);
           this.#backOff(group);
         }
       }
     }
+  }
+
+  #isRegistered(node: number, { delivered }: ProvisioningRequest): boolean {
+    return delivered && this.#core.store.node(node).exists;
+  }
+
+  #closeRequest(group: Group, node: number): void {
+    const request = group.orders.get(node);
+    if (request !== undefined) request.hasJoined = this.#isRegistered(node, request);
+    group.orders.delete(node);
   }
 
   #backOff(group: Group): void {

@@ -122,6 +122,21 @@ describe("Karpenter", () => {
     ]);
   });
 
+  it("does not count the nodes that it requested in a zone without power as added", () => {
+    const text = scenarioText({ replicas: 3 }).replace(
+      "  workload:",
+      "  controlPlane: { managed: true }\n  failures: [{ kind: power, scope: { centre: one }, at: 30s }]\n  workload:",
+    );
+    const launchesAt = (seconds: number) => {
+      const { cluster } = clusterOf(studyOf(text));
+      cluster.sim.run(seconds * 1e6);
+      return cluster.nodeAutoscaler?.conditions().flatMap(({ facts }) => facts?.launches ?? []);
+    };
+    expect(launchesAt(25)).toEqual([{ pool: "one/small", outcome: "provisioning", count: 1 }]);
+    expect(launchesAt(100)?.[0]).toEqual({ pool: "one/small", outcome: "zoneDown", count: 1 });
+    expect(launchesAt(1200)?.map(({ outcome }) => outcome)).not.toContain("joined");
+  });
+
   it("waits for the end of a scheduled budget of zero", () => {
     const more = nodePool('disruption: { budgets: [{ nodes: "0", schedule: "@daily", duration: 15m }] }');
     const countsAt = run({ replicas: 1, large: 3, more });
