@@ -49,6 +49,8 @@ export interface MultiPoolReport extends PlanAnswers, Verification {
   readonly policy: string;
   readonly survive: readonly Survival[];
   readonly drained?: number;
+  /** With `drained`: the refusals of PodDisruptionBudgets that would keep a drain from ending. */
+  readonly blockedDrains?: readonly string[];
   readonly pools: readonly PlanPool[];
   /** The currency symbol of the price file, or "". */
   readonly currency: string;
@@ -126,6 +128,10 @@ export async function planMultiPool(
     policy: setup.policy,
     survive: setup.cluster.survive,
     ...(options.drained === undefined ? {} : { drained: options.drained }),
+    ...((options.drained ?? 0) > 0 &&
+      search.counts !== null && {
+        blockedDrains: setup.cluster.blockedDrains({ ...setup.task.now, ...search.counts }),
+      }),
     pools: setup.pools.map((pool, index) => ({ ...pool, ...planner.space.pools[index] })),
     currency: setup.currency,
     now: setup.task.now,

@@ -13,6 +13,7 @@ import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { objectKey } from "../../kube/rules/snapshot/controllers.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import {
   LABEL_HOSTNAME,
@@ -21,9 +22,10 @@ import {
   type Topology,
   type TopologyNode,
 } from "../../topology/topology.js";
+import { Budgets } from "../snapshot/budgets.js";
 import { type ClusterOptions, PlacementCluster } from "../snapshot/cluster.js";
-import { evictFromFailedNode, recreated, unreachableNode } from "../snapshot/failed-nodes.js";
-import { isDrained, isTiedToNode } from "../snapshot/nodes.js";
+import { Displacement, fateOnFailedNode, type ObjectLookup } from "../snapshot/displacement.js";
+import { isDrained } from "../snapshot/nodes.js";
 import { schedulePending } from "../snapshot/schedule.js";
 import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
 import { type ChangedSnapshot, whatIf } from "../snapshot/what-if.js";
@@ -52,6 +54,8 @@ export interface FitResult {
    * fit, or if pods are Pending even with all nodes up.
    */
   readonly lost: string | undefined;
+  /** The parts of `lost`, if it also names drained nodes. */
+  readonly duringDrain?: { readonly lost: string; readonly drained: readonly string[] };
   /** The Pending pods that make the check fail. Batch jobs and pods that match `plan.allowPending` are excluded. */
   readonly left: readonly PendingPod[];
   /** Set if all pods fit, but the counts break a rule of the plan, such as the target utilisation. */
@@ -84,8 +88,7 @@ export class PlanCluster {
   readonly #options: PlanClusterOptions;
   readonly #pools: ReadonlyMap<string, readonly TopologyNode[]>;
   readonly #mayWait: readonly RegExp[];
-  /** The objects by `Kind/namespace/name`. */
-  readonly #byKey: ReadonlyMap<string, KubernetesObject>;
+  readonly #objectAt: ObjectLookup;
 
   /** `model` must be compiled with at least one node in each pool to be sized. */
   constructor(model: Pick<Model, "topology" | "objects">, options: PlanClusterOptions) {
@@ -102,12 +105,10 @@ export class PlanCluster {
     }
     this.#pools = pools;
     this.#mayWait = (options.mayWait ?? []).map(namePattern);
-    this.#byKey = new Map(
-      model.objects.map((object) => [
-        `${object.kind}/${object.metadata.namespace}/${object.metadata.name}`,
-        object,
-      ]),
+    const byKey = new Map(
+      model.objects.map((one) => [objectKey(one.kind, one.metadata.namespace, one.metadata.name), one]),
     );
+    this.#objectAt = (key) => byKey.get(key);
   }
 
   get survive(): readonly Survival[] {
@@ -189,8 +190,7 @@ export class PlanCluster {
     );
     return demandOf(cluster, nodes, {
       mayStayPending: ({ key, object }) => this.#mayStayPending(key, object),
-      isReplaced: ({ object }) =>
-        evictFromFailedNode(object, (at) => this.#byKey.get(at)).replacement !== undefined,
+      isReplaced: ({ object }) => fateOnFailedNode(object, this.#objectAt) === "replaced",
     });
   }
 
@@ -203,38 +203,46 @@ export class PlanCluster {
     nodes: readonly string[],
     drained: readonly string[] = [],
   ): PlacementCluster {
-    return this.#loseIn(placed.copy(), nodes, drained);
-  }
-
-  #loseIn(cluster: PlacementCluster, nodes: readonly string[], drained: readonly string[]): PlacementCluster {
-    for (const name of drained) {
-      const node = cluster.node(name);
-      if (node !== undefined) cluster.replaceNode({ ...node, unschedulable: true });
-    }
-    for (const name of drained) {
-      for (const { key, object } of cluster.podsOn(name)) {
-        if (!isDrained(object)) continue;
-        cluster.removePod(key);
-        const replacement = recreated(object);
-        if (replacement !== undefined) cluster.addPod(replacement);
-      }
-    }
-    for (const name of nodes) {
-      const node = cluster.node(name);
-      if (node !== undefined) cluster.replaceNode(unreachableNode(node));
-    }
-    for (const name of nodes) {
-      if (cluster.node(name) === undefined) continue;
-      for (const { key, object } of cluster.podsOn(name)) {
-        if (isTiedToNode(object)) continue;
-        const { listed, replacement } = evictFromFailedNode(object, (at) => this.#byKey.get(at));
-        if (listed === undefined) continue;
-        cluster.relist(key, { ...listed, spec: { ...listed.spec, nodeName: name } });
-        if (replacement !== undefined) cluster.addPod(replacement);
-      }
-    }
+    const cluster = placed.copy();
+    this.#displace(cluster, nodes, drained);
     schedulePending(cluster);
     return cluster;
+  }
+
+  /**
+   * Returns the pods that got a replacement. The drain has ended when the nodes fail, so the budgets are checked
+   * without the failure, in {@link blockedDrains}.
+   */
+  #displace(cluster: PlacementCluster, failed: readonly string[], drained: readonly string[]): string[] {
+    const displaced = new Displacement(cluster);
+    const podsOn = (name: string): Pod[] => cluster.podsOn(name).map(({ object }) => object);
+    for (const node of drained.flatMap((name) => cluster.node(name) ?? []))
+      displaced.drain(node, podsOn(node.metadata.name));
+    for (const node of failed.flatMap((name) => cluster.node(name) ?? [])) {
+      const { name } = node.metadata;
+      displaced.markUnreachable(node);
+      for (const pod of podsOn(name)) displaced.failPod(pod, name, this.#objectAt);
+    }
+    return [...displaced.moved.keys()];
+  }
+
+  /**
+   * Returns why the eviction API refuses pods although all pods are Ready. More nodes do not help, and the drain of
+   * any node with such a pod never ends.
+   */
+  blockedDrains(counts: Counts): string[] {
+    const pods = [...this.place(counts).pods].map(
+      ({ object, node }): Pod =>
+        node === undefined ? object : { ...object, status: { phase: "Running", ready: true } },
+    );
+    // The status of a snapshot's budget describes the old pods.
+    const others = this.expand(counts).objects.flatMap((object): KubernetesObject[] => {
+      if (object.kind !== "PodDisruptionBudget") return object.kind === "Pod" ? [] : [object];
+      const { disruptionsAllowed, ...budget } = object;
+      return [budget];
+    });
+    const budgets = new Budgets([...others, ...pods]);
+    return [...new Set(pods.filter(isDrained).flatMap((pod) => budgets.refusal(pod) ?? []))];
   }
 
   /**
@@ -252,8 +260,10 @@ export class PlanCluster {
       if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
       for (const drained of this.#drainSets(placed, loss)) {
         const left = this.left(this.lose(placed, loss.nodes, drained));
-        const also = drained.length === 0 ? "" : ` (${drained.join(", ")} drained)`;
-        if (left.length > 0) return { fits: false, lost: `${loss.name}${also}`, left };
+        if (left.length === 0) continue;
+        if (drained.length === 0) return { fits: false, lost: loss.name, left };
+        const lost = `${loss.name} (${drained.join(", ")} drained)`;
+        return { fits: false, lost, left, duringDrain: { lost: loss.name, drained } };
       }
     }
     return { fits: true, lost: undefined, left: [] };
@@ -269,24 +279,19 @@ export class PlanCluster {
     const scratch = placed.copy();
     return (name) => {
       const node = present(scratch.node(name), "a lost node is in the cluster");
-      const pods = scratch.podsOn(name).filter(({ object }) => !isTiedToNode(object));
-      const replaced = pods.flatMap((pod) => {
-        const { replacement } = evictFromFailedNode(pod.object, (at) => this.#byKey.get(at));
-        return replacement === undefined || this.#mayStayPending(pod.key, pod.object) ? [] : [pod.key];
-      });
-      scratch.replaceNode(unreachableNode(node));
-      for (const key of replaced) scratch.unbind(key);
+      const pods = scratch.podsOn(name);
+      // The deletion of an ephemeral claim cannot be undone.
+      if (pods.some(({ object }) => object.spec.volumes.some(({ ephemeral }) => ephemeral))) return false;
+      const replaced = this.#displace(scratch, [name], []);
       const fits = replaced.every((key) => {
-        const { info } = scratch.pod(key);
+        const { info, object } = scratch.pod(key);
+        if (this.#mayStayPending(key, object)) return true;
         const decision = scratch.framework(info)?.schedule(info);
         if (decision?.kind === "scheduled") scratch.bind(key, scratch.cache.node(decision.node).name);
         return decision?.kind === "scheduled";
       });
-      scratch.replaceNode(node);
-      for (const key of replaced) {
-        scratch.unbind(key);
-        scratch.bind(key, name);
-      }
+      for (const key of replaced) scratch.removePod(key);
+      scratch.restoreNode(node, pods);
       return fits;
     };
   }

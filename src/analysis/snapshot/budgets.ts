@@ -7,6 +7,7 @@ import type { Pod } from "../../kube/api/pods.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import { type BudgetStatus, budgetStatus } from "../../kube/rules/disruption-budgets.js";
 import { evictionVerdict } from "../../kube/rules/eviction.js";
+import { controllerOf, objectKey } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable, managedBy, workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { hasEnded } from "./cluster.js";
 
@@ -31,7 +32,7 @@ export class Budgets {
         return undefined;
       case "multipleBudgets": {
         const names = budgets.map(({ name }) => name).join(", ");
-        return `${budgets.length} budgets select it (${names}), and the eviction API rejects a pod with more than one`;
+        return `${budgets.length} budgets select the pod (${names}), and the eviction API rejects a pod with more than one`;
       }
       case "budgetExhausted":
         return budgets[0]?.refusal;
@@ -130,26 +131,21 @@ function isHealthy(pod: Pod): boolean {
 function expectedScale(pods: readonly Pod[], scalable: ScalableWorkloads): number | undefined {
   const scales = new Map<string, number>();
   for (const pod of pods) {
-    const owner = controllerOf(pod);
+    const owner = controllerOf(pod.metadata);
     if (owner === undefined) continue;
     if ((workloadKindOf(owner.kind)?.size ?? "replicas") !== "replicas") return undefined;
-    const workload = scalable.get(owner.key);
+    const key = objectKey(owner.kind, pod.metadata.namespace, owner.name);
+    const workload = scalable.get(key);
     if (workload === undefined) {
-      if (!hasEnded(pod)) scales.set(owner.key, (scales.get(owner.key) ?? 0) + 1);
+      if (!hasEnded(pod)) scales.set(key, (scales.get(key) ?? 0) + 1);
       continue;
     }
-    const parent = scalable.get(controllerOf(workload)?.key ?? "");
+    const above = controllerOf(workload.metadata);
+    const parent = above && scalable.get(objectKey(above.kind, pod.metadata.namespace, above.name));
     const counted = (parent && managedBy("Deployment", parent)) ?? workload;
     scales.set(keyOf(counted), counted.replicas);
   }
   return [...scales.values()].reduce((sum, scale) => sum + scale, 0);
-}
-
-function controllerOf({
-  metadata,
-}: KubernetesObject): { readonly kind: string; readonly key: string } | undefined {
-  const owner = metadata.ownerReferences.find(({ controller }) => controller);
-  return owner && { kind: owner.kind, key: `${owner.kind}/${metadata.namespace}/${owner.name}` };
 }
 
 function keyOf({ kind, metadata }: KubernetesObject): string {

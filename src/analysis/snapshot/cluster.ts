@@ -10,6 +10,7 @@ import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isTerminal, type Pod } from "../../kube/api/pods.js";
 import { compileLabelSelector, isEmptySelector } from "../../kube/api/selectors.js";
+import type { PersistentVolume } from "../../kube/api/storage.js";
 import { DeviceCatalog } from "../../policies/devices/catalog.js";
 import type { DeviceState } from "../../policies/devices/device-state.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
@@ -83,10 +84,7 @@ export class PlacementCluster {
   readonly #nodes = new Map<string, LiveNode>();
   readonly #pods = new Map<string, PlacedPod>();
   readonly #budgets: DisruptionBudget[];
-  /**
-   * undefined if the snapshot has no volume objects, in which case claims are ignored. Copies of the cluster
-   * share this table.
-   */
+  /** undefined if the snapshot has no volume objects, in which case claims are ignored. */
   readonly #volumes: VolumeTable | undefined;
   readonly #namespaces: readonly Extract<KubernetesObject, { kind: "Namespace" }>[];
   /** The PriorityClasses among the objects. The built-in system classes are not added. */
@@ -153,10 +151,12 @@ export class PlacementCluster {
 
   /**
    * Returns a copy on which changes can be tried out. Changes to the copy's nodes and pods do not affect this
-   * cluster, but the two share their volume table.
+   * cluster. The two share their volume table, unless a pod has an ephemeral volume, whose claim goes with the pod.
    */
   copy(): PlacementCluster {
     const { resources } = this.cache;
+    const isEphemeral = ({ info }: PlacedPod) => info.shape.volumes.some(({ kind }) => kind === "ephemeral");
+    const hasOwnVolumes = this.#volumes !== undefined && [...this.pods].some(isEphemeral);
     const copy = new PlacementCluster(
       this.#options,
       this.#shapes,
@@ -164,7 +164,7 @@ export class PlacementCluster {
       this.#budgets,
       this.#namespaces,
       this.#nodeIds,
-      this.#volumes,
+      hasOwnVolumes ? VolumeTable.of(this.#volumes.objects) : this.#volumes,
       this.priorityClasses,
     );
     copy.#podIds = this.#podIds;
@@ -292,6 +292,13 @@ export class PlacementCluster {
     this.#insertPod({ key: podKey(object), object, info: updated, node });
   }
 
+  /** Restores a node and its pods to an earlier state. */
+  restoreNode(node: Node, pods: readonly PlacedPod[]): void {
+    for (const { key } of this.podsOn(node.metadata.name)) this.removePod(key);
+    this.replaceNode(node);
+    for (const pod of pods) this.#insertPod(pod);
+  }
+
   removePod(key: string): PlacedPod {
     const pod = this.pod(key);
     this.#nominator.denominate(pod.info);
@@ -331,7 +338,11 @@ export class PlacementCluster {
   /** Deletes the claims of the pod's ephemeral volumes, as the deletion of the pod would. */
   deleteEphemeralClaims({ metadata, spec }: Pod): void {
     for (const { name, ephemeral } of spec.volumes) {
-      if (ephemeral !== undefined) this.#volumes?.deleteClaim(metadata.namespace, `${metadata.name}-${name}`);
+      if (ephemeral === undefined) continue;
+      const claim = `${metadata.name}-${name}`;
+      for (const { object } of [...(this.#volumes?.volumesKeptFor(metadata.namespace, claim) ?? [])])
+        this.#volumes?.set(releasedVolume(object));
+      this.#volumes?.deleteClaim(metadata.namespace, claim);
     }
   }
 
@@ -432,4 +443,10 @@ function budgetOf(budget: PodDisruptionBudget): DisruptionBudget {
     disruptionsAllowed,
     disruptedPods: new Set(disruptedPods),
   };
+}
+
+/** Returns a volume whose claim was deleted. A new claim of the same name, which has no UID here, must not get it. */
+export function releasedVolume(volume: PersistentVolume): PersistentVolume {
+  const { claimRef } = volume;
+  return claimRef ? { ...volume, claimRef: { ...claimRef, uid: "deleted" }, phase: "Released" } : volume;
 }

@@ -5,7 +5,6 @@
 import type { NodeSelectorRequirement, NodeSelectorTerm } from "../../kube/api/affinity.js";
 import { labelOf } from "../../kube/api/selectors.js";
 import { isTolerated, type Taint, type Toleration } from "../../kube/api/tolerations.js";
-import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
 import type { Rejection } from "../../policies/framework/decision.js";
 import {
   compileExpression,
@@ -18,6 +17,7 @@ import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import type { NodeInfo } from "../../policies/framework/view.js";
 import type { Change } from "./changes.js";
 import { podKey } from "./cluster.js";
+import { CORDON } from "./displacement.js";
 import type { Fix, Side } from "./fix.js";
 import { resourceFixes } from "./fixes-resources.js";
 import { affinityFixes, spreadFixes } from "./fixes-topology.js";
@@ -59,8 +59,6 @@ function proposals(sandbox: Sandbox, node: string, rejection: Rejection, side: S
       return [];
   }
 }
-
-const CORDON: Taint = { key: TAINT_UNSCHEDULABLE, value: "", effect: "NoSchedule" };
 
 function cordonFixes(sandbox: Sandbox, node: string): Fix[] {
   return [

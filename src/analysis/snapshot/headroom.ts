@@ -10,7 +10,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { movedPod } from "./changes.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "./cluster.js";
-import { recreated } from "./failed-nodes.js";
+import { recreated } from "./displacement.js";
 import { isNodeDown } from "./nodes.js";
 
 export interface Headroom {

@@ -7,8 +7,8 @@ import { isGangMember } from "../../policies/framework/gangs.js";
 import type { QueuedPod } from "../../policies/framework/plugin.js";
 import type { PodInfo } from "../../policies/framework/pod-info.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
+import { recreated } from "./displacement.js";
 import { pendingPods } from "./explain.js";
-import { recreated } from "./failed-nodes.js";
 
 interface PendingOutcome {
   readonly kind: "pending";

@@ -4,7 +4,6 @@ import { withClaimsReleased } from "../../kube/api/devices.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
-import { TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import { placeOf } from "../../kube/read/snapshot.js";
 import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../../kube/rules/admission.js";
@@ -14,10 +13,10 @@ import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { sliceForNode } from "../../policies/devices/pools.js";
 import { incompleteKueueWarnings } from "../../policies/kueue/warnings.js";
 import { Budgets } from "./budgets.js";
-import { hasEnded, podKey, VOLUME_KINDS } from "./cluster.js";
+import { hasEnded, podKey, releasedVolume, VOLUME_KINDS } from "./cluster.js";
+import { type DisplacedPods, Displacement, type EditableCluster } from "./displacement.js";
 import { Existing, expandWorkload } from "./expand.js";
-import { evictFromFailedNode, recreated, unreachableNode } from "./failed-nodes.js";
-import { daemonPodsFor, isDaemonPod, isDrained, isTiedToNode, nodeLike } from "./nodes.js";
+import { daemonPodsFor, isDaemonPod, nodeLike } from "./nodes.js";
 import { admitWorkloads, type QueuedWorkload } from "./queues.js";
 
 export interface SnapshotChanges {
@@ -39,22 +38,11 @@ export interface SnapshotChanges {
   readonly add?: readonly KubernetesObject[];
 }
 
-export interface ChangedSnapshot {
+export interface ChangedSnapshot extends DisplacedPods {
   /** All objects after the changes. Pods that need scheduling have no node. */
   readonly objects: readonly KubernetesObject[];
-  /** The former node of each displaced pod, by `namespace/name`. */
-  readonly moved: ReadonlyMap<string, string>;
   /** The `namespace/name` of the pods that the manifests added. */
   readonly added: ReadonlySet<string>;
-  /** The former node of each pod that is gone because no controller replaces it, by `namespace/name`. */
-  readonly lost: ReadonlyMap<string, string>;
-  /** The pods that a drain cannot evict yet, with their node and the reason, by `namespace/name`. */
-  readonly held: ReadonlyMap<string, HeldPod>;
-  /**
-   * The pods on failed nodes that are not replaced while the Node object exists, such as those of a
-   * StatefulSet. The map goes from a pod's `namespace/name` to its node.
-   */
-  readonly stranded: ReadonlyMap<string, string>;
   /** What Kueue decided about the Jobs and Workloads that needed quota. */
   readonly queued: readonly QueuedWorkload[];
   /** The disruption budgets after the evictions. */
@@ -64,11 +52,6 @@ export interface ChangedSnapshot {
    * during scheduling, even if the original snapshot had no storage objects.
    */
   readonly volumes: boolean;
-}
-
-export interface HeldPod {
-  readonly node: string;
-  readonly reason: string;
 }
 
 /**
@@ -85,23 +68,29 @@ export function whatIf(
   for (const zone of changes.withoutZones ?? []) editor.loseZone(zone, changes.nodesDeleted === true);
   for (const node of changes.drain ?? []) editor.drain(node);
   editor.apply(changes.add ?? []);
-  return editor;
-}
-
-function notReady(pod: Pod): Pod {
-  return { ...pod, status: { ...pod.status, ready: false } };
+  const { moved, lost, held, stranded, strandedBy } = editor.displaced;
+  const { added, queued, budgets, volumes } = editor;
+  return {
+    objects: editor.objects,
+    moved,
+    lost,
+    held,
+    stranded,
+    strandedBy,
+    added,
+    queued,
+    budgets,
+    volumes,
+  };
 }
 
 function keyOf({ kind, metadata }: KubernetesObject): string {
   return `${kind}/${metadata.namespace}/${metadata.name}`;
 }
 
-class SnapshotEditor implements ChangedSnapshot {
-  readonly moved = new Map<string, string>();
+class SnapshotEditor implements EditableCluster {
   readonly added = new Set<string>();
-  readonly lost = new Map<string, string>();
-  readonly held = new Map<string, HeldPod>();
-  readonly stranded = new Map<string, string>();
+  readonly displaced: Displacement;
   readonly budgets: Budgets;
   volumes = false;
   queued: readonly QueuedWorkload[] = [];
@@ -112,12 +101,16 @@ class SnapshotEditor implements ChangedSnapshot {
     this.#objects = new Map(objects.map((object) => [keyOf(object), object]));
     this.#problems = problems;
     this.budgets = new Budgets(objects);
+    this.displaced = new Displacement(this, this.budgets);
   }
 
   get objects(): readonly KubernetesObject[] {
     // A pod on a failed node keeps its devices while it is Terminating.
+    const { moved, lost } = this.displaced;
     const isGone = (pod: string): boolean =>
-      (this.moved.has(pod) || this.lost.has(pod)) && !this.#objects.has(`Pod/${pod} (terminating)`);
+      moved.has(pod)
+        ? !this.#objects.has(`Pod/${pod} (terminating)`)
+        : lost.has(pod) && !this.#objects.has(`Pod/${pod}`);
     return withClaimsReleased([...this.#objects.values()], isGone);
   }
 
@@ -150,65 +143,50 @@ class SnapshotEditor implements ChangedSnapshot {
       this.#unknown("--without-centre", `a zone of the nodes (${zones.join(", ")})`, zone, zones);
       return;
     }
-    this.loseNodes(
-      gone.map(({ metadata }) => metadata.name),
-      deleted,
-    );
-  }
-
-  /** Powers the nodes off permanently. */
-  loseNodes(gone: readonly string[], deleted: boolean): void {
-    for (const name of gone) {
-      const node = this.#objects.get(`Node//${name}`);
-      if (node?.kind !== "Node") continue;
+    for (const node of gone) {
       if (deleted) this.#objects.delete(keyOf(node));
-      else this.#put(unreachableNode(node));
+      else this.displaced.markUnreachable(node);
     }
-    const names = new Set(gone);
+    const names = new Set(gone.map(({ metadata }) => metadata.name));
     for (const pod of this.#pods()) {
       // A DaemonSet pod belongs to its target node even while it is Pending, so use the node that it is
       // pinned to.
       const node = isDaemonPod(pod) ? targetNodeOf(pod.spec) : pod.spec.nodeName;
       if (node === undefined || !names.has(node)) continue;
-      // A pod on a lost node is not Ready, so it no longer counts as healthy.
-      this.budgets.evicted(pod);
-      const stays = isTiedToNode(pod);
-      if (deleted && stays) this.#objects.delete(keyOf(pod));
-      else if (deleted) this.#evict(pod, node);
-      else if (stays) this.#put(notReady(pod));
-      else this.#evictFromFailedNode(notReady(pod), node);
+      if (deleted) this.displaced.deletePod(pod, node);
+      else this.displaced.failPod(pod, node, (key) => this.#objects.get(key));
     }
   }
 
-  #evictFromFailedNode(pod: Pod, node: string): void {
-    const { listed, replacement } = evictFromFailedNode(pod, (key) => this.#objects.get(key));
-    if (listed === undefined) return;
-    this.#objects.delete(keyOf(pod));
-    this.#put(listed);
-    if (replacement === undefined) this.stranded.set(podKey(pod), node);
-    else {
-      this.moved.set(podKey(pod), node);
-      this.#put(replacement);
-    }
-  }
-
-  /**
-   * Cordons the node and evicts the pods that `kubectl drain --ignore-daemonsets --delete-emptydir-data --force`
-   * would, as far as budgets currently allow.
-   */
   drain(name: string): void {
     const node = this.#node(name, "--drain");
-    if (node === undefined) return;
-    const cordon = { key: TAINT_UNSCHEDULABLE, value: "", effect: "NoSchedule" } as const;
-    const others = node.taints.filter(({ key }) => key !== cordon.key);
-    this.#put({ ...node, unschedulable: true, taints: [...others, cordon] });
-    for (const pod of this.#podsOn(name)) {
-      if (!isDrained(pod)) continue;
-      const reason = this.budgets.refusal(pod);
-      if (reason === undefined) {
-        this.budgets.evicted(pod);
-        this.#evict(pod, name);
-      } else this.held.set(podKey(pod), { node: name, reason });
+    if (node !== undefined) this.displaced.drain(node, this.#podsOn(name));
+  }
+
+  replaceNode(node: Node): void {
+    this.#put(node);
+  }
+
+  addPod(pod: Pod): void {
+    this.#put(pod);
+  }
+
+  removePod(key: string): void {
+    this.#objects.delete(`Pod/${key}`);
+  }
+
+  relist(key: string, pod: Pod): void {
+    if (key !== podKey(pod)) this.removePod(key);
+    this.#put(pod);
+  }
+
+  deleteEphemeralClaims({ metadata: { namespace, name }, spec }: Pod): void {
+    for (const volume of spec.volumes.filter(({ ephemeral }) => ephemeral !== undefined)) {
+      const claim = this.#objects.get(`PersistentVolumeClaim/${namespace}/${name}-${volume.name}`);
+      if (claim?.kind !== "PersistentVolumeClaim") continue;
+      this.#objects.delete(keyOf(claim));
+      const bound = this.#objects.get(`PersistentVolume//${claim.spec.volumeName}`);
+      if (bound?.kind === "PersistentVolume") this.#put(releasedVolume(bound));
     }
   }
 
@@ -329,26 +307,6 @@ class SnapshotEditor implements ChangedSnapshot {
   #add(pod: Pod): void {
     this.added.add(podKey(pod));
     this.#put(pod);
-  }
-
-  /** Deletes the pod. If it has a controller, a Pending replacement is added. */
-  #evict(pod: Pod, node: string): void {
-    // A pod that was already terminating or terminal needs no new replacement.
-    this.#objects.delete(keyOf(pod));
-    if (pod.metadata.deletionTimestamp !== undefined || hasEnded(pod)) return;
-    const { namespace, name } = pod.metadata;
-    for (const volume of pod.spec.volumes) {
-      // An ephemeral claim is deleted with its pod, and the replacement gets a new one.
-      if (volume.ephemeral !== undefined) {
-        this.#objects.delete(`PersistentVolumeClaim/${namespace}/${name}-${volume.name}`);
-      }
-    }
-    const replacement = recreated(pod);
-    if (replacement === undefined) this.lost.set(podKey(pod), node);
-    else {
-      this.moved.set(podKey(pod), node);
-      this.#put(replacement);
-    }
   }
 
   #put(object: KubernetesObject): void {

@@ -5,9 +5,10 @@
  * on the controller's own client, and ignores PodDisruptionBudgets.
  */
 
-import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { gracePeriodUs } from "../../kube/api/pods.js";
-import { type Taint, type Toleration, toleratesTaint } from "../../kube/api/tolerations.js";
+import type { Taint } from "../../kube/api/tolerations.js";
+import { toleratedUs } from "../../kube/rules/taint-eviction.js";
 import { EventRecorder } from "../controllers/event-recorder.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { PodRecord } from "../store/records.js";
@@ -157,21 +158,6 @@ export class TaintEviction implements Controller {
       this.#evictions.delete(pod.id);
     }
   }
-}
-
-/**
- * Returns how long a pod with these tolerations may stay on a node with these taints. The result is 0 if a
- * taint is not tolerated, Infinity if all are tolerated without a limit, and otherwise the shortest matching
- * toleration (GetMatchingTolerations, getMinTolerationTime).
- */
-export function toleratedUs(tolerations: readonly Toleration[], taints: readonly Taint[]): Micros {
-  let shortest = Number.POSITIVE_INFINITY;
-  for (const taint of taints) {
-    const used = tolerations.find((toleration) => toleratesTaint(toleration, taint));
-    if (used === undefined) return 0;
-    if (used.tolerationSeconds !== undefined) shortest = Math.min(shortest, used.tolerationSeconds);
-  }
-  return shortest === Number.POSITIVE_INFINITY ? shortest : Math.max(0, shortest) * SECOND;
 }
 
 function sameTaints(a: readonly Taint[], b: readonly Taint[]): boolean {

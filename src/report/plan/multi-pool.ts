@@ -90,6 +90,7 @@ function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: 
   return [
     `${prefix}${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.`,
     ...limit,
+    ...blockedDrainLines(report),
   ];
 }
 
@@ -157,6 +158,12 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextT
         : []),
     ],
   };
+}
+
+function blockedDrainLines({ blockedDrains: [first, ...others] = [] }: MultiPoolReport): string[] {
+  if (first === undefined) return [];
+  const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
+  return [`However, kubectl drain would never finish on some nodes, whatever their number: ${first}${more}.`];
 }
 
 function todayLines({ plan: { now } }: MultiPoolReport, terms: Terms): string[] {

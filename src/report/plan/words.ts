@@ -49,13 +49,10 @@ export function inTerms(text: string, terms: Terms): string {
 }
 
 /** For example: `3 pods stay Pending when zone north fails (Insufficient cpu)`. */
-export function shortfallText({ lost, left, rule }: FitResult, terms: Terms): string {
+export function shortfallText({ lost, duringDrain, left, rule }: FitResult, terms: Terms): string {
   if (rule !== undefined) return `the plan does not have ${inTerms(rule, terms)}`;
-  const [name = "", drained] = inTerms(lost ?? "", terms).split(" (");
-  const when =
-    lost === undefined
-      ? ""
-      : ` when ${name} fails${drained === undefined ? "" : ` with ${drained.slice(0, -1)}`}`;
+  const also = duringDrain === undefined ? "" : ` with ${duringDrain.drained.join(", ")} drained`;
+  const when = lost === undefined ? "" : ` when ${inTerms(duringDrain?.lost ?? lost, terms)} fails${also}`;
   // Counts can fail without a Pending pod only in a simulation.
   if (left.length === 0) return `the simulation misses an objective${when}`;
   const [binding] = constraintsOf(left);

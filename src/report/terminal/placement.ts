@@ -3,10 +3,11 @@
  * and the utilisation of each zone.
  */
 
+import type { HeldPod, StrandingCause } from "../../analysis/snapshot/displacement.js";
 import type { PlacementReport, PlacementRow } from "../../analysis/snapshot/queries/placement-report.js";
 import type { ResourceTotals, ZoneUtilisation } from "../../analysis/snapshot/utilisation.js";
-import type { HeldPod } from "../../analysis/snapshot/what-if.js";
 import { counted, listLines } from "../../base/text-table.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { dryRunText } from "./autoscaler.js";
 import { admittedBlocks, queueSummary, waitingBlocks } from "./queues.js";
 import { versionLine } from "./version.js";
@@ -25,7 +26,7 @@ export function placementText(report: PlacementReport, width = 80): string {
   if (unplaced.length > 0) blocks.push(unplacedLines(unplaced, report.causes));
   blocks.push(...waitingBlocks(queued));
   if (report.held.size > 0) blocks.push(heldLines(report.held));
-  if (report.stranded.size > 0) blocks.push(strandedLines(report.stranded));
+  if (report.stranded.size > 0) blocks.push(strandedLines(report));
   if (lost.size > 0) blocks.push(lostLines(lost));
   blocks.push(
     [...queueSummary(queued), summaryLine(report), versionLine(report.kubernetesVersion)],
@@ -102,11 +103,17 @@ function heldLines(held: ReadonlyMap<string, HeldPod>): string[] {
   ];
 }
 
-function strandedLines(stranded: ReadonlyMap<string, string>): string[] {
-  return [
-    "Waiting for an unreachable node to return or be deleted (until then, a StatefulSet creates no replacement):",
-    ...Array.from(stranded, ([pod, node]) => `  ${pod} (on ${node})`),
-  ];
+const STRANDED: Readonly<Record<StrandingCause, string>> = {
+  statefulSet: "a StatefulSet creates no replacement",
+  podReplacementPolicy: "a Job with podReplacementPolicy: Failed creates no replacement",
+  toleration: "a pod that tolerates it without tolerationSeconds is not evicted",
+};
+
+function strandedLines({ stranded, strandedBy }: PlacementReport): string[] {
+  return [...groupedBy(strandedBy, ([, cause]) => cause)].flatMap(([cause, pods]) => [
+    `Waiting for an unreachable node to return or be deleted (until then, ${STRANDED[cause]}):`,
+    ...pods.map(([pod]) => `  ${pod} (on ${stranded.get(pod)})`),
+  ]);
 }
 
 function lostLines(lost: ReadonlyMap<string, string>): string[] {

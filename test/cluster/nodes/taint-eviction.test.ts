@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
-import { toleratedUs } from "../../../src/cluster/nodes/taint-eviction.js";
 import type { Taint, Toleration } from "../../../src/kube/api/tolerations.js";
+import { toleratedUs } from "../../../src/kube/rules/taint-eviction.js";
 import { NodeHarness, tolerations } from "../node-harness.js";
 
 const MAINTENANCE: Taint = { key: "maintenance", value: "", effect: "NoExecute" };

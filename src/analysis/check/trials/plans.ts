@@ -5,9 +5,8 @@ import type { Variate } from "../../../base/units/variate.js";
 import type { PodTimings } from "../../../cluster/model/kubelet.js";
 import { quantile } from "../../../engine/variates.js";
 import { preStopSeconds } from "../../../kube/api/pods.js";
-import { toleratesTaint } from "../../../kube/api/tolerations.js";
-import { TAINT_UNREACHABLE } from "../../../kube/api/well-known.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
+import { unreachableToleratedUs } from "../../../kube/rules/taint-eviction.js";
 import { isWorkload, managedBy, podSpecOf } from "../../../kube/rules/workload-kinds.js";
 import { combined, type Fields } from "../../../scenario/init/part.js";
 import type { Placement } from "./placement.js";
@@ -209,8 +208,5 @@ function replacementUs({ workloads, start, model }: TrialSetup, name: string): M
 /** How long the pods stay on an unreachable node. It is Infinity if they are never evicted. */
 export function tolerationSeconds({ workloads }: TrialSetup, name: string): number {
   const object = workloads.get(name);
-  const taint = { key: TAINT_UNREACHABLE, value: "", effect: "NoExecute" } as const;
-  // The taint manager uses the first toleration that matches.
-  const toleration = (object && podSpecOf(object))?.tolerations.find((one) => toleratesTaint(one, taint));
-  return toleration === undefined ? 0 : (toleration.tolerationSeconds ?? Number.POSITIVE_INFINITY);
+  return unreachableToleratedUs((object && podSpecOf(object))?.tolerations ?? []) / SECOND;
 }

@@ -3,10 +3,10 @@
 import { unknownValue, type Warn } from "../../input/bad-input.js";
 import { openSnapshot, type SnapshotFiles } from "../../input/open-snapshot.js";
 import { PlacementCluster } from "../cluster.js";
+import type { HeldPod } from "../displacement.js";
 import { Explainer, type Explanation } from "../explain.js";
 import { admitWorkloads, type QueuedWorkload } from "../queues.js";
 import { scheduleAfterChanges } from "../schedule-after-changes.js";
-import type { HeldPod } from "../what-if.js";
 import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.js";
 import { restricted, withLaunches } from "./autoscaler/explanations.js";
 import type { DryRun } from "./autoscaler/types.js";

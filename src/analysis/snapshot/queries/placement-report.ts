@@ -3,11 +3,12 @@
 import { placeOf } from "../../../kube/read/snapshot.js";
 import { constraintsOf } from "../../diagnosis/binding.js";
 import type { PlacementCluster } from "../cluster.js";
+import type { DisplacedPods } from "../displacement.js";
 import { Explainer } from "../explain.js";
 import type { QueuedWorkload } from "../queues.js";
 import type { ScheduledChanges } from "../schedule-after-changes.js";
 import type { ZoneUtilisation } from "../utilisation.js";
-import type { ChangedSnapshot, HeldPod } from "../what-if.js";
+import type { ChangedSnapshot } from "../what-if.js";
 import type { DryRun } from "./autoscaler/types.js";
 
 export interface PlacementRow {
@@ -26,15 +27,10 @@ export interface PlacementRow {
   readonly message: string | undefined;
 }
 
-export interface PlacementReport {
+export interface PlacementReport extends Omit<DisplacedPods, "moved"> {
   readonly kubernetesVersion: string;
   readonly rows: readonly PlacementRow[];
   readonly evicted: ReadonlyMap<string, string>;
-  readonly lost: ReadonlyMap<string, string>;
-  /** Pods that a drain cannot evict. */
-  readonly held: ReadonlyMap<string, HeldPod>;
-  /** Pods of lost nodes that are not replaced. */
-  readonly stranded: ReadonlyMap<string, string>;
   /** Explanations of the constraints that keep pods Pending, keyed by the scheduler's failure message. */
   readonly causes: ReadonlyMap<string, readonly string[]>;
   /** What Kueue decided. A Job that waits for admission has no pods among the rows. */

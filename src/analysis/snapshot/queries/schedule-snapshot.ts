@@ -42,6 +42,7 @@ export function scheduleSnapshot(query: ScheduleQuery, warn: Warn): ScheduledSna
     lost: result.lost,
     held: result.held,
     stranded: changed.stranded,
+    strandedBy: changed.strandedBy,
     ...(changed.queued.length > 0 && { queued: changed.queued }),
     causes: causesByMessage(cluster, result),
     before: utilisationOf(PlacementCluster.of(opened.snapshot.objects, settings)),

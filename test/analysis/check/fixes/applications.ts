@@ -13,7 +13,7 @@ export const HOSTNAME = "kubernetes.io/hostname";
 export const DATA = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
 
 export interface Parts {
-  readonly kind?: "Deployment" | "StatefulSet";
+  readonly kind?: "Deployment" | "ReplicaSet" | "StatefulSet";
   readonly annotations?: Mapping;
   readonly spec?: Mapping;
   readonly pod?: Mapping;
