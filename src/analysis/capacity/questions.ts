@@ -3,8 +3,8 @@
  * pods fit, and what extra replicas and placement constraints cost.
  */
 
-import { BadInput } from "../input/bad-input.js";
-import { headroomFor, nextPodOf } from "../snapshot/headroom.js";
+import { BadInput, unknownName } from "../input/bad-input.js";
+import { headroomFor, nextPods } from "../snapshot/headroom.js";
 import { type Growth, monthsLeft } from "./growth.js";
 import { Planner } from "./plan.js";
 import type { PlanCluster } from "./plan-cluster.js";
@@ -121,12 +121,11 @@ function headroomOf(
     { lost: undefined, cluster: placed },
     ...losses.map(({ name, nodes }) => ({ lost: name, cluster: planCluster.lose(placed, nodes) })),
   ];
-  const { objects } = planCluster.expand(now);
+  const workloads = nextPods(placed.pods, planCluster.expand(now).objects);
   return wanted.map((workload) => {
-    const pod = nextPodOf(placed.pods, objects, workload);
-    if (pod === undefined) {
-      throw new BadInput([`--fit: expected a workload of the scenario as namespace/name, got "${workload}"`]);
-    }
+    const pod = workloads.get(workload.toLowerCase());
+    if (pod === undefined)
+      throw unknownName("--fit", "a workload of the scenario as namespace/name", workload, workloads.keys());
     const more = states.map(({ lost, cluster }) => ({ lost, more: headroomFor(cluster, pod).more }));
     return { workload, more };
   });

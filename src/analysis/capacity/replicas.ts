@@ -4,7 +4,7 @@
  */
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isScalable } from "../../kube/rules/workload-kinds.js";
-import { headroomFor, nextPodOf } from "../snapshot/headroom.js";
+import { headroomFor, nextPods } from "../snapshot/headroom.js";
 import { Planner } from "./plan.js";
 import type { Counts } from "./search/space.js";
 
@@ -36,7 +36,7 @@ export async function priceOfReplica(
 ): Promise<ReplicaPrice | undefined> {
   const all = { ...task.now, ...counts };
   const placed = planCluster.place(all);
-  const pod = nextPodOf(placed.pods, planCluster.expand(all).objects, workload);
+  const pod = nextPods(placed.pods, planCluster.expand(all).objects).get(workload);
   if (pod === undefined || withExtraReplicas(planCluster.objects, workload, 0) === undefined)
     return undefined;
   const losses = planCluster.losses(all);

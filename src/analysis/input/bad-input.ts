@@ -29,6 +29,21 @@ export function unknownValue(
   return new BadInput([`${source}: expected ${expected}, got "${value}"${hint}`]);
 }
 
+/**
+ * Like {@link unknownValue}, for `namespace/name`. The name must be similar by itself, because the namespace would
+ * make any two short names look alike.
+ */
+export function unknownName(
+  source: string,
+  expected: string,
+  value: string,
+  known: Iterable<string>,
+): BadInput {
+  const nameOf = (key: string): string => key.slice(key.lastIndexOf("/") + 1);
+  const similar = [...known].filter((key) => closestOf(nameOf(value), [nameOf(key)]) !== undefined);
+  return unknownValue(source, expected, value, similar);
+}
+
 /** Receives each warning as a formatted line. */
 export type Warn = (line: string) => void;
 

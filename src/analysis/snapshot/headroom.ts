@@ -6,6 +6,7 @@
 import { type PendingReasons, podLevelReason } from "../../base/metrics/pending-reasons.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { movedPod } from "./changes.js";
@@ -84,32 +85,25 @@ function inOrder(cluster: PlacementCluster, nodes: ReadonlyMap<string, number>):
 }
 
 /**
- * Returns the next pod that a workload (`[kind/]namespace/name`) would create, or undefined if it has no pod
- * to copy.
+ * Returns the next pod that each workload would create, by `namespace/name` and by `kind/namespace/name`. A workload
+ * that has no pod to copy is absent.
  */
-export function nextPodOf(
-  pods: Iterable<PlacedPod>,
-  objects: readonly KubernetesObject[],
-  workload: string,
-): Pod | undefined {
+export function nextPods(pods: Iterable<PlacedPod>, objects: readonly KubernetesObject[]): Map<string, Pod> {
   const deployments = new Map(
-    objects.flatMap(({ kind, metadata }) => {
-      const owner = metadata.ownerReferences.find(({ controller }) => controller);
-      return kind === "ReplicaSet" && owner !== undefined
-        ? [[`${metadata.namespace}/${metadata.name}`, owner] as const]
-        : [];
-    }),
+    objects
+      .filter(({ kind }) => kind === "ReplicaSet")
+      .map(({ metadata }) => [`${metadata.namespace}/${metadata.name}`, controllerOf(metadata)]),
   );
-  const wanted = workload.toLowerCase();
+  const found = new Map<string, Pod>();
   for (const { object } of pods) {
-    const { namespace, ownerReferences } = object.metadata;
-    const owner = ownerReferences.find(({ controller }) => controller);
-    if (owner === undefined) continue;
+    const { namespace } = object.metadata;
+    const [owner, next] = [controllerOf(object.metadata), recreated(object)];
+    if (owner === undefined || next === undefined) continue;
     const above = owner.kind === "ReplicaSet" ? deployments.get(`${namespace}/${owner.name}`) : undefined;
     for (const { kind, name } of above === undefined ? [owner] : [above, owner]) {
-      const names = [`${namespace}/${name}`, subjectOf({ kind, metadata: { namespace, name } })];
-      if (names.includes(wanted)) return recreated(object);
+      for (const key of [`${namespace}/${name}`, subjectOf({ kind, metadata: { namespace, name } })])
+        if (!found.has(key)) found.set(key, next);
     }
   }
-  return undefined;
+  return found;
 }

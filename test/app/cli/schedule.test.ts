@@ -390,6 +390,16 @@ describe("seatrial schedule", () => {
       /--drain: expected a node of the snapshot, got "prod1"; did you mean "prod-1"\?/,
     ],
     [
+      "a misspelt workload that only its pods name",
+      ["--fit", "shop/crat-6b7f9"],
+      /--fit: expected .*, got "shop\/crat-6b7f9"; did you mean "shop\/cart-6b7f9"\?/,
+    ],
+    [
+      "a workload that shares only its namespace with another",
+      ["--fit", "kube-system/proxy"],
+      /--fit: expected .*, got "kube-system\/proxy"\n/,
+    ],
+    [
       "an unknown node to copy",
       ["--add-nodes", "1", "--like", "gpu"],
       /--like: expected a node of the snapshot, got "gpu"/,

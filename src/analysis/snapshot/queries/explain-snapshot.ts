@@ -1,6 +1,6 @@
 /** Explains why the pods of a snapshot are Pending, or on which node the scheduler would place a pod. */
 
-import { unknownValue, type Warn } from "../../input/bad-input.js";
+import { unknownName, unknownValue, type Warn } from "../../input/bad-input.js";
 import { openSnapshot, type SnapshotFiles } from "../../input/open-snapshot.js";
 import { PlacementCluster } from "../cluster.js";
 import type { HeldPod } from "../displacement.js";
@@ -91,7 +91,7 @@ function explanationsOf(cluster: PlacementCluster, { pod, node }: ExplainQuery):
   const key = pod.includes("/") ? pod : `default/${pod}`;
   if (cluster.find(key) === undefined) {
     const known = Array.from(cluster.pods, (one) => one.key);
-    throw unknownValue("--pod", "a pod of the snapshot as namespace/name", pod, known);
+    throw unknownName("--pod", "a pod of the snapshot as namespace/name", pod, known);
   }
   return [explainer.explain(key, options)];
 }

@@ -4,11 +4,10 @@ import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { Pod } from "../../../kube/api/pods.js";
 import { fileSource } from "../../../kube/read/files.js";
 import { Problems } from "../../../kube/read/problems.js";
-import { isWorkload } from "../../../kube/rules/workload-kinds.js";
-import { BadInput, stopOnErrors, unknownValue } from "../../input/bad-input.js";
+import { BadInput, stopOnErrors, unknownName } from "../../input/bad-input.js";
 import type { PlacementCluster } from "../cluster.js";
 import { withSamplePod } from "../expand.js";
-import { type Headroom, headroomFor, nextPodOf } from "../headroom.js";
+import { type Headroom, headroomFor, nextPods } from "../headroom.js";
 import { readObjects } from "../read.js";
 import { whatIf } from "../what-if.js";
 
@@ -28,11 +27,13 @@ export function headroomOfPods(
 }
 
 function podsFor(argument: string, cluster: PlacementCluster, objects: readonly KubernetesObject[]): Pod[] {
-  const own = nextPodOf(cluster.pods, objects, argument);
+  const workloads = nextPods(cluster.pods, objects);
+  const own = workloads.get(argument.toLowerCase());
   if (own !== undefined) return [own];
   const files = fileSource();
   if (files.readFile(argument) === undefined && files.list(argument) === undefined) {
-    throw unknown(argument, objects);
+    const expected = "a manifest, or a workload with pods as namespace/name";
+    throw unknownName("--fit", expected, argument, workloads.keys());
   }
   const problems = new Problems();
   const { objects: read } = readObjects([argument], files, problems);
@@ -51,9 +52,4 @@ function podsFor(argument: string, cluster: PlacementCluster, objects: readonly 
     throw new BadInput([`--fit: expected a file with a Pod or a workload, got "${argument}"`]);
   const kinds = new Map(pods.map((pod) => [pod.metadata.ownerReferences[0]?.name ?? pod.metadata.name, pod]));
   return [...kinds.values()];
-}
-
-function unknown(argument: string, objects: readonly KubernetesObject[]): BadInput {
-  const names = objects.filter(isWorkload).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-  return unknownValue("--fit", "a manifest, or a workload with pods as namespace/name", argument, names);
 }
