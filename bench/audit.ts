@@ -12,14 +12,14 @@ import { interleaved, measurements } from "./report.js";
 
 const ROUNDS = 8;
 const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
-const { study } = loadScenario(file, fileSource());
-if (study === undefined) throw new Error("the main scenario does not compile");
-for (const policy of study.policies) {
+const { compiled } = loadScenario(file, fileSource());
+if (compiled === undefined) throw new Error("the main scenario does not compile");
+for (const policy of compiled.policies) {
   const digests = new Set<string>();
   let steps = 0;
   const microseconds = (audit: boolean) => (): number => {
     const seconds = cpuSeconds(() => {
-      const run = simulate(study.model, policy, 0, { audit });
+      const run = simulate(compiled.model, policy, 0, { audit });
       digests.add(run.digest);
       steps = run.steps;
     });
@@ -27,7 +27,7 @@ for (const policy of study.policies) {
   };
   const medianUs = await interleaved(ROUNDS, { audited: microseconds(true), unaudited: microseconds(false) });
   const agrees = digests.size === 1;
-  const of = { scenario: study.model.name, policy: policy.name };
+  const of = { scenario: compiled.model.name, policy: policy.name };
   measurements.push({ bench: "audit", of, medianUs, rounds: ROUNDS, counters: { steps }, agrees });
   const ratio = (medianUs.audited ?? 0) / (medianUs.unaudited ?? 1);
   console.log(`${policy.name.padEnd(14)} ${ratio.toFixed(2)} times the CPU time of a run without the audit`);

@@ -133,9 +133,9 @@ async function operationsOf(scenario: string, limit: number): Promise<Float64Arr
   const { loadScenario } = await import("../src/scenario/compile/compile.js");
   const { fileSource } = await import("../src/kube/read/files.js");
   const { simulate } = await import("../src/cluster/simulate.js");
-  const { study } = loadScenario(fileURLToPath(packageFile(`bench/${scenario}`)), fileSource());
-  const [policy] = study?.policies ?? [];
-  if (study === undefined || policy === undefined) throw new Error(`${scenario} does not compile`);
+  const { compiled } = loadScenario(fileURLToPath(packageFile(`bench/${scenario}`)), fileSource());
+  const [policy] = compiled?.policies ?? [];
+  if (compiled === undefined || policy === undefined) throw new Error(`${scenario} does not compile`);
   const byList = new Map<object, number[]>();
   const record = (list: object, operation: number): void => {
     const operations = byList.get(list) ?? [];
@@ -151,7 +151,7 @@ async function operationsOf(scenario: string, limit: number): Promise<Float64Arr
     record(this, -1);
     pop.call(this, out);
   };
-  simulate(study.model, policy, 0);
+  simulate(compiled.model, policy, 0);
   Object.assign(EventList.prototype, { push, pop });
   return [...byList.values()].map((operations) => Float64Array.from(operations));
 }

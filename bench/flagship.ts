@@ -10,9 +10,9 @@ import { loadScenario } from "../src/scenario/compile/compile.js";
 import { cpuSeconds, formatNumber } from "./measure.js";
 
 const file = fileURLToPath(packageFile("scenarios/production-centre-lost/scenario.yaml"));
-const { study } = loadScenario(file, fileSource());
-if (study === undefined) throw new Error("the main scenario does not compile");
-const { model, policies } = study;
+const { compiled } = loadScenario(file, fileSource());
+if (compiled === undefined) throw new Error("the main scenario does not compile");
+const { model, policies } = compiled;
 for (const policy of policies) {
   let steps = 0;
   const seconds = cpuSeconds(() => {

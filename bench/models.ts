@@ -19,10 +19,11 @@ export function modelOf(spec: object, apps: readonly object[]) {
   ]);
   const source = { readFile: (path: string) => files.get(path), list: () => undefined };
   const parsed = parseScenario("scenario.yaml", source).scenario;
-  const study = parsed && compile(parsed, source).study;
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined) throw new Error("the bench's scenario does not compile");
-  return { model: study.model, policy };
+  const compiled = parsed && compile(parsed, source).compiled;
+  const policy = compiled?.policies[0];
+  if (compiled === undefined || policy === undefined)
+    throw new Error("the bench's scenario does not compile");
+  return { model: compiled.model, policy };
 }
 
 /**

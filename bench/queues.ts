@@ -96,16 +96,16 @@ const counters: Record<string, number> = {};
 const medianUs: Record<string, number> = {};
 for (const name of ["kueue", "baseline"]) {
   const texts = files(name === "kueue");
-  const { study, problems } = loadScenario("scenario.yaml", {
+  const { compiled, problems } = loadScenario("scenario.yaml", {
     readFile: (path) => texts[path],
     list: () => undefined,
   });
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined)
+  const policy = compiled?.policies[0];
+  if (compiled === undefined || policy === undefined)
     throw new Error(problems.list().map(formatProblem).join("\n"));
   collectGarbage();
   const seconds = cpuSeconds(() => {
-    for (const { metric, of, value } of simulate(study.model, policy, 0).metrics) {
+    for (const { metric, of, value } of simulate(compiled.model, policy, 0).metrics) {
       if (of === "cluster" && ["jobsCompleted", "workloadPreemptions"].includes(metric))
         counters[`${name} ${metric}`] = value;
     }

@@ -28,7 +28,7 @@ const counters: Record<string, number> = {};
 const contenders: Record<string, () => number> = {};
 for (const variant of study?.variants ?? []) {
   const scenario = study && variantScenario(study, variant, problems);
-  const compiled = scenario && compile(scenario, from).study;
+  const compiled = scenario && compile(scenario, from).compiled;
   const [policy] = compiled?.policies ?? [];
 
   const [name] = variant.texts;

@@ -22,10 +22,10 @@ const RUNS = [
 const FRACTION_MIN = 0.02;
 
 for (const run of RUNS) {
-  const { study } = loadScenario(fileURLToPath(packageFile(`bench/${run}`)), fileSource());
-  const [policy] = study?.policies ?? [];
-  if (study === undefined || policy === undefined) throw new Error(`${run} does not compile`);
-  const { model } = study;
+  const { compiled } = loadScenario(fileURLToPath(packageFile(`bench/${run}`)), fileSource());
+  const [policy] = compiled?.policies ?? [];
+  if (compiled === undefined || policy === undefined) throw new Error(`${run} does not compile`);
+  const { model } = compiled;
   const session = new Session();
   session.connect();
   await session.post("Profiler.enable");

@@ -45,7 +45,7 @@ interface Span {
   readonly endedMs: number;
 }
 
-const { study: flagship } = loadScenario(SCENARIO, fileSource());
+const { compiled: flagship } = loadScenario(SCENARIO, fileSource());
 if (flagship === undefined) throw new Error("the main scenario does not compile");
 const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
 try {

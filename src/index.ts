@@ -13,11 +13,11 @@ export type {
 export { findCapacity } from "./analysis/capacity/bisection.js";
 export type { MultiPoolPlan, MultiPoolReport } from "./analysis/capacity/multi-pool.js";
 export type { CapacityPlan } from "./analysis/capacity/plan-capacity.js";
-export { type PlanExecution, type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
+export { type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
 export { checkJsonSchema } from "./analysis/check/config.js";
 export { type BindingConstraint, bindingConstraints } from "./analysis/diagnosis/binding.js";
-export { type ExecuteOptions, type Execution, executeExperiment } from "./analysis/experiments/execute.js";
+export type { ExecuteOptions } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";
 export { importOpenb, type OpenbImportOptions } from "./analysis/import/openb.js";
@@ -26,7 +26,6 @@ export { type ImportedTrace, importTrace, type TraceImportOptions } from "./anal
 export type { ImportedScenario } from "./analysis/import/write-scenario.js";
 export { BadInput } from "./analysis/input/bad-input.js";
 export { type AddressUsage, addressUsage } from "./analysis/inspect/addresses.js";
-export { explainPendingAt, type InspectedRun, nodeViews } from "./analysis/inspect/run-state.js";
 export { type ValidatedFile, validateFiles } from "./analysis/inspect/validate.js";
 export { type AuditQuery, auditIsolation } from "./analysis/isolation/audit.js";
 export {
@@ -35,26 +34,20 @@ export {
   type IsolationExportOptions,
 } from "./analysis/isolation/export.js";
 export type { WriteOptions } from "./analysis/results/csv.js";
-export { writeResult } from "./analysis/results/csv.js";
-export type { EtcdExperimentResult } from "./analysis/results/etcd-result.js";
-export { writeEtcdResult } from "./analysis/results/etcd-tables.js";
 export type {
   ExperimentHeader,
   ExperimentOptions,
-  ExperimentResult,
   FailedScenarioRun,
   NamedRun,
   Progress,
   ScenarioOutcome,
 } from "./analysis/runner/experiment.js";
-export { runExperiment } from "./analysis/runner/experiment.js";
 export type { Verdict } from "./analysis/runner/objectives.js";
 export { evaluateObjectives } from "./analysis/runner/objectives.js";
 export type { RunProgress } from "./analysis/runner/runner.js";
 export type { RunIndex, Shard } from "./analysis/runner/runs.js";
 export type { Divergence } from "./analysis/search/divergence.js";
-export { firstDivergence } from "./analysis/search/divergence.js";
-export { searchWorstCase, type WorstCase, type WorstCaseOptions } from "./analysis/search/worst.js";
+export type { WorstCaseOptions } from "./analysis/search/worst.js";
 export type { Change } from "./analysis/snapshot/changes.js";
 export { applyChanges } from "./analysis/snapshot/changes.js";
 export type { ClusterOptions, PlacedPod } from "./analysis/snapshot/cluster.js";
@@ -89,29 +82,14 @@ export type {
   SnapshotChanges as ClusterChanges,
 } from "./analysis/snapshot/what-if.js";
 export { whatIf } from "./analysis/snapshot/what-if.js";
-export type {
-  Difference,
-  Observation,
-  SampleStatistics,
-} from "./analysis/statistics/statistics.js";
+export type { Difference, Observation, SampleStatistics } from "./analysis/statistics/statistics.js";
 export type { ComparisonRow, Summary, SummaryRow } from "./analysis/statistics/summary.js";
 export { summarise } from "./analysis/statistics/summary.js";
-export {
-  type CheckExecution,
-  type CheckManifestsOptions,
-  checkManifests,
-} from "./app/experiments/check.js";
+export { type CheckExecution, type CheckManifestsOptions, checkManifests } from "./app/experiments/check.js";
 export { type CheckFormat, formatCheck } from "./app/experiments/check-folder.js";
 export { type ClusterJobOptions, clusterJob } from "./app/experiments/cluster-job.js";
 export type { EtcdExperimentOptions } from "./app/experiments/etcd.js";
-export { runEtcdExperiment } from "./app/experiments/etcd.js";
-export { mergeShards } from "./app/experiments/merge.js";
-export {
-  type ExperimentDetails,
-  type OpenExperimentOptions,
-  openExperiment,
-} from "./app/experiments/open.js";
-export { planCapacity } from "./app/experiments/plan.js";
+export { type OpenExperimentOptions, openExperiment } from "./app/experiments/open.js";
 export type { Finding, Fix } from "./base/check/result.js";
 export type { CheckReview } from "./base/check/review.js";
 export type {
@@ -124,40 +102,63 @@ export type {
   StageName,
 } from "./base/metrics/replication.js";
 export { STAGES } from "./base/metrics/replication.js";
-export type { Model, PolicyModel, RunOptions, ScenarioModel } from "./cluster/model/model.js";
-export { simulate } from "./cluster/simulate.js";
-export type { EtcdStudyModel, EtcdVariant } from "./etcd/standalone/model.js";
+export type { PolicyModel, RunOptions } from "./cluster/model/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
-export { runEtcdVariant } from "./etcd/standalone/run.js";
 export type { FileSource } from "./kube/read/files.js";
 export { fileSource } from "./kube/read/files.js";
 export type { Problem, Severity } from "./kube/read/problems.js";
 export { formatProblem, Problems } from "./kube/read/problems.js";
 export { TRACE_FORMATS } from "./kube/traces/formats.js";
+export {
+  type CompiledScenario,
+  compile,
+  compileStarter,
+  type EtcdExperimentResult,
+  type EtcdStudyModel,
+  type EtcdVariant,
+  type Execution,
+  type ExperimentDetails,
+  type ExperimentResult,
+  executeExperiment,
+  explainPendingAt,
+  firstDivergence,
+  type InspectedRun,
+  type LoadedEtcdStudy,
+  loadEtcdStudy,
+  loadScenario,
+  type Model,
+  mergeShards,
+  nodeViews,
+  type ParsedScenario,
+  type PlanExecution,
+  parseScenario,
+  planCapacity,
+  runEtcdExperiment,
+  runEtcdVariant,
+  runExperiment,
+  type Scenario,
+  type ScenarioFile,
+  type ScenarioModel,
+  searchWorstCase,
+  simulate,
+  type WorstCase,
+  writeEtcdResult,
+  writeResult,
+} from "./library/calls.js";
 export * from "./policies/authoring.js";
 export { loadPolicy, PolicyFileError } from "./policies/load.js";
 export { PolicyDefinitionError } from "./policies/policy.js";
 export { defaultProfile } from "./policies/profiles.js";
 export { POLICY_REGISTRY, registryWith } from "./policies/registry.js";
-export type { CompiledScenario, CompileOverrides, PlanRange } from "./scenario/compile/compile.js";
-export { compile, loadScenario } from "./scenario/compile/compile.js";
-export type { EtcdStudyOverrides, LoadedEtcdStudy } from "./scenario/etcd-study/etcd-study.js";
-export { loadEtcdStudy } from "./scenario/etcd-study/etcd-study.js";
-export {
-  compileStarter,
-  type StarterOptions,
-  type StarterScenario,
-  starterScenario,
-} from "./scenario/init/starter.js";
+export type { CompileOverrides, PlanRange } from "./scenario/compile/compile.js";
+export type { EtcdStudyOverrides } from "./scenario/etcd-study/etcd-study.js";
+export { type StarterOptions, type StarterScenario, starterScenario } from "./scenario/init/starter.js";
 export {
   etcdStudyJsonSchema,
   scenarioJsonSchema,
   studyJsonSchema,
 } from "./scenario/json-schema.js";
 export type { Objective } from "./scenario/objectives.js";
-export type { ParsedScenario, ScenarioFile } from "./scenario/scenario.js";
-export { parseScenario } from "./scenario/scenario.js";
-export type { Scenario } from "./scenario/schema/scenario.js";
 
 // Deprecated names of release 0.1.0. They keep working, but the manual documents only the names above.
 
@@ -198,17 +199,15 @@ export type {
   SampleStatistics as Figures,
 } from "./analysis/statistics/statistics.js";
 export type {
-  /** @deprecated Use `ScenarioModel`. */
-  ScenarioModel as StudyModel,
-} from "./cluster/model/model.js";
-export type {
   /** @deprecated Use `EtcdVariant`. */
   EtcdVariant as StudyCell,
-} from "./etcd/standalone/model.js";
+  /** @deprecated Use `ScenarioModel`. */
+  ScenarioModel as StudyModel,
+} from "./library/calls.js";
 export {
   /** @deprecated Use `runEtcdVariant`. */
   runEtcdVariant as playCell,
-} from "./etcd/standalone/run.js";
+} from "./library/calls.js";
 export {
   /** @deprecated Use `POLICY_REGISTRY`. */
   POLICY_REGISTRY as SHELF,

@@ -87,7 +87,7 @@ export class EtcdGroup implements EtcdGroupControl, GroupContext {
     const stream = this.streams.counted("etcd/start");
     for (const member of this.members) {
       if (member.model.joinsLater === true) continue;
-      const spread = this.model.tickPhase === "together" ? TOGETHER_SPREAD_US : this.model.heartbeatUs;
+      const spread = this.model.tickPhase === "synchronized" ? TOGETHER_SPREAD_US : this.model.heartbeatUs;
       const offsetUs = Math.floor(stream.uniform(member.number) * spread);
       this.#start(member, {}, member.model.firstTickOffsetUs ?? offsetUs);
     }

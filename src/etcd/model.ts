@@ -78,11 +78,11 @@ export interface EtcdModel {
    */
   readonly readOnlyOption: "safe" | "lease-based";
   /**
-   * How the Raft ticks of the initial members are offset from each other. With "together", the members start
-   * within {@link TOGETHER_SPREAD_US} of each other. With "drawn", each member gets a random offset of up to
+   * How the Raft ticks of the initial members are offset from each other. With "synchronized", the members start
+   * within {@link TOGETHER_SPREAD_US} of each other. With "random", each member gets a random offset of up to
    * one tick interval.
    */
-  readonly tickPhase: "together" | "drawn";
+  readonly tickPhase: "synchronized" | "random";
   readonly costs: EtcdCosts;
   /** Number of entries applied between snapshots (--snapshot-count). */
   readonly snapshotCount: number;
@@ -151,7 +151,7 @@ export const ETCD_MODEL_DEFAULTS = {
   preVote: true,
   checkQuorum: true,
   readOnlyOption: "safe",
-  tickPhase: "drawn",
+  tickPhase: "random",
   snapshotCount: 100_000,
   snapshotCatchUpEntries: 5000,
   quotaBytes: 2 * 1024 * 1024 * 1024,

@@ -1,7 +1,12 @@
 /** Describes the failures of a scenario in one sentence, from the failure rows of its runs. */
 
 import type { FailureSubject } from "../base/failures/failure-kind.js";
-import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
+import {
+  FAILURE_KINDS,
+  type FailureKindName,
+  hasTrait,
+  kindOfRecorded,
+} from "../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
@@ -41,7 +46,14 @@ export function incidentsOf({ runs }: Pick<ReportInput, "runs">): Incident[] {
       ...(run.unfelt ?? []),
     ]) {
       if (!incidents.has(failure))
-        incidents.set(failure, { name: failure, kind, scope, atUs, endedUs, repairDueUs });
+        incidents.set(failure, {
+          name: failure,
+          kind: kindOfRecorded(kind),
+          scope,
+          atUs,
+          endedUs,
+          repairDueUs,
+        });
     }
   }
   return [...incidents.values()].sort((a, b) => a.atUs - b.atUs);
@@ -136,7 +148,7 @@ const PREFIXES: Readonly<Record<string, Omit<NamedTarget, "name">>> = {
   "kube-apiserver": { kind: "apiServer", noun: "API server" },
   "kube-controller-manager": { kind: "controllerManager", noun: "kube-controller-manager" },
   "kube-scheduler": { kind: "scheduler", noun: "kube-scheduler" },
-  door: { kind: "door", noun: "entry point host" },
+  door: { kind: "entryPoint", noun: "entry point host" },
   "containers of": { kind: "podsOf", noun: "the containers of" },
   "sandboxes of": { kind: "podsOf", noun: "the sandboxes of" },
 };

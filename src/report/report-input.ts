@@ -113,16 +113,16 @@ export function reportInputOf(
   question: string,
   { model: { terms, failures }, assumptions = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
 ): ReportInput {
-  const { study, replications, summary } = result;
+  const { header, replications, summary } = result;
   const comparison = result.comparison.map(({ difference, ...row }) => ({
     ...row,
     difference: { ...difference, significant: difference.constant || difference.significant },
   }));
-  const rankings = policyRankings(study.policies, summary, declaredMetrics);
+  const rankings = policyRankings(header.policies, summary, declaredMetrics);
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = failures.filter(({ separateRuns }) => separateRuns).map(({ name }) => name);
   return {
-    ...study,
+    ...header,
     question,
     terms,
     ...tables,

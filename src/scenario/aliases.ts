@@ -7,15 +7,7 @@ import { z } from "zod";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import { alternativesOf, fieldsOf, mapData, type Schemas, schemasBelow } from "./schema-walk.js";
-import {
-  documentedKey,
-  documentedValue,
-  keySpellings,
-  replaceWord,
-  storedKey,
-  storedValue,
-  valueSpellings,
-} from "./spellings.js";
+import { replaceWord, storedKey, storedValue } from "./spellings.js";
 
 /** A field that appears twice in one YAML mapping under different spellings, such as `zone` and `centre`. */
 export interface DuplicateField {
@@ -44,20 +36,17 @@ export function withStoredNames(
       onDuplicate({ path: [...path, key], first });
       return undefined;
     },
-    text: (text, schemas) => storedValue(text, valuesOf(schemas)) ?? text,
+    text: (text, schemas, path) => storedValue(text, valuesOf(schemas), path.at(-1)) ?? text,
   });
 }
 
-/**
- * Prepares parsed data for writing to a file. Keys and enum values get the names that the manual documents.
- * If `terms` is given, "centre" and "site" are replaced by the user's words, such as "zone" and "region".
- */
-export function withDocumentedNames(schema: z.ZodType, data: unknown, terms?: TopologyTerms): unknown {
+/** Prepares parsed data for writing to a file: "centre" and "site" become the user's words, such as "zone". */
+export function withTopologyTerms(schema: z.ZodType, data: unknown, terms?: TopologyTerms): unknown {
   const inTerms = (name: string): string =>
     Object.entries(terms ?? {}).reduce((next, [word, term]) => replaceWord(next, word, term), name);
   return mapData(schema, data, {
-    key: (key, _, schemas) => (fieldsOf(schemas).includes(key) ? inTerms(documentedKey(key)) : key),
-    text: (text, schemas) => (valuesOf(schemas).includes(text) ? inTerms(documentedValue(text)) : text),
+    key: (key, _, schemas) => (fieldsOf(schemas).includes(key) ? inTerms(key) : key),
+    text: (text, schemas) => (valuesOf(schemas).includes(text) ? inTerms(text) : text),
   });
 }
 
@@ -100,20 +89,6 @@ export function pathInData(schema: z.ZodType, data: unknown, path: YamlPath): Ya
     here = children[present ?? step];
     return present ?? step;
   });
-}
-
-/** Returns the field names to suggest for a misspelled key. Deprecated spellings are left out. */
-export function suggestedKeys(schemas: Schemas): string[] {
-  return fieldsOf(schemas).flatMap((key) =>
-    documentedKey(key) === key ? keySpellings(key) : documentedKey(key),
-  );
-}
-
-/** Returns the enum values to suggest for a misspelled value. Deprecated spellings are left out. */
-export function suggestedValues(stored: readonly string[]): string[] {
-  return stored.flatMap((value) =>
-    documentedValue(value) === value ? valueSpellings(value) : documentedValue(value),
-  );
 }
 
 function valuesOf(schemas: Schemas): string[] {

@@ -20,7 +20,6 @@ import { durationUs, variateUs } from "./scalars.js";
 import type { FailureInput, ScopeInput } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
 import { addProblem } from "./shape.js";
-import { documentedKey, documentedValue } from "./spellings.js";
 import { unusedFields } from "./unused-fields.js";
 
 type Report = (
@@ -282,7 +281,7 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
     const [scope] = keysGiven(one);
     if (scope === undefined || allowedScopes.some((key) => key === scope)) continue;
     const path = ["failures", index, "scope", ...(failure.scope.all === undefined ? [] : ["all", nth])];
-    const message = `expected a scope that ${documentedValue(kind)} can affect: one of ${allowedScopes.map(documentedKey).join(", ")}`;
+    const message = `expected a scope that ${kind} can affect: one of ${allowedScopes.join(", ")}`;
     report(path, message, { value: scope });
   }
   const last =

@@ -56,7 +56,7 @@ export const container = withExactlyOneOf(
 
 export const networkFile = z.strictObject({
   name: name.describe("The name of the network, used in messages."),
-  says: optional(z.string(), "A one-line description.", ""),
+  description: optional(z.string(), "A one-line description.", ""),
   ipam: optional(
     oneOf(["podCIDR", "blocks", "shared"]),
     "How pod IPs are allocated: from one CIDR per node (podCIDR), in blocks of 64 addresses (blocks), or from one range for all nodes (shared).",
@@ -169,7 +169,7 @@ function readNetworkFile(
   const { ipam = "podCIDR" } = data;
   return {
     name: data.name,
-    says: data.says ?? "",
+    description: data.description ?? "",
     defaultMode,
     modes,
     ipam: ipam === "blocks" ? { kind: ipam, prefix: 26, blocksPerNodeMax: 20 } : { kind: ipam },

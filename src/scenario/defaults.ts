@@ -54,7 +54,7 @@ export const ETCD_DEFAULTS = {
    * Each member's Raft ticks get a random phase, because real members start at different times. In
    * measurements, synchronized ticks cause more split votes.
    */
-  tickPhase: "drawn",
+  tickPhase: "random",
   /**
    * Measured from process start to the first response: 184 ms with no log entries to catch up on, and 434 ms
    * with 5000.
@@ -148,7 +148,7 @@ export const CONTROLLER_MANAGER_DEFAULTS = {
   /** gcCheckPeriod in pkg/controller/podgc. */
   podGcPeriod: "20s",
   /** Measured: one EndpointSlice sync in ten finds a stale informer cache and is retried after 1 s. */
-  endpointRetryShare: 0.1,
+  endpointRetryFraction: 0.1,
   endpointRetry: "1s",
   /** The assumed time to attach a block volume to a node, or to detach it. */
   attach: { logNormal: { median: "3s", p99: "15s" } },
@@ -309,7 +309,7 @@ export const METRICS_DEFAULTS = {
    * These values define the recovery time (RTO). A workload has recovered once its success rate has stayed,
    * for 30 s, at or above 99 % of its level before the failure.
    */
-  recoveryShare: 0.99,
+  recoveryThreshold: 0.99,
   recoveryHold: "30s",
 } as const satisfies Defaults;
 

@@ -63,7 +63,7 @@ function namesOtherProcesses(
   const known = new Set([
     ...hosts.flatMap((host) => [host, `kube-apiserver-${host}`]),
     ...etcdHosts.map((host) => `etcd-${host}`),
-    "seen",
+    "observed",
   ]);
   const scopes = failures.flatMap(({ scope }): ScopeInput[] => scope.all ?? [scope]);
   const names = [

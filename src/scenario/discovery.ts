@@ -33,7 +33,7 @@ export const call = z.strictObject({
     .min(1)
     .describe("The workload whose pods make the call, such as `deployment/shop/frontend`."),
   to: namespacedName.describe("The Service that they call, as `namespace/name`."),
-  share: optional(fraction, "The fraction of the caller's requests that need this call.", 1),
+  fraction: optional(fraction, "The fraction of the caller's requests that need this call.", 1),
   by: optional(
     oneOf(["dns", "environment", "address"]),
     "How the caller finds the Service. `dns`: by a DNS lookup. `environment`: by the environment variables that the kubelet sets when it creates the container, which are never updated. `address`: by a fixed cluster IP.",
@@ -49,7 +49,7 @@ export const call = z.strictObject({
     "Whether a request counts against the caller's `concurrency` while it waits for this call, as in a server with one thread for each request.",
     false,
   ),
-  kept: optional(
+  keepAliveFraction: optional(
     fraction,
     "The fraction of the calls that use keep-alive connections, which need no DNS lookup.",
     0,
@@ -109,13 +109,13 @@ export function compileDiscovery(
     const here = placeBelow(place, "workload", "calls", index);
     const found = serviceNamed(one.to, loaded, placeBelow(here, "to"), problems);
     if (!checkWorkload(one.from, loaded, here, problems) || found === undefined) return [];
-    const { share: callFraction = 1, by = "dns", retries = 0 } = one;
+    const { fraction: callFraction = 1, by = "dns", retries = 0 } = one;
     const createdLater = later.find(
       ({ namespace, service }) => namespace === found.namespace && service === found.service,
     );
     if (by === "environment")
       checkEnvironmentVariables(one.from, found, createdLater !== undefined, loaded, here, problems);
-    return [{ from: one.from, ...found, share: fractionOf(callFraction), by, retries, ...clientOf(one) }];
+    return [{ from: one.from, ...found, fraction: fractionOf(callFraction), by, retries, ...clientOf(one) }];
   });
   const hasCycle = checkCycles(compiled, loaded, placeBelow(place, "workload", "calls"), problems);
   const server =
@@ -123,7 +123,7 @@ export function compileDiscovery(
       ? servicesOf(loaded).find((one) => `${one.namespace}/${one.service}` === DNS_DEFAULTS.service)
       : serviceNamed(input.service, loaded, placeBelow(place, "network", "dns", "service"), problems);
   const dnsServer = server && `${server.namespace}/${server.service}`;
-  const usersFrom = spec.network?.doors?.findLast(({ kind }) => kind === "ingress")?.workload ?? "";
+  const usersFrom = spec.network?.entryPoints?.findLast(({ kind }) => kind === "ingress")?.workload ?? "";
   const flows = flowsOf(users, compiled, dnsServer, usersFrom, place);
   const denied = deniedFlows(spec, loaded, flows, container, place, problems);
   const isUnused = compiled.length === 0 && later.length === 0 && denied.length === 0;
@@ -144,12 +144,14 @@ export function compileDiscovery(
 }
 
 function clientOf(input: z.infer<typeof call>): Pick<CallModel, "timeoutUs" | "isBlocking" | "keepAlive"> {
-  const { timeout, blocking, kept } = input;
+  const { timeout, blocking, keepAliveFraction } = input;
   const deadAfterUs = durationUs(input.deadConnectionTimeout ?? DEAD_CONNECTION_TIMEOUT);
   return {
     ...(timeout !== undefined && { timeoutUs: durationUs(timeout) }),
     ...(blocking === true && { isBlocking: true }),
-    ...(kept !== undefined && { keepAlive: { fraction: fractionOf(kept), deadAfterUs } }),
+    ...(keepAliveFraction !== undefined && {
+      keepAlive: { fraction: fractionOf(keepAliveFraction), deadAfterUs },
+    }),
   };
 }
 

@@ -4,7 +4,6 @@
  */
 
 import { z } from "zod";
-import { documentedKey, documentedValue } from "./spellings.js";
 
 /**
  * Declares an optional field with its description and default. The default serves only as documentation here.
@@ -18,7 +17,7 @@ export const flag = z.boolean({ error: "expected true or false" });
 export const trueOnly = z.literal(true, { error: "expected true" });
 
 export function oneOf<const Words extends readonly [string, ...string[]]>(words: Words) {
-  return z.enum(words, { error: `expected ${orList([...new Set(words.map(documentedValue))])}` });
+  return z.enum(words, { error: `expected ${orList(words)}` });
 }
 
 function orList(words: readonly string[]): string {
@@ -35,7 +34,7 @@ export const stringMap = z.record(
  * maxProperties.
  */
 export function exactlyOne<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
-  const keys = Object.keys(shape).map(documentedKey);
+  const keys = Object.keys(shape);
   return z
     .strictObject(shape)
     .refine((value) => keysGiven(value).length === 1, {

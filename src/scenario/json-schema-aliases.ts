@@ -1,28 +1,17 @@
 /**
- * The generated JSON Schema contains only the internal names of fields and values. This module adds the
+ * The generated JSON Schema contains only the stored names of fields and values. This module adds the
  * alternative spellings from `spellings.ts` to it.
  */
-import { documentedKey, documentedValue, keySpellings, valueSpellings } from "./spellings.js";
+import { currentSpellings, FORMER_KEYS, FORMER_VALUES, formerNames } from "./spellings.js";
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/**
- * Returns the schema with each field and enum value under its documented name only. The field tables of the
- * manual are generated from it.
- */
+/** Returns the schema without its deprecated fields. The field tables of the manual are generated from it. */
 export function documentedSchema(schema: JsonSchema): JsonSchema {
   return mapSchemas(schema, (node) => {
-    const { properties, required, enum: values } = node as Keywords;
-    const renamed = Object.entries(properties ?? {})
-      .filter(([, field]) => field.deprecated !== true)
-      .map(([key, field]) => [documentedKey(key), field]);
-    return {
-      ...withDocumentedDefault(node),
-      ...(properties === undefined ? {} : { properties: Object.fromEntries(renamed) }),
-      ...(required === undefined ? {} : { required: required.map(documentedKey) }),
-      ...(values === undefined ? {} : { enum: [...new Set(values.map(documented))] }),
-      ...("const" in node ? { const: documented(node.const) } : {}),
-    };
+    const { properties } = node as Keywords;
+    const current = Object.entries(properties ?? {}).filter(([, field]) => field.deprecated !== true);
+    return properties === undefined ? node : { ...node, properties: Object.fromEntries(current) };
   });
 }
 
@@ -31,7 +20,7 @@ export function documentedSchema(schema: JsonSchema): JsonSchema {
  * that have been superseded are marked as deprecated.
  */
 export function schemaWithAliases(schema: JsonSchema): JsonSchema {
-  return mapSchemas(schema, (node) => withValueAliases(withKeyAliases(withDocumentedDefault(node))));
+  return mapSchemas(schema, (node, key) => withValueAliases(withKeyAliases(node), key));
 }
 
 interface Keywords {
@@ -43,17 +32,16 @@ interface Keywords {
 
 function withKeyAliases(node: JsonSchema): JsonSchema {
   const { properties = {}, required = [], allOf = [] } = node as Keywords;
+  const keys = [...new Set([...Object.keys(properties), ...required])];
+  const former = (key: string): string[] => formerNames(FORMER_KEYS, key, keys);
   const spellings = (key: string): string[] =>
-    keySpellings(key).filter((name) => name === key || !Object.hasOwn(properties, name));
-  const aliased = [...new Set([...Object.keys(properties), ...required])].filter(
-    (key) => spellings(key).length > 1,
-  );
+    [...currentSpellings(key), ...former(key)].filter(
+      (name) => name === key || !Object.hasOwn(properties, name),
+    );
+  const aliased = keys.filter((key) => spellings(key).length > 1);
   if (aliased.length === 0) return node;
   const fields = Object.entries(properties).flatMap(([key, field]) =>
-    spellings(key).map((name) => [
-      name,
-      name === key && documentedKey(key) !== key ? deprecated(field, key) : field,
-    ]),
+    spellings(key).map((name) => [name, former(key).includes(name) ? deprecated(field, key) : field]),
   );
   const rules = aliased.map((key) => {
     const each = spellings(key).map((name) => ({ required: [name] }));
@@ -68,16 +56,16 @@ function withKeyAliases(node: JsonSchema): JsonSchema {
 }
 
 function deprecated(field: JsonSchema, key: string): JsonSchema {
-  return { ...field, description: `Deprecated: use ${documentedKey(key)}.`, deprecated: true };
+  return { ...field, description: `Deprecated: use ${key}.`, deprecated: true };
 }
 
-function withValueAliases(node: JsonSchema): JsonSchema {
+function withValueAliases(node: JsonSchema, key?: string): JsonSchema {
   const { const: only, ...rest } = node;
   const stored = ((node as Keywords).enum ?? [only]).filter((value) => typeof value === "string");
-  const all = [...new Set(stored.flatMap(valueSpellings))];
+  const current = stored.flatMap(currentSpellings);
+  const old = stored.flatMap((value) => formerNames(FORMER_VALUES, value, [...stored, key]));
+  const all = [...new Set([...current, ...old])];
   if (all.length === stored.length) return node;
-  const old = stored.filter((value) => documentedValue(value) !== value);
-  const current = all.filter((value) => !old.includes(value));
   return {
     ...rest,
     enum: all,
@@ -85,27 +73,25 @@ function withValueAliases(node: JsonSchema): JsonSchema {
   };
 }
 
-function withDocumentedDefault(node: JsonSchema): JsonSchema {
-  return "enum" in node && "default" in node ? { ...node, default: documented(node.default) } : node;
-}
-
-function documented(value: unknown): unknown {
-  return typeof value === "string" ? documentedValue(value) : value;
-}
-
-/** Applies `change` to the schema and all its subschemas, innermost first. */
-function mapSchemas(schema: JsonSchema, change: (node: JsonSchema) => JsonSchema): JsonSchema {
-  const visit = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(visit);
-    return typeof value === "object" && value !== null ? mapSchemas(value as JsonSchema, change) : value;
+/** Applies `change` to the schema and all its subschemas, innermost first. A property comes with its key. */
+function mapSchemas(
+  schema: JsonSchema,
+  change: (node: JsonSchema, key?: string) => JsonSchema,
+  key?: string,
+): JsonSchema {
+  const visit = (value: unknown, name?: string): unknown => {
+    if (Array.isArray(value)) return value.map((item) => visit(item));
+    return typeof value === "object" && value !== null
+      ? mapSchemas(value as JsonSchema, change, name)
+      : value;
   };
   const entries = Object.entries(schema).map(([keyword, value]) => {
     if (keyword === "default") return [keyword, value];
     if (keyword !== "properties" && keyword !== "$defs") return [keyword, visit(value)];
     return [
       keyword,
-      Object.fromEntries(Object.entries(value as JsonSchema).map(([name, one]) => [name, visit(one)])),
+      Object.fromEntries(Object.entries(value as JsonSchema).map(([name, one]) => [name, visit(one, name)])),
     ];
   });
-  return change(Object.fromEntries(entries));
+  return change(Object.fromEntries(entries), key);
 }

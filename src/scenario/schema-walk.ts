@@ -42,13 +42,13 @@ export function schemasAt(schema: z.core.$ZodType, path: YamlPath): Schemas {
 export interface DataMapper {
   /** Returns the new key of a mapping's entry, or undefined to drop the entry. `path` is that of the mapping. */
   readonly key?: (key: string, mapping: object, schemas: Schemas, path: YamlPath) => string | undefined;
-  readonly text: (text: string, schemas: Schemas) => string;
+  readonly text: (text: string, schemas: Schemas, path: YamlPath) => string;
 }
 
 /** A copy of `data` with its keys and strings mapped. Parts that the schema does not describe are kept as they are. */
 export function mapData(schema: z.core.$ZodType, data: unknown, mapper: DataMapper): unknown {
   const visit = (value: unknown, schemas: Schemas, path: YamlPath): unknown => {
-    if (typeof value === "string") return mapper.text(value, schemas);
+    if (typeof value === "string") return mapper.text(value, schemas, path);
     if (typeof value !== "object" || value === null) return value;
     const isList = Array.isArray(value);
     const matching = schemas.filter((one) =>

@@ -7,9 +7,9 @@ import type { z } from "zod";
 import { Field, formatPath, unquotedHint } from "../kube/read/field.js";
 import { closestOf, Problems, UNKNOWN_FIELD } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
-import { suggestedKeys, suggestedValues, withStoredNames } from "./aliases.js";
-import { schemasAt } from "./schema-walk.js";
-import { documentedValue, isSameStep, pathAsWritten } from "./spellings.js";
+import { withStoredNames } from "./aliases.js";
+import { fieldsOf, schemasAt } from "./schema-walk.js";
+import { currentSpellings, isSameStep, pathAsWritten } from "./spellings.js";
 
 /** A position in a YAML document, for error messages. `at` is the path from the document's root. */
 export interface Place {
@@ -162,7 +162,7 @@ function defaultMessage(issue: z.core.$ZodRawIssue): string {
     case "unrecognized_keys":
       return UNKNOWN_FIELD;
     case "invalid_value":
-      return `expected ${issue.values.map(String).map(documentedValue).join(", ")}`;
+      return `expected ${issue.values.map(String).join(", ")}`;
     default:
       return "invalid value";
   }
@@ -211,7 +211,7 @@ function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, abo
   const value = valueAt(data, path);
   switch (issue.code) {
     case "unrecognized_keys": {
-      const known = suggestedKeys(schemasAt(schema, path));
+      const known = fieldsOf(schemasAt(schema, path)).flatMap(currentSpellings);
       return issue.keys.map((key) => ({
         path: [...path, key],
         message: UNKNOWN_FIELD,
@@ -227,7 +227,9 @@ function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, abo
       return [{ path, message: issue.issues[0]?.message ?? issue.message, value: path.at(-1) }];
     case "invalid_value": {
       const suggestion =
-        typeof value === "string" ? closestOf(value, suggestedValues(issue.values.map(String))) : undefined;
+        typeof value === "string"
+          ? closestOf(value, issue.values.map(String).flatMap(currentSpellings))
+          : undefined;
       return [{ ...shapeError(path, issue.message, value), suggestion }];
     }
     case "invalid_type": {
@@ -283,7 +285,7 @@ export function findField(
 ): { readonly exists: boolean; readonly depth: number; readonly known: readonly string[] } {
   for (const [depth] of path.entries()) {
     if (schemasAt(schema, path.slice(0, depth + 1)).length > 0) continue;
-    const known = suggestedKeys(schemasAt(schema, path.slice(0, depth)));
+    const known = fieldsOf(schemasAt(schema, path.slice(0, depth))).flatMap(currentSpellings);
     return { exists: false, depth, known };
   }
   return { exists: true, depth: path.length, known: [] };

@@ -1,46 +1,46 @@
 /**
  * The accepted spellings of keys and enumerated values in Scenario, Study and EtcdStudy files.
  *
- * The schemas and the parsed objects use one name per field, its *stored* name. That name is part of the library's
- * types and of the result files, so it never changes. A file may use any spelling listed here; `aliases.ts` translates
- * it before validation.
+ * The schemas and the parsed objects use one name per field, its *stored* name, which is the one that the manual
+ * documents. A file may use any spelling listed here; `aliases.ts` translates it before validation.
  */
 import type { YamlPath } from "../kube/read/yaml-document.js";
 
 /**
- * Maps field names that are deprecated in files to the names that are documented in their place. The schemas
- * and the code still use the deprecated names.
+ * A name of release 0.1.0 and its replacement. If other fields have the same current name, `beside` is a name that
+ * occurs only near the renamed one: a key of the same mapping, a value of the same enum, or that enum's key.
  */
-export const RENAMED_KEYS: ReadonlyMap<string, string> = new Map([
+export type FormerName = readonly [former: string, current: string, beside?: string];
+
+export const FORMER_KEYS: readonly FormerName[] = [
   ["asks", "endpoint"],
-  ["atOnce", "concurrency"],
+  ["atOnce", "concurrency", "maxSurge"],
   ["door", "entryPoint"],
   ["doors", "entryPoints"],
   ["endpointRetryShare", "endpointRetryFraction"],
-  ["is", "type"],
+  ["is", "type", "service"],
   ["kept", "keepAliveFraction"],
   ["mayWait", "allowPending"],
   ["most", "maxFraction"],
   ["recoveryShare", "recoveryThreshold"],
-  ["says", "description"],
-  ["share", "fraction"],
-  ["takes", "duration"],
-]);
+  ["says", "description", "modes"],
+  ["share", "fraction", "blocking"],
+  ["takes", "duration", "maxSurge"],
+];
 
-/** Maps enum values that are deprecated in files to the values that are documented in their place. */
-export const RENAMED_VALUES: ReadonlyMap<string, string> = new Map([
+export const FORMER_VALUES: readonly FormerName[] = [
   ["balancer", "loadBalancer"],
   ["cut", "linkDown"],
-  ["degrade", "slow"],
-  ["drawn", "random"],
-  ["kill", "crash"],
+  ["degrade", "slow", "moveLeader"],
+  ["drawn", "random", "synchronized"],
+  ["kill", "crash", "moveLeader"],
   ["loseApi", "apiUnreachable"],
-  ["nobody", "never"],
-  ["powerOff", "power"],
+  ["nobody", "never", "preempts"],
+  ["powerOff", "power", "moveLeader"],
   ["seen", "observed"],
-  ["slowDisk", "slow"],
+  ["slowDisk", "slow", "moveLeader"],
   ["together", "synchronized"],
-]);
+];
 
 /**
  * Synonyms that are accepted anywhere in a field name or an enum value. For example, `eachZone` means the
@@ -48,40 +48,45 @@ export const RENAMED_VALUES: ReadonlyMap<string, string> = new Map([
  */
 export const SYNONYMS = { centre: ["zone", "center"], site: ["region"] } as const;
 
-export function documentedKey(stored: string): string {
-  return RENAMED_KEYS.get(stored) ?? stored;
+/** Returns the former names of a key or a value. See {@link FormerName} for what counts as `near` it. */
+export function formerNames(table: readonly FormerName[], name: string, near: readonly unknown[]): string[] {
+  return table
+    .filter(([, current, beside = name]) => current === name && near.includes(beside))
+    .map(([former]) => former);
 }
 
-export function documentedValue(stored: string): string {
-  return RENAMED_VALUES.get(stored) ?? stored;
+/** Returns the spellings of a stored name that are not deprecated, beginning with the name itself. */
+export function currentSpellings(stored: string): string[] {
+  const synonyms = Object.entries(SYNONYMS).flatMap(([word, others]) =>
+    others.map((other) => replaceWord(stored, word, other)),
+  );
+  return [...new Set([stored, ...synonyms])];
 }
 
-/** Returns all accepted spellings of a schema field's name, with the documented one first. */
-export function keySpellings(stored: string): string[] {
-  return [...new Set([documentedKey(stored), stored, ...synonymsOf(stored)])];
-}
-
-/** Returns all accepted spellings of a schema's enum value, with the documented one first. */
-export function valueSpellings(stored: string): string[] {
-  return [...new Set([documentedValue(stored), stored, ...synonymsOf(stored)])];
-}
-
-/**
- * Returns the schema field in `stored` that the key `written` refers to, or undefined if there is none. An
- * exact match wins, so an alias never hides a real field.
- */
+/** Returns the schema field in `stored` that the key `written` refers to, or undefined if there is none. */
 export function storedKey(written: string, stored: readonly string[]): string | undefined {
-  return stored.includes(written) ? written : stored.find((key) => keySpellings(key).includes(written));
+  return storedName(FORMER_KEYS, written, stored, stored);
 }
 
 /** Returns the enum value in `stored` that `written` is a spelling of, or undefined if there is none. */
 export function storedValue<Value extends string>(
   written: string,
   stored: readonly Value[],
+  key?: string | number,
 ): Value | undefined {
+  return storedName(FORMER_VALUES, written, stored, [...stored, key]);
+}
+
+/** An exact match wins, so an alias never hides a real name. */
+function storedName<Name extends string>(
+  table: readonly FormerName[],
+  written: string,
+  stored: readonly Name[],
+  near: readonly unknown[],
+): Name | undefined {
   return (
-    stored.find((value) => value === written) ??
-    stored.find((value) => valueSpellings(value).includes(written))
+    stored.find((name) => name === written) ??
+    stored.find((name) => [...currentSpellings(name), ...formerNames(table, name, near)].includes(written))
   );
 }
 
@@ -90,15 +95,13 @@ export function isSameStep(a: string | number | undefined, b: string | number | 
   return a === b || (typeof a === "string" && typeof b === "string" && spellingsOfAnyKey(a).includes(b));
 }
 
-/** The path with each key spelled as `data` spells it. A key that `data` lacks gets its documented spelling. */
+/** The path with each key spelled as `data` spells it. A key that `data` lacks stays as it is. */
 export function pathAsWritten(data: unknown, path: YamlPath): YamlPath {
   let here = data;
   return path.map((step) => {
     const children = typeof here === "object" && here !== null ? (here as Record<string, unknown>) : {};
     const spellings = typeof step === "number" ? [step] : [step, ...spellingsOfAnyKey(step)];
-    const written =
-      spellings.find((key) => Object.hasOwn(children, key) && children[key] !== null) ??
-      (typeof step === "number" ? step : documentedKey(step));
+    const written = spellings.find((key) => Object.hasOwn(children, key) && children[key] !== null) ?? step;
     here = children[written];
     return written;
   });
@@ -106,18 +109,13 @@ export function pathAsWritten(data: unknown, path: YamlPath): YamlPath {
 
 /** Returns all accepted spellings of a field name. `key` may be any one of those spellings. */
 function spellingsOfAnyKey(key: string): string[] {
-  const renamed = [...RENAMED_KEYS].find(([, documented]) => documented === key)?.[0];
+  const renamed = FORMER_KEYS.find(([former]) => former === key)?.[1];
   const stored = Object.entries(SYNONYMS).reduce(
     (name, [word, others]) => others.reduce((next: string, other) => replaceWord(next, other, word), name),
     renamed ?? key,
   );
-  return keySpellings(stored);
-}
-
-function synonymsOf(name: string): string[] {
-  return Object.entries(SYNONYMS)
-    .flatMap(([word, others]) => others.map((other) => replaceWord(name, word, other)))
-    .filter((synonym) => synonym !== name);
+  const former = FORMER_KEYS.filter(([, current]) => current === stored).map(([name]) => name);
+  return [...currentSpellings(stored), ...former];
 }
 
 /** Replaces one word of a camelCase name; the word may be in the plural. */

@@ -67,7 +67,8 @@ export function usersOfServices(
   place: Place,
   problems: Problems,
 ): CompiledUsers {
-  const has = (wanted: string): boolean => spec.network?.doors?.some(({ kind }) => kind === wanted) === true;
+  const has = (wanted: string): boolean =>
+    spec.network?.entryPoints?.some(({ kind }) => kind === wanted) === true;
   const routing: Routing = {
     objects,
     routes: routesOf(objects),

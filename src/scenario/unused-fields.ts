@@ -82,8 +82,8 @@ const POOLS = "topology.sites.centres.nodePools";
 const RULES: readonly Rule[] = [
   needs("failures", ["notBefore"], "timeToFailure"),
   needs("failures", ["start"], "every"),
-  needs("workload.traffic", ["deadConnectionTimeout"], "kept"),
-  needs("workload.calls", ["deadConnectionTimeout"], "kept"),
+  needs("workload.traffic", ["deadConnectionTimeout"], "keepAliveFraction"),
+  needs("workload.calls", ["deadConnectionTimeout"], "keepAliveFraction"),
   needsWorkload("workload.calls", ["blocking"], "load"),
   onlyWith("data.copies", ["lag"], "mode", "async"),
   onlyWith("data.copies", ["timeout"], "mode", "semiSync"),

@@ -71,7 +71,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "app/experiments": [...MODEL, "scenario", "analysis", "report"],
   "app/web": LIBRARY,
   "app/cli": LIBRARY,
-  "index.ts": LIBRARY,
+  library: LIBRARY,
+  "index.ts": [...LIBRARY, "library"],
 };
 
 /** The files and folders that may import each dependency and each module of Node.js. */

@@ -5,9 +5,9 @@ import type { Component } from "../../src/cluster/component.js";
 import { ComponentList } from "../../src/cluster/component-list.js";
 import { NetworkState } from "../../src/cluster/network/network.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { clusterOf, threeCentresStudy } from "./scenarios.js";
+import { clusterOf, threeCentresScenario } from "./scenarios.js";
 
-const study = threeCentresStudy("    []", { nodes: 1, replicas: 1, horizon: "2m" });
+const compiled = threeCentresScenario("    []", { nodes: 1, replicas: 1, horizon: "2m" });
 
 function listOf(...components: Component[]): ComponentList {
   const list = new ComponentList();
@@ -38,8 +38,8 @@ describe("the list of components", () => {
   });
 
   it("appends metrics and columns in order", () => {
-    const { cluster } = clusterOf(study);
-    cluster.sim.run(study.model.horizonUs);
+    const { cluster } = clusterOf(compiled);
+    cluster.sim.run(compiled.model.horizonUs);
     const run = cluster.results(0);
     const reporting = (value: number): Component => ({
       metrics: () => [measurement("descheduled", "cluster", value)],
@@ -49,7 +49,10 @@ describe("the list of components", () => {
         rows: run.series.rows.map(() => [value]),
       }),
     });
-    const { metrics, series } = listOf(reporting(1), reporting(2)).appendResults(run, study.model.horizonUs);
+    const { metrics, series } = listOf(reporting(1), reporting(2)).appendResults(
+      run,
+      compiled.model.horizonUs,
+    );
     expect(metrics.slice(run.metrics.length).map(({ value }) => value)).toEqual([1, 2]);
     expect(series.columns).toEqual([...run.series.columns, "column-1", "column-2"]);
     expect(series.rows).toEqual(run.series.rows.map((row) => [...row, 1, 2]));
@@ -68,7 +71,7 @@ describe("a cluster", () => {
       cronJobs,
       descheduler,
       data,
-    } = clusterOf(study).cluster;
+    } = clusterOf(compiled).cluster;
     const optional = [
       latency,
       load,
@@ -94,7 +97,13 @@ describe("a cluster", () => {
       readonly network = this.provide("network", new NetworkState(this.core));
     }
     const policy = { name: "none", profiles: [] };
-    const { core, network } = new NetworkOnly(study.model, policy, new Map(), new RandomStreams("test"), {});
+    const { core, network } = new NetworkOnly(
+      compiled.model,
+      policy,
+      new Map(),
+      new RandomStreams("test"),
+      {},
+    );
     expect(core.network).toBe(network);
     expect(() => core[name]).toThrow(`core.${name} is used before it is built`);
   });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { locationName } from "../../src/cluster/network/rules/locations.js";
-import { clusterOf, studyOf } from "./scenarios.js";
+import { clusterOf, compiledOf } from "./scenarios.js";
 
 const STACKED = "controlPlane: { nodes: [n0, n1, n2] }";
 
@@ -23,7 +23,7 @@ spec:
   horizon: 20m
   workload: { manifests: [nodes.yaml] }
   ${fields.join("\n  ")}`;
-  return studyOf(text, { "nodes.yaml": nodes.join("\n---") });
+  return compiledOf(text, { "nodes.yaml": nodes.join("\n---") });
 }
 
 function run(...fields: string[]) {

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
-import { clusterOf, studyOf, threeCentresStudy } from "./scenarios.js";
+import { clusterOf, compiledOf, threeCentresScenario } from "./scenarios.js";
 
 const AT = 180 * SECOND;
 
@@ -49,11 +49,11 @@ function burst(count: number, file = "pod.yaml", name = "burst", at = 60): strin
 
 describe("the scheduler's client rate limit", () => {
   it("binds a burst of 500 in (500 − 100)/50 s (measured: 8.1 to 8.3 s)", () => {
-    const study = studyOf(oneCentre(100, `  workload:\n    arrivals:\n${burst(500)}`), {
+    const compiled = compiledOf(oneCentre(100, `  workload:\n    arrivals:\n${burst(500)}`), {
       "pod.yaml": podYaml("10m"),
     });
-    const { cluster } = clusterOf(study);
-    cluster.sim.run(study.model.horizonUs);
+    const { cluster } = clusterOf(compiled);
+    cluster.sim.run(compiled.model.horizonUs);
     const bound = cluster.store.pods.map((pod) => pod.boundUs).sort((a, b) => a - b);
     expect(bound).toHaveLength(500);
     const seconds = ((bound[499] ?? 0) - 60 * SECOND) / SECOND;
@@ -65,12 +65,12 @@ describe("the scheduler's client rate limit", () => {
 
   it("stalls scheduling while an unschedulable pod's status patch waits behind queued bindings", () => {
     const workload = `  workload:\n    arrivals:\n${burst(400)}\n${burst(1, "big.yaml", "big")}\n${burst(1, "pod.yaml", "late", 61)}`;
-    const study = studyOf(oneCentre(100, workload), {
+    const compiled = compiledOf(oneCentre(100, workload), {
       "pod.yaml": podYaml("10m"),
       "big.yaml": podYaml("64"),
     });
-    const { cluster } = clusterOf(study);
-    cluster.sim.run(study.model.horizonUs);
+    const { cluster } = clusterOf(compiled);
+    cluster.sim.run(compiled.model.horizonUs);
     const late = cluster.store.pods.find((pod) => pod.workload.includes("late"));
     // The status patch of the unschedulable pod waits in the client's rate limiter behind about 300 bindings,
     // which are sent at 50 per second. The scheduler is blocked meanwhile, so the `late` pod waits too.
@@ -92,13 +92,13 @@ metadata: { name: high }
 value: 1000
 `;
     const workload = `  workload:\n    manifests: [classes.yaml]\n    arrivals:\n${burst(8)}\n${burst(1, "high.yaml", "high", 90)}`;
-    const study = studyOf(oneCentre(1, workload), {
+    const compiled = compiledOf(oneCentre(1, workload), {
       "classes.yaml": manifests,
       "pod.yaml": podYaml("1", "terminationGracePeriodSeconds: 30"),
       "high.yaml": podYaml("2", "priorityClassName: high"),
     });
-    const { cluster } = clusterOf(study);
-    cluster.sim.run(study.model.horizonUs);
+    const { cluster } = clusterOf(compiled);
+    cluster.sim.run(compiled.model.horizonUs);
     const high = cluster.store.pods.find((pod) => pod.workload.includes("high"));
     const victims = cluster.store.pods.filter((pod) => pod.disruptionReason === "PreemptionByScheduler");
     expect(victims).toHaveLength(2);
@@ -110,7 +110,7 @@ value: 1000
 
 describe("leader election", () => {
   it("fails over 13 to 24 s after a crash, with a median of about 17 s", () => {
-    const study = threeCentresStudy(
+    const compiled = threeCentresScenario(
       "    - { kind: crash, scope: { controllerManager: production }, at: 3m }",
       {
         horizon: "4m",
@@ -118,7 +118,7 @@ describe("leader election", () => {
     );
     const waits: number[] = [];
     for (let replication = 0; replication < 30; replication++) {
-      const { cluster } = clusterOf(study, replication, false);
+      const { cluster } = clusterOf(compiled, replication, false);
       cluster.sim.run(AT + 60 * SECOND);
       const { events } = cluster.recorder.finish("default", replication, "test", 0, []);
       const next = events.find(
@@ -134,10 +134,10 @@ describe("leader election", () => {
   });
 
   it("makes a leader whose writes fail give up 10 to 12 s after its last renewal", () => {
-    const study = threeCentresStudy("    - { kind: isolate, scope: { centre: production }, at: 3m }", {
+    const compiled = threeCentresScenario("    - { kind: isolate, scope: { centre: production }, at: 3m }", {
       horizon: "4m",
     });
-    const { cluster } = clusterOf(study);
+    const { cluster } = clusterOf(compiled);
     cluster.sim.run(AT + 9 * SECOND);
     expect(cluster.controllerElection.leaders()).toEqual([0]);
     cluster.sim.run(AT + 12.5 * SECOND);

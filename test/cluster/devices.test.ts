@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { MINUTE } from "../../src/base/units/time.js";
-import { clusterOf, studyOf } from "./scenarios.js";
+import { clusterOf, compiledOf } from "./scenarios.js";
 
 /** Two nodes, each with room for two of the six pods. */
 const EXAMPLE = readFileSync(new URL("../../docs/examples/gpus.yaml", import.meta.url), "utf8");
@@ -13,7 +13,7 @@ function run(more: object, { pool = {}, replicas = 6, minutes = 9 } = {}) {
   Object.assign(scenario.spec, more);
   Object.assign(scenario.spec.topology.regions[0].zones[0].nodePools[0], pool);
   scenario.spec.workload.objects[1].spec.replicas = replicas;
-  const { cluster } = clusterOf(studyOf(stringify(scenario)));
+  const { cluster } = clusterOf(compiledOf(stringify(scenario)));
   cluster.sim.run(minutes * MINUTE);
   const pods = [...cluster.store.livePods].filter(({ deletingUs }) => deletingUs < 0);
   const allocation = cluster.scheduler
@@ -54,7 +54,7 @@ it("a waiting pod gets the devices of a finished pod at once", () => {
     metadata,
     spec: { parallelism: 6, completions: 6, template },
   };
-  const { cluster } = clusterOf(studyOf(stringify(scenario)));
+  const { cluster } = clusterOf(compiledOf(stringify(scenario)));
   cluster.sim.run(3 * MINUTE);
   expect(cluster.store.pods.map(({ phase }) => phase)).toEqual(new Array(6).fill("Succeeded"));
 });

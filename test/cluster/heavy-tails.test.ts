@@ -3,12 +3,12 @@
  * ends.
  */
 import { describe, expect, it } from "vitest";
-import { clusterOf, studyOf } from "./scenarios.js";
+import { clusterOf, compiledOf } from "./scenarios.js";
 
 describe("a heavy-tailed distribution", () => {
   it("may yield repair times and durations beyond the range of the clock", () => {
     const heavy = "{ weibull: { scale: 100000h, shape: 0.15 } }";
-    const study = studyOf(
+    const compiled = compiledOf(
       `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -37,8 +37,8 @@ spec: { restartPolicy: Never, containers: [{ name: small, image: small, resource
     );
     let longest = 0;
     for (let replication = 0; replication < 8; replication++) {
-      const { cluster } = clusterOf(study, replication, false);
-      cluster.sim.run(study.model.horizonUs);
+      const { cluster } = clusterOf(compiled, replication, false);
+      cluster.sim.run(compiled.model.horizonUs);
       const { failures } = cluster.recorder.finish("default", replication, "tails", 0, []);
       for (const row of failures) if (row.endedUs === null) longest++;
     }

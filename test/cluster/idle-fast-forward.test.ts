@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import type { Variate } from "../../src/base/units/variate.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { logNormalOf } from "../../src/engine/variates.js";
-import { threeCentresStudy } from "./scenarios.js";
+import { threeCentresScenario } from "./scenarios.js";
 
 const RUNS = 10;
 
@@ -31,7 +31,7 @@ const FAILURES = `
 
 /** Returns the model of one run. The links between its centres differ from run to run. */
 function modelOf(run: number) {
-  const { model, policies } = threeCentresStudy(FAILURES, { nodes: 2, replicas: 5, horizon: "15m" });
+  const { model, policies } = threeCentresScenario(FAILURES, { nodes: 2, replicas: 5, horizon: "15m" });
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   const links = model.topology.links.map((link, i) => ({

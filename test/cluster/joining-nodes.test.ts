@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { Model, ScenarioModel } from "../../src/cluster/model/model.js";
-import { clusterOf, studyOf } from "./scenarios.js";
+import { clusterOf, compiledOf } from "./scenarios.js";
 
 const JOINS_US = 2 * MINUTE;
 
@@ -14,7 +14,7 @@ const JOINS_US = 2 * MINUTE;
  * that each need their own node, and a gated pod.
  */
 function study(failures = "[]"): ScenarioModel {
-  const found = studyOf(
+  const found = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -455,7 +455,7 @@ function modelOf(options: HarnessOptions): Model {
         preVote: true,
         checkQuorum: true,
         fsyncUs: constant(0),
-        tickPhase: "drawn",
+        tickPhase: "random",
         startUs: constant(0),
       },
       apiServers: {
@@ -484,7 +484,7 @@ function modelOf(options: HarnessOptions): Model {
         clientBurst: 30,
         syncUs: constant(0),
         podGcPeriodUs: 20 * SECOND,
-        endpointRetryShare: 0,
+        endpointRetryFraction: 0,
         endpointRetryUs: SECOND,
         attachUs: constant(2 * SECOND),
         detachUs: constant(SECOND),
@@ -536,6 +536,6 @@ function modelOf(options: HarnessOptions): Model {
     traffic: [],
     failures: [],
     actors: [],
-    metrics: { seriesIntervalUs: 10 * SECOND, recoveryShare: 0.99, recoveryHoldUs: 30 * SECOND },
+    metrics: { seriesIntervalUs: 10 * SECOND, recoveryThreshold: 0.99, recoveryHoldUs: 30 * SECOND },
   };
 }

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { Noise } from "../../src/cluster/core.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { clusterOf, studyOf, threeCentresStudy } from "./scenarios.js";
+import { clusterOf, compiledOf, threeCentresScenario } from "./scenarios.js";
 
 describe("noise", () => {
   it("keeps the numbers of one purpose unchanged when another purpose takes more", () => {
@@ -24,7 +24,7 @@ describe("noise", () => {
 
 describe("pod startup times", () => {
   it("are sampled again for each revision of a Deployment", () => {
-    const study = threeCentresStudy("    - { kind: crash, scope: { scheduler: local-dr }, at: 9m }");
+    const compiled = threeCentresScenario("    - { kind: crash, scope: { scheduler: local-dr }, at: 9m }");
     const rollouts = [
       {
         atUs: 120 * SECOND,
@@ -34,7 +34,7 @@ describe("pod startup times", () => {
         change: { kind: "template" as const },
       },
     ];
-    const { cluster } = clusterOf({ ...study, model: { ...study.model, rollouts } });
+    const { cluster } = clusterOf({ ...compiled, model: { ...compiled.model, rollouts } });
     cluster.sim.run(300 * SECOND);
     const took = (revision: number): number[] =>
       cluster.store.pods
@@ -48,7 +48,7 @@ describe("pod startup times", () => {
 
 describe("a node that lost power briefly", () => {
   it("reports its pods as not Ready after the reboot, and then as Ready", () => {
-    const { model, ...study } = threeCentresStudy(
+    const { model, ...study } = threeCentresScenario(
       "    - { kind: power, scope: { node: remote-dr-web-1 }, at: 3m, for: 2s }",
     );
     // With a 5 s boot time, the node is back before the node monitor grace period ends.
@@ -120,12 +120,12 @@ spec:
       ${more}
 `;
     const outcome = (more: string): { zone: string | undefined; message: string } => {
-      const study = studyOf(scenario, { "db.yaml": manifests(more) });
-      const { cluster } = clusterOf(study);
-      cluster.sim.run(study.model.horizonUs);
+      const compiled = compiledOf(scenario, { "db.yaml": manifests(more) });
+      const { cluster } = clusterOf(compiled);
+      cluster.sim.run(compiled.model.horizonUs);
       const [first, replacement] = cluster.store.pods;
       const centre = (node: number): string | undefined =>
-        study.model.topology.centres[study.model.topology.nodes[node]?.centre ?? -1]?.name;
+        compiled.model.topology.centres[compiled.model.topology.nodes[node]?.centre ?? -1]?.name;
       expect(centre(first?.node ?? -1)).toBe("gamma");
       return { zone: centre(replacement?.node ?? -1), message: replacement?.message ?? "" };
     };

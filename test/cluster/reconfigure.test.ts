@@ -42,10 +42,10 @@ ${["a", "b", "c"].map(centre).join("")}    joining: [${joining}]
 }
 
 function run(more: string, replicas?: number, joining?: string) {
-  const { study, problems } = loaded(more, replicas, joining);
-  const [policy] = study?.policies ?? [];
-  if (study === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
-  return simulate(study.model, policy, 0, { events: true, checkInvariants: true });
+  const { compiled, problems } = loaded(more, replicas, joining);
+  const [policy] = compiled?.policies ?? [];
+  if (compiled === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
+  return simulate(compiled.model, policy, 0, { events: true, checkInvariants: true });
 }
 
 describe("during a run", () => {
@@ -89,8 +89,8 @@ describe("during a run", () => {
     const late = pods.filter(({ scheduledUs }) => (scheduledUs ?? 0) > 6 * MINUTE);
     expect(late).toHaveLength(2);
     for (const { node } of late) expect(node).toMatch(/^b-more-[01]$/);
-    const { study } = loaded("", 32, "{ name: more, at: 6m, count: 2, like: a-web-0, centre: b }");
-    expect(study?.model.topology.nodes.at(-1)?.labels).toMatchObject({
+    const { compiled } = loaded("", 32, "{ name: more, at: 6m, count: 2, like: a-web-0, centre: b }");
+    expect(compiled?.model.topology.nodes.at(-1)?.labels).toMatchObject({
       "kubernetes.io/hostname": "b-more-1",
       "topology.kubernetes.io/zone": "b",
     });

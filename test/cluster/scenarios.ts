@@ -12,7 +12,7 @@ import { parseScenario } from "../../src/scenario/scenario.js";
  * Compiles the YAML text of a scenario. `files` holds the other files that it references. If the scenario is
  * invalid, throws an error that lists the validation messages.
  */
-export function studyOf(text: string, files: Readonly<Record<string, string>> = {}): ScenarioModel {
+export function compiledOf(text: string, files: Readonly<Record<string, string>> = {}): ScenarioModel {
   const all: Readonly<Record<string, string>> = { ...files, "scenario.yaml": text };
   const from = { readFile: (path: string) => all[path], list: () => undefined };
   const parsed = parseScenario("scenario.yaml", from);
@@ -21,24 +21,24 @@ export function studyOf(text: string, files: Readonly<Record<string, string>> = 
   };
   if (parsed.scenario === undefined) return complain();
   const compiled = compile(parsed.scenario, from);
-  if (compiled.study === undefined) {
+  if (compiled.compiled === undefined) {
     throw new Error(compiled.problems.list().map(formatProblem).join("\n"));
   }
-  return compiled.study;
+  return compiled.compiled;
 }
 
 /** Returns a started cluster that checks every invariant after every event, unless `check` is false. */
 export function clusterOf(
-  study: ScenarioModel,
+  compiled: ScenarioModel,
   replication = 0,
   check = true,
 ): { cluster: Cluster; invariants: Invariants } {
-  const policy = study.policies[0];
+  const policy = compiled.policies[0];
   if (policy === undefined) throw new Error("a study has a policy");
-  const streams = new RandomStreams(`${study.model.seed}/${replication}`);
-  const cluster = new Cluster(study.model, policy, registryWith(), streams, { events: true });
+  const streams = new RandomStreams(`${compiled.model.seed}/${replication}`);
+  const cluster = new Cluster(compiled.model, policy, registryWith(), streams, { events: true });
   const invariants = new Invariants({
-    model: study.model,
+    model: compiled.model,
     store: cluster.store,
     etcd: cluster.etcd,
     elections: [cluster.controllerElection, cluster.schedulerElection],
@@ -119,10 +119,10 @@ spec: { selector: { app: web }, ports: [{ port: 80 }] }
 }
 
 /** Compiles the scenario that {@link threeCentres} returns. */
-export function threeCentresStudy(
+export function threeCentresScenario(
   failures: string,
   options: Parameters<typeof threeCentres>[1] = {},
 ): ScenarioModel {
   const [scenario = "", manifests = ""] = threeCentres(failures, options).split("---FILE---\n");
-  return studyOf(scenario, { "web.yaml": manifests });
+  return compiledOf(scenario, { "web.yaml": manifests });
 }

@@ -4,10 +4,10 @@ import { present } from "../../src/base/assert.js";
 import { MINUTE } from "../../src/base/units/time.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
-import { clusterOf, studyOf } from "./scenarios.js";
+import { clusterOf, compiledOf } from "./scenarios.js";
 
-function studyWith(failures: string, more = ""): ScenarioModel {
-  return studyOf(`
+function scenarioWith(failures: string, more = ""): ScenarioModel {
+  return compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: standby }
@@ -32,9 +32,9 @@ ${more}
  * minute. That function advances the simulation, so call it with increasing times.
  */
 function successRateUnder(failures: string): (atMinutes: number) => number {
-  const study = studyWith(failures);
-  const { cluster } = clusterOf(study);
-  expect(study.model.controlPlane.etcd.members.map(({ centre }) => centre)).toEqual([0, 0, 0]);
+  const compiled = scenarioWith(failures);
+  const { cluster } = clusterOf(compiled);
+  expect(compiled.model.controlPlane.etcd.members.map(({ centre }) => centre)).toEqual([0, 0, 0]);
   return (atMinutes) => {
     cluster.sim.run(atMinutes * MINUTE);
     return cluster.traffic.successRate(0);
@@ -59,7 +59,7 @@ describe("a standby cluster", () => {
 
   it("also serves users under the load model", () => {
     const load = "    load: [{ of: deployment/default/web, cpu: 10ms, serviceTime: 10ms, concurrency: 8 }]";
-    const { model, policies } = studyWith("{ kind: power, scope: { centre: first }, at: 5m }", load);
+    const { model, policies } = scenarioWith("{ kind: power, scope: { centre: first }, at: 5m }", load);
     const { metrics } = simulate(model, present(policies[0], "a study has a policy"), 0);
     const lost = metrics.find(({ metric }) => metric === "requestsLost")?.value;
     // Users send 10 requests per second and the failover takes 60 s, so about 600 requests are lost.
@@ -69,7 +69,7 @@ describe("a standby cluster", () => {
 
   it("must be in a centre without nodes or processes of the primary", () => {
     const study = (more: string) => () =>
-      studyOf(`
+      compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: standby }

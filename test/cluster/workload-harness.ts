@@ -58,10 +58,10 @@ export interface HarnessOptions {
   readonly qps?: number;
   /** The MaxUnavailableStatefulSet feature gate. */
   readonly maxUnavailableStatefulSet?: true;
-  readonly endpointRetryShare?: number;
+  readonly endpointRetryFraction?: number;
   readonly proxySyncUs?: Variate;
   readonly entryFailoverUs?: Variate;
-  readonly doors?: readonly EntryPointModel[];
+  readonly entryPoints?: readonly EntryPointModel[];
   readonly container?: ContainerModel;
   readonly discovery?: DiscoveryModel;
   readonly warmUpUs?: Micros;
@@ -378,7 +378,7 @@ function modelOf(options: HarnessOptions): Model {
     syncUs: options.syncUs ?? constant(10 * MILLISECOND),
     clientQps: 20,
     clientBurst: 30,
-    endpointRetryShare: options.endpointRetryShare ?? 0,
+    endpointRetryFraction: options.endpointRetryFraction ?? 0,
     endpointRetryUs: SECOND,
     jobSyncDelayUs: SECOND,
     ...(options.maxUnavailableStatefulSet === undefined ? {} : { maxUnavailableStatefulSet: true }),
@@ -398,7 +398,7 @@ function modelOf(options: HarnessOptions): Model {
       proxyMinSyncPeriodUs: SECOND,
       entryFailoverUs: options.entryFailoverUs ?? constant(60 * SECOND),
       healRetransmission: false,
-      ...(options.doors === undefined ? {} : { doors: options.doors }),
+      ...(options.entryPoints === undefined ? {} : { entryPoints: options.entryPoints }),
       ...(options.container === undefined ? {} : { container: options.container }),
     },
     kubelet: { bootUs: constant(60 * SECOND) },

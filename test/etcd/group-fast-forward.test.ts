@@ -63,7 +63,7 @@ function modelOf(random: RandomStream, count: number, skips: boolean): EtcdModel
   };
   return {
     ...ETCD_MODEL_DEFAULTS,
-    tickPhase: random.below(2) === 0 ? "together" : "drawn",
+    tickPhase: random.below(2) === 0 ? "synchronized" : "random",
     preVote: random.below(3) > 0,
     checkQuorum: random.below(4) > 0,
     skips,

@@ -144,8 +144,8 @@ describe("when the leader is isolated", () => {
 });
 
 describe("tick phases of the initial members", () => {
-  it('are within 13 ms with "together" and spread over a tick with "drawn"', () => {
-    const phases = (tickPhase: "together" | "drawn"): number => {
+  it('are within 13 ms with "synchronized" and spread over a tick with "random"', () => {
+    const phases = (tickPhase: "synchronized" | "random"): number => {
       let maxSpreadUs = 0;
       for (const seed of SEEDS) {
         const lab = new TestGroup({ ...modelOf(3), tickPhase }, seed);
@@ -159,8 +159,8 @@ describe("tick phases of the initial members", () => {
       }
       return maxSpreadUs;
     };
-    expect(phases("together")).toBeLessThanOrEqual(13 * MS);
-    expect(phases("drawn")).toBeGreaterThan(30 * MS);
+    expect(phases("synchronized")).toBeLessThanOrEqual(13 * MS);
+    expect(phases("random")).toBeGreaterThan(30 * MS);
   });
 
   it("can be set explicitly", () => {

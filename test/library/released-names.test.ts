@@ -75,6 +75,30 @@ describe("the released names of the library", () => {
     expect(released.steps).toBeGreaterThan(run({}).steps);
   });
 
+  it("include the former keys and values of a scenario and of its model, which callers can change", () => {
+    const text = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: former }
+spec:
+  horizon: 90s
+  topology:
+    regions:
+      - { name: r, zones: [{ name: a, nodePools: [{ name: web, count: 2, allocatable: { cpu: 4, memory: 8Gi } }] }] }
+  network: { entryPoints: [{ name: lb, kind: loadBalancer }] }
+  failures: [{ kind: apiUnreachable, scope: { node: a-web-0 }, at: 10s }]
+  metrics: { recoveryThreshold: 0.9 }
+`;
+    const files = { readFile: () => text, list: () => undefined };
+    const parsed = present(library.parseScenario("s.yaml", files).scenario, "the scenario is valid");
+    const { spec } = parsed.scenario;
+    expect([spec.network?.doors?.[0]?.kind, spec.failures?.[0]?.kind]).toEqual(["balancer", "loseApi"]);
+    const scenario = { ...parsed.scenario, spec: { ...spec, metrics: { recoveryShare: 0.5 } } };
+    const { model, policies } = present(library.compile({ ...parsed, scenario }, files).study, "it compiles");
+    expect([model.network.doors?.[0]?.kind, model.metrics.recoveryShare]).toEqual(["balancer", 0.5]);
+    const { failures, unfelt = [] } = library.simulate(model, present(policies[0], "it has a policy"), 0);
+    expect([...failures, ...unfelt]).toMatchObject([{ failure: "loseApi-node-a-web-0", kind: "loseApi" }]);
+  });
+
   it.each(["shelf", "registry"])("include the option %s of a PlacementCluster", (option) => {
     const options = { profiles: [library.defaultProfile()], [option]: new Map() };
     expect(() => library.PlacementCluster.of([], options)).toThrow();

@@ -6,7 +6,7 @@ import { present } from "../../src/base/assert.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { loadPolicy } from "../../src/policies/load.js";
 import { registryWith } from "../../src/policies/registry.js";
-import { threeCentresStudy } from "../cluster/scenarios.js";
+import { threeCentresScenario } from "../cluster/scenarios.js";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-located-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -32,7 +32,7 @@ describe("an error of a policy file", () => {
     );
     // The file's policy takes the place of a plugin that the default profile uses for scoring.
     const registry = new Map(registryWith()).set("ImageLocality", await loadPolicy(file));
-    const { model, policies } = threeCentresStudy("    []");
+    const { model, policies } = threeCentresScenario("    []");
     const policy = present(policies[0], "a scenario has a policy");
     expect(() => simulate(model, policy, 0, { referenceScan: true }, registry)).toThrow(
       expect.objectContaining({

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence, incidentsOf } from "../../src/report/incidents.js";
-import { studyOf } from "../cluster/scenarios.js";
+import { compiledOf } from "../cluster/scenarios.js";
 
 interface Case {
   /** The incident that the case is modelled on. */
@@ -144,7 +144,7 @@ it.each(CASES.map((one) => [one.incident, one] as const))("%s", (_, {
   unexpected,
 }) => {
   const users = manifests.includes("name: shop") ? USERS : "";
-  const { model, policies } = studyOf(
+  const { model, policies } = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -208,7 +208,7 @@ describe("the text helpers", () => {
   it("name a link once if it is down in both directions", () => {
     const cut = {
       name: "x",
-      kind: "cut" as const,
+      kind: "linkDown" as const,
       scope: "link/a>b link/b>a",
       atUs: MINUTE,
       endedUs: 2 * MINUTE,

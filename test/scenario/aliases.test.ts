@@ -2,13 +2,13 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { withDocumentedNames } from "../../src/scenario/aliases.js";
+import { withTopologyTerms } from "../../src/scenario/aliases.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { etcdStudyJsonSchema, scenarioJsonSchema } from "../../src/scenario/json-schema.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
-import { RENAMED_KEYS, RENAMED_VALUES } from "../../src/scenario/spellings.js";
+import { FORMER_KEYS, FORMER_VALUES } from "../../src/scenario/spellings.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
 import { etcdStudyReference, scenarioReference } from "../../tools/docs/field-reference.js";
 import { memory } from "./support.js";
@@ -63,8 +63,8 @@ describe("the spellings of a scenario", () => {
     ["center", CENTERS, { centre: "center", site: "site" }],
   ])("compile to the same model with %s names, and satisfy the JSON Schema", (_, text, expectedTerms) => {
     expect(errors(text)).toEqual([]);
-    const { terms, ...model } = load(text).study?.model ?? {};
-    expect(model).toEqual(load(RELEASED).study?.model);
+    const { terms, ...model } = load(text).compiled?.model ?? {};
+    expect(model).toEqual(load(RELEASED).compiled?.model);
     expect(terms).toEqual(expectedTerms);
     expect(validate(dataOf(text))).toBe(true);
   });
@@ -119,12 +119,12 @@ describe("the spellings of a scenario", () => {
   });
 
   it("are written back as documented, in the user's terms", () => {
-    const { scenario, study } = load(ZONES);
-    expect(withDocumentedNames(scenarioSchema, scenario?.scenario, study?.model.terms)).toEqual(
+    const { scenario, compiled } = load(ZONES);
+    expect(withTopologyTerms(scenarioSchema, scenario?.scenario, compiled?.model.terms)).toEqual(
       dataOf(ZONES),
     );
     const released = parseScenario("s.yaml", memory({ "s.yaml": RELEASED })).scenario?.scenario;
-    expect(withDocumentedNames(scenarioSchema, released)).toEqual(dataOf(STANDARD));
+    expect(withTopologyTerms(scenarioSchema, released)).toEqual(dataOf(STANDARD));
   });
 });
 
@@ -143,16 +143,14 @@ describe("a replaced name", () => {
   });
 
   it.each(
-    [...RENAMED_KEYS].filter(([old]) => old !== "says"),
+    FORMER_KEYS.filter(([old]) => old !== "says"),
   )("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
     expect(schemas).toContain(`"description":"Deprecated: use ${standard}."`);
     expect(tables).toContain(`\n| \`${standard}\` |`);
     expect(tables).not.toContain(`\n| \`${old}\` |`);
   });
 
-  it.each([
-    ...RENAMED_VALUES,
-  ])("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
+  it.each(FORMER_VALUES)("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
     expect(schemas).toMatch(new RegExp(`"enum":\\[[^\\]]*"${old}"[^\\]]*\\],"deprecated":true`));
     expect(tables).toContain(`\`${standard}\``);
     expect(tables).not.toContain(`\`${old}\``);

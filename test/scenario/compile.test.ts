@@ -16,8 +16,8 @@ function study(
   overrides: CompileOverrides = {},
 ): ScenarioModel {
   const compiled = edited(from, to, files, overrides);
-  if (compiled.study === undefined) throw new Error(messages(compiled).join("\n"));
-  return compiled.study;
+  if (compiled.compiled === undefined) throw new Error(messages(compiled).join("\n"));
+  return compiled.compiled;
 }
 
 function model(...args: Parameters<typeof study>): Model {
@@ -65,7 +65,7 @@ describe("a compiled scenario", () => {
     });
     expect(metrics).toEqual({
       seriesIntervalUs: 10 * SECOND,
-      recoveryShare: 0.99,
+      recoveryThreshold: 0.99,
       recoveryHoldUs: 30 * SECOND,
     });
   });
@@ -168,7 +168,7 @@ kind: Scenario
 metadata: { name: members }
 spec: { horizon: 1m, topology: { sites: [{ name: s, centres: [${centres.join(", ")}] }] } }
 `;
-    const { study: compiled } = loadScenario("s.yaml", memory({ "s.yaml": text }));
+    const { compiled } = loadScenario("s.yaml", memory({ "s.yaml": text }));
     const { etcd, apiServers, controllerManager, scheduler } = compiled?.model.controlPlane ?? {};
     expect(etcd?.members.map(({ name }) => name)).toEqual(members);
     const centresWithServers = apiServers?.instances.map(({ centre }) => centre);
@@ -191,7 +191,7 @@ status: { allocatable: { cpu: "8", memory: 32Gi, pods: 250 } }
       "s.yaml":
         "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\nmetadata: { name: nodes }\nspec: { horizon: 1m, workload: { manifests: [nodes.yaml] } }\n",
     };
-    const { study: compiled, problems } = loadScenario("s.yaml", memory(files));
+    const { compiled, problems } = loadScenario("s.yaml", memory(files));
     expect(problems.list().map(formatProblem)).toEqual([]);
     const { topology, objects } = compiled?.model ?? {};
     expect(topology?.centres.map(({ name }) => name)).toEqual(["eu-b", "eu-a"]);
@@ -299,8 +299,8 @@ spec:
     const several = { ...FILES, "job.yaml": JOB.replace("spec:\n", "spec:\n  completions: 3\n") };
     const arrival =
       "manifests: [low.yaml, web.yaml]\n    arrivals:\n      - { job: job.yaml, process: { times: [1m] } }";
-    const { study } = edited("manifests: [web.yaml]", arrival, several);
-    expect(study?.model.arrivals[0]?.classes[0]?.job?.completions).toBe(3);
+    const { compiled } = edited("manifests: [web.yaml]", arrival, several);
+    expect(compiled?.model.arrivals[0]?.classes[0]?.job?.completions).toBe(3);
   });
 
   it("loads a trace's nodes, and its pods at a fixed spacing or at their recorded times", () => {
@@ -321,7 +321,7 @@ spec:
     );
     const alone = (how: string) => {
       const text = `apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\nmetadata: { name: trace }\nspec: { horizon: 1h, controlPlane: { mode: ideal }, workload: { traces: [{ openb: { nodes: nodes.csv, pods: pods.csv, ${how} } }] } }\n`;
-      return loadScenario("s.yaml", memory({ ...files, "s.yaml": text })).study?.model;
+      return loadScenario("s.yaml", memory({ ...files, "s.yaml": text })).compiled?.model;
     };
     const spaced = alone("spacing: 2s")?.arrivals[0];
     expect(spaced?.order).toBe("sequence");
@@ -434,7 +434,7 @@ describe("compiled failures", () => {
       ]),
     );
     expect(found[0]?.occurrence).toEqual({
-      kind: "drawn",
+      kind: "random",
       timeToFailureUs: { kind: "exponential", mean: 900 * 86_400 * SECOND },
       notBeforeUs: 0,
     });
@@ -550,7 +550,7 @@ profiles:
     expect(messages(compiled)).toEqual([
       'scenario.yaml:5:1: warning: spec.policies[0]: Deployment default/web has the schedulerName "gang", but policy default has no such profile, so its pods stay Pending',
     ]);
-    expect(compiled.study).toBeDefined();
+    expect(compiled.compiled).toBeDefined();
   });
 });
 
@@ -588,7 +588,7 @@ describe("the original design sketch of the format", () => {
         "profiles/default.yaml": configuration,
         "profiles/most-allocated.yaml": configuration,
       };
-      const { study: compiled, problems } = loadScenario("s.yaml", memory(files));
+      const { compiled, problems } = loadScenario("s.yaml", memory(files));
       expect(problems.list().map(formatProblem)).toEqual([]);
       expect(compiled?.policies.map(({ name }) => name)).toEqual(["default", "bin-packing", "best-fit"]);
       expect(compiled?.model.topology.nodes).toHaveLength(106);
@@ -604,7 +604,7 @@ describe("a Helm release in which only some objects name their namespace", () =>
 
   it("stays in default for a scenario that names its objects there", () => {
     const compiled = edited(...UNCHANGED, files);
-    expect(compiled.study?.model.objects.map(({ metadata }) => metadata.namespace)).toEqual([
+    expect(compiled.compiled?.model.objects.map(({ metadata }) => metadata.namespace)).toEqual([
       "default",
       "default",
       "shop",

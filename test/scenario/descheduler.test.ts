@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { studyOf } from "../cluster/scenarios.js";
+import { compiledOf } from "../cluster/scenarios.js";
 
 const POLICY = `apiVersion: descheduler/v1alpha2
 kind: DeschedulerPolicy
@@ -33,7 +33,7 @@ spec:
     metadata: { name: "chart" },
     data: { "policy.yaml": policy },
   };
-  return studyOf(scenario, { "policy.yaml": policy, "chart.yaml": JSON.stringify(map) }).model.descheduler;
+  return compiledOf(scenario, { "policy.yaml": policy, "chart.yaml": JSON.stringify(map) }).model.descheduler;
 }
 
 describe("a DeschedulerPolicy", () => {

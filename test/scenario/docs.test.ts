@@ -12,9 +12,9 @@ const example = /```yaml\n(# Question[\s\S]*?)```/.exec(text)?.[1] ?? "";
 
 function compileWithoutProblems(scenario: string) {
   const files = memory({ "scenario.yaml": scenario, "manifests/web.yaml": WEB_MANIFEST });
-  const { problems, study } = loadScenario("scenario.yaml", files);
+  const { problems, compiled } = loadScenario("scenario.yaml", files);
   expect(problems.list().map(formatProblem)).toEqual([]);
-  return study?.model;
+  return compiled?.model;
 }
 
 describe("docs/reference/scenario.md", () => {

@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { EVENT_KINDS } from "../../src/scenario/etcd-study/schema.js";
-import { documentedValue } from "../../src/scenario/spellings.js";
 import { memory } from "./support.js";
 
 const text = readFileSync("docs/reference/etcd-study.md", "utf8");
@@ -24,6 +23,6 @@ describe("docs/reference/etcd-study.md", () => {
 
   it("describes every kind of event", () => {
     const table = /^\| Kind \| Target \| Effect \|\n(?:\|.*\n)+/m.exec(text)?.[0] ?? "";
-    for (const kind of EVENT_KINDS) expect(table).toContain(`\`${documentedValue(kind)}\``);
+    for (const kind of EVENT_KINDS) expect(table).toContain(`\`${kind}\``);
   });
 });

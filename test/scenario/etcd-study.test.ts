@@ -114,7 +114,7 @@ describe("a small study", () => {
     const { events } = variantsOf(text)[0] as EtcdVariant;
     expect(events.map(({ name }) => name)).toEqual(["crash/here-0", "crash/here-1", "crash/there-0"]);
     expect(events[1]?.occurrence).toEqual({
-      kind: "drawn",
+      kind: "random",
       timeToFailureUs: { kind: "constant", value: 3_600_000_000 },
       notBeforeUs: 10_000_000,
     });

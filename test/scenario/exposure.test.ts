@@ -25,15 +25,16 @@ spec:
   network: { entryPoints: [${entryPoints}], ${network} }
   workload: { manifests: [m.yaml], traffic: [{ ${traffic}, from: { a: 100/s } }], ${workload} }
 `;
-  const { study, problems } = loadScenario(
+  const { compiled, problems } = loadScenario(
     "s.yaml",
     memory({ "s.yaml": text, "m.yaml": objects.join("\n---\n") }),
   );
-  const rates = study?.model.traffic.map(({ service, ratePerSecond }) => [service, ratePerSecond[0]]) ?? [];
+  const rates =
+    compiled?.model.traffic.map(({ service, ratePerSecond }) => [service, ratePerSecond[0]]) ?? [];
   return {
-    model: study?.model,
+    model: compiled?.model,
     rates: Object.fromEntries(rates),
-    assumptions: (study?.assumptions ?? []).map(({ text }) => text).join("\n"),
+    assumptions: (compiled?.assumptions ?? []).map(({ text }) => text).join("\n"),
     messages: problems.list().map(formatProblem).join("\n"),
   };
 }
@@ -80,7 +81,7 @@ describe("an Ingress", () => {
 
   it("is bypassed by a LoadBalancer Service to which no route leads", () => {
     const objects = [...APPS, ...app("game", { service: "type: LoadBalancer" }), ingress("plain", "web")];
-    expect(load(objects, { traffic: "service: game" }).model?.network.doors).toMatchObject([
+    expect(load(objects, { traffic: "service: game" }).model?.network.entryPoints).toMatchObject([
       { bypassedBy: ["default/game"] },
     ]);
   });
@@ -203,7 +204,7 @@ describe("a cloud load balancer", () => {
       "default/web": { targets: "pods", crossZone: true, check },
       "default/next": { targets: "nodes", crossZone: false },
     };
-    expect(model?.network.doors).toMatchObject([{ services }]);
+    expect(model?.network.entryPoints).toMatchObject([{ services }]);
   });
 
   it.each([
@@ -220,7 +221,7 @@ describe("a cloud load balancer", () => {
     const { model } = load(manifests, {
       entryPoints: `{ name: lb, kind: cloudLoadBalancer, provider: ${provider} }`,
     });
-    expect(model?.network.doors).toMatchObject([{ services: { "default/web": { check } } }]);
+    expect(model?.network.entryPoints).toMatchObject([{ services: { "default/web": { check } } }]);
   });
 
   it("of AWS prefers a target group's cross-zone setting, and has other thresholds for a Gateway", () => {
@@ -234,7 +235,7 @@ describe("a cloud load balancer", () => {
       "default/zonal": { crossZone: false },
       "default/web": { check: { failures: 3, successes: 3 } },
     };
-    expect(model?.network.doors).toMatchObject([{ services }]);
+    expect(model?.network.entryPoints).toMatchObject([{ services }]);
   });
 
   it("needs a provider, and accepts only that provider's settings", () => {
@@ -325,7 +326,7 @@ describe("the Ingress of a cloud provider", () => {
   });
 
   it("targets the pods of a Service that has no node port", () => {
-    const [balancer] = routed("alb", [path("/*", "web")], "/").model?.network.doors ?? [];
+    const [balancer] = routed("alb", [path("/*", "web")], "/").model?.network.entryPoints ?? [];
     expect(balancer).toMatchObject({ services: { "default/web": { targets: "pods" } } });
   });
 });

@@ -36,7 +36,7 @@ describe("a field of the scenario", () => {
   ])("gets a warning if it has no effect (%#)", (from, to, message) => {
     const compiled = edited(from, to);
     expect(messages(compiled)).toEqual([expect.stringContaining(message)]);
-    expect(compiled.study).toBeDefined();
+    expect(compiled.compiled).toBeDefined();
   });
 
   it.each([
@@ -46,7 +46,7 @@ describe("a field of the scenario", () => {
   ])("is refused if a failure recurs after %s", (time) => {
     const compiled = edited("at: 2m\n      for: 1m", `timeToFailure: ${time}\n      for: 0s`);
     expect(messages(compiled)).toEqual([expect.stringContaining("would occur more than 100000 times")]);
-    expect(compiled.study).toBeUndefined();
+    expect(compiled.compiled).toBeUndefined();
   });
 });
 
@@ -113,12 +113,12 @@ describe("admission", () => {
 
   it("applies to the pods of a CronJob", () => {
     const cron = `---\napiVersion: batch/v1\nkind: CronJob\nmetadata: { name: cron, ${RUNS} }\nspec: { schedule: "* * * * *", jobTemplate: { spec: { template: { spec: ${pod} } } } }\n`;
-    const found = withManifest(RUNTIME + cron).study?.model.objects.find(({ kind }) => kind === "Job");
+    const found = withManifest(RUNTIME + cron).compiled?.model.objects.find(({ kind }) => kind === "Job");
     expect(found).toMatchObject({ template: { spec: admitted } });
   });
 
   it("applies to arriving pods", () => {
-    const { study } = edited(
+    const { compiled } = edited(
       "    traffic:",
       "    arrivals: [{ pods: pod.yaml, process: { every: 1m } }]\n    traffic:",
       {
@@ -126,6 +126,6 @@ describe("admission", () => {
         "pod.yaml": `apiVersion: v1\nkind: Pod\nmetadata: { name: task }\nspec: ${pod}\n`,
       },
     );
-    expect(study?.model.arrivals[0]?.classes[0]?.template.spec).toMatchObject(admitted);
+    expect(compiled?.model.arrivals[0]?.classes[0]?.template.spec).toMatchObject(admitted);
   });
 });

@@ -17,22 +17,22 @@ spec:
 ${workload}
 ${rest}`;
 
-function compiled(scenario: string, files: Readonly<Record<string, string>> = {}) {
+function compiledOf(scenario: string, files: Readonly<Record<string, string>> = {}) {
   const from = memory({ "scenario.yaml": scenario, "web.yaml": WEB_MANIFEST, ...files });
-  const { study, problems } = loadScenario("scenario.yaml", from);
-  return { model: study?.model, problems: problems.list().map(formatProblem) };
+  const { compiled, problems } = loadScenario("scenario.yaml", from);
+  return { model: compiled?.model, problems: problems.list().map(formatProblem) };
 }
 
 describe("load", () => {
   it("is absent from the model unless the scenario configures it", () => {
-    const { model, problems } = compiled(text("    traffic: [{ service: web, from: { one: 10/s } }]"));
+    const { model, problems } = compiledOf(text("    traffic: [{ service: web, from: { one: 10/s } }]"));
     expect(problems).toEqual([]);
     expect(model).not.toHaveProperty("load");
     expect(model).not.toHaveProperty("autoscaling");
   });
 
   it("converts a recorded series to multiples of the configured rate", () => {
-    const { model, problems } = compiled(
+    const { model, problems } = compiledOf(
       text("    traffic: [{ service: web, from: { one: 10/s }, shape: { series: load.csv } }]"),
       { "load.csv": "seconds,requests\n0,5\n60,25.5\n" },
     );
@@ -62,13 +62,13 @@ describe("load", () => {
       /steps\[1\]\.at: expected a time later than that of the previous step/,
     ],
   ])("reports the error in %s", (workload, message) => {
-    const { model, problems } = compiled(text(workload));
+    const { model, problems } = compiledOf(text(workload));
     expect(model).toBeUndefined();
     expect(problems.join("\n")).toMatch(message);
   });
 
   const withSeries = (csv: string) =>
-    compiled(text("    traffic: [{ service: web, from: { one: 1/s }, shape: { series: load.csv } }]"), {
+    compiledOf(text("    traffic: [{ service: web, from: { one: 1/s }, shape: { series: load.csv } }]"), {
       "load.csv": csv,
     });
 
@@ -95,7 +95,7 @@ describe("load", () => {
   });
 
   it("reports the line of each error in a series", () => {
-    const { problems } = compiled(
+    const { problems } = compiledOf(
       text("    traffic: [{ service: web, from: { one: 10/s }, shape: { series: load.csv } }]"),
       { "load.csv": "seconds,requests\n0,many\n10,5\n10,6\n" },
     );
@@ -114,7 +114,7 @@ kind: HorizontalPodAutoscaler
 metadata: { name: web }
 spec: { scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: web }, maxReplicas: 9 }
 `;
-    const { model, problems } = compiled(text(""), { "web.yaml": `${WEB_MANIFEST}\n${hpa}` });
+    const { model, problems } = compiledOf(text(""), { "web.yaml": `${WEB_MANIFEST}\n${hpa}` });
     expect(model?.autoscaling).toBeUndefined();
     expect(problems.join("\n")).toMatch(
       /warning: .*default\/web only keeps its target between minReplicas and maxReplicas, because workload\.load has no request cost/,
@@ -141,17 +141,17 @@ spec: { scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: web }, ma
       /without\[0\]: .*did you mean "horizontal"/,
     ],
   ])("report the error for a pool with %s and %s", (pool, rest, message) => {
-    expect(compiled(text("", rest, pool)).problems.join("\n")).toMatch(message);
+    expect(compiledOf(text("", rest, pool)).problems.join("\n")).toMatch(message);
   });
 
   it("allow a cost objective only if a pool has a price", () => {
     const rest = "  objectives: [{ metric: cost, atMost: 5 }]";
-    expect(compiled(text("", rest)).problems.join("\n")).toMatch(/expected a node pool with a price/);
-    expect(compiled(text("", rest, "count: 4, price: 0.2")).problems).toEqual([]);
+    expect(compiledOf(text("", rest)).problems.join("\n")).toMatch(/expected a node pool with a price/);
+    expect(compiledOf(text("", rest, "count: 4, price: 0.2")).problems).toEqual([]);
   });
 
   it("reserve nodes for scale-up that have not joined at the start", () => {
-    const { model } = compiled(text("", "  autoscaling: { nodes: {} }", "count: 2, max: 5"));
+    const { model } = compiledOf(text("", "  autoscaling: { nodes: {} }", "count: 2, max: 5"));
     expect(model?.topology.nodes.map(({ joinsAtUs }) => joinsAtUs)).toEqual([
       undefined,
       undefined,
@@ -178,7 +178,7 @@ spec:
   template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: db, image: db:1 }] } }
 `;
   const scenario = (rest: string) =>
-    compiled(text("    rollouts: [{ at: 1m, statefulSet: db, change: template }]", rest), {
+    compiledOf(text("    rollouts: [{ at: 1m, statefulSet: db, change: template }]", rest), {
       "web.yaml": `${WEB_MANIFEST}\n${set}`,
     });
 
@@ -203,7 +203,7 @@ spec:
       "{ type: External, external: { metric: { name: jobs }, target: { type: AverageValue, averageValue: 5 } } }";
     const compileHpa = (metrics: string, gate: boolean) => {
       const rest = `  controlPlane: { featureGates: { HPAScaleToZero: ${gate} } }`;
-      const { problems, model } = compiled(
+      const { problems, model } = compiledOf(
         text("    load: [{ of: deployment/default/web, cpu: 1ms }]", rest),
         { "web.yaml": hpa(metrics) },
       );
@@ -242,7 +242,7 @@ metadata: { name: night, annotations: { seatrial.dev/duration: 1m } }
 spec: { schedule: "*/5 * * * *", jobTemplate: { spec: { template: { spec: ${pod.replace("RESTART", "Never")} } } } }
 `;
   const scenario = (entry: string) =>
-    compiled(text(`    initContainers: [${entry}]`), { "web.yaml": `${WEB_MANIFEST}\n---\n${manifests}` });
+    compiledOf(text(`    initContainers: [${entry}]`), { "web.yaml": `${WEB_MANIFEST}\n---\n${manifests}` });
 
   it("run for the configured duration, including those in a CronJob's Jobs", () => {
     const { model, problems } = scenario("{ of: '*/default/*', duration: 20s }");

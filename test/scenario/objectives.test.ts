@@ -24,11 +24,11 @@ function load(...objectives: readonly string[]) {
 }
 
 function run(...written: readonly string[]) {
-  const { study, objectives, problems } = load(...written);
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined)
+  const { compiled, objectives, problems } = load(...written);
+  const policy = compiled?.policies[0];
+  if (compiled === undefined || policy === undefined)
     throw new Error(problems.list().map(formatProblem).join("\n"));
-  const { rows } = summarise([policy.name], [simulate(study.model, policy, 0)]);
+  const { rows } = summarise([policy.name], [simulate(compiled.model, policy, 0)]);
   const own = objectives.slice(0, written.length);
   return { objectives: own, rows, verdicts: evaluateObjectives(own, [policy.name], rows) };
 }

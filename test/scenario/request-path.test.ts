@@ -13,24 +13,24 @@ function load({ network = "", workload = "", manifest = `${WEB_MANIFEST}---\n${B
     "    manifests: [web.yaml]\n",
     `    manifests: [web.yaml]\n${workload}`,
   ).replace("  workload:\n", `  network:\n    proxyMinSyncPeriod: 1s\n${network}  workload:\n`);
-  const { study, problems } = loadScenario(
+  const { compiled, problems } = loadScenario(
     "small.yaml",
     memory({ "small.yaml": text, "web.yaml": manifest, ...files }),
   );
   const messages = problems
     .list()
     .map((problem) => formatProblem(problem).replace(/^small.yaml:\d+:\d+: /, ""));
-  return { study, messages };
+  return { compiled, messages };
 }
 
 describe("entry points", () => {
   it("default to one host in every centre, and to the settings of the real software", () => {
-    const { study, messages } = load({
+    const { compiled, messages } = load({
       network:
         "    doors: [{ name: vip, kind: vrrp }, { name: any, kind: bgp }, { name: lb, kind: balancer }]\n",
     });
     expect(messages).toEqual([]);
-    const [vip, any, lb] = study?.model.network.doors ?? [];
+    const [vip, any, lb] = compiled?.model.network.entryPoints ?? [];
     expect(vip?.hosts.map(({ name }) => name)).toEqual(["vip-production-0", "vip-local-dr-0"]);
     expect(vip).toMatchObject({ advertUs: 1e6, preempt: true });
     expect(any).toMatchObject({ holdUs: 240e6, paths: "equal" });
@@ -38,16 +38,16 @@ describe("entry points", () => {
   });
 
   it("serve at most hostCapacity requests per second", () => {
-    const { study, messages } = load({
+    const { compiled, messages } = load({
       network: "    doors: [{ name: vip, kind: vrrp, hostCapacity: 300/min }]\n",
     });
     expect(messages).toEqual([]);
-    expect(study?.model.network.doors).toMatchObject([{ hostCapacity: 5 }]);
+    expect(compiled?.model.network.entryPoints).toMatchObject([{ hostCapacity: 5 }]);
     // Users send 10 requests per second. Only one host holds the virtual IP at a time, and it can serve 5 per
     // second, so half of the requests succeed.
-    const [policy] = study?.policies ?? [];
-    if (study === undefined || policy === undefined) throw new Error("the scenario compiles");
-    const { metrics } = simulate({ ...study.model, failures: [] }, policy, 0);
+    const [policy] = compiled?.policies ?? [];
+    if (compiled === undefined || policy === undefined) throw new Error("the scenario compiles");
+    const { metrics } = simulate({ ...compiled.model, failures: [] }, policy, 0);
     const answered = metrics.find(({ metric, of }) => metric === "availability" && of === "cluster");
     expect(answered?.value).toBeCloseTo(0.5, 2);
   });
@@ -107,21 +107,21 @@ spec:
         / {4}traffic:.*\n( {6}.*\n)*/,
         `    traffic: [${entries}]\n`,
       ).replace("  workload:\n", `  network:\n${network}  workload:\n`);
-      const { study, problems } = loadScenario(
+      const { compiled, problems } = loadScenario(
         "small.yaml",
         memory({ "small.yaml": text, "web.yaml": manifest }),
       );
-      return { study, messages: problems.list().map(({ message }) => message) };
+      return { compiled, messages: problems.list().map(({ message }) => message) };
     };
     const entry = (path: string, more = "") =>
       `{ host: shop.example, path: ${path}, from: { production: 8/s }${more} }`;
-    const { study, messages } = byHost([entry("/cart"), entry("/cart/7"), entry("/back")].join(", "));
+    const { compiled, messages } = byHost([entry("/cart"), entry("/cart/7"), entry("/back")].join(", "));
     expect(messages).toEqual(
       Array(2).fill(
         "HTTPRoute default/shop routes 25 % of these requests to Service default/cart, which does not exist: the proxies return 500",
       ),
     );
-    expect(study?.model.traffic.map(({ service, ratePerSecond }) => [service, ratePerSecond[0]])).toEqual([
+    expect(compiled?.model.traffic.map(({ service, ratePerSecond }) => [service, ratePerSecond[0]])).toEqual([
       ["web", 12],
       ["cart", 4],
       ["back", 8],
@@ -140,19 +140,19 @@ spec:
     ]);
     const beta = entry("/beta", ", method: POST, headers: { beta: '1' }");
     const both = byHost(`${entry("/cart")}, ${beta}`);
-    expect(both.study?.model.traffic.map(({ service }) => service)).toEqual(["web", "cart", "back"]);
+    expect(both.compiled?.model.traffic.map(({ service }) => service)).toEqual(["web", "cart", "back"]);
   });
 
   it("have hosts that a failure can target by name", () => {
     const text = SMALL_SCENARIO.replace("kind: power", "kind: crash")
       .replace("centre: production }", "door: vip-production-0 }")
       .replace("  workload:\n", "  network: { doors: [{ name: vip, kind: vrrp }] }\n  workload:\n");
-    const { study, problems } = loadScenario(
+    const { compiled, problems } = loadScenario(
       "small.yaml",
       memory({ "small.yaml": text, "web.yaml": WEB_MANIFEST }),
     );
     expect(problems.list().map(formatProblem)).toEqual([]);
-    expect(study?.model.failures[0]?.targets).toEqual([{ kind: "door", host: 0 }]);
+    expect(compiled?.model.failures[0]?.targets).toEqual([{ kind: "entryPoint", host: 0 }]);
   });
 });
 
@@ -167,14 +167,17 @@ modes:
 `;
 
   it("is either built in, with its default mode, or loaded from a file", () => {
-    const { study, messages } = load({ network: "    container: { plugin: flannel }\n" });
+    const { compiled, messages } = load({ network: "    container: { plugin: flannel }\n" });
     expect(messages).toEqual([]);
-    expect(study?.model.network.container).toMatchObject({ modeName: "vxlan", mode: { overheadBytes: 50 } });
+    expect(compiled?.model.network.container).toMatchObject({
+      modeName: "vxlan",
+      mode: { overheadBytes: 50 },
+    });
     const own = load({ network: "    container: { file: ours.yaml }\n", files: { "ours.yaml": OWN } });
     expect(own.messages).toEqual([
       "warning: spec.network.container: the default setup of ours supports up to 4 nodes, but this cluster has 5",
     ]);
-    expect(own.study?.model.network.container).toMatchObject({
+    expect(own.compiled?.model.network.container).toMatchObject({
       modeName: "routed",
       mode: {
         overheadBytes: 0,
@@ -212,8 +215,8 @@ it("kube-proxy pauses for a second after a sync, except in ipvs mode", () => {
       "  workload:\n",
       `  network: { proxy: { mode: ${mode} } }\n  workload:\n`,
     );
-    const { study } = loadScenario("small.yaml", memory({ "small.yaml": text, "web.yaml": WEB_MANIFEST }));
-    return study?.model.network.proxyMinSyncPeriodUs;
+    const { compiled } = loadScenario("small.yaml", memory({ "small.yaml": text, "web.yaml": WEB_MANIFEST }));
+    return compiled?.model.network.proxyMinSyncPeriodUs;
   };
   expect(["iptables", "nftables", "ipvs"].map(pauseUs)).toEqual([1e6, 1e6, 0]);
 });
@@ -224,12 +227,12 @@ it("a latency objective enables the measurement of latency along the request pat
       "atLeast: 0.9",
       `atMost: ${atMost}`,
     );
-    const { study } = loadScenario("small.yaml", memory({ "small.yaml": text, "web.yaml": WEB_MANIFEST }));
-    const policy = study?.policies[0];
-    if (study === undefined || policy === undefined) throw new Error("the scenario compiles");
-    const { metrics } = simulate(study.model, policy, 0);
+    const { compiled } = loadScenario("small.yaml", memory({ "small.yaml": text, "web.yaml": WEB_MANIFEST }));
+    const policy = compiled?.policies[0];
+    if (compiled === undefined || policy === undefined) throw new Error("the scenario compiles");
+    const { metrics } = simulate(compiled.model, policy, 0);
     const found = metrics.find(({ metric, of }) => metric === "latencyP99" && of === "service/default/web");
-    return { latency: study.model.metrics.latency, seconds: found?.value };
+    return { latency: compiled.model.metrics.latency, seconds: found?.value };
   };
   const { latency, seconds } = verdict("10ms");
   expect(latency).toBe(true);
@@ -240,16 +243,16 @@ it("a latency objective enables the measurement of latency along the request pat
 
 describe("calls", () => {
   it("are compiled with the cluster's DNS", () => {
-    const { study, messages } = load({
+    const { compiled, messages } = load({
       workload: "    calls: [{ from: deployment/default/web, to: back, share: 30%, retries: 1 }]\n",
     });
     expect(messages).toEqual([]);
-    expect(study?.model.discovery?.calls).toEqual([
+    expect(compiled?.model.discovery?.calls).toEqual([
       {
         from: "deployment/default/web",
         namespace: "default",
         service: "back",
-        share: 0.3,
+        fraction: 0.3,
         by: "dns",
         retries: 1,
       },
@@ -257,7 +260,7 @@ describe("calls", () => {
   });
 
   it("warn if a caller starts before the Service whose environment variables it reads", () => {
-    const { study, messages } = load({
+    const { compiled, messages } = load({
       workload: `    calls: [{ from: deployment/default/web, to: back, by: environment }]
     rollouts: [{ at: 3m, service: back, change: create }]
 `,
@@ -265,7 +268,9 @@ describe("calls", () => {
     expect(messages).toEqual([
       'warning: spec.workload.calls[0].by: deployment/default/web starts before default/back is created, so its containers have no BACK_SERVICE_HOST until they are restarted, got "environment"',
     ]);
-    expect(study?.model.discovery?.later).toEqual([{ namespace: "default", service: "back", atUs: 180e6 }]);
+    expect(compiled?.model.discovery?.later).toEqual([
+      { namespace: "default", service: "back", atUs: 180e6 },
+    ]);
   });
 
   it("are rejected if they have an unknown caller or Service, or form an endless cycle", () => {

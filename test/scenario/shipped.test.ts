@@ -39,15 +39,15 @@ describe("the shipped scenarios", () => {
     it("is named after its folder and compiles with only the expected warnings", () => {
       const messages = compiled.problems.list().map((problem) => formatProblem(problem));
       expect(messages).toEqual((EXPECTED_WARNINGS[name] ?? []).map((text) => expect.stringContaining(text)));
-      expect(compiled.study?.model.name).toBe(name);
+      expect(compiled.compiled?.model.name).toBe(name);
     });
 
     it("is plain data that can be sent to a worker", () => {
-      expect(structuredClone(compiled.study)).toEqual(compiled.study);
+      expect(structuredClone(compiled.compiled)).toEqual(compiled.compiled);
     });
 
     it("compiles deterministically", () => {
-      expect(loadScenario(file, fileSource()).study).toEqual(compiled.study);
+      expect(loadScenario(file, fileSource()).compiled).toEqual(compiled.compiled);
     });
   });
 });
@@ -71,33 +71,33 @@ describe.each(
 });
 
 describe("the production-centre-lost scenario", () => {
-  const { study } = loadScenario("scenarios/production-centre-lost/scenario.yaml", fileSource());
+  const { compiled } = loadScenario("scenarios/production-centre-lost/scenario.yaml", fileSource());
 
   it("has three centres over two sites, five etcd members, four policies and eight replications", () => {
-    expect(study?.model.topology.centres.map(({ name, site }) => `${name} ${site}`)).toEqual([
+    expect(compiled?.model.topology.centres.map(({ name, site }) => `${name} ${site}`)).toEqual([
       "production 0",
       "local-dr 0",
       "remote-dr 1",
     ]);
-    expect(study?.model.controlPlane.etcd.members.map(({ name, centre }) => `${name} ${centre}`)).toEqual([
+    expect(compiled?.model.controlPlane.etcd.members.map(({ name, centre }) => `${name} ${centre}`)).toEqual([
       "etcd-production-0 0",
       "etcd-production-1 0",
       "etcd-local-dr-0 1",
       "etcd-local-dr-1 1",
       "etcd-remote-dr-0 2",
     ]);
-    expect(study?.model.topology.nodes.length).toBeGreaterThanOrEqual(60);
-    expect(study?.policies.map(({ name }) => name)).toEqual([
+    expect(compiled?.model.topology.nodes.length).toBeGreaterThanOrEqual(60);
+    expect(compiled?.policies.map(({ name }) => name)).toEqual([
       "default",
       "bin-packing",
       "best-fit",
       "round-robin",
     ]);
-    expect(study?.replications).toBe(8);
+    expect(compiled?.replications).toBe(8);
   });
 
   it("loses the production centre at a fixed time and repairs it before the horizon", () => {
-    expect(study?.model.failures).toEqual([
+    expect(compiled?.model.failures).toEqual([
       {
         name: "production-dark",
         kind: "power",
@@ -139,13 +139,13 @@ describe("the GPU scenario", () => {
       ? "loads the complete real trace"
       : `loads the complete real trace (skipped: ${traces} is not there)`,
     () => {
-      const { study, problems } = loadScenario("scenarios/gpu-packing/scenario.yaml", fileSource(), {
+      const { compiled, problems } = loadScenario("scenarios/gpu-packing/scenario.yaml", fileSource(), {
         tracesFolder: traces,
       });
       expect(problems.list().map(formatProblem)).toEqual([]);
-      expect(study?.model.topology.nodes).toHaveLength(1523);
-      expect(study?.model.arrivals[0]?.classes).toHaveLength(8152);
-      expect(study?.model.arrivals[0]?.endUs).toBeLessThan(study?.model.horizonUs ?? 0);
+      expect(compiled?.model.topology.nodes).toHaveLength(1523);
+      expect(compiled?.model.arrivals[0]?.classes).toHaveLength(8152);
+      expect(compiled?.model.arrivals[0]?.endUs).toBeLessThan(compiled?.model.horizonUs ?? 0);
     },
   );
 });

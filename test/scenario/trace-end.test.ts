@@ -27,7 +27,7 @@ spec: { horizon: 100d, ${fields}, controlPlane: { mode: ideal }, workload: { ${t
 }
 
 function timesOf(...args: Parameters<typeof compiled>): unknown[] {
-  const model = compiled(...args).study?.model;
+  const model = compiled(...args).compiled?.model;
   return [model?.horizonUs, model?.metrics.seriesIntervalUs];
 }
 

@@ -20,8 +20,8 @@ spec:
     { path: "scenario.yaml", text: scenario },
     { path: "app.yaml", text: manifests },
   ];
-  const { study, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
-  expect(study).toBeDefined();
+  const { compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
+  expect(compiled).toBeDefined();
   return problems.list().map(({ path, message }) => `${path}: ${message}`);
 }
 

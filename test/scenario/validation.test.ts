@@ -455,7 +455,7 @@ describe("validation of a scenario file", () => {
         return expected.endsWith("…") && message.startsWith(expected.slice(0, -1)) ? expected : message;
       });
       expect(found).toEqual(shown);
-      expect(compiled.study === undefined).toBe(compiled.problems.hasErrors);
+      expect(compiled.compiled === undefined).toBe(compiled.problems.hasErrors);
     });
   }
 
@@ -495,6 +495,6 @@ describe("the small test scenario", () => {
   it("is valid", () => {
     const compiled = edited("horizon: 10m", "horizon: 10m");
     expect(messages(compiled)).toEqual([]);
-    expect(compiled.study?.model.topology.nodes).toHaveLength(5);
+    expect(compiled.compiled?.model.topology.nodes).toHaveLength(5);
   });
 });

@@ -89,9 +89,9 @@ export function studyDigestRows(library, root, name) {
 }
 
 function load(library, file, overrides) {
-  const { study, problems } = library.loadScenario(file, library.fileSource(), overrides);
-  if (study === undefined) throw new Error(`${file}: ${JSON.stringify(problems.list(), null, 2)}`);
-  return study;
+  const { compiled, problems } = library.loadScenario(file, library.fileSource(), overrides);
+  if (compiled === undefined) throw new Error(`${file}: ${JSON.stringify(problems.list(), null, 2)}`);
+  return compiled;
 }
 
 /**

@@ -11,9 +11,9 @@ import { networkFile } from "../../src/scenario/container-network.js";
 import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 import {
-  documentedKey,
-  RENAMED_KEYS,
-  RENAMED_VALUES,
+  FORMER_KEYS,
+  FORMER_VALUES,
+  type FormerName,
   replaceWord,
   SYNONYMS,
 } from "../../src/scenario/spellings.js";
@@ -35,7 +35,8 @@ const LIBRARY_MODULES = ["src/index.ts", "src/policies/authoring.ts"];
 /** A place in a file format where a key or an enumerated value can be written. */
 interface Use {
   readonly kind: "key" | "value";
-  readonly name: string;
+  /** The keys of one object, or the values of one field. */
+  readonly names: readonly string[];
   readonly format: string;
   /** The path of the object that has the key, or of the field that has the value. */
   readonly path: string;
@@ -50,11 +51,11 @@ export function formerNamesReference(): Record<string, string> {
   );
   return {
     keys: fileTable(
-      RENAMED_KEYS,
+      FORMER_KEYS,
       uses.filter(({ kind }) => kind === "key"),
     ),
     values: fileTable(
-      RENAMED_VALUES,
+      FORMER_VALUES,
       uses.filter(({ kind }) => kind === "value"),
     ),
     commands: nameTable([...COMMAND_ALIASES, ...renamedFlags()]),
@@ -66,21 +67,22 @@ function usesIn(schema: Schema, format: string, path: string): Use[] {
   const { properties = {}, items, anyOf = [] } = schema;
   const values = [...(schema.enum ?? []), schema.const].filter((value) => typeof value === "string");
   return [
-    ...values.map((name): Use => ({ kind: "value", name, format, path })),
-    ...Object.entries(properties).flatMap(([name, field]): Use[] => [
-      { kind: "key", name, format, path },
-      ...usesIn(field, format, path === "" ? documentedKey(name) : `${path}.${documentedKey(name)}`),
-    ]),
+    { kind: "value", names: values, format, path },
+    { kind: "key", names: Object.keys(properties), format, path },
+    ...Object.entries(properties).flatMap(([name, field]) =>
+      usesIn(field, format, path === "" ? name : `${path}.${name}`),
+    ),
     ...(typeof items === "object" ? usesIn(items, format, `${path}[]`) : []),
     ...anyOf.flatMap((option) => usesIn(option, format, path)),
   ];
 }
 
-function fileTable(renamed: ReadonlyMap<string, string>, uses: readonly Use[]): string {
-  const rows = [...renamed].map(([former, current]) => {
+function fileTable(renamed: readonly FormerName[], uses: readonly Use[]): string {
+  const rows = renamed.map(([former, current, beside = current]) => {
     const places = Object.keys(FORMATS).flatMap((format) => {
       const paths = uses
-        .filter((use) => use.name === former && use.format === format)
+        .filter((use) => use.names.includes(current) && use.format === format)
+        .filter(({ names, path }) => names.includes(beside) || path.endsWith(`.${beside}`))
         .map(({ path }) => path);
       const named = [...new Set(paths)].filter((path) => path !== "").map(code);
       return paths.length === 0 ? [] : [named.length === 0 ? format : `${format}: ${named.join(", ")}`];

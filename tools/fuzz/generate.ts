@@ -105,7 +105,7 @@ function randomModel(random: Sampler): EtcdModel {
     electionUs: heartbeatUs * random.pick([5, 10, 10]),
     preVote: random.withProbability(0.75),
     checkQuorum: random.withProbability(0.7),
-    tickPhase: random.pick(["together", "drawn"] as const),
+    tickPhase: random.pick(["synchronized", "random"] as const),
     costs: isSlowToApply ? { ...randomCosts(random), applyUs: 50_000 } : randomCosts(random),
     snapshotCount: random.pick([10, 10, 25, 60, ETCD_MODEL_DEFAULTS.snapshotCount]),
     snapshotCatchUpEntries: random.pick([3, 5, 20]),

@@ -32,35 +32,35 @@ const REPLICATIONS_MAX = 5_000;
  * undecided objective has an interval whose half-width is more than `until` times its midpoint.
  */
 export async function runUntilDecided(
-  compiled: ScenarioModel,
+  scenario: ScenarioModel,
   objectives: readonly Objective[],
   until: number | undefined,
   options: ExperimentOptions,
 ): Promise<EvaluatedRuns> {
-  const study = { ...compiled, options: { ...compiled.options, pendingReasons: true } };
-  let result = await runExperiment(study, options);
+  const compiled = { ...scenario, options: { ...scenario.options, pendingReasons: true } };
+  let result = await runExperiment(compiled, options);
   for (;;) {
-    const { policies, replications } = result.study;
+    const { policies, replications } = result.header;
     const verdicts = evaluateObjectives(objectives, policies, result.summary);
     const undecided = undecidedOf(verdicts, result.summary);
     const needed = until === undefined ? 0 : replicationsNeeded(undecided, until, replications);
     if (!result.complete || needed <= replications) return { result, verdicts, undecided };
-    result = await extended(result, { ...study, replications: needed }, options);
+    result = await extended(result, { ...compiled, replications: needed }, options);
   }
 }
 
-/** Runs the replications of `study` that are not yet in `result`, and returns the combined result. */
+/** Runs the replications of `compiled` that are not yet in `result`, and returns the combined result. */
 async function extended(
   result: ExperimentResult,
-  study: ScenarioModel,
+  compiled: ScenarioModel,
   { onProgress, repeatCommand, ...pool }: ExperimentOptions,
 ): Promise<ExperimentResult> {
   let finished = result.outcomes.length;
-  const added = await runScenario(study, planRuns(1, study.replications).slice(finished), {
+  const added = await runScenario(compiled, planRuns(1, compiled.replications).slice(finished), {
     ...pool,
-    onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: study.replications, outcome }),
+    onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: compiled.replications, outcome }),
   });
-  return resultOf(study, [...result.outcomes, ...added], repeatCommand);
+  return resultOf(compiled, [...result.outcomes, ...added], repeatCommand);
 }
 
 /**

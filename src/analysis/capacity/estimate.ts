@@ -35,7 +35,7 @@ export async function estimateAllPools(
   const now = currentCounts(scenario);
   const pools = searchPools(opened, {}, pricesOf(opened));
   if (pools.some(({ name }) => (now[name] ?? 0) === 0)) return undefined;
-  const { model, policies } = (await compileAndValidate(opened)).study;
+  const { model, policies } = (await compileAndValidate(opened)).compiled;
   const [policy] = policies;
   if (policy === undefined || policy.file !== undefined) return undefined;
   const survive = SURVIVAL_OF_SCOPE[widest];

@@ -11,7 +11,7 @@ import { quoted } from "../../base/shell-word.js";
 import { counted } from "../../base/text-table.js";
 import type { Model } from "../../cluster/model/model.js";
 import { writeYaml } from "../../kube/read/yaml.js";
-import { withDocumentedNames } from "../../scenario/aliases.js";
+import { withTopologyTerms } from "../../scenario/aliases.js";
 import { mapPaths } from "../../scenario/paths.js";
 import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
 import { writeFiles } from "../input/files.js";
@@ -109,9 +109,9 @@ export class LossSimulator {
     const runs = result.replications;
     // If a lost pod is never replaced, there is no Pending pod for it, so the objectives may be met although
     // the workload is short of pods. Such pods are therefore checked separately.
-    const mayWait = waiting(variant.spec.plan?.mayWait ?? []);
-    const strandingRun = runs.find((run) => strandedPods(run, mayWait).size > 0);
-    const stranded = strandingRun === undefined ? [] : [...strandedPods(strandingRun, mayWait)];
+    const allowPending = waiting(variant.spec.plan?.allowPending ?? []);
+    const strandingRun = runs.find((run) => strandedPods(run, allowPending).size > 0);
+    const stranded = strandingRun === undefined ? [] : [...strandedPods(strandingRun, allowPending)];
     const isLeft = ({ outcome, workload }: PodRow): boolean =>
       outcome === "Pending" && this.#input.mustRun.has(workload.slice(workload.indexOf("/") + 1));
     const failing = runs.find(({ pods }) => pods.some(isLeft)) ?? strandingRun;
@@ -132,7 +132,7 @@ export class LossSimulator {
       lost: loss?.name,
       met: failures.length === 0 && result.complete,
       expected: true,
-      replications: result.study.replications,
+      replications: result.header.replications,
       detail: failures.length > 0 ? failures.join("; ") : objectivesText(verdicts),
       left,
     };
@@ -158,12 +158,12 @@ export class LossSimulator {
     // Ignore the `horizon` option here. The derived scenario sets its own run length, which is long enough
     // for the pods of the failed nodes to be replaced.
     const { horizon, ...options } = this.#input.opened.options;
-    const { study, objectives } = await compileAndValidate({
+    const { compiled, objectives } = await compileAndValidate({
       ...withScenario(this.#input.opened, variant),
       options,
     });
     const runs = await runUntilDecided(
-      { ...study, model: this.#input.sizing.applyTo(study.model) },
+      { ...compiled, model: this.#input.sizing.applyTo(compiled.model) },
       objectives,
       options.until,
       batchOptions(this.#input.execution, label),
@@ -184,7 +184,7 @@ export class LossSimulator {
     const { seed, terms } = this.#input.model;
     const { plan, ...spec } = mapPaths(scenarioSchema, scenario, rebased).spec;
     const text = writeYaml(
-      withDocumentedNames(scenarioSchema, { ...scenario, spec: { ...spec, seed } }, terms),
+      withTopologyTerms(scenarioSchema, { ...scenario, spec: { ...spec, seed } }, terms),
     );
     writeFiles(this.#input.folder, [{ path: name, text }]);
     const policy = this.#input.opened.policies[0]?.argument ?? "default";
@@ -205,11 +205,11 @@ function objectiveName({ objective: { metric, of } }: Verdict): string {
 }
 
 /**
- * Returns a function that tells whether a workload's pods may stay Pending. The `mayWait` patterns match pod
+ * Returns a function that tells whether a workload's pods may stay Pending. The `allowPending` patterns match pod
  * names, so they are tested against the workload's name with `-0` appended.
  */
-function waiting(mayWait: readonly string[]): (workload: string) => boolean {
-  const patterns = mayWait.map(namePattern);
+function waiting(allowPending: readonly string[]): (workload: string) => boolean {
+  const patterns = allowPending.map(namePattern);
   return (workload) =>
     patterns.some((pattern) => pattern.test(`${workload.slice(workload.indexOf("/") + 1)}-0`));
 }

@@ -68,7 +68,7 @@ export interface PlanClusterOptions extends ClusterOptions {
    * The pods that may stay Pending, as `namespace/name` patterns with `*` as a wildcard. In addition, a Job's
    * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
    */
-  readonly mayWait?: readonly string[];
+  readonly allowPending?: readonly string[];
   /**
    * The number of nodes that are drained for maintenance when the failure happens. Each centre (zone) is
    * checked in turn, with its surviving nodes that have the most CPU drained.
@@ -87,7 +87,7 @@ export class PlanCluster {
   readonly #objects: readonly KubernetesObject[];
   readonly #options: PlanClusterOptions;
   readonly #pools: ReadonlyMap<string, readonly TopologyNode[]>;
-  readonly #mayWait: readonly RegExp[];
+  readonly #allowPending: readonly RegExp[];
   readonly #objectAt: ObjectLookup;
 
   /** `model` must be compiled with at least one node in each pool to be sized. */
@@ -104,7 +104,7 @@ export class PlanCluster {
       if (nodes.length === 0 || node.joinsAtUs === undefined) nodes.push(node);
     }
     this.#pools = pools;
-    this.#mayWait = (options.mayWait ?? []).map(namePattern);
+    this.#allowPending = (options.allowPending ?? []).map(namePattern);
     const byKey = new Map(
       model.objects.map((one) => [objectKey(one.kind, one.metadata.namespace, one.metadata.name), one]),
     );
@@ -340,7 +340,7 @@ export class PlanCluster {
       ({ controller, kind }) => controller && workloadKindOf(kind)?.controller === "Job",
     );
     if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
-    return this.#mayWait.some((pattern) => pattern.test(key));
+    return this.#allowPending.some((pattern) => pattern.test(key));
   }
 }
 

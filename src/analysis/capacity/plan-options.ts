@@ -70,7 +70,7 @@ export interface BestSoFar {
 export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "signal"> {
   readonly onWarning?: (line: string) => void;
   /** Called once before the search over a single pool starts. */
-  readonly onSearch?: (range: PlanRange, study: ScenarioModel) => void;
+  readonly onSearch?: (range: PlanRange, compiled: ScenarioModel) => void;
   /** Called when a node count of a single pool has been evaluated. */
   readonly onEvaluated?: (evaluation: Evaluation) => void;
   /**

@@ -101,9 +101,9 @@ export function withNodesAsPools(opened: Opened, warn: Warn): Opened | undefined
 export async function withTimeToStart(opened: Opened): Promise<Opened> {
   const { options, parsed } = opened;
   if (options.simulate === false || options.warmUp !== undefined) return opened;
-  const { study } = await compileAndValidate(opened);
-  const { model } = study;
-  const { readyUs } = runTrial({ ...study, model: { ...model, horizonUs: TRIAL_US, warmUpUs: 0 } });
+  const { compiled } = await compileAndValidate(opened);
+  const { model } = compiled;
+  const { readyUs } = runTrial({ ...compiled, model: { ...model, horizonUs: TRIAL_US, warmUpUs: 0 } });
   const addedUs = Math.ceil(readyUs / MINUTE) * MINUTE - model.warmUpUs;
   if (addedUs <= 0) return opened;
   const warmUp = formatDuration(model.warmUpUs + addedUs);

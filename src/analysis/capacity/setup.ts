@@ -40,12 +40,12 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
   const {
     survive = [],
     ratios = [],
-    mayWait = [],
+    allowPending = [],
   } = { ...scenario.spec.plan, ...(options.survive && { survive: options.survive }) };
   // Each pool needs at least one compiled node to serve as the template for the others.
   const templates = Object.fromEntries(pools.map(({ name }) => [name, Math.max(1, now[name] ?? 0)]));
   const base = await compileAndValidate(withScenario(opened, withCounts(opened.parsed.scenario, templates)));
-  const { model, policies } = base.study;
+  const { model, policies } = base.compiled;
   const [policy] = policies;
   if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);
   const sizingOptions = {
@@ -65,7 +65,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     registry: registryWith(policy.file === undefined ? [] : [await loadPolicy(policy.file)]),
     seed: model.seed,
     survive,
-    mayWait,
+    allowPending,
     drained: options.drained ?? 0,
   });
   const isKeepingZones = options.pool === undefined && keepsZones(scenario, survive);

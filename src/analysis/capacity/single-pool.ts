@@ -97,11 +97,11 @@ export async function planSinglePool(
   // Validate the scenario at the minimum pool size first. If it names a node that exists only in a larger
   // pool, the error is then reported before any run starts.
   await compileAndValidate(opened, [{ pool, count: min }]);
-  const { name } = base.study.model;
+  const { name } = base.compiled.model;
   const folder = resultsFolder(opened.options, name, "-plan");
   makeFolder(folder);
   for (const line of base.warnings) execution.onWarning?.(line);
-  execution.onSearch?.(range, base.study);
+  execution.onSearch?.(range, base.compiled);
   const results = new Map<number, CountResults>();
   const found = await findCapacity({
     min,
@@ -143,17 +143,17 @@ async function evaluateCount(
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
-  const { study, objectives } = await compileAndValidate(opened, nodes);
-  const { result, verdicts, undecided } = await runUntilDecided(study, objectives, opened.options.until, {
+  const { compiled, objectives } = await compileAndValidate(opened, nodes);
+  const { result, verdicts, undecided } = await runUntilDecided(compiled, objectives, opened.options.until, {
     ...batchOptions(execution, `${count} nodes`),
     repeatCommand: (run) => repeatCommand(opened, run, nodes),
   });
   if (execution.signal?.aborted === true) throw new PlanStopped(folder);
   execution.onFailedRuns?.(result.failed);
-  const { replications } = result.study;
-  const isExtended = replications > study.replications;
+  const { replications } = result.header;
+  const isExtended = replications > compiled.replications;
   const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
-  const inputs = inputsOfScenario(asRun, study, { nodes });
+  const inputs = inputsOfScenario(asRun, compiled, { nodes });
   const countFolder = join(folder, `nodes-${count}`);
   const { writeErrors } = writeCollectingErrors(countFolder, () =>
     writeResult(countFolder, result, { version: VERSION, inputs }),

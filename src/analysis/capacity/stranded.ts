@@ -16,16 +16,16 @@ function replacesLostPods(workload: string): boolean {
 
 /**
  * Returns the number of lost pods without a replacement, keyed by workload (such as `deployment/shop/web`).
- * If the run has several failures, the largest number is used. Workloads for which `mayWait` is true are
+ * If the run has several failures, the largest number is used. Workloads for which `allowPending` is true are
  * skipped.
  */
 export function strandedPods(
   run: { readonly failures: readonly FailureRow[]; readonly pods: readonly PodRow[] },
-  mayWait: (workload: string) => boolean = () => false,
+  allowPending: (workload: string) => boolean = () => false,
 ): ReadonlyMap<string, number> {
   const stranded = new Map<string, number>();
   for (const { workload, capacity } of run.failures) {
-    if (capacity === undefined || !replacesLostPods(workload) || mayWait(workload)) continue;
+    if (capacity === undefined || !replacesLostPods(workload) || allowPending(workload)) continue;
     const pending = run.pods.filter((pod) => pod.workload === workload && pod.outcome === "Pending").length;
     const count = capacity.missingPods - pending;
     if (count > 0) stranded.set(workload, Math.max(count, stranded.get(workload) ?? 0));

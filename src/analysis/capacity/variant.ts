@@ -71,7 +71,8 @@ export function withLoss(
   const scope = loss === undefined ? {} : { [loss.scope]: loss.of };
   const failures =
     loss === undefined ? [] : [{ name: "loss", kind: "power" as const, scope, at: `${atUs / 1_000_000}s` }];
-  const noPending = (spec.plan?.mayWait ?? []).length > 0 ? [] : [{ metric: "podsPendingAtEnd", atMost: 0 }];
+  const noPending =
+    (spec.plan?.allowPending ?? []).length > 0 ? [] : [{ metric: "podsPendingAtEnd", atMost: 0 }];
   const objectives = spec.objectives?.length ? spec.objectives : noPending;
   return { ...scenario, spec: { ...spec, horizon: `${horizon / 1_000_000}s`, failures, objectives } };
 }

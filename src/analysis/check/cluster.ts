@@ -162,8 +162,8 @@ function compileWhole(
     .concat(trafficPart().assumptions ?? []);
   const spec = withOwnFields(guessed.spec, own);
   const starter = { name: "check", facts, warnings: [], spec, comments: {}, assumptions: declared };
-  const { study, problems } = compileStarter(starter, {}, SETTINGS_FILE);
-  if (study === undefined) {
+  const { compiled, problems } = compileStarter(starter, {}, SETTINGS_FILE);
+  if (compiled === undefined) {
     const guessedTimings = listAt(fieldsAt(guessed.spec, "workload"), "timings").length;
     const errors = problems.list().filter(({ severity }) => severity === "error");
     throw new BadInput(
@@ -172,13 +172,13 @@ function compileWhole(
   }
   const file = settings.document?.file ?? SETTINGS_FILE;
   return {
-    model: study.model,
+    model: compiled.model,
     omissions: problems
       .list()
       .filter(({ isUnmodelled, omissions }) => isUnmodelled && omissions === undefined)
       .map(({ message }) => ({ type: "feature", subject: "cluster", reason: message, affectsVerdict: true })),
     // The key assumptions without a field describe the applications.
-    assumptions: (study.assumptions ?? []).map(({ line: _, ...one }) => ({
+    assumptions: (compiled.assumptions ?? []).map(({ line: _, ...one }) => ({
       ...one,
       ...(one.isKey && { field: one.field ?? "applications" }),
       file,

@@ -25,7 +25,7 @@ export function writeScenario(
   { out, force }: ImportTarget,
   warn: Warn,
 ): ImportedScenario {
-  const { study: compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
+  const { compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
   stopOrWarn(problems, warn);
   refuseToOverwrite(out, files, force === true);
   return {

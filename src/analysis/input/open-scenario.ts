@@ -40,12 +40,9 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly variantOf?: { readonly file: string; readonly variant: number };
 }
 
-/**
- * A scenario that has passed validation. Despite its name, `study` is the compiled scenario; the field has
- * the same name in {@link CompiledScenario}.
- */
+/** A scenario that has passed validation. */
 export interface ValidatedScenario {
-  readonly study: ScenarioModel;
+  readonly compiled: ScenarioModel;
   readonly objectives: CompiledScenario["objectives"];
   readonly plan: CompiledScenario["plan"];
   readonly settingLines: CompiledScenario["settingLines"];
@@ -93,12 +90,12 @@ export async function compileAndValidate(
   nodePoolCounts: readonly NodePoolCount[] = [],
 ): Promise<ValidatedScenario> {
   const problems = new Problems();
-  const compiled = compileOpened(opened, nodePoolCounts, problems);
-  if (compiled !== undefined) await checkPolicyFiles(compiled.study, problems);
+  const valid = compileOpened(opened, nodePoolCounts, problems);
+  if (valid !== undefined) await checkPolicyFiles(valid.compiled, problems);
   if (opened.options.strict === true) problems.rejectUnmodelled();
   stopOnErrors(problems);
-  if (compiled === undefined) throw new BadInput([`${opened.parsed.file}: expected a valid scenario`]);
-  return { ...compiled, warnings: problems.list().map(formatProblem) };
+  if (valid === undefined) throw new BadInput([`${opened.parsed.file}: expected a valid scenario`]);
+  return { ...valid, warnings: problems.list().map(formatProblem) };
 }
 
 /**
@@ -116,23 +113,23 @@ export function compileOpened(
   // Added policies go last, so that the indices in messages about the scenario's own policies stay correct.
   const withAdded = { ...parsed, scenario: withPolicies(scenario, [...own, ...added]) };
   const overrides = overridesOf(options);
-  const compiled = compile(
+  const { compiled, ...rest } = compile(
     withAdded,
     from,
     nodePoolCounts.length === 0 ? overrides : { ...overrides, nodePoolCounts },
   );
-  for (const problem of compiled.problems.list()) problems.add(problem);
+  for (const problem of rest.problems.list()) problems.add(problem);
   for (const { pool } of nodePoolCounts) checkPool(parsed, pool, "--nodes", problems);
-  if (compiled.study !== undefined) checkTimes(compiled.study, problems);
-  if (compiled.study === undefined) return undefined;
+  if (compiled === undefined) return undefined;
+  checkTimes(compiled, problems);
   const chosen = policies.flatMap(
-    ({ name }) => compiled.study?.policies.filter((policy) => policy.name === name) ?? [],
+    ({ name }) => compiled.policies.filter((policy) => policy.name === name) ?? [],
   );
   return {
-    study: { ...compiled.study, policies: chosen },
-    objectives: compiled.objectives,
-    plan: compiled.plan,
-    settingLines: compiled.settingLines,
+    compiled: { ...compiled, policies: chosen },
+    objectives: rest.objectives,
+    plan: rest.plan,
+    settingLines: rest.settingLines,
   };
 }
 

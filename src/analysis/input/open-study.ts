@@ -182,10 +182,10 @@ function compileVariant(
   const parsed = variantScenario(study, settings, problems);
   if (parsed === undefined) return undefined;
   const found = new Problems();
-  const compiled = compileOpened({ parsed, policies, options, from }, [], found);
+  const compiled = compileOpened({ parsed, policies, options, from }, [], found)?.compiled;
   if (options.strict === true) found.rejectUnmodelled();
   for (const problem of found.list()) problems.add(relocateToStudy(study, settings.settings, problem));
-  return found.hasErrors ? undefined : compiled?.study;
+  return found.hasErrors ? undefined : compiled;
 }
 
 /** The study's settings replace the scenario's, and the command's options replace both. */

@@ -62,11 +62,7 @@ export function scenarioSnapshot(
   { isSettled, atUs, kubernetesVersion: given }: ScenarioState,
   warn: Warn,
 ): OpenedSnapshot {
-  const {
-    study: compiled,
-    scenario,
-    problems,
-  } = loadScenario(file, from, given && { kubernetesVersion: given });
+  const { compiled, scenario, problems } = loadScenario(file, from, given && { kubernetesVersion: given });
   stopOrWarn(problems, warn);
   const profiles = compiled?.policies[0]?.profiles ?? [];
   const kubernetesVersion = compiled?.model.kubernetesVersion ?? DEFAULT_KUBERNETES_VERSION;

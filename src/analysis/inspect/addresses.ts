@@ -25,7 +25,7 @@ export async function addressUsage(
   file: string,
 ): Promise<AddressUsage & { readonly warnings: readonly string[] }> {
   const opened = await openScenario(file, {}, "first");
-  const { study: scenario, warnings } = await compileAndValidate(opened);
+  const { compiled: scenario, warnings } = await compileAndValidate(opened);
   const written = opened.parsed.scenario.spec.network?.addresses;
   if (written === undefined) {
     throw new BadInput([

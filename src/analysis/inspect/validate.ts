@@ -69,24 +69,24 @@ async function checkScenarioFile(
   from: FileSource,
 ): Promise<ValidatedFile> {
   const overrides = options.traces === undefined ? {} : { tracesFolder: options.traces };
-  const { study, problems, scenario } = loadScenario(file, from, overrides);
-  if (study === undefined) return { file, what: "scenario", problems };
-  await checkPolicyFiles(study, problems);
-  const { topology, objects } = study.model;
+  const { compiled, problems, scenario } = loadScenario(file, from, overrides);
+  if (compiled === undefined) return { file, what: "scenario", problems };
+  await checkPolicyFiles(compiled, problems);
+  const { topology, objects } = compiled.model;
   const counts = [
-    counted(topology.centres.length, termFor("centre", study.model.terms)),
+    counted(topology.centres.length, termFor("centre", compiled.model.terms)),
     counted(topology.nodes.length, "node"),
     counted(objects.length, "object"),
-    counted(study.policies.length, "policy", "policies"),
-    counted(study.replications, "replication"),
+    counted(compiled.policies.length, "policy", "policies"),
+    counted(compiled.replications, "replication"),
   ];
   const peers = scenario?.scenario.spec.network?.addresses?.peers ?? [];
   const notes = principleExceptions({
     objects,
-    hasPolicies: study.model.network.container?.network.policies !== undefined,
+    hasPolicies: compiled.model.network.container?.network.policies !== undefined,
     unrouted: peers.filter(({ routed }) => routed === false).map(({ name }) => name),
   });
-  return { file, what: `scenario ${study.model.name}: ${counts.join(", ")}`, notes, problems };
+  return { file, what: `scenario ${compiled.model.name}: ${counts.join(", ")}`, notes, problems };
 }
 
 async function checkStudyFile(

@@ -37,7 +37,7 @@ export async function exportIsolation(
   options: IsolationExportOptions = {},
 ): Promise<ExportedIsolation> {
   const opened = await openScenario(file, {}, "first");
-  const { study: scenario, warnings } = await compileAndValidate(opened);
+  const { compiled: scenario, warnings } = await compileAndValidate(opened);
   const { isolation, objects } = scenario.model;
   if (isolation === undefined || isolation.rules.length === 0) {
     throw new BadInput([

@@ -190,23 +190,23 @@ function manifestOf(
   { version, inputs }: WriteOptions,
   files: readonly string[],
 ): object {
-  const { study, outcomes, failed, replications, complete } = result;
+  const { header, outcomes, failed, replications, complete } = result;
   return {
     seatrial: version,
-    name: study.name,
-    seed: study.seed,
-    kubernetesVersion: study.kubernetesVersion,
-    policies: study.policies,
-    replications: study.replications,
-    warmUpSeconds: study.warmUpUs / SECOND,
-    horizonSeconds: study.horizonUs / SECOND,
+    name: header.name,
+    seed: header.seed,
+    kubernetesVersion: header.kubernetesVersion,
+    policies: header.policies,
+    replications: header.replications,
+    warmUpSeconds: header.warmUpUs / SECOND,
+    horizonSeconds: header.horizonUs / SECOND,
     complete,
     files,
     warnings: [
       ...new Set([...replications.flatMap((run) => run.warnings), ...constantWarnings(result.comparison)]),
     ],
     failed: failed.map(({ policyFile: _, ...run }) => ({ ...run, error: run.error.split("\n", 1)[0] })),
-    cells: outcomes.map((outcome) => runEntry(study.policies, outcome)),
+    cells: outcomes.map((outcome) => runEntry(header.policies, outcome)),
     ...(inputs === undefined ? {} : { inputs }),
   };
 }

@@ -55,7 +55,7 @@ export interface ExperimentHeader {
 
 /** The results of one scenario. `Run` is the type of the data that is kept for each completed run. */
 export interface ExperimentResult<Run = Replication> {
-  readonly study: ExperimentHeader;
+  readonly header: ExperimentHeader;
   /** The outcome of each run, sorted by policy and then by replication. */
   readonly outcomes: readonly ScenarioOutcome<Run>[];
   /** The runs that completed, sorted by policy and then by replication. */
@@ -146,7 +146,7 @@ export function resultOf<Run extends CompactRun>(
   const { rows, comparison } = summarise(policies, replications);
   const { name, seed, kubernetesVersion, warmUpUs, horizonUs } = scenario.model;
   return {
-    study: {
+    header: {
       name,
       seed,
       kubernetesVersion,

@@ -10,7 +10,7 @@ import { RandomStreams } from "../../engine/random.js";
 
 /** A failure as it is written in a scenario. */
 export interface ScheduledFailure {
-  readonly kind: "power" | "isolate" | "crash" | "cut";
+  readonly kind: "power" | "isolate" | "crash" | "linkDown";
   readonly scope: Readonly<Record<string, string | readonly string[]>>;
   readonly at: string;
   /** Absent for a permanent failure. */
@@ -138,7 +138,12 @@ function randomFailure(
     { kind: "power", scope: { centre: first } },
     ...(hasSeveralCentres ? [{ kind: "isolate" as const, scope: { centre: first } }] : []),
     ...(hasSeveralCentres
-      ? [{ kind: "cut" as const, scope: { between: [first, pick(centres.filter((one) => one !== first))] } }]
+      ? [
+          {
+            kind: "linkDown" as const,
+            scope: { between: [first, pick(centres.filter((one) => one !== first))] },
+          },
+        ]
       : []),
     ...(etcdMembers.length > 0 ? [{ kind: "crash", scope: { etcdMember: pick(etcdMembers) } } as const] : []),
     ...(apiServers.length > 0 ? [{ kind: "crash", scope: { apiServer: pick(apiServers) } } as const] : []),

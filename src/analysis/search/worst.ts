@@ -77,7 +77,7 @@ export function searchWorstCase(file: string, options: WorstCaseOptions): Promis
 
 async function search(file: string, options: WorstCaseOptions): Promise<WorstCase> {
   const opened = await openScenario(file, options, "first");
-  const { study: scenario, objectives } = await compileAndValidate(opened);
+  const { compiled: scenario, objectives } = await compileAndValidate(opened);
   const [firstObjective] = objectives;
   if (firstObjective === undefined) {
     throw new BadInput([
@@ -151,9 +151,9 @@ function withFailures(opened: OpenedScenario, failures: Schedule): ScenarioModel
   const spec = { ...scenario.spec, failures: parseFailures(failures) };
   const parsed = { ...opened.parsed, scenario: { ...scenario, spec } };
   const problems = new Problems();
-  const compiled = compileOpened({ ...opened, parsed }, [], problems);
+  const compiled = compileOpened({ ...opened, parsed }, [], problems)?.compiled;
   if (compiled === undefined) throw new BadInput(problems.list().map(({ message }) => message));
-  return compiled.study;
+  return compiled;
 }
 
 function targetsOf({ topology, controlPlane }: ScenarioModel["model"]): FailureTargets {

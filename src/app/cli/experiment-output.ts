@@ -73,11 +73,11 @@ export function jsonDocument({
     case undefined:
       return { ...identity, runs: runs.completed, failed, folder, files };
     case "Scenario": {
-      const { study, complete, summary, comparison } = details.result;
-      const times = { warmUpSeconds: study.warmUpUs / SECOND, horizonSeconds: study.horizonUs / SECOND };
+      const { header, complete, summary, comparison } = details.result;
+      const times = { warmUpSeconds: header.warmUpUs / SECOND, horizonSeconds: header.horizonUs / SECOND };
       return {
         seatrial: VERSION,
-        ...study,
+        ...header,
         ...times,
         complete,
         answer: details.answer,

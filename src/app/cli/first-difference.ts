@@ -19,10 +19,10 @@ export async function showDivergence(
 ): Promise<number> {
   const [file = "", second] = layoutFiles(names, userFiles());
   if (second !== undefined) throw new BadInput(["--first-difference: expected one scenario, got several"]);
-  const { study } = await compileAndValidate(await openScenario(file, options, "all"), options.nodes);
-  const policies = study.policies.map(({ name }) => name).slice(0, 2);
+  const { compiled } = await compileAndValidate(await openScenario(file, options, "all"), options.nodes);
+  const policies = compiled.policies.map(({ name }) => name).slice(0, 2);
   if (policies.length < 2) throw new BadInput(["--first-difference: expected two policies, got one"]);
-  const found = await firstDivergence(study, replication);
+  const found = await firstDivergence(compiled, replication);
   if (options.json === true) terminal.out(JSON.stringify(found ?? null, undefined, 2));
   else terminal.out(divergenceLines(found, policies).join("\n"));
   return EXIT.success;

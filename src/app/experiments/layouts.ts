@@ -95,10 +95,10 @@ export async function openLayoutsExperiment(
   const layouts: Layout[] = [];
   const warnings: string[] = [];
   for (const layout of opened) {
-    const { study, objectives, warnings: own } = await compileAndValidate(layout, options.nodes);
+    const { compiled, objectives, warnings: own } = await compileAndValidate(layout, options.nodes);
     warnings.push(...own);
     // Each failure gets its own runs here, so their number need not be a multiple of anything.
-    const scenario = { ...study, replications: study.wantedReplications ?? study.replications };
+    const scenario = { ...compiled, replications: compiled.wantedReplications ?? compiled.replications };
     const { name, seed, kubernetesVersion, warmUpUs, horizonUs } = scenario.model;
     const policies = scenario.policies.slice(0, 1).map((policy) => policy.name);
     scenarios.push(scenario);

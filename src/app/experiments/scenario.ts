@@ -82,10 +82,10 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
       repeatCommand(repeat, run, nodes),
     );
-    const verdicts = evaluateObjectives(objectives, result.study.policies, result.summary);
+    const verdicts = evaluateObjectives(objectives, result.header.policies, result.summary);
     const report = { ...reportInputOf(result, verdicts, question, scenario), settingLines };
     const answer = summaryOf(report, (run) =>
-      replayCommand(repeat, { ...run, seed: result.study.seed }, nodes),
+      replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );
     const { model, eventsOf } = scenario;
     const runWarnings = result.replications.flatMap((run) => run.warnings);
@@ -161,7 +161,7 @@ export async function openScenarioExperiment(
   const replications =
     options.replications ?? opened.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
   expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
-  const { study: compiled, objectives, warnings, settingLines } = await compileAndValidate(opened, nodes);
+  const { compiled, objectives, warnings, settingLines } = await compileAndValidate(opened, nodes);
   const scenario = withSelection(compiled, options);
   const inputs = inputsOfScenario(opened, scenario, options);
   const runs =

@@ -3,7 +3,6 @@
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import { changedYaml, type YamlChange } from "../../kube/read/yaml.js";
-import { documentedValue } from "../../scenario/spellings.js";
 import { type Change, TIMERS } from "./changes.js";
 import type { Folder } from "./messages.js";
 
@@ -49,7 +48,7 @@ function yamlChanges(change: ScenarioChange, newName: string): YamlChange | Yaml
       const { failure, target, atSeconds, forSeconds, skipsLaterFailures } = change;
       const scope = { [change.scope]: target.length === 1 ? target[0] : target };
       const span = forSeconds === null ? {} : { for: `${forSeconds}s` };
-      const value = { name: newName, kind: documentedValue(failure), scope, at: `${atSeconds}s`, ...span };
+      const value = { name: newName, kind: failure, scope, at: `${atSeconds}s`, ...span };
       const path = ["spec", "failures"];
       const added = { path, append: value };
       return skipsLaterFailures

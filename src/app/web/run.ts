@@ -36,7 +36,7 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
     command,
     warnings,
     assumptions: scenario?.answer.assumptions ?? [],
-    policies: scenario?.result.study.policies ?? [],
+    policies: scenario?.result.header.policies ?? [],
     digests: (scenario?.result.replications ?? []).flatMap(({ policy, replication: index, digest }) =>
       index === 0 ? [{ policy, digest }] : [],
     ),

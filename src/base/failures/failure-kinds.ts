@@ -17,7 +17,7 @@ const CONTROL_PLANE = [
   "eachEtcdMember",
   "eachApiServer",
 ] as const;
-const PROCESSES = [...CONTROL_PLANE, "door"] as const;
+const PROCESSES = [...CONTROL_PLANE, "entryPoint"] as const;
 const PODS = ["containersOf", "sandboxesOf"] as const;
 export const DISK_SCOPES = ["etcdMember", "eachEtcdMember"] as const;
 
@@ -74,7 +74,7 @@ const KINDS = {
     description:
       "A process is suspended (SIGSTOP, a frozen virtual machine), and resumes after the repair. If a controller manager lost its lease while it was suspended, it keeps working for 10 s alongside the new leader.",
   },
-  cut: {
+  linkDown: {
     scopes: LINKS,
     inject: (faults, target) => faults.setLinkDown(target),
     repair: (faults, target) => faults.setLinkUp(target),
@@ -98,7 +98,7 @@ const KINDS = {
     description:
       "For a link, the delay is multiplied by `latency`, and `loss` is added to the fraction of lost packets. For a centre or site, this applies to all its links and to the network inside it, and its nodes stay Ready. For an etcd member, the duration of each disk sync is multiplied by `latency`. An etcd leader sends no heartbeats while it waits for its disk, so it loses leadership if a sync outlasts the election timeout.",
   },
-  loseApi: {
+  apiUnreachable: {
     scopes: MACHINES,
     inject: (faults, target) => faults.blockApi(target),
     repair: (faults, target) => faults.unblockApi(target),
@@ -192,6 +192,20 @@ export const FAILURE_KINDS: Readonly<Record<FailureKindName, FailureKind>> = KIN
 
 /** The names of all failure kinds, in the order of the table above. */
 export const FAILURE_KIND_NAMES = Object.keys(KINDS) as [FailureKindName, ...FailureKindName[]];
+
+/** Results, and the default names of failures, keep the names that these kinds had in release 0.1.0. */
+export const RECORDED_KINDS = { linkDown: "cut", apiUnreachable: "loseApi" } as const;
+type Renamed = keyof typeof RECORDED_KINDS;
+export type RecordedKind = Exclude<FailureKindName, Renamed> | (typeof RECORDED_KINDS)[Renamed];
+
+export function recordedKind(kind: FailureKindName): RecordedKind {
+  return kind === "linkDown" || kind === "apiUnreachable" ? RECORDED_KINDS[kind] : kind;
+}
+
+/** The kind of a failure in a run's results. */
+export function kindOfRecorded(kind: RecordedKind): FailureKindName {
+  return kind === "cut" ? "linkDown" : kind === "loseApi" ? "apiUnreachable" : kind;
+}
 
 export function hasTrait(kind: FailureKindName, trait: FailureTrait): boolean {
   return FAILURE_KINDS[kind].traits.includes(trait);

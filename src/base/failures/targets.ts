@@ -13,7 +13,7 @@ export type FailureScope =
   | "apiServer"
   | "controllerManager"
   | "scheduler"
-  | "door"
+  | "entryPoint"
   | "containersOf"
   | "sandboxesOf"
   | "eachNode"
@@ -34,8 +34,8 @@ export type FailureTarget =
   | { readonly kind: "apiServer"; readonly instance: number }
   | { readonly kind: "controllerManager"; readonly centre: number }
   | { readonly kind: "scheduler"; readonly centre: number }
-  /** A host that runs an entry point (such as a load balancer), by its index in `hostsOf(network.doors)`. */
-  | { readonly kind: "door"; readonly host: number }
+  /** A host that runs an entry point (such as a load balancer), by its index in `hostsOf(network.entryPoints)`. */
+  | { readonly kind: "entryPoint"; readonly host: number }
   /** The node that runs a workload (kind/namespace/name) or a pod (pod/namespace/name) when the failure begins. */
   | { readonly kind: "nodeOf"; readonly workload: string }
   /** The containers or sandboxes of a workload's pods, or of one pod. */

@@ -3,7 +3,7 @@
  * and the runner summarises and stores them.
  */
 
-import type { FailureKindName } from "../failures/failure-kinds.js";
+import type { RecordedKind } from "../failures/failure-kinds.js";
 import type { Micros } from "../units/time.js";
 import type { CauseRow, RequestTotals } from "./causes.js";
 import type { ConditionRow } from "./conditions.js";
@@ -68,7 +68,7 @@ export interface RunValue {
 /** One occurrence of a failure. */
 export interface InjectedFailure {
   readonly failure: string;
-  readonly kind: FailureKindName;
+  readonly kind: RecordedKind;
   readonly scope: string;
   readonly atUs: Micros;
   /** The time at which the failure was repaired, or null if the run ended first. */

@@ -204,7 +204,7 @@ export class HorizontalController implements Controller {
       const of = known?.service ?? service;
       const totals = of === undefined ? undefined : this.#load.requestsOf(of);
       if (known === undefined || totals === undefined) return undefined;
-      return Math.round(1_000 * (known.is === "requests" ? totals.answered : totals.waiting));
+      return Math.round(1_000 * (known.type === "requests" ? totals.answered : totals.waiting));
     };
     return {
       resource: (resource, container) =>
@@ -218,8 +218,8 @@ export class HorizontalController implements Controller {
             : { ...usage, milli: 0 };
         }),
       pods: ({ metric }) => {
-        const is = metrics.get(metric.name)?.is;
-        return is === undefined ? undefined : collect(pods, (pod) => this.#customPodMetric(pod, is));
+        const type = metrics.get(metric.name)?.type;
+        return type === undefined ? undefined : collect(pods, (pod) => this.#customPodMetric(pod, type));
       },
       object: ({ metric, describedObject }: Extract<MetricSpec, { type: "Object" }>) => {
         return totalOf(metric.name, `${namespace}/${describedObject.name}`);
@@ -231,11 +231,11 @@ export class HorizontalController implements Controller {
     };
   }
 
-  #customPodMetric(pod: PodRecord, is: "requests" | "waiting"): PodMetric | undefined {
+  #customPodMetric(pod: PodRecord, type: "requests" | "waiting"): PodMetric | undefined {
     const load = this.#load.pods.find(pod.id);
     if (load === undefined) return undefined;
     const waiting = load.parts.reduce((sum, part) => sum + part.inSystem, 0);
-    const value = is === "requests" ? load.servedPerSecond : waiting;
+    const value = type === "requests" ? load.servedPerSecond : waiting;
     return { milli: Math.round(value * 1_000), atUs: this.#core.sim.now, windowUs: 0 };
   }
 }

@@ -18,7 +18,7 @@ export function endpointDetails(
   terminatingPods: () => readonly number[],
 ): EndpointDetails | undefined {
   const { model, store } = core;
-  const skipsTerminating = model.network.doors?.some(
+  const skipsTerminating = model.network.entryPoints?.some(
     ({ kind }) => kind === "ingress" || kind === "cloudLoadBalancer",
   );
   if (routing === undefined && skipsTerminating !== true) return undefined;

@@ -114,8 +114,8 @@ export class EndpointSliceController implements Controller {
    */
   #maybeDefer(id: number): boolean {
     if (this.#deferred.delete(id)) return false;
-    const { endpointRetryShare, endpointRetryUs } = this.#core.model.controlPlane.controllerManager;
-    if (endpointRetryShare === 0 || this.#core.noise.uniform("endpoint-retry") >= endpointRetryShare)
+    const { endpointRetryFraction, endpointRetryUs } = this.#core.model.controlPlane.controllerManager;
+    if (endpointRetryFraction === 0 || this.#core.noise.uniform("endpoint-retry") >= endpointRetryFraction)
       return false;
     this.#deferred.add(id);
     this.#loop.queue.addAfter(id, endpointRetryUs);

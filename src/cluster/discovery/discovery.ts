@@ -251,7 +251,7 @@ export class Discovery {
     if (known !== undefined) return known;
     let probability = 1;
     for (const call of dependencies.calls)
-      probability *= 1 - call.share * (1 - this.#callSuccessRate(call, pod, centre));
+      probability *= 1 - call.fraction * (1 - this.#callSuccessRate(call, pod, centre));
     if (dependencies.rates !== undefined) dependencies.rates[centre] = probability;
     return probability;
   }
@@ -259,8 +259,8 @@ export class Discovery {
   /** Returns where the pod's calls fail, with the fraction of its requests that each would fail on its own. */
   failingCalls(pod: PodRecord, centre: number): FailingCall[] {
     return this.callsFrom(pod.workload).flatMap((call): FailingCall[] => {
-      const { callee: service, by, share, from, keepAlive } = call;
-      const fraction = share * (1 - this.#callSuccessRate(call, pod, centre));
+      const { callee: service, by, from, keepAlive } = call;
+      const fraction = call.fraction * (1 - this.#callSuccessRate(call, pod, centre));
       if (fraction <= 0) return [];
       if (this.isMissing(call, pod)) return [{ service, reason: "missing", fraction }];
       const kept = keepAlive?.fraction ?? 0;

@@ -80,7 +80,9 @@ export class Ejections {
       return !this.#isInRotation(service, entry, id, { afterMs, elapsedMs: 0 });
     });
     if (marked.length === 0) return pods;
-    const ejected = new Set(marked.slice(0, ejectedCount(pods.length, marked.length, this.#health.most)));
+    const ejected = new Set(
+      marked.slice(0, ejectedCount(pods.length, marked.length, this.#health.maxFraction)),
+    );
     return pods.filter((id) => !ejected.has(id));
   }
 

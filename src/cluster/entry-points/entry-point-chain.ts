@@ -248,7 +248,7 @@ export class EntryPointChain {
         return new VrrpEntryPoint(model, context);
       case "bgp":
         return new BgpEntryPoint(model, context);
-      case "balancer":
+      case "loadBalancer":
         return new NodeBalancer(
           model,
           context,

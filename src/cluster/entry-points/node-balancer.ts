@@ -67,7 +67,7 @@ export class NodeBalancer implements EntryPoint {
       targets: "nodes",
       centres: model.centres ?? [...new Set(model.hosts.map(({ centre }) => centre))],
       checkDelayUs:
-        model.kind === "balancer"
+        model.kind === "loadBalancer"
           ? (response, _, random) => checkDelayUs(model, response, random)
           : undefined,
       registrationUs: 0,
@@ -154,7 +154,7 @@ export class NodeBalancer implements EntryPoint {
 
   #refreshLinks(): void {
     const { core, views } = this.#context;
-    if (this.#model.kind !== "balancer") return;
+    if (this.#model.kind !== "loadBalancer") return;
     for (const { centre } of this.#model.hosts) {
       for (const to of this.#centresFrom(centre)) {
         if (to === centre) continue;
@@ -217,7 +217,7 @@ export class NodeBalancer implements EntryPoint {
    * for nginx and NodePort lists, which have no active health checks.
    */
   #delayUs(subject: string, isUp: boolean): Micros {
-    if (this.#model.kind !== "balancer") return Number.POSITIVE_INFINITY;
+    if (this.#model.kind !== "loadBalancer") return Number.POSITIVE_INFINITY;
     const random = this.#context.randomFor(`${this.#model.name}/${subject}`);
     return checkDelayUs(this.#model, isUp ? "passes" : "silent", random());
   }

@@ -62,7 +62,7 @@ export class ProxyRetries {
 function proxyCounter(model: IngressModel | NginxModel, context: EntryPointContext): () => number {
   const { core, proxies } = context;
   if (model.kind === "nginx") {
-    const chain = core.model.network.doors ?? [];
+    const chain = core.model.network.entryPoints ?? [];
     const isBehindOneAddress = chain[chain.indexOf(model) - 1]?.kind === "vrrp";
     return () => (isBehindOneAddress ? 1 : model.hosts.filter((host) => context.isUp(host)).length);
   }

@@ -15,13 +15,13 @@ export class ReadinessGates {
 
   /** Returns undefined if the scenario has no cloud load balancer. */
   static of(core: ClusterCore): ReadinessGates | undefined {
-    const hasCloud = core.model.network.doors?.some(({ kind }) => kind === "cloudLoadBalancer");
+    const hasCloud = core.model.network.entryPoints?.some(({ kind }) => kind === "cloudLoadBalancer");
     return hasCloud ? new ReadinessGates(core) : undefined;
   }
 
   private constructor(core: ClusterCore) {
     this.#core = core;
-    const models = core.model.network.doors ?? [];
+    const models = core.model.network.entryPoints ?? [];
     const paths = new ServicePaths(core, models);
     for (const [position, model] of models.entries()) {
       if (model.kind !== "cloudLoadBalancer") continue;

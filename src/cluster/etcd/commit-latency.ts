@@ -66,7 +66,7 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
     heartbeatUs: heartbeatIntervalUs,
     electionUs: electionTimeoutUs,
     preVote,
-    tickPhase: "together",
+    tickPhase: "synchronized",
     costs: MEASURED_COSTS,
   };
   const etcd = new EtcdSimulation(model, `${seed}/commit-latency`);

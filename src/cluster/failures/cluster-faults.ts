@@ -218,7 +218,7 @@ export class ClusterFaults implements FaultInjector {
     const { controllerElection, schedulerElection, entryPoints } = this.#parts;
     if (target.kind === "controllerManager") controllerElection.terminate(target.centre);
     if (target.kind === "scheduler") schedulerElection.terminate(target.centre);
-    if (target.kind === "door") entryPoints?.terminate(target.host);
+    if (target.kind === "entryPoint") entryPoints?.terminate(target.host);
     this.kill(target);
   }
 
@@ -345,7 +345,7 @@ export class ClusterFaults implements FaultInjector {
   }
 
   #processOf(target: FailureTarget): [owner: Pick<Processes, "crash" | "restart">, id: number] {
-    if (target.kind !== "door") return this.#controlPlaneProcessOf(target);
+    if (target.kind !== "entryPoint") return this.#controlPlaneProcessOf(target);
     return [present(this.#parts.entryPoints, "an entry point that fails exists"), target.host];
   }
 

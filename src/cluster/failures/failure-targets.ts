@@ -123,8 +123,8 @@ export function nameOf(model: Model, target: FailureTarget): string {
       return `kube-controller-manager/${locationName(model, target.centre)}`;
     case "scheduler":
       return `kube-scheduler/${locationName(model, target.centre)}`;
-    case "door":
-      return `door/${hostsOf(model.network.doors)[target.host]?.name}`;
+    case "entryPoint":
+      return `door/${hostsOf(model.network.entryPoints)[target.host]?.name}`;
     case "nodeOf":
       return `node of/${target.workload}`;
     case "podsOf":

@@ -130,7 +130,7 @@ export class Failures {
     for (const target of unrepaired) FAILURE_KINDS[failure.kind].repair(this.#faults, target, failure);
     observer.failure("end", index, occurrence, targets);
     this.#changed();
-    if (failure.occurrence.kind === "drawn") this.#scheduleRandom(index, occurrence + 1, sim.now);
+    if (failure.occurrence.kind === "random") this.#scheduleRandom(index, occurrence + 1, sim.now);
     this.#listener.failureEnded(index, targets);
   }
 
@@ -150,7 +150,7 @@ export class Failures {
   #scheduleRandom(index: number, occurrence: number, fromUs: Micros): void {
     const { sim, model } = this.#core;
     const failure = this.#failure(index);
-    assert(failure.occurrence.kind === "drawn", "only a random failure has a time to failure");
+    assert(failure.occurrence.kind === "random", "only a random failure has a time to failure");
     const at =
       fromUs + this.#sampleUs(index, failure.occurrence.timeToFailureUs, occurrence, TIME_TO_FAILURE);
     if (at <= model.horizonUs) sim.schedule(at, sim.kinds["failure-begin"], index, occurrence);

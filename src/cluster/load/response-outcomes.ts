@@ -175,13 +175,13 @@ export class ResponseOutcomes {
     const sent: Sent[] = [];
     let [outcome, blockedUs, blockedBy, longestUs] = [INSTANT, 0, -1, 0];
     for (const route of caller.routes) {
-      const { share, callee, isBlocking } = route.call;
-      const made = share * (1 - failureProbability(outcome));
+      const { fraction, callee, isBlocking } = route.call;
+      const made = fraction * (1 - failureProbability(outcome));
       const own = this.#ofCall(route, made, sent);
       const waitUs = isBlocking === true ? made * meanDurationUs(own) : 0;
       if (waitUs > longestUs) [blockedBy, longestUs] = [callee, waitUs];
       blockedUs += waitUs;
-      outcome = sequence(outcome, sometimes(share, own));
+      outcome = sequence(outcome, sometimes(fraction, own));
     }
     this.#open.delete(caller);
     const result = { outcome, sent, meanUs: meanDurationUs(outcome), blockedUs, blockedBy };
@@ -191,7 +191,7 @@ export class ResponseOutcomes {
 
   /** Returns the outcome of one call with its retries. It is made `made` times, which adds to `sent`. */
   #ofCall(route: CallRoute, made: number, sent: Sent[]): Outcome {
-    const { retries, share, callee, timeoutUs = Infinity } = route.call;
+    const { retries, fraction, callee, timeoutUs = Infinity } = route.call;
     const silence = failureAfter(route.call.timeoutUs ?? SILENCE_US);
     // With session affinity, every retry goes to the pod that failed the first attempt.
     const isSticky = this.#core.store.service(callee).routing?.sticky === true;
@@ -214,7 +214,7 @@ export class ResponseOutcomes {
       0,
     );
     for (const { connections, lookup } of paths) {
-      const [requests, demand] = [made * attempts * connections.fraction, share * connections.fraction];
+      const [requests, demand] = [made * attempts * connections.fraction, fraction * connections.fraction];
       if (connections.lookup !== undefined) {
         const { server, fraction } = connections.lookup;
         sent.push({ route, to: server, requests: requests * lookup.queries, demand: demand * fraction });

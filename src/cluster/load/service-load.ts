@@ -59,7 +59,7 @@ export interface UserGroup {
 export function newServiceLoad(
   core: ClusterCore,
   service: number,
-  { namespace, service: serviceName, ratePerSecond, kept: keepAliveFraction = 0 }: TrafficModel,
+  { namespace, service: serviceName, ratePerSecond, keepAliveFraction = 0 }: TrafficModel,
   { hops, requests }: { readonly hops: Hops; readonly requests: Requests },
 ): ServiceLoad {
   const name = `${namespace}/${serviceName}`;

@@ -211,12 +211,16 @@ export class Actors {
       case "promote":
       case "removeMember": {
         const request = requestOf(step.kind);
-        const members = step.member === "seen" ? triggering.members : [step.member];
+        const members = step.member === "observed" ? triggering.members : [step.member];
         inParallel(members, (member, done) => this.#etcdctl.change({ ...request, member }, done), next);
         return;
       }
       case "upgrade":
-        this.#upgrades.run(step.nodes === "seen" ? triggering.nodes : this.#nodesOf(step.nodes), step, next);
+        this.#upgrades.run(
+          step.nodes === "observed" ? triggering.nodes : this.#nodesOf(step.nodes),
+          step,
+          next,
+        );
         return;
       case "deletePods":
         inParallel(
@@ -227,7 +231,7 @@ export class Actors {
         return;
       default:
         inParallel(
-          step.nodes === "seen" ? triggering.nodes : this.#nodesOf(step.nodes),
+          step.nodes === "observed" ? triggering.nodes : this.#nodesOf(step.nodes),
           (node, done) => {
             if (step.kind === "drain") kubectl.drain(node, done);
             else if (step.kind === "deleteNode") this.#deleteNode(node, done);

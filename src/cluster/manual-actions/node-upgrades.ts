@@ -25,7 +25,7 @@ export interface Machines {
   start(node: number): void;
 }
 
-type Upgrade = Pick<Extract<ActorStep, { kind: "upgrade" }>, "takesUs" | "atOnce" | "surge">;
+type Upgrade = Pick<Extract<ActorStep, { kind: "upgrade" }>, "durationUs" | "concurrency" | "surge">;
 
 interface UpgradeParts {
   readonly machines: Machines;
@@ -50,7 +50,7 @@ export class NodeUpgrades {
     this.#stream = core.streams.counted("node-upgrades");
   }
 
-  /** Upgrades the nodes in order, at most `atOnce` at a time, and calls `done` when the last one is back. */
+  /** Upgrades the nodes in order, at most `concurrency` at a time, and calls `done` when the last one is back. */
   run(selected: readonly number[], settings: Upgrade, done: () => void): void {
     const nodes = selected.filter((node) => this.#core.store.node(node).exists);
     const waiting = [...nodes];
@@ -85,13 +85,13 @@ export class NodeUpgrades {
     };
     if (nodes.length > 0) report();
     if (nodes.length === 0) done();
-    for (let slot = 0; slot < Math.min(settings.atOnce, nodes.length); slot++) next();
+    for (let slot = 0; slot < Math.min(settings.concurrency, nodes.length); slot++) next();
   }
 
-  #upgrade(node: number, { takesUs, surge }: Upgrade, done: () => void): void {
+  #upgrade(node: number, { durationUs, surge }: Upgrade, done: () => void): void {
     const count = this.#counts[node] ?? 0;
     this.#counts[node] = count + 1;
-    const waitUs = Math.max(1, Math.round(quantile(takesUs, this.#stream.uniform(node, count))));
+    const waitUs = Math.max(1, Math.round(quantile(durationUs, this.#stream.uniform(node, count))));
     const spare = surge === true ? this.#spareFor(node) : undefined;
     // An autoscaler may have removed the node while it waited for its turn.
     if (!this.#core.store.node(node).exists) this.#kubectl.wait(0, done);

@@ -37,7 +37,7 @@ export interface ClusterEtcdModel {
   /** The duration of a WAL fsync, in µs. */
   readonly fsyncUs: Variate;
   /** Whether the members' Raft timers tick in phase (`together`) or each with a random phase (`drawn`). */
-  readonly tickPhase: "together" | "drawn";
+  readonly tickPhase: "synchronized" | "random";
   /** The time from a process restart until the member takes part in Raft again, in µs. */
   readonly startUs: Variate;
 }
@@ -123,7 +123,7 @@ export interface ControllerManagerModel {
   readonly syncUs: Variate;
   readonly podGcPeriodUs: Micros;
   /** The fraction of EndpointSlice syncs that find a stale cache and retry after `endpointRetryUs`. */
-  readonly endpointRetryShare: number;
+  readonly endpointRetryFraction: number;
   readonly endpointRetryUs: Micros;
   /** The time to attach a volume to a node, in µs. `detachUs` is the time to detach it. */
   readonly attachUs: Variate;

@@ -17,7 +17,7 @@ export interface FailureModel extends FailureParameters {
    */
   readonly occurrence:
     | { readonly kind: "at"; readonly timesUs: readonly Micros[] }
-    | { readonly kind: "drawn"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros };
+    | { readonly kind: "random"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros };
   /** The time to repair, in µs. If undefined, the failure is never repaired. */
   readonly repairUs?: Variate;
   /** The failures that have this mark take turns: each run has only one of them (see `modelForRun`). */

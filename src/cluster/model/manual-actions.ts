@@ -13,7 +13,7 @@ export type ActorStep =
   | { readonly kind: "shiftTrafficFrom" | "restoreTrafficTo"; readonly centres: readonly number[] }
   | {
       readonly kind: "cordon" | "uncordon" | "drain" | "outOfService" | "inService" | "deleteNode";
-      readonly nodes: readonly FailureTarget[] | "seen";
+      readonly nodes: readonly FailureTarget[] | "observed";
     }
   /**
    * `of` names a workload as kind/namespace/name, or one pod as pod/namespace/name. If it is undefined, the
@@ -35,16 +35,16 @@ export type ActorStep =
       readonly namespace: string;
       readonly name: string;
     }
-  | { readonly kind: "addMember" | "promote" | "removeMember"; readonly member: number | "seen" }
+  | { readonly kind: "addMember" | "promote" | "removeMember"; readonly member: number | "observed" }
   | { readonly kind: "forceNewCluster" | "backup"; readonly member: number }
   /** Restores the last backup into a new etcd cluster of these members. */
   | { readonly kind: "restore"; readonly members: readonly number[] }
-  /** `takesUs` is the time for which each node is powered off or, with `surge`, until its replacement boots. */
+  /** `durationUs` is the time for which each node is powered off or, with `surge`, until its replacement boots. */
   | {
       readonly kind: "upgrade";
-      readonly nodes: readonly FailureTarget[] | "seen";
-      readonly takesUs: Variate;
-      readonly atOnce: number;
+      readonly nodes: readonly FailureTarget[] | "observed";
+      readonly durationUs: Variate;
+      readonly concurrency: number;
       readonly surge?: true;
     }
   /** Restarts control plane processes with new settings. A setting that is undefined keeps its value. */

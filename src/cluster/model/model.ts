@@ -108,7 +108,7 @@ export interface MetricsModel {
    * A workload has recovered when its success rate stays at or above this fraction of the pre-fault level for
    * `recoveryHoldUs`.
    */
-  readonly recoveryShare: number;
+  readonly recoveryThreshold: number;
   /** How long the success rate must stay up to count as recovered. */
   readonly recoveryHoldUs: Micros;
   /** Set to measure the network latency that users experience. */

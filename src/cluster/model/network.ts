@@ -30,7 +30,7 @@ export interface NetworkModel {
    * The entry points of user traffic, such as DNS and load balancers, in the order in which a request passes
    * them. If set, they replace `entryFailoverUs`.
    */
-  readonly doors?: readonly EntryPointModel[];
+  readonly entryPoints?: readonly EntryPointModel[];
   /**
    * The centres that have a separate standby cluster, which serves all requests that enter there; undefined
    * if there are none.
@@ -57,7 +57,7 @@ export interface TrafficModel {
   /** The request rate of the users who enter at each centre, by centre id. */
   readonly ratePerSecond: readonly number[];
   /** The fraction of requests that use persistent connections; undefined means none. */
-  readonly kept?: number;
+  readonly keepAliveFraction?: number;
   /** How long clients keep such a connection after its pod has vanished. */
   readonly deadConnectionUs?: Micros;
   /** Set if the clients are pods of the cluster, whose requests pass no entry point. */

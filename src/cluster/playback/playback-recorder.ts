@@ -201,5 +201,5 @@ function recordedTarget(model: Model, target: FailureTarget): RecordedTarget {
     return pod === undefined ? { kind: "workload", name: target.workload } : { kind: "pod", name: pod };
   }
   const name = nameOf(model, target).replace(/^[^/]*\//, "");
-  return { kind: target.kind === "door" ? "users" : target.kind, name };
+  return { kind: target.kind === "entryPoint" ? "users" : target.kind, name };
 }

@@ -19,7 +19,7 @@ export function failingServiceRows(
   history: SuccessHistory,
 ): ConditionRow[] {
   const { atUs, successRates } = history;
-  const isHealthy = (successRate: number): boolean => successRate >= metrics.recoveryShare;
+  const isHealthy = (successRate: number): boolean => successRate >= metrics.recoveryThreshold;
   const row = (
     condition: "unanswered" | "notStarted",
     fromUs: Micros,

@@ -1,4 +1,5 @@
 /** Turns the tracked occurrences of failures into the rows of failures.csv, with their recovery breakdowns. */
+import { recordedKind } from "../../base/failures/failure-kinds.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
   type FailureRow,
@@ -98,7 +99,7 @@ export function describeFailure(model: Model, open: Occurrence): InjectedFailure
   const { name, kind } = model.failures[open.failure] as FailureModel;
   return {
     failure: open.occurrence === 0 ? name : `${name}#${open.occurrence + 1}`,
-    kind,
+    kind: recordedKind(kind),
     scope: open.targets.map((target) => nameOf(model, target)).join(" "),
     atUs: open.atUs,
     endedUs: open.endedUs,

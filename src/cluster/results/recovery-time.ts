@@ -50,7 +50,7 @@ export interface Recovery {
 
 /**
  * Computes the RTO, which is the time from the fault until the success rate has recovered. To count as
- * recovered, the rate must stay at or above `recoveryShare` of its pre-fault level for `recoveryHoldUs`
+ * recovered, the rate must stay at or above `recoveryThreshold` of its pre-fault level for `recoveryHoldUs`
  * before the run ends. If no request succeeded before the fault, there is no level to return to and no RTO.
  *
  * A fault may affect users only later, when the control plane reacts to it. A first drop before
@@ -69,7 +69,7 @@ export function recoveryOf(
 ): Recovery {
   const before = levelBefore(combined, faultUs, horizonUs);
   const preShare = before.successRate;
-  const threshold = metrics.recoveryShare * preShare;
+  const threshold = metrics.recoveryThreshold * preShare;
   let isDown = false;
   const isBelow = (interval: Interval): boolean =>
     (isDown ? interval.successRate : attributableRate(interval, before)) + 1e-12 < threshold;

@@ -37,11 +37,12 @@ export class Clients {
     this.#outcomes = outcomes;
     this.#entries = entries;
     this.#flows = flows;
-    this.#isDirect = core.model.network.doors?.every(({ kind }) => PACKET_FORWARDERS.includes(kind)) ?? true;
+    this.#isDirect =
+      core.model.network.entryPoints?.every(({ kind }) => PACKET_FORWARDERS.includes(kind)) ?? true;
   }
 
   add(service: number, users: TrafficModel): void {
-    const { ratePerSecond, kept: keepAliveFraction = 0, inCluster, deadConnectionUs: deadAfterUs } = users;
+    const { ratePerSecond, keepAliveFraction = 0, inCluster, deadConnectionUs: deadAfterUs } = users;
     if (inCluster) this.#inCluster.add(service);
     this.#flows.addRates(service, ratePerSecond, keepAliveFraction);
     this.#clientWaitUs.set(service, clientWaitUs(this.#core.model, users));

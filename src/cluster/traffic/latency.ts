@@ -127,7 +127,7 @@ export class Latency {
   metrics(): Measurement[] {
     for (const paths of this.#paths.values()) this.#accumulate(paths);
     const { model, store } = this.#core;
-    return model.traffic.flatMap(({ namespace, service, ratePerSecond, kept: keepAliveFraction = 0 }) => {
+    return model.traffic.flatMap(({ namespace, service, ratePerSecond, keepAliveFraction = 0 }) => {
       const id = store.services.find((one) => one.namespace === namespace && one.name === service)?.id ?? -1;
       const of = `service/${namespace}/${service}`;
       const all: Samples[] = [];
@@ -161,7 +161,7 @@ export class Latency {
     keepAliveFraction: number,
     random: RequestRandom,
   ): Micros {
-    const { doors: entryPoints = [] } = this.#core.model.network;
+    const { entryPoints = [] } = this.#core.model.network;
     const trips = random.happens(keepAliveFraction) ? 1 : 2;
     const pod = this.#pick(this.#pods, service, entry, random);
     let us = 0;
@@ -171,7 +171,7 @@ export class Latency {
         (home === entry ? 0 : this.#times.linkUs(home, entry, random)) +
         this.#times.tripUs(entry, pod, random);
       for (const { kind } of entryPoints) {
-        if (kind === "balancer" || kind === "nginx" || kind === "ingress")
+        if (kind === "loadBalancer" || kind === "nginx" || kind === "ingress")
           us += this.#times.tripUs(entry, entry, random);
       }
     }
@@ -183,7 +183,7 @@ export class Latency {
     const { discovery } = this.#traffic.outcomes;
     if (discovery === undefined) return 0;
     let us = 0;
-    for (const { callee, share: fraction, by } of discovery.callsOf(service)) {
+    for (const { callee, fraction, by } of discovery.callsOf(service)) {
       if (!random.happens(fraction)) continue;
       const pod = this.#pick(this.#pods, callee, centre, random);
       if (pod < 0) continue;

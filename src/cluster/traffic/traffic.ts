@@ -63,7 +63,7 @@ export class Traffic {
       this.#diagnosis.podStatusChanged(workload),
     );
     this.flows = new Flows(core, this.requests);
-    const { doors: entryPoints } = core.model.network;
+    const { entryPoints } = core.model.network;
     const plain = new UserEntries(core);
     this.entryPoints =
       entryPoints === undefined

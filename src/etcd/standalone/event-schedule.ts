@@ -7,6 +7,7 @@ import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
 import { quantile, type Variate } from "../../engine/variates.js";
 import type { EtcdVariant, EventPlan } from "./model.js";
+import { recordedAction } from "./model.js";
 import type { OccurrenceRow } from "./results.js";
 
 /** An event that targets the leader waits while there is no leader. This is how often it checks again. */
@@ -86,7 +87,7 @@ export class EventSchedule {
         case "every":
           this.#repeat(index, occurrence.startUs, 1);
           break;
-        case "drawn":
+        case "random":
           this.#scheduleRandom(index, occurrence.notBeforeUs, occurrence.timeToFailureUs);
           break;
         case "after":
@@ -141,7 +142,7 @@ export class EventSchedule {
     const host = this.#host;
     const occurrence: Occurrence = {
       event: event.name,
-      kind: event.action.kind,
+      kind: recordedAction(event.action.kind),
       target: "",
       atUs: host.now,
       endedUs: null,
@@ -178,7 +179,7 @@ export class EventSchedule {
       occurrence.endedUs = host.now;
       undo?.();
       host.changed();
-      if (when.kind === "drawn") this.#scheduleRandom(index, host.now, when.timeToFailureUs);
+      if (when.kind === "random") this.#scheduleRandom(index, host.now, when.timeToFailureUs);
     });
   }
 

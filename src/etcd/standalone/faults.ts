@@ -66,8 +66,8 @@ export class Faults {
    */
   inject(action: StudyAction, event: number, occurrence: Occurrence): AppliedAction | undefined {
     switch (action.kind) {
-      case "kill":
-      case "powerOff":
+      case "crash":
+      case "power":
       case "isolate":
       case "slowDisk":
       case "start": {
@@ -76,9 +76,9 @@ export class Faults {
           ? undefined
           : { target: affected.name, undo: this.#injectIntoMembers(action, affected) };
       }
-      case "cut":
+      case "linkDown":
         return { target: this.#linksText(action.links), undo: this.#partition(action.links) };
-      case "degrade":
+      case "slowLink":
         return { target: this.#linksText(action.links), undo: this.#degrade(action) };
       case "moveLeader":
       case "addMember":
@@ -125,17 +125,17 @@ export class Faults {
   }
 
   #injectIntoMembers(
-    action: Extract<StudyAction, { readonly kind: "kill" | "powerOff" | "isolate" | "slowDisk" | "start" }>,
+    action: Extract<StudyAction, { readonly kind: "crash" | "power" | "isolate" | "slowDisk" | "start" }>,
     affected: FaultTarget,
   ): (() => void) | undefined {
     const { group } = this.#world;
     switch (action.kind) {
-      case "kill":
+      case "crash":
         for (const member of affected.members) this.#kill(member);
         return () => {
           for (const member of affected.members) this.#release(member);
         };
-      case "powerOff": {
+      case "power": {
         // If a whole centre loses power, also disconnect its clients from all members.
         const heal =
           affected.centre === undefined ? undefined : this.#partition(this.#clientLinks(affected.centre));
@@ -212,7 +212,7 @@ export class Faults {
     oneWayUs,
     loss,
     latencyFactor,
-  }: Extract<StudyAction, { readonly kind: "degrade" }>): () => void {
+  }: Extract<StudyAction, { readonly kind: "slowLink" }>): () => void {
     const { network } = this.#world;
     for (const [from, to] of links) {
       const path = this.#path(from, to);

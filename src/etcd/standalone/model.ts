@@ -94,17 +94,17 @@ export type StudyLink = readonly [from: HostId, to: HostId];
 
 export type StudyAction =
   /** Kills the processes like kill -9. They restart when the event ends. */
-  | { readonly kind: "kill"; readonly scope: StudyScope }
+  | { readonly kind: "crash"; readonly scope: StudyScope }
   /**
    * Cuts the power, which loses unsynced writes. Power returns and the processes restart when the event ends.
    */
-  | { readonly kind: "powerOff"; readonly scope: StudyScope }
+  | { readonly kind: "power"; readonly scope: StudyScope }
   /** Blocks the target's outgoing traffic ("out"), its incoming traffic ("in"), or both. */
   | { readonly kind: "isolate"; readonly scope: StudyScope; readonly direction: "both" | "in" | "out" }
-  | { readonly kind: "cut"; readonly links: readonly StudyLink[] }
+  | { readonly kind: "linkDown"; readonly links: readonly StudyLink[] }
   /** Changes the delay or loss of links. An undefined value is left unchanged. */
   | {
-      readonly kind: "degrade";
+      readonly kind: "slowLink";
       readonly links: readonly StudyLink[];
       readonly oneWayUs: Variate | undefined;
       readonly loss: number | undefined;
@@ -138,7 +138,7 @@ export type StudyOccurrence =
    * The event occurs after a random time to failure. That time is measured first from `notBeforeUs`, and then
    * from the end of the previous occurrence.
    */
-  | { readonly kind: "drawn"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros }
+  | { readonly kind: "random"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros }
   /** The event occurs `delayUs` after each occurrence of another event, whose index is `event`. */
   | { readonly kind: "after"; readonly event: number; readonly delayUs: Variate };
 
@@ -151,4 +151,16 @@ export interface EventPlan {
   readonly spreadUs: Micros;
   /** The duration of each occurrence. Undefined means that it never ends. */
   readonly endAfterUs: Variate | undefined;
+}
+
+/** Results, and the default names of events, keep the names that these actions had in release 0.1.0. */
+export const RECORDED_ACTIONS = {
+  crash: "kill",
+  power: "powerOff",
+  linkDown: "cut",
+  slowLink: "degrade",
+} as const;
+
+export function recordedAction(kind: StudyAction["kind"]): string {
+  return Object.entries(RECORDED_ACTIONS).find(([current]) => current === kind)?.[1] ?? kind;
 }

@@ -3,7 +3,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
-import type { EtcdVariant, StudyAction } from "../../etcd/standalone/model.js";
+import type { EtcdVariant } from "../../etcd/standalone/model.js";
 import type {
   ElectionRow,
   EtcdHistory,
@@ -27,7 +27,7 @@ const STATES: Readonly<Record<MemberState, readonly [text: string, health: Healt
   leaderWithoutQuorum: ["leader without a quorum", "degraded"],
 };
 
-/** The actions that last until they are undone. The others are steps of an operator. */
+/** The actions that last until they are undone, by their recorded names. The others are steps of an operator. */
 const FAULTS: Readonly<Record<string, string>> = {
   kill: "crash",
   powerOff: "power loss",
@@ -35,7 +35,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   cut: "partition",
   degrade: "slow link",
   slowDisk: "slow disk",
-} satisfies Partial<Record<StudyAction["kind"], string>>;
+};
 
 const ELECTION_CAUSES: Readonly<Record<ElectionRow["cause"], string>> = {
   first: "first election",

@@ -1,5 +1,5 @@
 /** Builds the lanes, the marks and the opening range of the timeline for one run. */
-import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
+import { FAILURE_KINDS, kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import type { InjectedFailure, Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -35,7 +35,9 @@ function failureMarks(injected: readonly InjectedFailure[]): Mark[] {
     [...groupedBy(injected, timeOf)].flatMap(([atUs, failures]) => {
       if (atUs === null) return [];
       const names = listText([...new Set(failures.map(({ failure }) => failure))]);
-      const kinds = listText([...new Set(failures.map((one) => FAILURE_KINDS[one.kind].label))]);
+      const kinds = listText([
+        ...new Set(failures.map((one) => FAILURE_KINDS[kindOfRecorded(one.kind)].label)),
+      ]);
       return { at: atUs / SECOND, kind, text: kind === "failure" ? `${names} (${kinds})` : `${names} ends` };
     });
   return [

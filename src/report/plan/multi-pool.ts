@@ -243,7 +243,7 @@ function noAnswerLines(report: MultiPoolReport, terms: Terms): string[] {
       ? []
       : [
           `${first.pod}: ${binding?.text ?? (first.message || "it waits for a scheduling gate or for its PodGroup")}.`,
-          "To size the nodes for the other pods, list these pods in the scenario's spec.plan.mayWait.",
+          "To size the nodes for the other pods, list these pods in the scenario's spec.plan.allowPending.",
         ];
   return [`${head}. With the most nodes, ${shortfallText(obstacle, terms)}.`, ...cause, ...today];
 }

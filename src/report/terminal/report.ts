@@ -50,7 +50,7 @@ export function reportLines({
           differenceLines(view, width),
           stageLines(view, width),
           timelineLines(result, model, width),
-          verdictLines(verdicts, result.study.policies, width),
+          verdictLines(verdicts, result.header.policies, width),
         ]
       : [];
   const footer = [
@@ -66,13 +66,13 @@ export function reportLines({
   ]);
 }
 
-function scopeText({ study }: CompactResult): string {
-  const { name, seed, policies, warmUpUs, horizonUs } = study;
+function scopeText({ header }: CompactResult): string {
+  const { name, seed, policies, warmUpUs, horizonUs } = header;
   const policyText = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
-  const version = study.kubernetesVersion === undefined ? "" : `, Kubernetes ${study.kubernetesVersion}`;
+  const version = header.kubernetesVersion === undefined ? "" : `, Kubernetes ${header.kubernetesVersion}`;
   const measured = durationText(horizonUs - warmUpUs);
   const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
-  return `${name}: ${policyText}, ${counted(study.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"${version}`;
+  return `${name}: ${policyText}, ${counted(header.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"${version}`;
 }
 
 /** Lists every objective for each subject and policy. Missed ones come first, because they need action. */

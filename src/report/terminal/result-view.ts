@@ -28,7 +28,7 @@ export class ResultView {
   }
 
   get policies(): readonly string[] {
-    return this.result.study.policies;
+    return this.result.header.policies;
   }
 
   row(policy: string, metric: MetricName, of: string): SummaryRow | undefined {

@@ -40,7 +40,7 @@ export function timelineLines(result: CompactResult, model: Model, width: number
   const columns = [...new Set(result.replications.flatMap(({ series }) => series.columns))];
   const charts = chartsOf(columns, result);
   if (charts.length === 0) return [];
-  const label = Math.max(...result.study.policies.map((policy) => policy.length)) + 4;
+  const label = Math.max(...result.header.policies.map((policy) => policy.length)) + 4;
   const bins = Math.max(20, Math.min(WIDTH_MAX, width - label));
   const lines = charts.flatMap((chart) => chartLines(chart, result, label, bins));
   return [...lines, ...axisLines(model, result.replications, label, bins)];
@@ -78,30 +78,30 @@ function chartsOf(columns: readonly string[], result: CompactResult): Chart[] {
 }
 
 function valuesOf(column: string, result: CompactResult): number[] {
-  return result.study.policies.flatMap((policy) => meanSeries(column, policy, result));
+  return result.header.policies.flatMap((policy) => meanSeries(column, policy, result));
 }
 
 function chartLines(chart: Chart, result: CompactResult, label: number, bins: number): string[] {
-  const binnedSeries = result.study.policies.map((policy) =>
+  const binnedSeries = result.header.policies.map((policy) =>
     binned(meanSeries(chart.column, policy, result), bins, chart.pick),
   );
   const [low, high] = chart.scale(binnedSeries.flat());
   const shown = (value: number): string => (chart.percent ? `${shortest(100 * value)} %` : shortest(value));
   return [
     `${chart.title} (▁ ${shown(low)} to █ ${shown(high)}; mean of the replications)`,
-    ...result.study.policies.map((policy, index) =>
+    ...result.header.policies.map((policy, index) =>
       `  ${policy.padEnd(label - 4)}  ${sparkline(binnedSeries[index] ?? [], low, high)}`.trimEnd(),
     ),
   ];
 }
 
 /** The mean of the column over the policy's replications, for each interval after the warm-up. */
-function meanSeries(column: string, policy: string, { replications, study }: CompactResult): number[] {
+function meanSeries(column: string, policy: string, { replications, header }: CompactResult): number[] {
   const runs = replications.filter((run) => run.policy === policy && run.series.columns.includes(column));
   const [first] = runs;
   if (first === undefined) return [];
   const { rows, intervalUs } = first.series;
-  const skipped = firstShown(study.warmUpUs, intervalUs);
+  const skipped = firstShown(header.warmUpUs, intervalUs);
   return rows.slice(skipped).map((_, index) => {
     let sum = 0;
     for (const { series } of runs) sum += series.rows[skipped + index]?.[series.columns.indexOf(column)] ?? 0;

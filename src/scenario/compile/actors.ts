@@ -45,8 +45,8 @@ export function compileActors(
       const compiled = stepOf(step, cluster, below, problems);
       if (
         compiled !== undefined &&
-        (("nodes" in compiled && compiled.nodes === "seen") ||
-          ("member" in compiled && compiled.member === "seen")) &&
+        (("nodes" in compiled && compiled.nodes === "observed") ||
+          ("member" in compiled && compiled.member === "observed")) &&
         actor.when === undefined
       ) {
         addProblem(
@@ -130,14 +130,14 @@ function stepOf(
       return found && { kind: "rolloutUndo", ...found };
     }
     case "upgrade": {
-      const { nodes = "seen", takes = "5m", atOnce = 1, maxSurge } = step.upgrade ?? {};
+      const { nodes = "observed", duration = "5m", concurrency = 1, maxSurge } = step.upgrade ?? {};
       const upgrade = {
         kind: key,
-        takesUs: variateUs(takes),
-        atOnce: maxSurge ?? atOnce,
+        durationUs: variateUs(duration),
+        concurrency: maxSurge ?? concurrency,
         ...(maxSurge === undefined ? {} : ({ surge: true } as const)),
       } as const;
-      if (nodes === "seen") return { ...upgrade, nodes };
+      if (nodes === "observed") return { ...upgrade, nodes };
       const groups = resolveScope(nodes, cluster, placeBelow(place, key, "nodes"), problems);
       return { ...upgrade, nodes: groups.flatMap(({ targets }) => targets) };
     }
@@ -147,7 +147,7 @@ function stepOf(
     case "backup":
     case "forceNewCluster": {
       const input = step[key] ?? "";
-      if (key === "removeMember" && input === "seen") return { kind: key, member: "seen" };
+      if (key === "removeMember" && input === "observed") return { kind: key, member: "observed" };
       const member = memberOf(input, cluster, place, [key], problems);
       return member === undefined ? undefined : { kind: key, member };
     }
@@ -159,7 +159,7 @@ function stepOf(
     }
     default: {
       const scope = step[key];
-      if (scope === "seen") return { kind: key, nodes: "seen" };
+      if (scope === "observed") return { kind: key, nodes: "observed" };
       const groups = resolveScope(scope ?? {}, cluster, placeBelow(place, key), problems);
       return { kind: key, nodes: groups.flatMap(({ targets }) => targets) };
     }

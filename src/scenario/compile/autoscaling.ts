@@ -75,7 +75,10 @@ function compileHorizontal(
     },
     syncPeriodUs: durationUs(flags.syncPeriod),
     metrics: new Map(
-      metrics.map(({ name, is, service }) => [name, { is, ...(service === undefined ? {} : { service }) }]),
+      metrics.map(({ name, type, service }) => [
+        name,
+        { type, ...(service === undefined ? {} : { service }) },
+      ]),
     ),
   };
 }

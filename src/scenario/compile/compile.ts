@@ -114,7 +114,7 @@ export interface PlanRange {
 
 export interface CompiledScenario {
   /** The compiled scenario, or undefined if there are errors. */
-  readonly study?: ScenarioModel;
+  readonly compiled?: ScenarioModel;
   readonly objectives: readonly Objective[];
   readonly plan?: PlanRange;
   readonly settingLines?: ObjectLines;
@@ -128,12 +128,12 @@ export function compile(
   from: FileSource,
   overrides: CompileOverrides = {},
 ): CompiledScenario {
-  const compiled = compileOnce(parsed, from, overrides);
-  const moved = compiled.problems.hasErrors ? releaseNamespaceWarning(compiled.problems) : undefined;
-  if (moved === undefined) return compiled;
+  const result = compileOnce(parsed, from, overrides);
+  const moved = result.problems.hasErrors ? releaseNamespaceWarning(result.problems) : undefined;
+  if (moved === undefined) return result;
   // Version 0.1.0 read these objects as being in `default`, and a scenario of that time names them so.
   const former = compileOnce(parsed, { ...from, keepsDefaultNamespace: true }, overrides);
-  if (former.problems.hasErrors) return compiled;
+  if (former.problems.hasErrors) return result;
   const message =
     "no namespace is set; using default, as the scenario does, although Helm would use that of the release";
   former.problems.add({ ...moved, message });
@@ -181,7 +181,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   const wanted = overrides.replications ?? spec.replications ?? SCENARIO_DEFAULTS.replications;
   const replications = replicationsFor(wanted, model.failures);
   const unmodelled = problems.unmodelled();
-  const study = {
+  const compiled = {
     model,
     policies: withTypicalPods(policies, model.arrivals),
     replications,
@@ -191,7 +191,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
     ...(unmodelled.length > 0 && { unmodelled }),
     declaredMetrics: declaredMetricsOf(spec).map(({ name }) => name),
   };
-  return { study, objectives, ...plan, settingLines, problems };
+  return { compiled, objectives, ...plan, settingLines, problems };
 }
 
 /**
@@ -210,9 +210,9 @@ export function loadScenario(
     for (const problem of manifestProblems(parsed.document, file, from)) problems.add(problem);
     return { objectives: [], problems };
   }
-  const compiled = compile(parsed.scenario, from, overrides);
-  for (const problem of compiled.problems.list()) problems.add(problem);
-  return { ...compiled, problems, scenario: parsed.scenario };
+  const result = compile(parsed.scenario, from, overrides);
+  for (const problem of result.problems.list()) problems.add(problem);
+  return { ...result, problems, scenario: parsed.scenario };
 }
 
 function manifestProblems(
@@ -326,7 +326,7 @@ function compileModel(
     topology,
     controlPlane,
     loaded,
-    entryPointHosts: hostsOf(network.doors),
+    entryPointHosts: hostsOf(network.entryPoints),
     policyOf: (name: string, at: Place) => {
       const policy = policyOf(name, at);
       return policy && withTypicalPods([policy], isolated.arrivals)[0];

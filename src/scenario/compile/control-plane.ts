@@ -139,7 +139,7 @@ function compileControllerManager(
     clientBurst: input.kubeAPIBurst ?? defaults.kubeAPIBurst,
     syncUs: variateUs(input.sync ?? defaults.sync),
     podGcPeriodUs: durationUs(input.podGcPeriod ?? defaults.podGcPeriod),
-    endpointRetryShare: fractionOf(input.endpointRetryShare ?? defaults.endpointRetryShare),
+    endpointRetryFraction: fractionOf(input.endpointRetryFraction ?? defaults.endpointRetryFraction),
     endpointRetryUs: durationUs(input.endpointRetry ?? defaults.endpointRetry),
     attachUs: variateUs(input.attach ?? defaults.attach),
     detachUs: variateUs(input.detach ?? defaults.detach),
@@ -246,7 +246,7 @@ export function compileMetrics(
   return {
     seriesIntervalUs:
       input.seriesInterval === undefined ? defaultIntervalUs : durationUs(input.seriesInterval),
-    recoveryShare: fractionOf(input.recoveryShare ?? METRICS_DEFAULTS.recoveryShare),
+    recoveryThreshold: fractionOf(input.recoveryThreshold ?? METRICS_DEFAULTS.recoveryThreshold),
     recoveryHoldUs: durationUs(input.recoveryHold ?? METRICS_DEFAULTS.recoveryHold),
   };
 }

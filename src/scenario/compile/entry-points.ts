@@ -15,7 +15,6 @@ import { keysGiven } from "../fields.js";
 import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
 import type { check, EntryPointInput, ejection } from "../schema/entry-points.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
-import { documentedValue } from "../spellings.js";
 import { annotatedRetries, ingressRetries } from "./ingress-annotations.js";
 import type { ScenarioObjects } from "./objects.js";
 
@@ -26,7 +25,7 @@ const FIELDS: Readonly<Record<Kind, readonly (keyof EntryPointInput)[]>> = {
   dns: ["in", "check", "ttl"],
   vrrp: ["in", "nodes", "check", "advert", "preempt", "hostCapacity"],
   bgp: ["in", "nodes", "check", "hold", "bfd", "paths", "hostCapacity"],
-  balancer: ["in", "nodes", "check", "to", "redispatch", "connectTimeout", "hostCapacity"],
+  loadBalancer: ["in", "nodes", "check", "to", "redispatch", "connectTimeout", "hostCapacity"],
   cloudLoadBalancer: [
     "in",
     "provider",
@@ -65,15 +64,12 @@ export function compileEntryPoints(
     for (const key of keysGiven(one) as (keyof EntryPointInput)[]) {
       if (key === "name" || key === "kind" || FIELDS[one.kind].includes(key)) continue;
       const kinds = Object.entries(FIELDS).filter(([, keys]) => keys.includes(key));
-      const owners = kinds.map(([kind]) => documentedValue(kind)).join(", ");
-      report(
-        [key],
-        `an entry point of kind ${documentedValue(one.kind)} has no ${key}; it applies only to ${owners}`,
-      );
+      const owners = kinds.map(([kind]) => kind).join(", ");
+      report([key], `an entry point of kind ${one.kind} has no ${key}; it applies only to ${owners}`);
     }
     if (one.in !== undefined && one.nodes !== undefined)
       report(["nodes"], "expected at most one of in and nodes");
-    if (one.kind === "balancer" && one.connectTimeout !== undefined && one.redispatch !== true)
+    if (one.kind === "loadBalancer" && one.connectTimeout !== undefined && one.redispatch !== true)
       report(["connectTimeout"], "expected redispatch: true, because no other node is tried without it");
     return compileEntryPoint(one, new Set(input.map(({ kind }) => kind)), topology, objects, at, problems);
   });
@@ -118,7 +114,7 @@ function compileEntryPoint(
       ];
     case "vrrp":
     case "bgp":
-    case "balancer": {
+    case "loadBalancer": {
       const hosts = entryPointHosts(one, centres("in"), topology, at, problems);
       const check =
         one.check === undefined ? {} : { check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.check) };
@@ -177,9 +173,9 @@ function compileEntryPoint(
 function passiveHealthOf({
   failures = ENTRY_POINT_DEFAULTS.failures,
   for: ejectionTime = ENTRY_POINT_DEFAULTS.failTimeout,
-  most = 1,
+  maxFraction = 1,
 }: z.infer<typeof ejection>): PassiveHealth {
-  return { failures, forMs: durationUs(ejectionTime) / MILLISECOND, most: fractionOf(most) };
+  return { failures, forMs: durationUs(ejectionTime) / MILLISECOND, maxFraction: fractionOf(maxFraction) };
 }
 
 function healthCheckOf(

@@ -3,7 +3,7 @@
  * into one failure per target.
  */
 
-import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
+import { FAILURE_KINDS, hasTrait, recordedKind } from "../../base/failures/failure-kinds.js";
 import { type FailureTarget, isMachine } from "../../base/failures/targets.js";
 import type { EntryPointHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
@@ -49,7 +49,7 @@ export function compileFailures(
     const at = placeBelow(place, "failures", index, "scope");
     const each = keysGiven(failure.scope).some((key) => key.startsWith("each"));
     return resolveScope(failure.scope, cluster, at, problems).map((group) => {
-      const base = failure.name ?? `${failure.kind}-${group.name}`;
+      const base = failure.name ?? `${recordedKind(failure.kind)}-${group.name}`;
       const targetName =
         failure.separateRuns === true ? group.name.replace(/^(?:centre|node|rack)-/, "") : group.name;
       const fullName = each && failure.name !== undefined ? `${base}/${targetName}` : base;
@@ -108,7 +108,7 @@ function occurrenceOf(
   const { at, every, count = 1, start, timeToFailure, notBefore } = failure;
   if (timeToFailure !== undefined) {
     return {
-      kind: "drawn",
+      kind: "random",
       timeToFailureUs: variateUs(timeToFailure === "published" ? (published ?? "0s") : timeToFailure),
       notBeforeUs: durationUs(notBefore ?? "0"),
     };
@@ -195,10 +195,10 @@ function candidatesOf(
 }
 
 const ENTRY_POINT_HOSTS: TargetKind = {
-  what: "host of a front door",
+  what: "host of an entry point",
   label: "entry point host",
   targetsOf: (_, __, entryPointHosts) =>
-    entryPointHosts.map(({ name }, host) => ({ name, target: { kind: "door", host } })),
+    entryPointHosts.map(({ name }, host) => ({ name, target: { kind: "entryPoint", host } })),
 };
 
 type LinkScope = "link" | "between" | "eachLink";
@@ -216,7 +216,7 @@ const SINGLE_SCOPES: Readonly<
   apiServer: API_SERVERS,
   controllerManager: CONTROLLER_MANAGERS,
   scheduler: SCHEDULERS,
-  door: ENTRY_POINT_HOSTS,
+  entryPoint: ENTRY_POINT_HOSTS,
 };
 
 const EACH_SCOPES: Readonly<Record<EachScope, TargetKind>> = {

@@ -66,7 +66,7 @@ function noteServicesWithoutPods({ spec, users, services, warn, assume }: Contex
 }
 
 function noteSessionAffinity({ spec, users, services, warn }: Context): void {
-  const hasIngress = spec.network?.doors?.some(({ kind }) => kind === "ingress") === true;
+  const hasIngress = spec.network?.entryPoints?.some(({ kind }) => kind === "ingress") === true;
   for (const { service, input, index, isDirect } of users) {
     const passesKubeProxy = !hasIngress || isDirect || input.inCluster;
     if ((input.retries ?? 0) > 0 && passesKubeProxy && services.get(service)?.routing?.sticky)
@@ -85,10 +85,12 @@ function noteEntryPoints({ spec, users, services, warn, assume }: Context): void
   });
   const keepsConnections = external.some(
     ({ service, input, ports }) =>
-      input.kept !== undefined && ports === undefined && services.get(service)?.type === "LoadBalancer",
+      input.keepAliveFraction !== undefined &&
+      ports === undefined &&
+      services.get(service)?.type === "LoadBalancer",
   );
-  for (const [index, one] of (spec.network?.doors ?? []).entries()) {
-    const at = (field: string): Path => ["network", "doors", index, field];
+  for (const [index, one] of (spec.network?.entryPoints ?? []).entries()) {
+    const at = (field: string): Path => ["network", "entryPoints", index, field];
     if (one.hostCapacity !== undefined && external.some(({ input }) => input.shape !== undefined))
       warn(at("hostCapacity"), "this limit is compared with the rates in `from`, without their `shape`");
     if (one.redispatch && one.connectTimeout === undefined && external.some(({ input }) => input.timeout))

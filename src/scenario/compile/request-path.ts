@@ -25,7 +25,7 @@ export function compileRequestPath(
   topology: Topology,
   loaded: ScenarioObjects,
   context: ObjectContext,
-): Pick<NetworkModel, "doors" | "container" | "podAddresses" | "standby"> {
+): Pick<NetworkModel, "entryPoints" | "container" | "podAddresses" | "standby"> {
   const { place, problems } = context;
   const { network = {} } = spec;
   const at = placeBelow(place, "network");
@@ -34,7 +34,8 @@ export function compileRequestPath(
   const container =
     network.container && compileContainer(network.container, topology, placeBelow(at, "container"), context);
   const entryPoints =
-    network.doors && compileEntryPoints(network.doors, topology, loaded, placeBelow(at, "doors"), problems);
+    network.entryPoints &&
+    compileEntryPoints(network.entryPoints, topology, loaded, placeBelow(at, "entryPoints"), problems);
   if (entryPoints !== undefined && network.entryFailover !== undefined) {
     const message = "this has no effect, because network.entryPoints is set";
     const warning = { message, value: network.entryFailover, severity: "warning" } as const;
@@ -51,7 +52,7 @@ export function compileRequestPath(
   return {
     ...(standby === undefined ? {} : { standby }),
     ...(container === undefined ? {} : { container }),
-    ...(entryPoints === undefined ? {} : { doors: entryPoints }),
+    ...(entryPoints === undefined ? {} : { entryPoints }),
     ...(subnets === undefined ? {} : { podAddresses: subnets }),
     ...(plan === undefined || !hasPods
       ? {}

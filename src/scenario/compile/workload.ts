@@ -222,7 +222,7 @@ export function compileTraffic(
   const compiled = new Map<string, TrafficModel>();
   for (const one of users) {
     const { input, index, service } = one;
-    const { from, kept, host } = input;
+    const { from, keepAliveFraction, host } = input;
     const at = placeBelow(place, "workload", "traffic", index);
     const rates = ratesByCentre(from, topology, placeBelow(at, "from"), problems).map(
       (rate) => rate * one.fraction,
@@ -259,10 +259,10 @@ export function compileTraffic(
       namespace,
       service: name,
       ratePerSecond: rates,
-      ...(kept === undefined
+      ...(keepAliveFraction === undefined
         ? {}
         : {
-            kept: fractionOf(kept),
+            keepAliveFraction: fractionOf(keepAliveFraction),
             deadConnectionUs: durationUs(input.deadConnectionTimeout ?? DEAD_CONNECTION_TIMEOUT),
           }),
       ...(input.inCluster === true && { inCluster: true }),
@@ -278,7 +278,13 @@ export function compileTraffic(
  */
 function canMerge(one: ServiceUsers, other: ServiceUsers): boolean {
   const behaviourOf = ({ input }: ServiceUsers): string =>
-    JSON.stringify([input.kept, input.deadConnectionTimeout, input.timeout, input.retries, input.shape]);
+    JSON.stringify([
+      input.keepAliveFraction,
+      input.deadConnectionTimeout,
+      input.timeout,
+      input.retries,
+      input.shape,
+    ]);
   return (
     one.input.host !== undefined &&
     other.input.host !== undefined &&

@@ -1,13 +1,14 @@
 /** Validates the times, timers, clients and events of one variant of an EtcdStudy. */
 import { SECOND } from "../../base/units/time.js";
+import type { StudyAction } from "../../etcd/standalone/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { keysGiven } from "../fields.js";
 import { durationUs } from "../scalars.js";
 import { addProblem, type Place } from "../shape.js";
-import { documentedValue } from "../spellings.js";
 import { ETCD_CLIENT_DEFAULTS, ETCD_FLAG_DEFAULTS, ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import type { EtcdEventInput, EtcdVariantInput } from "./schema.js";
+import { actionKind } from "./schema.js";
 
 type Report = (path: YamlPath, message: string, details?: { value?: unknown; severity?: "warning" }) => void;
 
@@ -86,14 +87,14 @@ const MEMBER_SCOPES = ["member", "members", "centre", "leader", "leaderCentre", 
 const LINK_SCOPES = ["between", "link"];
 
 /** The valid scopes of each kind of event. */
-const SCOPES: Readonly<Record<EtcdEventInput["kind"], readonly string[]>> = {
-  kill: MEMBER_SCOPES,
-  powerOff: MEMBER_SCOPES,
+const SCOPES: Readonly<Record<StudyAction["kind"], readonly string[]>> = {
+  crash: MEMBER_SCOPES,
+  power: MEMBER_SCOPES,
   isolate: MEMBER_SCOPES,
   slowDisk: MEMBER_SCOPES,
   start: ["member", "members", "centre", "eachMember"],
-  cut: LINK_SCOPES,
-  degrade: LINK_SCOPES,
+  linkDown: LINK_SCOPES,
+  slowLink: LINK_SCOPES,
   moveLeader: ["member"],
   addMember: ["member"],
   promote: ["member"],
@@ -103,50 +104,44 @@ const SCOPES: Readonly<Record<EtcdEventInput["kind"], readonly string[]>> = {
   restore: ["member", "members"],
 };
 
-function checkScope({ kind, scope }: EtcdEventInput, path: YamlPath, report: Report): void {
-  const [given] = keysGiven(scope);
-  if (given === undefined || SCOPES[kind].includes(given)) return;
-  const message = `expected a scope that ${documentedValue(kind)} can have: one of ${SCOPES[kind].join(", ")}`;
+function checkScope(event: EtcdEventInput, path: YamlPath, report: Report): void {
+  const [given] = keysGiven(event.scope);
+  const scopes = SCOPES[actionKind(event)];
+  if (given === undefined || scopes.includes(given)) return;
+  const message = `expected a scope that ${event.kind} can have: one of ${scopes.join(", ")}`;
   report([...path, "scope"], message, { value: given });
 }
 
 /** The event kinds that accept a duration (`for`), after which the event is undone. */
-const REVERSIBLE_KINDS: readonly EtcdEventInput["kind"][] = [
-  "kill",
-  "powerOff",
-  "isolate",
-  "cut",
-  "degrade",
-  "slowDisk",
-];
+const REVERSIBLE_KINDS: readonly EtcdEventInput["kind"][] = ["crash", "power", "isolate", "linkDown", "slow"];
 
 /**
  * The fields that only some kinds of event accept. Each entry holds the field, those kinds, and the text that
  * names the kinds in an error message.
  */
-const KIND_FIELDS: readonly (readonly [keyof EtcdEventInput, readonly EtcdEventInput["kind"][], string])[] = [
+const KIND_FIELDS: readonly (readonly [keyof EtcdEventInput, readonly StudyAction["kind"][], string])[] = [
   ["direction", ["isolate"], "isolate"],
-  ["latency", ["degrade", "slowDisk"], "slow"],
-  ["oneWay", ["degrade"], "slow on a link"],
-  ["loss", ["degrade"], "slow on a link"],
+  ["latency", ["slowLink", "slowDisk"], "slow"],
+  ["oneWay", ["slowLink"], "slow on a link"],
+  ["loss", ["slowLink"], "slow on a link"],
   ["fsync", ["slowDisk"], "slow on members"],
   ["from", ["restore"], "restore"],
 ];
 
 function checkFields(event: EtcdEventInput, path: YamlPath, report: Report): void {
-  const { kind, latency, oneWay, loss, fsync } = event;
+  const { latency, oneWay, loss, fsync } = event;
+  const kind = actionKind(event);
   for (const [field, kinds, described] of KIND_FIELDS) {
     if (event[field] === undefined || kinds.includes(kind)) continue;
     report([...path, field], `expected ${field} only with kind: ${described}`);
   }
-  if (event.for !== undefined && !REVERSIBLE_KINDS.includes(kind)) {
-    const kinds = [...new Set(REVERSIBLE_KINDS.map(documentedValue))];
+  if (event.for !== undefined && !REVERSIBLE_KINDS.includes(event.kind)) {
     report(
       [...path, "for"],
-      `expected \`for\` only with a kind that can be undone: one of ${kinds.join(", ")}`,
+      `expected \`for\` only with a kind that can be undone: one of ${REVERSIBLE_KINDS.join(", ")}`,
     );
   }
-  if (kind === "degrade" && (latency ?? oneWay ?? loss) === undefined) {
+  if (kind === "slowLink" && (latency ?? oneWay ?? loss) === undefined) {
     report(path, "expected latency, oneWay or loss with kind: slow on a link");
   }
   if (kind === "slowDisk" && (latency ?? fsync) === undefined) {

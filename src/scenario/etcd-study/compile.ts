@@ -131,13 +131,13 @@ function clientsOf(input: EtcdVariantInput, place: Place, problems: Problems): P
   const { centres } = network;
   const members = namesOf(input);
   const list = clients.flatMap((client, index): PlacedClient[] => {
-    const { centre, asks, name } = client;
-    if (asks !== undefined && asks !== ETCD_CLIENT_DEFAULTS.asks && !members.includes(asks)) {
-      const known = [ETCD_CLIENT_DEFAULTS.asks, ...members];
+    const { centre, endpoint, name } = client;
+    if (endpoint !== undefined && endpoint !== ETCD_CLIENT_DEFAULTS.endpoint && !members.includes(endpoint)) {
+      const known = [ETCD_CLIENT_DEFAULTS.endpoint, ...members];
       addUnknown(
         place,
-        ["clients", index, "asks"],
-        { what: "a member or nearest", value: asks, known },
+        ["clients", index, "endpoint"],
+        { what: "a member or nearest", value: endpoint, known },
         problems,
       );
     }
@@ -208,7 +208,7 @@ function clientPlan(
   const { name, op = ETCD_CLIENT_DEFAULTS.op, timeout, every, pause, retryPause, valueSize } = client;
   const key = isWriter(client) ? name : (client.reads ?? clients.find(isWriter)?.name ?? name);
   const nearest = nearestFirst(host, etcd);
-  const first = etcd.members.findIndex((member) => member.name === client.asks);
+  const first = etcd.members.findIndex((member) => member.name === client.endpoint);
   const ordered = first < 0 ? nearest : [first, ...nearest.filter((member) => member !== first)];
   const failover = client.failover ?? ETCD_CLIENT_DEFAULTS.failover;
   return {

@@ -54,7 +54,7 @@ export const ETCD_COST_DEFAULTS = {
 
 export const ETCD_CLIENT_DEFAULTS = {
   op: "put",
-  asks: "nearest",
+  endpoint: "nearest",
   failover: true,
   /** In the measurements of real etcd, the clients waited 10 ms after a response and 5 ms after a failure. */
   pause: "10ms",

@@ -27,13 +27,7 @@ import { type Axis, childOf, readAxes, type Variant, type VariedDocument, varian
 import { checkEtcdVariant } from "./checks.js";
 import { compileEtcdVariant } from "./compile.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
-import {
-  type EtcdStudyInput,
-  etcdStudySchema,
-  etcdSweepSchema,
-  etcdVariantSchema,
-  withStoredKinds,
-} from "./schema.js";
+import { type EtcdStudyInput, etcdStudySchema, etcdSweepSchema, etcdVariantSchema } from "./schema.js";
 import { translateSweep } from "./sweep.js";
 
 /** Values that replace those of the file. */
@@ -174,9 +168,8 @@ function readVariant(
     const message = "expected a path that exists in the file";
     addProblem({ document, at: [] }, setting.writtenAt, { message }, problems);
   });
-  const shaped = checkShape(etcdVariantSchema, spec, place, problems);
-  if (shaped === undefined || problems.hasErrors) return undefined;
-  const input = withStoredKinds(shaped);
+  const input = checkShape(etcdVariantSchema, spec, place, problems);
+  if (input === undefined || problems.hasErrors) return undefined;
   checkEtcdVariant(input, place, problems);
   const identity = { name: variant.name, labels: variant.texts };
   const compiled = compileEtcdVariant(identity, input, overrides.horizonUs, place, problems);

@@ -14,13 +14,14 @@ import type {
   StudyOccurrence,
   StudyScope,
 } from "../../etcd/standalone/model.js";
+import { recordedAction } from "../../etcd/standalone/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, fractionOf, variateUs } from "../scalars.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import { hostsNamed } from "./hosts.js";
-import type { EtcdEventInput, EtcdScopeInput, EtcdVariantInput } from "./schema.js";
+import { actionKind, type EtcdEventInput, type EtcdScopeInput, type EtcdVariantInput } from "./schema.js";
 
 interface Context {
   readonly spec: EtcdVariantInput;
@@ -57,7 +58,7 @@ export function compileEtcdEvents(
     const occurrence = occurrenceOf(event, plans, at, context);
     const targets = targetsOf(event, placeBelow(at, "scope"), context);
     for (const { name: target, action } of actionsOf(event, targets, plans, at, context)) {
-      const baseName = event.name ?? `${event.kind}-${target}`;
+      const baseName = event.name ?? `${recordedAction(action.kind)}-${target}`;
       const wanted = each && event.name !== undefined ? `${event.name}/${target}` : baseName;
       if (plans.some(({ name }) => name === wanted) && event.name !== undefined) {
         const message = "expected each event to have a unique name";
@@ -107,7 +108,7 @@ function expectedOccurrences(
       const { startUs, everyUs, count = Number.POSITIVE_INFINITY } = occurrence;
       return Math.min(count, Math.ceil(Math.max(0, horizonUs - startUs) / everyUs));
     }
-    case "drawn": {
+    case "random": {
       const cycleUs = mean(occurrence.timeToFailureUs) + (endAfterUs === undefined ? 0 : mean(endAfterUs));
       return occurrence.notBeforeUs < horizonUs ? (horizonUs - occurrence.notBeforeUs) / cycleUs : 0;
     }
@@ -145,7 +146,7 @@ function occurrenceOf(
   }
   if (timeToFailure !== undefined) {
     const notBeforeUs = start === undefined ? warmUpUs : durationUs(start);
-    return { kind: "drawn", timeToFailureUs: variateUs(timeToFailure), notBeforeUs };
+    return { kind: "random", timeToFailureUs: variateUs(timeToFailure), notBeforeUs };
   }
   const name = after?.event ?? "";
   const index = plans.findIndex((plan) => plan.name === name);
@@ -223,20 +224,20 @@ function actionsOf(
   place: Place,
   context: Context,
 ): NamedAction[] {
-  const { kind } = event;
+  const kind = actionKind(event);
   switch (kind) {
-    case "cut":
-    case "degrade": {
+    case "linkDown":
+    case "slowLink": {
       const { name, links } = linksOf(event.scope, placeBelow(place, "scope"), context);
       const oneWayUs: Variate | undefined = event.oneWay === undefined ? undefined : variateUs(event.oneWay);
       const loss = event.loss === undefined ? undefined : fractionOf(event.loss);
       const factor = event.latency === undefined ? {} : { latencyFactor: event.latency };
       return [
-        { name, action: kind === "cut" ? { kind, links } : { kind, links, oneWayUs, loss, ...factor } },
+        { name, action: kind === "linkDown" ? { kind, links } : { kind, links, oneWayUs, loss, ...factor } },
       ];
     }
-    case "kill":
-    case "powerOff":
+    case "crash":
+    case "power":
     case "start":
       return targets.map(({ name, scope }) => ({ name, action: { kind, scope } }));
     case "isolate": {

@@ -3,6 +3,7 @@
  * checks.ts and compile.ts. The descriptions and defaults appear in the JSON Schema and in the manual.
  */
 import { z } from "zod";
+import type { StudyAction } from "../../etcd/standalone/model.js";
 import { declaredMetricFields } from "../declared-metrics.js";
 import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
 import {
@@ -120,7 +121,7 @@ const etcd = z.strictObject({
     FLAG.checkQuorum,
   ),
   tickPhase: optional(
-    oneOf(["together", "drawn"]),
+    oneOf(["synchronized", "random"]),
     "The timing of the members' Raft ticks. `synchronized`: all members tick together, as if they had started at the same time. `random`: each member ticks at a random offset.",
     FLAG.tickPhase,
   ),
@@ -176,10 +177,10 @@ const client = z
       "The operation that the client sends.",
       CLIENT.op,
     ),
-    asks: optional(
+    endpoint: optional(
       name,
       "The member that the client connects to, or `nearest` for the one with the lowest delay. Ties go to the member that is listed first.",
-      CLIENT.asks,
+      CLIENT.endpoint,
     ),
     failover: optional(
       flag,
@@ -232,17 +233,12 @@ const scope = exactlyOne({
   link: ends.link.optional(),
 });
 
-/**
- * The internal names of the event kinds, which also appear in results. Study files use other names for some
- * of them, such as `crash` for `kill` (see spellings.ts).
- */
 export const EVENT_KINDS = [
-  "kill",
-  "powerOff",
+  "crash",
+  "power",
   "isolate",
-  "cut",
-  "degrade",
-  "slowDisk",
+  "linkDown",
+  "slow",
   "start",
   "moveLeader",
   "addMember",
@@ -449,17 +445,10 @@ export const etcdStudySchema = z
   })
   .describe("A study of an etcd cluster without Kubernetes.");
 
-/**
- * Resolves the event kind that files call `slow` to one of its two internal names. It becomes `degrade` if
- * the scope is a link, and `slowDisk` if the scope selects members.
- */
-export function withStoredKinds(variant: EtcdVariantInput): EtcdVariantInput {
-  const events = variant.events?.map((input): EtcdEventInput => {
-    if (input.kind !== "degrade" && input.kind !== "slowDisk") return input;
-    const isLink = input.scope.between !== undefined || input.scope.link !== undefined;
-    return { ...input, kind: isLink ? "degrade" : "slowDisk" };
-  });
-  return events === undefined ? variant : { ...variant, events };
+/** The kind of action of an event. `slow` has two, depending on whether its scope is a link or members. */
+export function actionKind({ kind, scope }: EtcdEventInput): StudyAction["kind"] {
+  if (kind !== "slow") return kind;
+  return scope.between !== undefined || scope.link !== undefined ? "slowLink" : "slowDisk";
 }
 
 export type EtcdStudyInput = z.infer<typeof etcdStudySchema>;

@@ -34,7 +34,7 @@ export function generateScenario(
   if ("errors" in source) return source;
   onSource(source);
   const starter = starterScenario(source.objects, source);
-  const { study: compiled, problems } = compileStarter(starter, {}, join(request.out, SCENARIO_FILE));
+  const { compiled, problems } = compileStarter(starter, {}, join(request.out, SCENARIO_FILE));
   // The scenario's file does not exist yet, so a message cannot point into it.
   const input = request.paths.join(" ") || ".";
   const lines = problems

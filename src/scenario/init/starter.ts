@@ -105,7 +105,7 @@ export function starterScenario(
   for (let attempt = 1, scale = 1; ; attempt++, scale *= GROWTH) {
     const facts = factsAt(scale, WARM_UP_MIN_US);
     const draft = assemble(facts, [...CLUSTER_PARTS, () => ({ spec: { horizon: "1h" } })]);
-    const trial = runTrial(compileStarter(draft, { horizonUs: TRIAL_US, warmUpUs: 0 }).study);
+    const trial = runTrial(compileStarter(draft, { horizonUs: TRIAL_US, warmUpUs: 0 }).compiled);
     if (trial.lacksCapacity && facts.layout !== undefined && attempt < ATTEMPTS_MAX) continue;
     const warmUpUs = Math.max(WARM_UP_MIN_US, Math.ceil(trial.readyUs / MINUTE) * MINUTE);
     return assemble({ ...facts, warmUpUs }, parts, trial.warnings);

@@ -14,7 +14,7 @@ import {
 
 const nodeTarget = z.union(
   [
-    z.literal("seen"),
+    z.literal("observed"),
     exactlyOne({
       node: name.describe("One node, by name.").optional(),
       rack: locationName.describe("All nodes in a rack.").optional(),
@@ -87,7 +87,7 @@ const step = exactlyOne({
     )
     .optional(),
   removeMember: z
-    .union([z.literal("seen"), name], { error: 'expected the name of an etcd member, or "observed"' })
+    .union([z.literal("observed"), name], { error: 'expected the name of an etcd member, or "observed"' })
     .describe("Removes an etcd member (etcdctl member remove). `observed` removes the members that are down.")
     .optional(),
   addMember: name
@@ -111,19 +111,19 @@ const step = exactlyOne({
   upgrade: z
     .strictObject({
       nodes: nodeTarget.describe("The nodes to upgrade."),
-      takes: optional(
+      duration: optional(
         distribution,
         "How long each node stays powered off. With `maxSurge`: the time to provision each new node.",
         "5m",
       ),
-      atOnce: optional(wholeNumber(1), "The number of nodes that are upgraded at the same time.", 1),
+      concurrency: optional(wholeNumber(1), "The number of nodes that are upgraded at the same time.", 1),
       maxSurge: optional(
         wholeNumber(1),
         "Replaces the nodes instead, this many at a time. A new node named `<node>-new` joins, and the old one is drained and deleted once the new one is Ready. Control plane nodes are still upgraded in place.",
       ),
     })
-    .refine(({ atOnce, maxSurge }) => atOnce === undefined || maxSurge === undefined, {
-      error: "expected either atOnce or maxSurge",
+    .refine(({ concurrency, maxSurge }) => concurrency === undefined || maxSurge === undefined, {
+      error: "expected either concurrency or maxSurge",
     })
     .describe(
       "Performs a rolling upgrade. Each node is drained, shut down and powered on again, and is uncordoned once it has booted and is Ready. Then the next node follows.",

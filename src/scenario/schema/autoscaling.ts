@@ -185,7 +185,7 @@ const nodes = z.strictObject({
 
 const metric = z.strictObject({
   name: z.string().min(1).describe("The name of the metric in the HorizontalPodAutoscaler."),
-  is: oneOf(["requests", "waiting"]).describe(
+  type: oneOf(["requests", "waiting"]).describe(
     "What the metric measures. `requests`: the requests served per second. `waiting`: the unfinished requests, both queued and in progress.",
   ),
   service: optional(namespacedName, "For an External metric: the Service whose requests it measures."),

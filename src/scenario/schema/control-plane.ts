@@ -58,7 +58,7 @@ const etcd = z.strictObject({
   ),
   fsync: optional(distribution, "The duration of one fsync of the write-ahead log.", ETCD_DEFAULTS.fsync),
   tickPhase: optional(
-    oneOf(["together", "drawn"]),
+    oneOf(["synchronized", "random"]),
     "The timing of the members' Raft ticks. `synchronized`: all members tick together, as if they had started at the same time. `random`: each member ticks at a random offset.",
     ETCD_DEFAULTS.tickPhase,
   ),
@@ -220,10 +220,10 @@ const controllerManager = z.strictObject({
     "How often the pod garbage collector runs.",
     CONTROLLER_MANAGER_DEFAULTS.podGcPeriod,
   ),
-  endpointRetryShare: optional(
+  endpointRetryFraction: optional(
     fraction,
     "The fraction of EndpointSlice syncs that find a stale informer cache and must be retried.",
-    CONTROLLER_MANAGER_DEFAULTS.endpointRetryShare,
+    CONTROLLER_MANAGER_DEFAULTS.endpointRetryFraction,
   ),
   endpointRetry: optional(
     duration,

@@ -46,7 +46,7 @@ export const ejection = z.strictObject({
     "How long a backend stays ejected before a request tries it again (nginx `fail_timeout`).",
     ENTRY_POINT_DEFAULTS.failTimeout,
   ),
-  most: optional(
+  maxFraction: optional(
     fraction,
     "The largest fraction of the backends that may be ejected at once (Envoy `max_ejection_percent`, which defaults to 10%). With a value below 1, requests go to all backends when no healthy backend is left.",
     1,
@@ -59,7 +59,7 @@ export const entryPoint = z.strictObject({
     "dns",
     "vrrp",
     "bgp",
-    "balancer",
+    "loadBalancer",
     "cloudLoadBalancer",
     "nginx",
     "nodePort",

@@ -56,7 +56,7 @@ const singleScopes = {
       "The sandboxes of all pods of a workload (`kind/namespace/name`), or of one pod (`pod/namespace/name`). Each pod restarts with a new IP address.",
     )
     .optional(),
-  door: locationName
+  entryPoint: locationName
     .describe(
       "A host of an entry point, named `<entry point>-<centre>-<ordinal from 0>` or `<entry point>-<node>`. For the kind `dns`, give the name of the entry point.",
     )

@@ -109,7 +109,7 @@ export const isolationRule = withExactlyOneOf(
       "Limits the total requests of a namespace, by resource (ResourceQuota). Each limit is a quantity or a percentage of the nodes' total. The resource `pods` limits the number of pods.",
     ),
     preempts: optional(
-      z.literal("nobody", { error: "expected never" }),
+      z.literal("never", { error: "expected never" }),
       "Prevents the workload's pods from preempting other pods (`preemptionPolicy: Never`).",
     ),
     compute: optional(

@@ -39,7 +39,7 @@ export const network = z.strictObject({
     "If `true`, traffic over a repaired link resumes only at the next TCP retransmission, whose interval doubles during the outage. If `false`, it resumes immediately.",
     NETWORK_DEFAULTS.healRetransmission,
   ),
-  doors: optional(
+  entryPoints: optional(
     z.array(entryPoint).min(1),
     "The DNS names, load balancers and proxies through which clients reach the cluster, outermost first. They replace `entryFailover`.",
   ),

@@ -132,10 +132,10 @@ const metrics = z.strictObject({
     "The interval between the rows of `timeseries.csv`.",
     METRICS_DEFAULTS.seriesInterval,
   ),
-  recoveryShare: optional(
+  recoveryThreshold: optional(
     fraction,
     "The request success rate at which a workload counts as recovered, as a fraction of the rate before the failure. The rate must stay this high for `recoveryHold`.",
-    METRICS_DEFAULTS.recoveryShare,
+    METRICS_DEFAULTS.recoveryThreshold,
   ),
   recoveryHold: optional(
     duration,
@@ -198,7 +198,7 @@ const plan = z
       "The failures that the planned cluster must survive with all pods running: the loss of any one node, rack, centre or site.",
       [],
     ),
-    mayWait: optional(
+    allowPending: optional(
       z.array(z.string().min(1)),
       "The pods that may stay Pending, as `namespace/name`, where `*` matches any characters. Pods of Jobs that have a duration may always stay Pending.",
       [],

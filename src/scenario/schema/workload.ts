@@ -202,7 +202,7 @@ const trafficFields = z.strictObject({
     "Whether the clients are pods of the cluster. Their requests pass no entry point and no NetworkPolicy is applied to them. The clients in a centre without power send nothing.",
     false,
   ),
-  kept: optional(
+  keepAliveFraction: optional(
     fraction,
     "The fraction of requests that use keep-alive connections. Such a connection stays with its pod. It is replaced at once if the pod exits, but hangs if the pod's node vanishes.",
     0,

@@ -82,7 +82,7 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: PlanCase): P
   for (const _ of prices)
     all = all.flatMap((counts) => Array.from({ length: NODES_MAX + 1 }, (_, count) => [...counts, count]));
   all.sort((a, b) => costOf(a) - costOf(b));
-  const base = compiled(parsed).study;
+  const base = compiledOf(parsed).compiled;
   const profiles = base.policies[0]?.profiles ?? [];
   const planCluster = new PlanCluster(base.model, { profiles, survive });
   for (const counts of all) {
@@ -101,23 +101,23 @@ async function survivesAll(
 ): Promise<boolean> {
   for (const loss of losses) {
     const scenario = withLoss(parsed.scenario, loss, model);
-    const { study, objectives } = compiled({ ...parsed, scenario });
-    const { replications, summary } = await runExperiment(study, { workers: 0 });
+    const { compiled, objectives } = compiledOf({ ...parsed, scenario });
+    const { replications, summary } = await runExperiment(compiled, { workers: 0 });
     const isSound = replications.every(
       (run) =>
         strandedPods(run).size === 0 &&
         !run.conditions?.some(({ condition, untilUs }) => condition === "noLeader" && untilUs === null),
     );
-    const verdicts = evaluateObjectives(objectives, [study.policies[0]?.name ?? ""], summary);
+    const verdicts = evaluateObjectives(objectives, [compiled.policies[0]?.name ?? ""], summary);
     if (!isSound || verdicts.some(({ met }) => !met)) return false;
   }
   return true;
 }
 
-function compiled(parsed: ScenarioFile) {
-  const { study, objectives } = compile(parsed, fileSource());
-  if (study === undefined) throw new Error("the case compiles");
-  return { study, objectives };
+function compiledOf(parsed: ScenarioFile) {
+  const { compiled, objectives } = compile(parsed, fileSource());
+  if (compiled === undefined) throw new Error("the case compiles");
+  return { compiled, objectives };
 }
 
 interface Printed {

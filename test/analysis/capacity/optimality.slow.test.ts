@@ -66,9 +66,9 @@ it("finds the cost that brute force finds, and proves it", { timeout: 600_000 },
   let solved = 0;
   for (let seed = 0; seed < CASES; seed++) {
     const { text, pools, max, survive } = randomCase(seed);
-    const { study, problems } = loadScenario("s.yaml", memory({ "s.yaml": text }));
-    if (study === undefined) throw new Error(JSON.stringify(problems.list()));
-    const cluster = new PlanCluster(study.model, { profiles: [defaultProfile()], survive });
+    const { compiled, problems } = loadScenario("s.yaml", memory({ "s.yaml": text }));
+    if (compiled === undefined) throw new Error(JSON.stringify(problems.list()));
+    const cluster = new PlanCluster(compiled.model, { profiles: [defaultProfile()], survive });
     const counts = Array.from({ length: max + 1 }, (_, count) => count);
     const cheapest = pools
       .reduce<number[][]>(

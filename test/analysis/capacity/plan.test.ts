@@ -46,9 +46,9 @@ spec:
     objects:
 ${objects.join("\n")}
 `;
-  const { study, problems } = loadScenario("s.yaml", memory({ "s.yaml": text }));
-  if (study === undefined) throw new Error(JSON.stringify(problems.list()));
-  return study.model;
+  const { compiled, problems } = loadScenario("s.yaml", memory({ "s.yaml": text }));
+  if (compiled === undefined) throw new Error(JSON.stringify(problems.list()));
+  return compiled.model;
 }
 
 function planClusterOf(model: Model, survive: readonly Survival[]): PlanCluster {

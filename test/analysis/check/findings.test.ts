@@ -129,9 +129,9 @@ describe("a finding", () => {
     // that have a new zone, 32.5 are expected, with a standard deviation of 4.1.
     expect(finding?.likelihood?.placements).toBeGreaterThan(20);
     expect(finding?.likelihood?.placements).toBeLessThan(45);
-    const { study } = loadScenario(finding?.scenario ?? "", withTexts(NO_FILES, "", result.replayFiles()));
-    const policy = study?.policies[0];
-    const [requests] = (study && policy && simulate(study.model, policy, 0).requests) ?? [];
+    const { compiled } = loadScenario(finding?.scenario ?? "", withTexts(NO_FILES, "", result.replayFiles()));
+    const policy = compiled?.policies[0];
+    const [requests] = (compiled && policy && simulate(compiled.model, policy, 0).requests) ?? [];
     expect(Math.round(requests?.failed ?? 0)).toBe(finding?.figures.failedRequests);
     expect(requests?.failed).toBeGreaterThan(3000);
   });

@@ -32,7 +32,7 @@ spec:
       - ${pod("either", "2")}
   policies: [${policies}]
 `;
-  const { study: compiled } = loadScenario("s.yaml", memory({ "s.yaml": text }));
+  const { compiled } = loadScenario("s.yaml", memory({ "s.yaml": text }));
   if (compiled === undefined) throw new Error("the scenario compiles");
   return compiled;
 };

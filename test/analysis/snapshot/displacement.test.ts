@@ -10,7 +10,7 @@ import { objectsAt } from "../../../src/cluster/store/objects-at.js";
 import { TAINT_UNREACHABLE } from "../../../src/kube/api/well-known.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
-import { studyOf } from "../../cluster/scenarios.js";
+import { compiledOf } from "../../cluster/scenarios.js";
 import { application } from "../check/fixes/applications.js";
 import { assessed } from "../check/harness.js";
 import { clusterOf, nodeJson, objectsOf, podJson } from "./support.js";
@@ -23,12 +23,12 @@ const SCRATCH = `volumes: [{ name: scratch, ephemeral: { volumeClaimTemplate: { 
 const DISK = `{ apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: { name: disk }, provisioner: disk.csi.example.com, volumeBindingMode: WaitForFirstConsumer }`;
 
 /** Two zones with one node each, and a workload with two replicas. The zone a fails. */
-function study(kind: string, podSpec: string, ...others: string[]) {
+function twoZones(kind: string, podSpec: string, ...others: string[]) {
   const zone = (name: string) =>
     `{ name: ${name}, nodePools: [{ name: p, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }`;
   const template = `{ metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: i, resources: { requests: { cpu: "1" } } }], ${podSpec} } }`;
   const workload = `{ apiVersion: apps/v1, kind: ${kind}, metadata: { name: web }, spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: ${template} } }`;
-  return studyOf(`
+  return compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: displacement }
@@ -53,7 +53,7 @@ describe("the pod of a lost zone", () => {
     ["StatefulSet", "serviceAccountName: default", 1, ["statefulSet"]],
     ["ReplicaSet", SCRATCH, 2, []],
   ])("of a %s with %s leaves %i pods in the other zone in every command", (kind, spec, expected, causes) => {
-    const { model, policies } = study(kind, spec, DISK);
+    const { model, policies } = twoZones(kind, spec, DISK);
     const at = (us: number) => objectsAt(model, present(policies[0], "a scenario has a policy"), 0, us);
     const simulated = at(10 * MINUTE).filter((one) => one.kind === "Pod" && one.spec.nodeName === "b-p-0");
 
@@ -88,7 +88,7 @@ describe("the pod of a lost zone", () => {
 describe("a plan", () => {
   it.each([2, 20])("counts a Terminating pod for anti-affinity with %i nodes in each zone", (count) => {
     const rule = `affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: ${ZONE}, labelSelector: { matchLabels: { app: web } } }] } }`;
-    const { fits } = planOf(study("ReplicaSet", rule).model).answer({ "a/p": count, "b/p": count });
+    const { fits } = planOf(twoZones("ReplicaSet", rule).model).answer({ "a/p": count, "b/p": count });
     expect(fits).toBe(false);
   });
 
@@ -102,7 +102,7 @@ describe("a plan", () => {
     ],
   ])("names the budgets that block a drain if minAvailable is %i", (minAvailable, expected) => {
     const budget = `{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } } }`;
-    const { model } = study("Deployment", "serviceAccountName: default", budget);
+    const { model } = twoZones("Deployment", "serviceAccountName: default", budget);
     expect(planOf(model).blockedDrains({})).toEqual(expected);
   });
 });

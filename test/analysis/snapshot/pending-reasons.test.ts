@@ -3,9 +3,9 @@ import { bindingConstraints, constraintsOf } from "../../../src/analysis/diagnos
 import { present } from "../../../src/base/assert.js";
 import { lacksCapacity } from "../../../src/base/metrics/pending-reasons.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../../cluster/scenarios.js";
+import { compiledOf } from "../../cluster/scenarios.js";
 
-const { model, policies } = studyOf(
+const { model, policies } = compiledOf(
   `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -11,7 +11,7 @@ import { objectsAt } from "../../../src/cluster/store/objects-at.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import type { Pod } from "../../../src/kube/api/pods.js";
 import { Problems } from "../../../src/kube/read/problems.js";
-import { studyOf } from "../../cluster/scenarios.js";
+import { compiledOf } from "../../cluster/scenarios.js";
 import { randomCluster } from "./random-cluster.js";
 import { clusterOf, objectsOf } from "./support.js";
 
@@ -38,7 +38,7 @@ it("the what-if and the simulation create the same pods, and a drain moves the s
       workload: { manifests: ["objects.yaml"] },
       actors: [{ name: "operator", at: "3m", do: [{ drain: { node: drained } }] }],
     };
-    const study = studyOf(
+    const compiled = compiledOf(
       JSON.stringify({
         apiVersion: "seatrial.dev/v1alpha1",
         kind: "Scenario",
@@ -53,9 +53,9 @@ it("the what-if and the simulation create the same pods, and a drain moves the s
         }),
       },
     );
-    const policy = present(study.policies[0], "a scenario has a policy");
-    const beforeDrain = objectsAt(study.model, policy, 0, 2.9 * MINUTE);
-    const afterDrain = objectsAt(study.model, policy, 0, 12 * MINUTE);
+    const policy = present(compiled.policies[0], "a scenario has a policy");
+    const beforeDrain = objectsAt(compiled.model, policy, 0, 2.9 * MINUTE);
+    const afterDrain = objectsAt(compiled.model, policy, 0, 12 * MINUTE);
 
     const emptyCluster = [...beforeDrain.filter(({ kind }) => kind === "Node"), ...objectsOf(policies)];
     const applied = podsAfter(emptyCluster, { add: objectsOf(workloads) });

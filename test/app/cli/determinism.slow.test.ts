@@ -39,12 +39,12 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
 
   it.each(SCENARIOS)("%s produces the same files with any number of workers", async (name) => {
     const file = join(ROOT, "scenarios", name, "scenario.yaml");
-    const { study, problems } = loadScenario(file, fileSource());
+    const { compiled, problems } = loadScenario(file, fileSource());
     expect(problems.hasErrors).toBe(false);
-    if (study === undefined) return;
+    if (compiled === undefined) return;
     // The command always simulates two runs: one each for the first and the last policy, or two replications
     // if there is only one policy.
-    const policies = [...new Set([study.policies[0]?.name ?? "", study.policies.at(-1)?.name ?? ""])];
+    const policies = [...new Set([compiled.policies[0]?.name ?? "", compiled.policies.at(-1)?.name ?? ""])];
     const args = [
       "compare",
       file,
@@ -53,7 +53,7 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
       "--events",
       "--horizon",
       // Few Jobs arrive in the first minutes of gpu-teams.
-      name === "gpu-teams" ? "1h" : formatDuration(shortenedHorizonUs(study.model)),
+      name === "gpu-teams" ? "1h" : formatDuration(shortenedHorizonUs(compiled.model)),
       ...policies.flatMap((policy) => ["--policy", policy]),
     ];
     const folders = [];
@@ -72,7 +72,7 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     // The CSV files of the isolation audit are written only if the scenario has isolation rules or its
     // manifests have such constraints.
     const audited = ISOLATION_FILES.filter((file) => files.includes(file));
-    if (study.model.isolation !== undefined) expect(audited).toEqual(ISOLATION_FILES);
+    if (compiled.model.isolation !== undefined) expect(audited).toEqual(ISOLATION_FILES);
     expect(files.includes("queues.csv")).toBe(name === "gpu-teams");
     const optional: readonly string[] = [...ISOLATION_FILES, "queues.csv"];
     expect(files.filter((file) => !optional.includes(file))).toEqual([

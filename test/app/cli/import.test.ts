@@ -107,8 +107,8 @@ describe("import snapshot", () => {
     expect(workspace.list("mine")).toEqual(["manifests", "scenario.yaml"]);
     expect(workspace.list("mine/manifests")).toEqual(["deployments.yaml", "nodes.yaml", "services.yaml"]);
     expect(workspace.read("mine/scenario.yaml")).toContain("scope: { zone: east }");
-    const { study } = loadScenario("mine/scenario.yaml", fileSource(workspace.folder));
-    expect(study?.model.topology.centres.map(({ name }) => name)).toEqual(["east", "west"]);
+    const { compiled } = loadScenario("mine/scenario.yaml", fileSource(workspace.folder));
+    expect(compiled?.model.topology.centres.map(({ name }) => name)).toEqual(["east", "west"]);
     const validated = await workspace.inProcess("validate", "mine/scenario.yaml");
     expect(validated.code).toBe(0);
     const run = await workspace.seatrial(

@@ -12,7 +12,7 @@ beforeAll(() => {
 afterAll(() => workspace.remove());
 
 function study(path: string): ScenarioModel {
-  const { study: found, problems } = loadScenario(path, fileSource(workspace.folder));
+  const { compiled: found, problems } = loadScenario(path, fileSource(workspace.folder));
   if (found === undefined) throw new Error(JSON.stringify(problems.list()));
   return found;
 }

@@ -25,7 +25,7 @@ describe("the address of the web page", () => {
       changes: [
         {
           kind: "fail",
-          failure: "cut",
+          failure: "linkDown",
           scope: "between",
           target: ["a", odd],
           atSeconds: 90,

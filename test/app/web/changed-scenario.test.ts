@@ -16,7 +16,7 @@ const SCENARIOS = fileURLToPath(new URL("../../../scenarios/", import.meta.url))
 const CHANGES: readonly Change[] = [
   {
     kind: "fail",
-    failure: "cut",
+    failure: "linkDown",
     scope: "between",
     target: ["a", "b"],
     atSeconds: 90,

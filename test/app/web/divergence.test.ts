@@ -43,18 +43,18 @@ spec:
     traffic: [{ service: default/web, from: { here: 10/s } }]
 `;
 
-function compiled(changes: readonly Change[], text = SCENARIO) {
+function compiledOf(changes: readonly Change[], text = SCENARIO) {
   const path = "s.yaml";
   const { files } = changedFolder({ id: "", path, files: [{ path, text }] }, changes);
-  const { study, scenario, problems } = loadScenario(path, withTexts(NO_FILES, "", files));
-  const [policy] = study?.policies ?? [];
-  if (study === undefined || scenario === undefined || policy === undefined)
+  const { compiled, scenario, problems } = loadScenario(path, withTexts(NO_FILES, "", files));
+  const [policy] = compiled?.policies ?? [];
+  if (compiled === undefined || scenario === undefined || policy === undefined)
     throw new Error(JSON.stringify(problems.list()));
-  return { model: study.model, policy, changeable: changeableOf(scenario, study.model) };
+  return { model: compiled.model, policy, changeable: changeableOf(scenario, compiled.model) };
 }
 
 function simulated(changes: readonly Change[]) {
-  const { model, policy } = compiled(changes);
+  const { model, policy } = compiledOf(changes);
   return {
     playback: present(playbackOf(simulate(model, policy, 0, { playback: true })), "the run is recorded"),
   };
@@ -95,7 +95,7 @@ describe("a run with a manual change", () => {
 
 describe("restoring a failure", () => {
   it("changes nothing before the time of the repair", () => {
-    const [failure] = compiled([POWER]).changeable.restorable;
+    const [failure] = compiledOf([POWER]).changeable.restorable;
     const { entry, field } = present(failure, "the failure can be restored");
     const { playback } = simulated([
       POWER,
@@ -113,7 +113,7 @@ describe("restoring a failure", () => {
     - { name: turns, kind: power, scope: { eachCentre: true }, at: 8m, separateRuns: true }
     - { name: last, kind: drain, scope: { node: c-web-0 }, at: 9m }
 `;
-    const { restorable } = compiled([], SCENARIO + failures).changeable;
+    const { restorable } = compiledOf([], SCENARIO + failures).changeable;
     expect(restorable.map(({ name, entry, field }) => `${entry} ${name} ${field}`)).toEqual([
       "0 power-node-a-web-0 timeToRepair",
       "3 turns/a for",
@@ -126,7 +126,7 @@ describe("restoring a failure", () => {
 
 describe("each component's view of a node", () => {
   it("lags behind a power failure", () => {
-    const { model, policy } = compiled([POWER]);
+    const { model, policy } = compiledOf([POWER]);
     const node = model.topology.nodes.findIndex(({ name }) => name === "b-web-0");
     const lanes = viewLanes(simulateNodeViews(model, policy, node, 0), 720);
     const at = (seconds: number) =>

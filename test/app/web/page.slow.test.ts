@@ -127,8 +127,8 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
   });
 
   it.each(SCENARIOS)("runs %s from a released address, with the command line's digests", async (scenario) => {
-    const { study } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
-    const seconds = study === undefined ? 0 : shortHorizonUs(study.model) / 1e6;
+    const { compiled } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
+    const seconds = compiled === undefined ? 0 : shortHorizonUs(compiled.model) / 1e6;
     const hash = `#scenario=${scenario}&until=${seconds}s&runs=1&policy=*`;
     const page = await open(PAGE, { hash, width: 390, colorScheme: "dark" });
     const policies = Object.entries(expected).filter(([run]) => run.startsWith(`${scenario}/`));

@@ -4,10 +4,10 @@
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, compiledOf, threeCentresScenario } from "../scenarios.js";
 
 function oneServer(failures: string, arrivals = "98s") {
-  return studyOf(
+  return compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -40,15 +40,15 @@ spec: { containers: [{ name: small, image: small, resources: { requests: { cpu: 
 
 describe("an API server that is killed and restarted", () => {
   it("accepts writes as soon as it runs, so both leaders keep their leases after 5 s of downtime, but watches resume later", () => {
-    const study = oneServer(
+    const compiled = oneServer(
       "    - { kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 5s }",
     );
-    const { cluster } = clusterOf(study);
+    const { cluster } = clusterOf(compiled);
     cluster.sim.run(90 * SECOND);
     expect(cluster.api.writable(0)).toBe(false);
     cluster.sim.run(97 * SECOND);
     expect(cluster.api.writable(0)).toBe(true);
-    cluster.sim.run(study.model.horizonUs);
+    cluster.sim.run(compiled.model.horizonUs);
     const { events } = cluster.recorder.finish("default", 0, "test", 0, []);
     const leaders = events.filter((event) => event.kind === "Leader" && event.atUs > 90 * SECOND);
     expect(leaders).toEqual([]);
@@ -61,11 +61,11 @@ describe("an API server that is killed and restarted", () => {
   });
 
   it("resets its connections, so that no client waits for a timeout", () => {
-    const study = oneServer(
+    const compiled = oneServer(
       "    - { kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 1s }",
       Array.from({ length: 40 }, (_, i) => `${89_990 + i}ms`).join(", "),
     );
-    const { cluster } = clusterOf(study);
+    const { cluster } = clusterOf(compiled);
     cluster.sim.run(96 * SECOND);
     // Pod creation is retried every second and succeeds from about 92.4 s on. If the crash did not reset the
     // connections, some requests would wait for a 10 s timeout, and their pods would not exist yet.
@@ -73,10 +73,10 @@ describe("an API server that is killed and restarted", () => {
   });
 
   it("stays down if it is killed again during start-up", () => {
-    const study = oneServer(`
+    const compiled = oneServer(`
     - { name: first, kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 90s, for: 10s }
     - { name: second, kind: crash, scope: { apiServer: kube-apiserver-alpha-0 }, at: 100500ms, for: 1m }`);
-    const { cluster } = clusterOf(study);
+    const { cluster } = clusterOf(compiled);
     for (let at = 90; at < 160; at += 5) {
       cluster.sim.run(at * SECOND);
       expect(cluster.api.attached(0), `at ${at} s`).toBe(-1);
@@ -89,11 +89,11 @@ describe("an API server that is killed and restarted", () => {
 describe("a link that heals after a long partition", () => {
   it("carries traffic again within 30 s, however long the partition lasted (measured: 9 to 16 s after 100 and 150 s)", () => {
     for (const minutes of [2, 20, 60]) {
-      const study = threeCentresStudy(
+      const compiled = threeCentresScenario(
         `    - { kind: isolate, scope: { centre: remote-dr }, at: 2m, for: ${minutes}m }`,
         { horizon: `${minutes + 10}m`, nodes: 1, replicas: 1 },
       );
-      const { cluster } = clusterOf(study, 0, false);
+      const { cluster } = clusterOf(compiled, 0, false);
       const healed = (2 + minutes) * MINUTE;
       cluster.sim.run(healed - 1);
       expect(cluster.network.connected(2, 0)).toBe(false);
@@ -106,12 +106,12 @@ describe("a link that heals after a long partition", () => {
 describe("an API server whose etcd member is partitioned from the leader", () => {
   const failure = "    - { kind: cut, scope: { between: [production, local-dr] }, at: 3m, for: 5m }";
   const lostNodes = (etcdMembers: "all" | "ownCentre"): number => {
-    const study = threeCentresStudy(failure, { horizon: "10m" });
-    const { controlPlane } = study.model;
+    const compiled = threeCentresScenario(failure, { horizon: "10m" });
+    const { controlPlane } = compiled.model;
     const apiServers = { ...controlPlane.apiServers, etcdMembers };
     const { cluster } = clusterOf({
-      ...study,
-      model: { ...study.model, controlPlane: { ...controlPlane, apiServers } },
+      ...compiled,
+      model: { ...compiled.model, controlPlane: { ...controlPlane, apiServers } },
     });
     cluster.sim.run(3 * MINUTE + 5 * SECOND);
     expect(cluster.etcd.leader()).toBe(0);

@@ -10,7 +10,7 @@ import {
 } from "../../../src/cluster/api-servers/in-flight.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, threeCentresScenario } from "../scenarios.js";
 
 /**
  * A reference implementation that simulates each LIST request separately. `count` requests arrive evenly over
@@ -62,19 +62,19 @@ describe("relists after broken watches", () => {
       (centre) => `{ apiServer: kube-apiserver-${centre}-0 }`,
     );
     const failure = `    - { kind: crash, scope: { all: [${servers}] }, at: 3m, for: 20s }`;
-    const studyWith = (maxRequestsInflight: number): ScenarioModel => {
-      const study = threeCentresStudy(failure, { horizon: "8m" });
-      const { controlPlane } = study.model;
+    const scenarioWith = (maxRequestsInflight: number): ScenarioModel => {
+      const compiled = threeCentresScenario(failure, { horizon: "8m" });
+      const { controlPlane } = compiled.model;
       const requestUs: Variate = { kind: "constant", value: 0.3 * SECOND };
       const apiServers = { ...controlPlane.apiServers, maxRequestsInflight, requestUs };
-      return { ...study, model: { ...study.model, controlPlane: { ...controlPlane, apiServers } } };
+      return { ...compiled, model: { ...compiled.model, controlPlane: { ...controlPlane, apiServers } } };
     };
     /**
      * Deletes a pod after the API servers have restarted, and returns the time at which its replacement is
      * bound.
      */
-    const boundUs = (study: ScenarioModel): number => {
-      const { cluster } = clusterOf(study);
+    const boundUs = (compiled: ScenarioModel): number => {
+      const { cluster } = clusterOf(compiled);
       cluster.sim.run(3 * MINUTE + 22 * SECOND);
       const [victim] = cluster.store.livePods;
       if (victim === undefined) throw new Error("a pod runs");
@@ -88,7 +88,7 @@ describe("relists after broken watches", () => {
       const { conditions = [] } = simulate(model, policy, 0);
       return conditions.filter(({ condition }) => condition === "tooManyRequests").length;
     };
-    const [free, full] = [studyWith(400), studyWith(1)];
+    const [free, full] = [scenarioWith(400), scenarioWith(1)];
     expect([overloads(free), overloads(full) > 0]).toEqual([0, true]);
     expect(boundUs(full)).toBeGreaterThan(boundUs(free) + SECOND);
   });

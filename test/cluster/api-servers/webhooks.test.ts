@@ -1,7 +1,7 @@
 /** Tests admission webhooks whose pods are unavailable: which workloads get no new pods, and for how long. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 interface Setup {
   readonly policy?: string;
@@ -25,7 +25,7 @@ spec:
   selector: { matchLabels: { app: ${name} } }
   template: { metadata: { labels: { app: ${name} } }, spec: { terminationGracePeriodSeconds: 1, containers: [{ name: c, image: i, resources: { requests: { cpu: "1" } } }] } }
 `;
-  const study = studyOf(
+  const compiled = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -58,7 +58,7 @@ webhooks:
       ].join("\n---\n"),
     },
   );
-  const { cluster: simulated } = clusterOf(study);
+  const { cluster: simulated } = clusterOf(compiled);
   const ready = (minutes: number): readonly [guard: number, shop: number] => {
     simulated.sim.run(minutes * MINUTE);
     const pods = [...simulated.store.livePods].filter((pod) => pod.ready && pod.deletingUs < 0);

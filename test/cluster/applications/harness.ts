@@ -1,7 +1,7 @@
 /** A scenario with three zones, a control plane in a fourth, and the manifests of one application. */
 import { present } from "../../../src/base/assert.js";
 import { SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 export const DB = "statefulset/default/db";
 
@@ -84,9 +84,9 @@ export function run(
   traffic: readonly string[] = ["db"],
   replication = 0,
 ) {
-  const study = studyOf(scenarioText(objects, spec, traffic));
-  const { cluster } = clusterOf(study, replication);
-  cluster.sim.run(study.model.horizonUs);
+  const compiled = compiledOf(scenarioText(objects, spec, traffic));
+  const { cluster } = clusterOf(compiled, replication);
+  cluster.sim.run(compiled.model.horizonUs);
   const result = cluster.results(replication);
   const metric = (name: string, of = DB) =>
     present(

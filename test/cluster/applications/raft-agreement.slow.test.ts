@@ -8,7 +8,7 @@ import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { BareGroup } from "../../../tools/bare-raft/group.js";
 import type { BareFault } from "../../../tools/bare-raft/model.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 import { DB, scenarioText, workload } from "./harness.js";
 
 const FAULT_S = 180;
@@ -77,7 +77,7 @@ function underRule(count: number, { crashed, cut }: Faults, leader: number | und
   const zones = [...Array(count).keys()].map((member) => `z${member}`);
   const nodePools = [{ name: "w", count: 1, allocatable: { cpu: "8", memory: "32Gi" } }];
   const at = `${FAULT_S}s`;
-  const study = studyOf(
+  const compiled = compiledOf(
     scenarioText([workload("db", zones)], {
       topology: {
         sites: [
@@ -91,12 +91,12 @@ function underRule(count: number, { crashed, cut }: Faults, leader: number | und
       ],
     }),
   );
-  const { cluster } = clusterOf(study, 0, false);
+  const { cluster } = clusterOf(compiled, 0, false);
   cluster.sim.run(CHECK_S * SECOND);
   const applications = present(cluster.applications, "the scenario has a rule");
   return [...cluster.store.livePods]
     .filter((pod) => applications.isServing(pod))
-    .map(({ node }) => present(study.model.topology.nodes[node], "the pod is bound").centre)
+    .map(({ node }) => present(compiled.model.topology.nodes[node], "the pod is bound").centre)
     .sort();
 }
 

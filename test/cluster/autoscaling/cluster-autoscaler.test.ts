@@ -1,6 +1,6 @@
 /** Tests the Cluster Autoscaler's scale-up and scale-down in a complete cluster. */
 import { describe, expect, it } from "vitest";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const MINUTE = 60e6;
 
@@ -40,8 +40,8 @@ spec:
 `;
 
 function clusterWith(nodes: string, autoscaling: string, replicas: number, more = "") {
-  const study = studyOf(scenario(nodes, autoscaling, more), { "web.yaml": WEB(replicas) });
-  const { cluster } = clusterOf(study);
+  const compiled = compiledOf(scenario(nodes, autoscaling, more), { "web.yaml": WEB(replicas) });
+  const { cluster } = clusterOf(compiled);
   const count = () => cluster.store.nodes.filter(({ exists }) => exists).length;
   const pending = () =>
     [...cluster.store.livePods].filter(({ node, workload }) => node < 0 && workload.includes("web")).length;
@@ -89,7 +89,7 @@ spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
      */
     function drained(budgets: string) {
       const files = { "web.yaml": WEB(2).replace('cpu: "3"', "cpu: 500m") + budgets };
-      const { cluster } = clusterOf(studyOf(scenario("count: 2, min: 1, max: 2", "", ""), files));
+      const { cluster } = clusterOf(compiledOf(scenario("count: 2, min: 1, max: 2", "", ""), files));
       const { nodes, pods } = cluster.store;
       const marked: number[] = [];
       for (let second = 0; second <= 20 * 60; second++) {

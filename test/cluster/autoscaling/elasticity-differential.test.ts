@@ -7,7 +7,7 @@ import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 8);
 
@@ -24,7 +24,7 @@ type RandomChoices = ReturnType<typeof randomOf>;
 
 function scenarioOf(spec: object): ScenarioModel {
   const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "differential" } };
-  return studyOf(
+  return compiledOf(
     JSON.stringify({ ...head, spec: { controlPlane: { etcd: { members: { a: 1 } } }, ...spec } }),
   );
 }

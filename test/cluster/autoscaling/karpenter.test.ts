@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { memorySource } from "../../kube/helpers.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const MINUTE = 60e6;
 
@@ -63,7 +63,7 @@ function budget(name: string, minAvailable: number): string {
 }
 
 function run(scenario: ScenarioOptions) {
-  const { cluster } = clusterOf(studyOf(scenarioText(scenario)));
+  const { cluster } = clusterOf(compiledOf(scenarioText(scenario)));
   const { nodes } = cluster.core.model.topology;
   return (minutes: number) => {
     cluster.sim.run(minutes * MINUTE);
@@ -113,7 +113,7 @@ describe("Karpenter", () => {
   it("stays within the limits of a NodePool, and says so", () => {
     const more = nodePool("limits: { cpu: 5 }");
     expect(run({ replicas: 9, more })(5)).toEqual({ small: 2, large: 0, pending: 4 });
-    const { cluster } = clusterOf(studyOf(scenarioText({ replicas: 9, more })));
+    const { cluster } = clusterOf(compiledOf(scenarioText({ replicas: 9, more })));
     cluster.sim.run(40 * MINUTE);
     expect(cluster.nodeAutoscaler?.conditions()).toMatchObject([
       { condition: "nodesAdded", amount: 2, detail: "2 in one/small" },

@@ -17,7 +17,7 @@ import {
 import type { PodFacts } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const deployment = (namespace: string, replicas: number, cpu: string) => `
       - apiVersion: apps/v1
@@ -44,7 +44,7 @@ spec:
 
 describe("a scale-down pass over an unchanged cluster", () => {
   it("gives the same result until the time that repeatsUntilUs returns", () => {
-    const { cluster } = clusterOf(studyOf(SCENARIO));
+    const { cluster } = clusterOf(compiledOf(SCENARIO));
     cluster.sim.run(MINUTE);
     const simulations = new NodeSimulations(cluster.core, false);
     const group = { name: "web", minSize: 0, maxSize: 6, targetSize: 6, template: simulations.templateOf(0) };

@@ -71,7 +71,7 @@ describe.each(CONTAINER_NETWORKS)("$name", (network) => {
   it("has a description and a default mode with less than 200 bytes of overhead", () => {
     const mode = network.modes[network.defaultMode];
     expect(mode?.overheadBytes).toBeLessThan(200);
-    expect(network.says).not.toBe("");
+    expect(network.description).not.toBe("");
   });
 });
 

@@ -24,11 +24,11 @@ function evaluate(specs: readonly string[], plugin = "calico") {
     "  workload:\n",
     `  network: { container: { plugin: ${plugin} } }\n  workload:\n    calls: [{ from: deployment/default/web, to: back }]\n`,
   );
-  const { study, problems } = loadScenario(
+  const { compiled, problems } = loadScenario(
     "small.yaml",
     memory({ "small.yaml": text, "web.yaml": [WEB_MANIFEST, BACK, DNS, ...policies].join("---\n") }),
   );
-  const denied = (study?.model.discovery?.denied ?? []).map(
+  const denied = (compiled?.model.discovery?.denied ?? []).map(
     ({ from, to }) => `${from.split("/")[2] ?? "users"} > ${to.split("/")[2]}`,
   );
   return { denied, messages: problems.list().map(formatProblem) };

@@ -10,7 +10,7 @@ import { PRINCIPLES, type Principle } from "../../../src/cluster/container-netwo
 import { principleExceptions } from "../../../src/cluster/traffic/rules/principle-exceptions.js";
 import type { Container, ContainerPort } from "../../../src/kube/api/containers.js";
 import type { Deployment } from "../../../src/kube/api/workloads.js";
-import { clusterOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, threeCentresScenario } from "../scenarios.js";
 import { deployment, podTemplate } from "../workload-harness.js";
 
 /**
@@ -19,7 +19,7 @@ import { deployment, podTemplate } from "../workload-harness.js";
  */
 function run(injectBug: (cluster: Cluster) => void): void {
   const crash = "    - { kind: crash, scope: { sandboxesOf: deployment/shop/web }, at: 70s }";
-  const { model, ...study } = threeCentresStudy(crash, { nodes: 1, replicas: 6 });
+  const { model, ...study } = threeCentresScenario(crash, { nodes: 1, replicas: 6 });
   const network = { ...model.network, podAddresses: { nodes: 256, podsPerNode: 253, pods: Infinity } };
   const { cluster } = clusterOf({ ...study, model: { ...model, network } });
   injectBug(cluster);

@@ -1,6 +1,6 @@
 /** Tests when CronJobs start their Jobs, and how they handle overlapping runs. */
 import { describe, expect, it } from "vitest";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const MINUTE = 60e6;
 
@@ -48,7 +48,7 @@ spec:
       template:
         spec: { restartPolicy: Never, containers: [{ name: report, image: report }] }
 `;
-  const { cluster } = clusterOf(studyOf(text, { "cron.yaml": manifest }));
+  const { cluster } = clusterOf(compiledOf(text, { "cron.yaml": manifest }));
   cluster.sim.run(minutes * MINUTE);
   return cluster.store.pods;
 }

@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { progressAfter, type RolloutCounts } from "../../../src/cluster/controllers/deployment-progress.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const counts = (updated: number, replicas: number, ready = replicas, available = ready): RolloutCounts => {
   return { updated, replicas, ready, available };
@@ -43,7 +43,7 @@ describe("progressAfter", () => {
  * that the rollout has to create first.
  */
 function stuck(actors: string) {
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: stuck }
@@ -64,7 +64,7 @@ spec:
     rollouts: [{ at: 5m, deployment: default/web, change: template }]
   actors: [${actors}]
 `);
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   const stateAt = (minutes: number) => {
     cluster.sim.run(minutes * MINUTE);
     const pods = [...cluster.store.livePods];

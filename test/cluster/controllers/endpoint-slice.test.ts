@@ -32,7 +32,11 @@ describe("the EndpointSlice controller", () => {
   it("is 1 s late in the fraction of syncs that find its cache stale", () => {
     const latencies: number[] = [];
     for (let seed = 0; seed < 60; seed++) {
-      const harness = new Harness({ objects: OBJECTS, endpointRetryShare: 0.1, seed: String(seed) }).start();
+      const harness = new Harness({
+        objects: OBJECTS,
+        endpointRetryFraction: 0.1,
+        seed: String(seed),
+      }).start();
       harness.runFor(20 * SECOND);
       const [first] = harness.store.service(0).endpoints;
       const changedUs = harness.sim.now;

@@ -25,7 +25,7 @@ const call = (from: string, to: string, more: Partial<CallModel> = {}): CallMode
   from: `deployment/shop/${from}`,
   namespace: "shop",
   service: to,
-  share: 1,
+  fraction: 1,
   by: "dns",
   retries: 0,
   ...more,
@@ -65,7 +65,7 @@ function setUp(
 
 describe("calls between Services", () => {
   it("propagate a failure anywhere in the call chain to the users", () => {
-    const { traffic, stop } = setUp([call("front", "middle"), call("middle", "back", { share: 0.4 })]);
+    const { traffic, stop } = setUp([call("front", "middle"), call("middle", "back", { fraction: 0.4 })]);
     expect(traffic.successRate(0)).toBe(1);
     stop("back", 1);
     expect(traffic.successRate(0)).toBeCloseTo(1 - 0.4 / 2, 12);

@@ -36,7 +36,7 @@ const NAME: EntryPointModel = {
 };
 const BALANCER: EntryPointModel = {
   name: "lb",
-  kind: "balancer",
+  kind: "loadBalancer",
   hosts: HOSTS.slice(0, 1),
   centres: [PRODUCTION, RECOVERY],
   check: { everyUs: 2 * SECOND, timeoutUs: 2 * SECOND, failures: 3, successes: 2 },
@@ -56,7 +56,7 @@ function setUp(entryPoints: readonly EntryPointModel[], seed = "1", internalPerS
   } as const;
   const harness = new Harness({
     seed,
-    doors: entryPoints,
+    entryPoints,
     objects: [service("web"), service("api"), deployment("web", 3)],
     nodes: [2, 2, 1],
     traffic: [
@@ -303,7 +303,7 @@ describe("nginx in front of the nodes", () => {
     hosts: HOSTS.slice(0, 1),
     centres: [PRODUCTION],
     connectTimeoutUs,
-    passive: { failures: 1, forMs: 10_000, most: 1 },
+    passive: { failures: 1, forMs: 10_000, maxFraction: 1 },
   });
 
   it("retries on the next node only if its connect timeout is shorter than the users' timeout", () => {
@@ -326,7 +326,7 @@ describe("nginx in front of the nodes", () => {
     const harness = new Harness({
       objects: [service("web"), deployment("web", 4)],
       nodes: [2, 2, 1],
-      doors: [nginx(MINUTE)],
+      entryPoints: [nginx(MINUTE)],
       traffic: [{ namespace: "shop", service: "web", ratePerSecond: [ratePerSecond, 0, 0] }],
     });
     const proxies = new Proxies(harness);
@@ -381,7 +381,7 @@ describe("ingress controller pods", () => {
     const harness = new Harness({
       objects: [service("web"), deployment("web", web), service("proxy"), deployment("proxy", 2)],
       nodes: [3],
-      doors: [entryPoint],
+      entryPoints: [entryPoint],
       traffic: [{ namespace: "shop", service: "web", ratePerSecond: [30] }],
     });
     const proxies = new Proxies(harness);
@@ -426,10 +426,10 @@ describe("ingress controller pods", () => {
       return traffic.successRate(0);
     };
     expect(successRateWith()).toBeCloseTo(3 / 4, 12);
-    expect(successRateWith({ failures: 1, forMs: 10_000, most: 1 })).toBe(1);
+    expect(successRateWith({ failures: 1, forMs: 10_000, maxFraction: 1 })).toBe(1);
     // As with Envoy's outlier detection, a limit of 10 % still allows one of the four pods to be ejected.
     // Three tries are then enough to reach the healthy pod.
-    expect(successRateWith({ failures: 1, forMs: 30_000, most: 0.1 })).toBe(1);
+    expect(successRateWith({ failures: 1, forMs: 30_000, maxFraction: 0.1 })).toBe(1);
   });
 
   it("lose their fraction of the requests when they die", () => {

@@ -11,7 +11,7 @@ import type { NetworkModel } from "../../../src/cluster/model/network.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { ROUTED_NETWORKS } from "../fuzz/random-request-path.js";
-import { randomStudy } from "../fuzz/random-study.js";
+import { randomScenario } from "../fuzz/random-scenario.js";
 
 /**
  * For `SEEDS`, the test replaces the fuzzer's entry points (DNS name, virtual IP, load balancer) with a
@@ -28,7 +28,7 @@ const CHECKED = [12, 17];
 const ENTRY_POINT_CRASH: FailureModel = {
   name: "door-crash",
   kind: "crash",
-  targets: [{ kind: "door", host: 0 }],
+  targets: [{ kind: "entryPoint", host: 0 }],
   occurrence: { kind: "at", timesUs: [100 * SECOND, 540 * SECOND] },
   repairUs: { kind: "constant", value: 90 * SECOND },
 };
@@ -46,8 +46,8 @@ describe("the users' recovery breakdown", () => {
     const stages = new Set<string>();
     let recoveries = 0;
     for (const seed of [...SEEDS, ...GENERATED_PATH_SEEDS]) {
-      const { model, policies } = randomStudy(seed);
-      const network = { ...model.network, doors: randomEntryPoints(seed), ...podNetwork(seed) };
+      const { model, policies } = randomScenario(seed);
+      const network = { ...model.network, entryPoints: randomEntryPoints(seed), ...podNetwork(seed) };
       const [policy] = policies;
       if (policy === undefined) throw new Error("a study has a policy");
       const failing = GENERATED_PATH_SEEDS.includes(seed)
@@ -121,7 +121,7 @@ function randomEntryPoints(seed: number): EntryPointModel[] {
       : { name: "any", kind: "bgp", hosts: hostsOf("any"), holdUs: 30 * SECOND, paths: "nearest" };
   const balancer: EntryPointModel = {
     name: "lb",
-    kind: "balancer",
+    kind: "loadBalancer",
     hosts: hostsOf("lb"),
     centres: [0, 1, 2],
     check,

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, threeCentresScenario } from "../scenarios.js";
 
 const PRODUCTION = 0;
 const LOCAL_DR = 1;
@@ -13,8 +13,8 @@ const AT = 180 * SECOND;
 
 describe("the loss of a centre with 2+2+1 etcd members", () => {
   it("fails over the etcd leader and then the controllers, and marks only that centre's nodes Unknown", () => {
-    const study = threeCentresStudy("    - { kind: power, scope: { centre: production }, at: 3m }");
-    const { cluster, invariants } = clusterOf(study);
+    const compiled = threeCentresScenario("    - { kind: power, scope: { centre: production }, at: 3m }");
+    const { cluster, invariants } = clusterOf(compiled);
     const { sim, etcd, store } = cluster;
     sim.run(AT - SECOND);
     expect(etcd.memberCentre(etcd.leader())).toBe(PRODUCTION);
@@ -34,13 +34,13 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
     expect(store.nodes.every((node) => node.ready === "True")).toBe(true);
 
     sim.run(AT + 90 * SECOND);
-    for (const node of study.model.topology.nodes) {
+    for (const node of compiled.model.topology.nodes) {
       expect(store.node(node.id).ready, node.name).toBe(node.centre === PRODUCTION ? "Unknown" : "True");
     }
     expect(store.service(0).endpoints).toHaveLength(6);
     expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
 
-    sim.run(study.model.horizonUs);
+    sim.run(compiled.model.horizonUs);
     expect(store.service(0).endpoints).toHaveLength(9);
     expect(invariants.checks).toBe(sim.steps);
     const { failures } = cluster.recorder.finish("default", 0, "test", sim.steps, []);
@@ -52,7 +52,7 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
 
   it("does not interrupt writes if the centre had only followers", () => {
     const { cluster } = clusterOf(
-      threeCentresStudy("    - { kind: power, scope: { centre: local-dr }, at: 3m }"),
+      threeCentresScenario("    - { kind: power, scope: { centre: local-dr }, at: 3m }"),
     );
     const { sim, etcd } = cluster;
     sim.run(AT - 1);
@@ -70,8 +70,8 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
     const failures = `
     - { kind: power, scope: { centre: production }, at: 3m, for: 5m }
     - { kind: power, scope: { centre: local-dr }, at: 3m, for: 5m }`;
-    const study = threeCentresStudy(failures, { horizon: "15m" });
-    const { cluster } = clusterOf(study);
+    const compiled = threeCentresScenario(failures, { horizon: "15m" });
+    const { cluster } = clusterOf(compiled);
     const { sim, etcd, store } = cluster;
     sim.run(AT + 3 * SECOND);
     expect(etcd.leader()).toBe(-1);
@@ -85,13 +85,13 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
     // third of the requests succeed.
     expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1 / 3, 6);
     const remote = [...store.livePods].filter(
-      (pod) => study.model.topology.nodes[pod.node]?.centre === REMOTE_DR,
+      (pod) => compiled.model.topology.nodes[pod.node]?.centre === REMOTE_DR,
     );
     expect(remote).toHaveLength(3);
     expect(remote.every((pod) => cluster.kubelets.isServing(pod))).toBe(true);
 
     // When the centres return, etcd elects a leader and all endpoints recover.
-    sim.run(study.model.horizonUs);
+    sim.run(compiled.model.horizonUs);
     expect(etcd.leader()).toBeGreaterThanOrEqual(0);
     expect(store.service(0).endpoints).toHaveLength(9);
     expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
@@ -104,28 +104,28 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
     const failures = members
       .map((name) => `    - { kind: crash, scope: { etcdMember: etcd-${name} }, at: 3m, for: 2m }`)
       .join("\n");
-    const study = threeCentresStudy(failures);
-    const { cluster } = clusterOf(study);
+    const compiled = threeCentresScenario(failures);
+    const { cluster } = clusterOf(compiled);
     const { sim, store } = cluster;
     sim.run(AT - SECOND);
     const before = store.changes.length;
     sim.run(AT + 119 * SECOND);
     expect(cluster.api.writable(PRODUCTION)).toBe(false);
     expect(cluster.controllerElection.leaders()).toEqual([]);
-    sim.run(study.model.horizonUs);
+    sim.run(compiled.model.horizonUs);
     expect(cluster.api.writable(PRODUCTION)).toBe(true);
     expect(cluster.controllerElection.leaders()).toHaveLength(1);
     expect(store.changes.slice(before).map((change) => change.type)).toEqual([]);
   });
 
   it("keeps an isolated centre's pods serving its own users while the other centres take over", () => {
-    const study = threeCentresStudy(
+    const compiled = threeCentresScenario(
       "    - { kind: isolate, scope: { centre: production }, at: 3m, for: 4m }",
       {
         horizon: "12m",
       },
     );
-    const { cluster } = clusterOf(study);
+    const { cluster } = clusterOf(compiled);
     const { sim, store, etcd } = cluster;
     sim.run(AT + 118 * SECOND);
     expect([LOCAL_DR, REMOTE_DR]).toContain(etcd.memberCentre(etcd.leader()));
@@ -136,7 +136,7 @@ describe("the loss of a centre with 2+2+1 etcd members", () => {
     expect(cluster.traffic.successRateAt(0, PRODUCTION)).toBeCloseTo(1 / 3, 6);
     expect(cluster.traffic.successRateAt(0, REMOTE_DR)).toBeCloseTo(1, 6);
 
-    sim.run(study.model.horizonUs);
+    sim.run(compiled.model.horizonUs);
     expect(cluster.traffic.successRate(0)).toBeCloseTo(1, 6);
     expect(store.service(0).endpoints).toHaveLength(9);
     expect(store.nodes.every((node) => node.ready === "True" && node.taints.length === 0)).toBe(true);

@@ -7,13 +7,13 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
 import type { ActorModel } from "../../../src/cluster/model/manual-actions.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, threeCentresScenario } from "../scenarios.js";
 
 const AT = 3 * MINUTE;
 
 function clusterWith(...failures: string[]): Cluster {
   const lines = failures.map((failure) => `    - { ${failure} }`).join("\n");
-  return clusterOf(threeCentresStudy(lines, { horizon: "12m" })).cluster;
+  return clusterOf(threeCentresScenario(lines, { horizon: "12m" })).cluster;
 }
 
 function readyPods({ store }: Cluster): number {
@@ -86,7 +86,7 @@ describe("expired API server certificates", () => {
 
 it("an operator who is blocked by expired API server certificates is reported as a noAccess condition", () => {
   const failure = `    - { kind: certificate, scope: { all: [${SERVERS}] }, at: 3m, for: 5m }`;
-  const { model, policies } = threeCentresStudy(failure, { horizon: "12m" });
+  const { model, policies } = threeCentresScenario(failure, { horizon: "12m" });
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   const cordon: ActorModel = {

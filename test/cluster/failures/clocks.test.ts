@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, threeCentresScenario } from "../scenarios.js";
 
 /**
  * Skews the clock of node 1 from minute 3 to minute 7. Checks the node every 2 s, and returns the times, in
@@ -13,7 +13,7 @@ import { clusterOf, threeCentresStudy } from "../scenarios.js";
  */
 function notReadySeconds(fault: string): number[] {
   const failure = `    - { kind: clock, scope: { node: production-web-1 }, at: 3m, for: 4m, ${fault} }`;
-  const { cluster } = clusterOf(threeCentresStudy(failure, { horizon: "12m" }));
+  const { cluster } = clusterOf(threeCentresScenario(failure, { horizon: "12m" }));
   const seconds: number[] = [];
   for (let second = 60; second <= 720; second += 2) {
     cluster.sim.run(second * SECOND);
@@ -48,7 +48,7 @@ describe("a clock that drifts", () => {
 
 it("nodes whose clocks were set back are reported with the cause clock", () => {
   const failure = "    - { kind: clock, scope: { node: production-web-1 }, at: 3m, back: 5m }";
-  const { model, policies } = threeCentresStudy(failure, { horizon: "12m" });
+  const { model, policies } = threeCentresScenario(failure, { horizon: "12m" });
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   const { conditions = [] } = simulate(model, policy, 0);

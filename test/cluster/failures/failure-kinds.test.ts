@@ -5,7 +5,7 @@ import type { FailureScope } from "../../../src/base/failures/targets.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { incidentSentence } from "../../../src/report/incidents.js";
-import { clusterOf, studyOf, threeCentres } from "../scenarios.js";
+import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
 
 const SCOPES: Readonly<Record<FailureScope, string>> = {
   node: "production-web-0",
@@ -19,7 +19,7 @@ const SCOPES: Readonly<Record<FailureScope, string>> = {
   apiServer: "kube-apiserver-production-0",
   controllerManager: "production",
   scheduler: "production",
-  door: "lb-production-0",
+  entryPoint: "lb-production-0",
   containersOf: "deployment/shop/web",
   sandboxesOf: "deployment/shop/web",
   eachNode: "true",
@@ -44,20 +44,20 @@ describe("the table of failure kinds", () => {
       const run = runOf(`kind: ${kind}, scope: { ${scope}: ${SCOPES[scope]} }${settings}`);
       const [row] = [...run.failures, ...(run.unfelt ?? [])];
       expect(row, scope).toMatchObject({ atUs: 70 * SECOND, endedUs: 75 * SECOND });
-      const sentence = incidentSentence(row === undefined ? [] : [{ ...row, name: row.failure }]);
+      const sentence = incidentSentence(row === undefined ? [] : [{ ...row, kind, name: row.failure }]);
       expect(sentence, scope).toMatch(/^\w.* at 1m.*, (for|renewed after) 5.*\.$/);
     }
   });
 
   it("reports a crash of machines as a power failure", () => {
-    expect(studyWith("kind: crash, scope: { rack: production-r1 }").model.failures[0]?.kind).toBe("power");
+    expect(scenarioWith("kind: crash, scope: { rack: production-r1 }").model.failures[0]?.kind).toBe("power");
   });
 
   it.each([
     "{ rack: production-r1 }, { etcdMember: etcd-remote-dr-0 }",
     "{ etcdMember: etcd-remote-dr-0 }, { rack: production-r1 }",
   ])("crashes both the machines and the processes of [%s]", (scopes) => {
-    const { cluster } = clusterOf(studyWith(`kind: crash, scope: { all: [${scopes}] }`));
+    const { cluster } = clusterOf(scenarioWith(`kind: crash, scope: { all: [${scopes}] }`));
     const areUp = (): boolean[] => [cluster.network.nodeOnNetwork(0), cluster.etcd.memberUp(4)];
     cluster.sim.run(72 * SECOND);
     expect(areUp()).toEqual([false, false]);
@@ -67,13 +67,13 @@ describe("the table of failure kinds", () => {
 
   it("names a failure whose scope resolved to no node", () => {
     const { failures, unfelt = [] } = runOf("name: loss, kind: power, scope: { nodeOf: pod/shop/none }");
-    expect(incidentSentence([...failures, ...unfelt].map((row) => ({ ...row, name: row.failure })))).toMatch(
-      /^failure loss found no node to affect at 1m/,
-    );
+    expect(
+      incidentSentence([...failures, ...unfelt].map((row) => ({ ...row, kind: "power", name: row.failure }))),
+    ).toMatch(/^failure loss found no node to affect at 1m/);
   });
 });
 
-function studyWith(failure: string) {
+function scenarioWith(failure: string) {
   const text = threeCentres(`    - { ${failure}, at: 70s, for: 5s }`, {
     nodes: 2,
     replicas: 3,
@@ -81,11 +81,11 @@ function studyWith(failure: string) {
   });
   const [scenario = "", manifests = ""] = text.split("---FILE---\n");
   const network = "  network:\n    doors: [{ name: lb, kind: vrrp, in: [production, local-dr] }]\n";
-  return studyOf(scenario + network, { "web.yaml": manifests });
+  return compiledOf(scenario + network, { "web.yaml": manifests });
 }
 
 function runOf(failure: string) {
-  const { model, policies } = studyWith(failure);
-  if (policies[0] === undefined) throw new Error("a study has a policy");
+  const { model, policies } = scenarioWith(failure);
+  if (policies[0] === undefined) throw new Error("a scenario has a policy");
   return simulate(model, policies[0], 0, { checkInvariants: true });
 }

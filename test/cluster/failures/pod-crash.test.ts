@@ -10,14 +10,14 @@ function runCrash(scope: string, manifest = WEB_MANIFEST) {
     .replace("{ centre: production }", `{ ${scope} }`)
     .replace("      for: 1m\n", "")
     .replace("  workload:\n", "  network: { addresses: { pods: 10.244.0.0/16 } }\n  workload:\n");
-  const { study, problems } = loadScenario(
+  const { compiled, problems } = loadScenario(
     "small.yaml",
     memory({ "small.yaml": text, "web.yaml": manifest }),
   );
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined)
+  const policy = compiled?.policies[0];
+  if (compiled === undefined || policy === undefined)
     throw new Error(problems.list().map(formatProblem).join("\n"));
-  const run = simulate(study.model, policy, 0, { events: true, checkInvariants: true });
+  const run = simulate(compiled.model, policy, 0, { events: true, checkInvariants: true });
   const starts = run.events.filter(({ kind, atUs }) => kind === "Pod/started" && atUs >= 120e6);
   return { run, starts, pods: run.pods };
 }

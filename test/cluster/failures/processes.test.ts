@@ -2,12 +2,12 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
-import { clusterOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, threeCentresScenario } from "../scenarios.js";
 
 const AT = 3 * MINUTE;
 
 function clusterWith(failure: string): Cluster {
-  return clusterOf(threeCentresStudy(`    - { ${failure}, at: 3m }`, { horizon: "6m" })).cluster;
+  return clusterOf(threeCentresScenario(`    - { ${failure}, at: 3m }`, { horizon: "6m" })).cluster;
 }
 
 /**
@@ -132,11 +132,11 @@ describe("an API server that uses only its local etcd members (stacked topology)
     ["ownCentre", "its centre cannot write until the member is back"],
   ] as const)("loses those members, with clients %s: %s", (clients, _) => {
     const failure = "    - { kind: crash, scope: { etcdMember: etcd-remote-dr-0 }, at: 3m, for: 1m }";
-    const study = threeCentresStudy(failure, { horizon: "6m" });
-    const { controlPlane } = study.model;
+    const compiled = threeCentresScenario(failure, { horizon: "6m" });
+    const { controlPlane } = compiled.model;
     const apiServers = { ...controlPlane.apiServers, etcdMembers: "ownCentre", clients } as const;
-    const model = { ...study.model, controlPlane: { ...controlPlane, apiServers } };
-    const { cluster } = clusterOf({ ...study, model });
+    const model = { ...compiled.model, controlPlane: { ...controlPlane, apiServers } };
+    const { cluster } = clusterOf({ ...compiled, model });
     cluster.sim.run(AT + 11 * SECOND);
     expect(cluster.api.writable(2)).toBe(false);
     expect(cluster.api.writable(0)).toBe(true);

@@ -1,10 +1,10 @@
 /** Tests etcd members whose disk syncs are slow. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 function cluster(failures: string) {
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: slow }
@@ -13,7 +13,7 @@ spec:
   topology: { sites: [{ name: m, centres: [{ name: a }, { name: b }, { name: c }] }] }
   controlPlane: { etcd: { fsync: 1ms } }
   failures: [${failures}]`);
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   return {
     leaderAt: (minutes: number): number => {
       cluster.sim.run(minutes * MINUTE);

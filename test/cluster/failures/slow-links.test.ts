@@ -1,10 +1,10 @@
 /** Tests degraded links, and their effect on the API, etcd and user requests. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 function cluster(failures: string) {
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: slow }
@@ -14,7 +14,7 @@ spec:
     sites: [{ name: m, centres: [{ name: a }, { name: b }] }]
     links: [{ between: [a, b], oneWay: 2ms, loss: 0.01 }]
   failures: [${failures}]`);
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   const at = (minutes: number) => {
     cluster.sim.run(minutes * MINUTE);
     const { network } = cluster;
@@ -58,7 +58,7 @@ describe("a slow link", () => {
 
 describe("published failure rates", () => {
   it("depend on what fails, and include a default repair time", () => {
-    const { model } = studyOf(`
+    const { model } = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: rates }
@@ -71,7 +71,7 @@ spec:
     expect(model.failures.map(({ occurrence, repairUs }) => [occurrence, repairUs?.kind])).toEqual([
       [
         {
-          kind: "drawn",
+          kind: "random",
           timeToFailureUs: { kind: "exponential", mean: 130 * 86_400 * SECOND },
           notBeforeUs: 0,
         },
@@ -79,7 +79,7 @@ spec:
       ],
       [
         {
-          kind: "drawn",
+          kind: "random",
           timeToFailureUs: { kind: "exponential", mean: 1710 * 3600 * SECOND },
           notBeforeUs: 0,
         },

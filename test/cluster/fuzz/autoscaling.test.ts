@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 200) / 5;
 
@@ -19,7 +19,7 @@ const FAILURES = [
   "kind: notReady, scope: { node: alpha-web-1 }",
 ] as const;
 
-function autoscalingStudy(seed: number): ScenarioModel {
+function autoscalingScenario(seed: number): ScenarioModel {
   const random = new RandomStreams("elastic-lives").stream(String(seed));
   const pick = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;
   const min = 1 + random.below(3);
@@ -50,7 +50,7 @@ function autoscalingStudy(seed: number): ScenarioModel {
   const metrics = isZero
     ? 'metrics: [{ type: External, external: { metric: { name: waiting }, target: { type: AverageValue, averageValue: "20" } } }]'
     : "";
-  return studyOf(
+  return compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -115,8 +115,8 @@ describe("fuzz runs with autoscalers", () => {
       let memoryPressures = 0;
       for (let seed = 0; seed < FUZZ_RUNS; seed++) {
         try {
-          const study = autoscalingStudy(seed);
-          const { cluster } = clusterOf(study);
+          const compiled = autoscalingScenario(seed);
+          const { cluster } = clusterOf(compiled);
           cluster.horizontal?.onScaling((_, __, to) => {
             scalings++;
             if (to === 0) scalingsToZero++;
@@ -126,7 +126,7 @@ describe("fuzz runs with autoscalers", () => {
             if (change.type === "nodeTaints" && store.node(change.node).memoryPressure) memoryPressures++;
           });
           cluster.nodeGroups?.onResize(() => resizes++);
-          cluster.sim.run(study.model.horizonUs);
+          cluster.sim.run(compiled.model.horizonUs);
         } catch (cause) {
           throw new Error(`seed ${seed}: autoscalingStudy(${seed})`, { cause });
         }

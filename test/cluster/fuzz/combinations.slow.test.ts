@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 import { type Combination, combinationOf, FEATURES } from "./combinations/features.js";
 import { PROPERTIES } from "./combinations/properties.js";
 
@@ -49,7 +49,7 @@ describe("random combinations of features", () => {
 /** Returns the first broken property or the error that ended the run. */
 function faultOf({ files }: Combination): string | undefined {
   try {
-    const { model, policies } = studyOf(files["scenario.yaml"] ?? "", files);
+    const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
     const run = simulate(model, present(policies[0], "a scenario has a policy"), 0, { checkInvariants });
     for (const [name, property] of Object.entries(PROPERTIES)) {
       const [counterexample] = property(run, model);

@@ -9,7 +9,7 @@ import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf } from "../scenarios.js";
 import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
-import { FUZZED_FAILURES, kindOf, randomStudy, SLOW_DISK } from "./random-study.js";
+import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-scenario.js";
 
 /** The number of fuzz runs. `npm run nightly` raises it through the environment variable. */
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 120);
@@ -24,16 +24,16 @@ describe("the cluster fuzzer", () => {
       let checks = 0;
       for (let seed = 0; seed < FUZZ_RUNS; seed++) {
         try {
-          const study = randomStudy(seed);
-          const { cluster, invariants } = clusterOf(study);
-          cluster.sim.run(study.model.horizonUs);
+          const compiled = randomScenario(seed);
+          const { cluster, invariants } = clusterOf(compiled);
+          cluster.sim.run(compiled.model.horizonUs);
           checks += invariants.checks;
-          expectRecovered(cluster, study);
-          for (const failure of study.model.failures) {
+          expectRecovered(cluster, compiled);
+          for (const failure of compiled.model.failures) {
             injected.set(kindOf(failure), (injected.get(kindOf(failure)) ?? 0) + 1);
           }
         } catch (cause) {
-          failed.push(`randomStudy(${seed}) in test/cluster/fuzz/random-study.ts: ${cause}`);
+          failed.push(`randomStudy(${seed}) in test/cluster/fuzz/random-scenario.ts: ${cause}`);
           console.error(failed.at(-1), cause instanceof Error ? cause.stack : "");
         }
       }
@@ -53,7 +53,7 @@ describe("the cluster fuzzer", () => {
 
   it("gives the same digest for the same seed, and a different one for another seed", () => {
     const digest = (seed: number, replication: number): string => {
-      const { model, policies } = randomStudy(seed);
+      const { model, policies } = randomScenario(seed);
       const policy = policies[0];
       if (policy === undefined) throw new Error("a study has a policy");
       return simulate(model, policy, replication).digest;
@@ -123,8 +123,8 @@ function expectRecovered(cluster: Cluster, { model }: ScenarioModel): void {
 
 function fuzzWithoutFilter(plugin: string): void {
   for (let seed = 0; seed < 20; seed++) {
-    const study = randomStudy(seed);
-    const policies = study.policies.map((policy) => ({
+    const compiled = randomScenario(seed);
+    const policies = compiled.policies.map((policy) => ({
       ...policy,
       profiles: policy.profiles.map((profile) => ({
         ...profile,
@@ -133,7 +133,7 @@ function fuzzWithoutFilter(plugin: string): void {
         ),
       })),
     }));
-    const { cluster } = clusterOf({ ...study, policies });
-    cluster.sim.run(study.model.horizonUs);
+    const { cluster } = clusterOf({ ...compiled, policies });
+    cluster.sim.run(compiled.model.horizonUs);
   }
 }

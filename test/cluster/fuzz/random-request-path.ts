@@ -11,11 +11,11 @@ import { RandomStreams } from "../../../src/engine/random.js";
 export const ROUTED_NETWORKS = CONTAINER_NETWORKS.filter(({ name }) => name !== "aws-vpc-cni");
 
 /**
- * The failures that this file generates, named as by `kindOf` in random-study.ts. "door" stands for an entry
- * point. Only that failure needs a repair time, because the kubelet restarts containers and sandboxes.
+ * The failures that this file generates, named as by `kindOf` in random-scenario.ts. Only the crash of
+ * an entry point needs a repair time, because the kubelet restarts containers and sandboxes.
  */
 export const REQUEST_PATH_FAILURES = [
-  "crash/door",
+  "crash/entryPoint",
   "crash/containers",
   "crash/sandboxes",
   "crash/dns",
@@ -41,13 +41,13 @@ export function randomRequestPath(seed: number): RandomRequestPath {
     const at = 60 + random.below(240);
     const host = name.includes("kind: dns") ? "way" : `way-${pick(["alpha", "beta"])}-0`;
     const scope = {
-      "crash/door": `door: ${host}`,
+      "crash/entryPoint": `entryPoint: ${host}`,
       "crash/containers": "containersOf: deployment/shop/web",
       "crash/sandboxes": "sandboxesOf: deployment/shop/web",
       "crash/dns": "containersOf: deployment/kube-system/coredns",
     }[kind];
-    if (kind === "crash/door" && !hasHost) return [];
-    const repair = kind === "crash/door" ? `, for: ${5 + random.below(150)}s` : "";
+    if (kind === "crash/entryPoint" && !hasHost) return [];
+    const repair = kind === "crash/entryPoint" ? `, for: ${5 + random.below(150)}s` : "";
     return [`    - { kind: crash, scope: { ${scope} }, at: ${at}s${repair} }`];
   });
   return {

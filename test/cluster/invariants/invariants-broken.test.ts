@@ -9,7 +9,7 @@ import type { CentreFraction } from "../../../src/cluster/entry-points/entry-poi
 import { Invariants } from "../../../src/cluster/invariants/invariants.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import type { ApiChange } from "../../../src/cluster/store/writes.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 type Loose<Record> = { -readonly [Field in keyof Record]: Record[Field] };
 
@@ -44,7 +44,7 @@ interface Fixture {
 const TEMPLATE = (app: string, more = "") =>
   `template: { metadata: { labels: { app: ${app} } }, spec: { ${more}containers: [{ name: c, image: i, ports: [{ containerPort: 1, hostPort: ${app === "edge" ? 80 : 0} }], resources: { requests: { cpu: 100m } } }] } }`;
 
-const STUDY = studyOf(
+const STUDY = compiledOf(
   `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -3,7 +3,7 @@
  * real cluster, those pods may overcommit their nodes.
  */
 import { describe, expect, it } from "vitest";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const POD = (name: string, cpu: string, more = "") => `
 apiVersion: v1
@@ -14,7 +14,7 @@ spec: { ${more}containers: [{ name: c, image: c, resources: { requests: { cpu: $
 
 describe("the invariants", () => {
   it("hold from the first event of a run that starts with pods, even on an overcommitted node", () => {
-    const study = studyOf(
+    const compiled = compiledOf(
       `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -34,8 +34,8 @@ spec:
         ].join("---"),
       },
     );
-    const { cluster, invariants } = clusterOf(study);
-    cluster.sim.run(study.model.horizonUs);
+    const { cluster, invariants } = clusterOf(compiled);
+    cluster.sim.run(compiled.model.horizonUs);
     expect(invariants.checks).toBe(cluster.sim.steps);
     expect(cluster.store.pods.map(({ name, node }) => [name, node])).toEqual([
       ["big-0", 0],

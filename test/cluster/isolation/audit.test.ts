@@ -3,15 +3,15 @@ import type { IsolationAudit } from "../../../src/cluster/isolation/isolation-au
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { modelForPolicy } from "../../../src/cluster/under-policy.js";
-import { clusterOf, studyOf, threeCentres } from "../scenarios.js";
+import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
 import { randomIsolation } from "./random-rules.js";
 import { ReferenceAudit } from "./reference-audit.js";
 
 const RUNS = 6;
 
-function studyOfSeed(seed: number, ideal: boolean): ScenarioModel {
+function scenarioOfSeed(seed: number, ideal: boolean): ScenarioModel {
   const [scenario, objects] = randomIsolation(seed, { ideal });
-  return studyOf(scenario, { "objects.yaml": objects });
+  return compiledOf(scenario, { "objects.yaml": objects });
 }
 
 /**
@@ -33,12 +33,12 @@ describe("the audit", () => {
   it("agrees with the reference implementation after every event, for random clusters and failures", () => {
     const seen = new Set<string>();
     for (let seed = 2; seed < 2 + RUNS; seed++) {
-      const enforced = studyOfSeed(seed, false);
-      const study = seed % 2 === 0 ? enforced : unenforced(enforced);
-      const { cluster } = clusterOf(study, 0, false);
+      const enforced = scenarioOfSeed(seed, false);
+      const compiled = seed % 2 === 0 ? enforced : unenforced(enforced);
+      const { cluster } = clusterOf(compiled, 0, false);
       const { checks } = auditOf(cluster.isolation);
-      const rules = new Map(study.model.isolation?.rules.map((rule) => [rule.name, rule]));
-      const reference = new ReferenceAudit(cluster, study.model);
+      const rules = new Map(compiled.model.isolation?.rules.map((rule) => [rule.name, rule]));
+      const reference = new ReferenceAudit(cluster, compiled.model);
       let revision = -1;
       let lastState = "";
       cluster.sim.observe(() => {
@@ -61,7 +61,7 @@ describe("the audit", () => {
           }
         }
       });
-      cluster.sim.run(study.model.horizonUs);
+      cluster.sim.run(compiled.model.horizonUs);
     }
     expect([...seen].sort(), "kinds of rule that were broken at some time").toEqual([
       "apart",
@@ -82,8 +82,8 @@ describe("the audit", () => {
   it("agrees with the scheduler: no binding increases the violation of a required rule", () => {
     let bindings = 0;
     for (let seed = 100; seed < 100 + 2 * RUNS; seed++) {
-      const study = studyOfSeed(seed, true);
-      const { cluster } = clusterOf(study, 0, false);
+      const compiled = scenarioOfSeed(seed, true);
+      const { cluster } = clusterOf(compiled, 0, false);
       const { checks } = auditOf(cluster.isolation);
       const required = checks.filter(({ ruling }) => ruling.level === "required");
       let before = required.map(({ extent }) => extent);
@@ -100,7 +100,7 @@ describe("the audit", () => {
         }
         before = now;
       });
-      cluster.sim.run(study.model.horizonUs);
+      cluster.sim.run(compiled.model.horizonUs);
     }
     expect(bindings).toBeGreaterThan(200);
   });
@@ -113,7 +113,7 @@ describe("a descheduler in the cluster", () => {
     // With nodeTaintsPolicy Honor, the failed centre does not block the scheduling of replacement pods.
     const hard = manifests.replace("ScheduleAnyway", "DoNotSchedule, nodeTaintsPolicy: Honor");
     const run = (more: string) => {
-      const { model, policies } = studyOf(scenario.replace("  workload:\n", `${more}  workload:\n`), {
+      const { model, policies } = compiledOf(scenario.replace("  workload:\n", `${more}  workload:\n`), {
         "web.yaml": hard,
       });
       const [policy] = policies;

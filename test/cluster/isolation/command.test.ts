@@ -22,7 +22,7 @@ import { formatDifference } from "../../../tools/validation/decisions/difference
 import { readRecording } from "../../../tools/validation/decisions/recording.js";
 import { replayStepwise } from "../../../tools/validation/decisions/replay.js";
 import { ROOT, Workspace } from "../../app/cli/harness.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 import { randomIsolation } from "./random-rules.js";
 
 /**
@@ -149,10 +149,10 @@ describe("seatrial isolation export", () => {
       workspace.write("scenario.yaml", scenario);
       workspace.write("objects.yaml", objects);
       const manifests = await exported("--manifests");
-      const withRules = studyOf(scenario, { "objects.yaml": objects });
+      const withRules = compiledOf(scenario, { "objects.yaml": objects });
       const without = scenario.replace(/ {2}isolation:\n(?: {4}- .*\n)+/, "");
       expect(without).not.toContain("isolation:");
-      const plain = studyOf(without, { "objects.yaml": manifests });
+      const plain = compiledOf(without, { "objects.yaml": manifests });
       const [policy] = withRules.policies;
       if (policy === undefined) throw new Error("a study has a policy");
       const [own, ruled] = [plain, withRules].map(({ model }) =>
@@ -259,17 +259,17 @@ describe("recorded pods whose constraints come from rules", () => {
   });
 });
 
-const { study } = loadScenario("scenarios/isolation-eight-ways/scenario.yaml", fileSource());
+const { compiled } = loadScenario("scenarios/isolation-eight-ways/scenario.yaml", fileSource());
 const rows = new Map<string, readonly IsolationRow[]>(
-  (study?.policies ?? []).map((policy) => {
-    const { isolation } = simulate(study?.model ?? expect.fail(), policy, 0);
+  (compiled?.policies ?? []).map((policy) => {
+    const { isolation } = simulate(compiled?.model ?? expect.fail(), policy, 0);
     return [policy.name, (isolation?.rules ?? []).filter(({ source }) => source === "scenario")];
   }),
 );
 
 describe("isolation-eight-ways", () => {
   it("has a rule of each dimension, and four policies", () => {
-    expect(study?.model.isolation?.rules.map(({ dimension }) => dimension)).toEqual(DIMENSIONS);
+    expect(compiled?.model.isolation?.rules.map(({ dimension }) => dimension)).toEqual(DIMENSIONS);
     expect([...rows.keys()]).toEqual(["default", "default-unruled", "packed", "packed-unruled"]);
   });
 
@@ -289,7 +289,7 @@ describe("isolation-eight-ways", () => {
     for (const { violatedUs, worstPods, fromUs } of broken) {
       expect(violatedUs).toBeGreaterThan(0);
       expect(worstPods).toBeGreaterThan(0);
-      expect(fromUs).toBeGreaterThanOrEqual(study?.model.warmUpUs ?? 0);
+      expect(fromUs).toBeGreaterThanOrEqual(compiled?.model.warmUpUs ?? 0);
     }
   });
 

@@ -22,8 +22,8 @@ function withRules(...rules: readonly string[]) {
 const WEB = "of: deployment/default/web";
 
 function modelOf(compiled: ReturnType<typeof withRules>): ScenarioModel["model"] {
-  if (compiled.study === undefined) throw new Error(messages(compiled).join("\n"));
-  return compiled.study.model;
+  if (compiled.compiled === undefined) throw new Error(messages(compiled).join("\n"));
+  return compiled.compiled.model;
 }
 
 function specOf(model: ScenarioModel["model"]) {
@@ -225,11 +225,11 @@ const cpu = (cores: number) => `resources: { requests: { cpu: "${cores}", memory
  * Simulates the scenario once per policy. Returns a pair for each: the worst violation of the named isolation
  * rule, in pods, and the number of pods that were bound to a node.
  */
-function outcome(compiled: ReturnType<typeof load>, rule: string) {
-  const { study, problems } = compiled;
-  if (study === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
-  return study.policies.map((policy) => {
-    const { metrics, pods } = simulate(study.model, policy, 0);
+function outcome(loaded: ReturnType<typeof load>, rule: string) {
+  const { compiled, problems } = loaded;
+  if (compiled === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
+  return compiled.policies.map((policy) => {
+    const { metrics, pods } = simulate(compiled.model, policy, 0);
     const of = (metric: string) =>
       metrics.find((one) => one.metric === metric && one.of === `isolation/${rule}`)?.value;
     return [of("violationWorst"), pods.filter(({ node }) => node !== "").length];
@@ -277,10 +277,10 @@ describe("a manifest's own constraint", () => {
     const spread =
       "      topologySpreadConstraints: [{ maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: web } } }]";
     const rules = ["{ name: here, of: deployment/shop/web, only: { node: one-web-0 } }"];
-    const { study } = load({ rules }, deployment("web", 3, cpu(1), spread));
-    const [policy] = study?.policies ?? [];
-    if (study === undefined || policy === undefined) throw new Error("the scenario compiles");
-    const { isolation } = simulate(study.model, policy, 0);
+    const { compiled } = load({ rules }, deployment("web", 3, cpu(1), spread));
+    const [policy] = compiled?.policies ?? [];
+    if (compiled === undefined || policy === undefined) throw new Error("the scenario compiles");
+    const { isolation } = simulate(compiled.model, policy, 0);
     expect(isolation?.rules.map(({ source, violations }) => [source, violations])).toEqual([
       ["scenario", 0],
       ["manifest", 0],
@@ -295,7 +295,7 @@ describe("a manifest's own constraint", () => {
       `{ name: centres, ${WEB}, over: centre }`,
     );
     const model = { ...modelOf(compiled), horizonUs: 60_000_000 };
-    const [policy] = compiled.study?.policies ?? [];
+    const [policy] = compiled.compiled?.policies ?? [];
     if (policy === undefined) throw new Error("a study has a policy");
     const { isolation, pods } = simulate({ ...model, failures: [], warmUpUs: 0 }, policy, 0);
     expect(pods.map(({ zone }) => zone)).toEqual(["production", "production"]);

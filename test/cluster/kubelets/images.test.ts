@@ -1,14 +1,14 @@
 /** Tests image pulls while the centre that hosts the image registry is down. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 function cluster(
   image: string,
   more = "",
   kubelet = "registry: hub, imagePull: 20s, sandbox: 1s, container: 1s, relist: 0s, readiness: 0s",
 ) {
-  const study = studyOf(
+  const compiled = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -28,7 +28,7 @@ metadata: { name: web }
 spec: { replicas: 1, selector: { matchLabels: { app: web } }, template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: web, image: "${image}" }] } } }`,
     },
   );
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   const ready = (minutes: number): number => {
     cluster.sim.run(minutes * MINUTE);
     return [...cluster.store.livePods].filter((pod) => pod.ready).length;

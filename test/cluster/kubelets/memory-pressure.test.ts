@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 /**
  * The interval at which the kubelet checks for memory pressure. `REPORT_US` is the longest delay from a check
@@ -25,7 +25,7 @@ const deployment = (name: string, memory: string): string =>
  */
 function shortNode({ plugins = "", failures = "" } = {}) {
   const gated = "schedulingGates: [{ name: wait }]";
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: pressure }
@@ -44,7 +44,7 @@ spec:
       - ${pod("critical", "{}", `${gated}, priorityClassName: system-node-critical`)}
     load: [{ of: deployment/default/modest, cpu: 1ms, memory: 2Gi }, { of: deployment/default/greedy, cpu: 1ms, memory: 2098Mi }]
 `);
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   const { store, sim } = cluster;
   const seen: { readonly what: "evicted" | "tainted" | "free" | "bound"; readonly atUs: Micros }[] = [];
   const isTainted = (): boolean =>

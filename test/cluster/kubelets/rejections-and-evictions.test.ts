@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 /** Builds a cluster with one node of 4 CPUs and 4 GiB. `spec` and `workload` are further fields. */
 function oneNode(objects: readonly string[], spec: string, workload = "") {
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: kubelet }
@@ -15,7 +15,7 @@ spec:
   ${spec}
   workload: { objects: [${objects.join(", ")}], ${workload} }
 `);
-  return clusterOf(study).cluster;
+  return clusterOf(compiled).cluster;
 }
 
 const pod = (name: string, spec: string): string =>

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { applicationOf } from "../../../src/cluster/load/application.js";
 import { memoryLimitOf } from "../../../src/cluster/load/pod-resources.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const PROBED = "{ name: web, image: web, readinessProbe: { tcpSocket: { port: 80 } } }";
 
@@ -31,7 +31,7 @@ spec:
   topology: { sites: [{ name: r, centres: [{ name: z, nodePools: [{ name: w, count: 2, allocatable: { cpu: "4", memory: 8Gi } }] }] }] }
   workload: { manifests: [web.yaml], ${workload} }
   ${fields}`;
-  const { cluster } = clusterOf(studyOf(scenario, { "web.yaml": manifests }));
+  const { cluster } = clusterOf(compiledOf(scenario, { "web.yaml": manifests }));
   const at = (untilUs: number) => {
     cluster.sim.run(untilUs);
     const pods = [...cluster.store.livePods];

@@ -4,7 +4,7 @@ import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { combinationOf } from "../fuzz/combinations/features.js";
 import { PROPERTIES } from "../fuzz/combinations/properties.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 const FEATURES = ["callCycle", "calleeLoad", "dnsLoad", "blockingCall", "greyZone", "shift-traffic"];
 /** The number of combinations with each feature. `npm run nightly` raises it. */
@@ -21,7 +21,7 @@ const seedsWith = (feature: string): number[] => {
 describe("the load of calls", () => {
   it.each([...new Set(FEATURES.flatMap(seedsWith))])("is that of the reference in combination %d", (seed) => {
     const { files } = combinationOf(seed);
-    const { model, policies } = studyOf(files["scenario.yaml"] ?? "", files);
+    const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
     const policy = present(policies[0], "a scenario has a policy");
     const run = simulate(model, policy, 0);
     for (const [name, property] of Object.entries(PROPERTIES)) expect(property(run, model), name).toEqual([]);

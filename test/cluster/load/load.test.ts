@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const WEB = (replicas: number, more = "") => `
 apiVersion: apps/v1
@@ -41,7 +41,7 @@ spec:
 ${more}`;
 
 function run(text: string, manifests: string) {
-  const { model, policies } = studyOf(text, { "web.yaml": manifests });
+  const { model, policies } = compiledOf(text, { "web.yaml": manifests });
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   const replication = simulate(model, policy, 0);
@@ -82,7 +82,7 @@ describe("requests under overload", () => {
       "300/s, }, timeout: 2s, retries: 2, shape: { steps: [{ at: 5m, times: 0.3 }]",
       "cpu: 10ms",
     );
-    const { cluster } = clusterOf(studyOf(text, { "web.yaml": WEB(2) }), 0, false);
+    const { cluster } = clusterOf(compiledOf(text, { "web.yaml": WEB(2) }), 0, false);
     for (const seconds of [70, 200, 301, 420]) {
       cluster.sim.run(seconds * 1e6);
       const { sent, answered, failed, waiting } = cluster.traffic.requests.countsOf(0).totals;
@@ -139,7 +139,7 @@ spec:
         .replace("service: web", "service: shop/web")
         .replace("deployment/default", "deployment/shop");
     const sizes = (gate: boolean): number[] => {
-      const { cluster } = clusterOf(studyOf(text(gate), { "web.yaml": manifests }));
+      const { cluster } = clusterOf(compiledOf(text(gate), { "web.yaml": manifests }));
       return [5, 7].map((minute) => {
         cluster.sim.run(minute * 60e6);
         return [...cluster.store.livePods].filter((pod) => pod.ready).length;
@@ -164,7 +164,7 @@ describe("probes of an overloaded pod", () => {
       "100/s }, shape: { steps: [{ at: 3m, times: 3 }, { at: 5m, times: 0.5 }]",
       "cpu: 10ms",
     );
-    const { cluster } = clusterOf(studyOf(text, { "web.yaml": probed("readinessProbe") }), 0, false);
+    const { cluster } = clusterOf(compiledOf(text, { "web.yaml": probed("readinessProbe") }), 0, false);
     const ready = () => [...cluster.store.livePods].filter((pod) => pod.ready).length;
     cluster.sim.run(180e6);
     expect(ready()).toBe(2);

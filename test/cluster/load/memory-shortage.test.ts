@@ -1,7 +1,7 @@
 /** Tests OOM kills and memory-pressure evictions in a complete cluster. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const deployment = (name: string, replicas: number, resources: string, more = ""): string =>
   `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name} }, spec: { replicas: ${replicas}, selector: { matchLabels: { app: ${name} } }, template: { metadata: { labels: { app: ${name} } }, spec: { containers: [{ name: c, image: c, resources: ${resources} }]${more} } } } }`;
@@ -10,7 +10,7 @@ const deployment = (name: string, replicas: number, resources: string, more = ""
  * Simulates two nodes with 4 GiB each for five minutes. `load` is YAML that specifies the pods' memory usage.
  */
 function cluster(objects: readonly string[], load: string) {
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: memory }
@@ -22,7 +22,7 @@ spec:
 ${objects.map((object) => `      - ${object}`).join("\n")}
     load: [${load}]
 `);
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   cluster.sim.run(5 * MINUTE);
   const { store } = cluster;
   const counts = Object.fromEntries(

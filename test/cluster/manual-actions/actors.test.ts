@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 interface Setup {
   readonly actors?: readonly string[];
@@ -18,7 +18,7 @@ interface Setup {
 function cluster({ actors = [], failures = [], minAvailable = 0, replicas = 4 }: Setup) {
   const template = (app: string) =>
     `template: { metadata: { labels: { app: ${app} } }, spec: { containers: [{ name: c, image: i }] } }`;
-  const study = studyOf(
+  const compiled = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -56,7 +56,7 @@ spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } }
 `,
     },
   );
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   const run = (minutes: number): void => void cluster.sim.run(minutes * MINUTE);
   const podsOn = (node: number): string[] =>
     [...cluster.store.node(node).pods].map(({ workload }) => workload).sort();

@@ -8,10 +8,10 @@ import type { Cluster } from "../../../src/cluster/cluster.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import { RaftInvariants } from "../../../src/raft/checkers.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 function cluster(etcd: string, failures: string, actors: string, isChecked = true) {
-  const study = studyOf(
+  const compiled = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -31,8 +31,8 @@ metadata: { name: web }
 spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: web, image: web }] } } }`,
     },
   );
-  const cluster = isChecked ? clusterOf(study).cluster : withoutRaftInvariants(study);
-  const names = study.model.controlPlane.etcd.members.map(({ name }) => name);
+  const cluster = isChecked ? clusterOf(compiled).cluster : withoutRaftInvariants(compiled);
+  const names = compiled.model.controlPlane.etcd.members.map(({ name }) => name);
   const run = (minutes: number): void => void cluster.sim.run(minutes * MINUTE);
   const voters = (): string[] => cluster.etcd.voters().map((member) => names[member] ?? "");
   return { cluster, names, run, voters };
@@ -42,9 +42,9 @@ spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: { metada
  * Builds a cluster with all invariant checks except Raft's. Those do not hold once a member's log has been
  * truncated or its disk replaced.
  */
-function withoutRaftInvariants(study: ScenarioModel): Cluster {
+function withoutRaftInvariants(compiled: ScenarioModel): Cluster {
   vi.spyOn(RaftInvariants.prototype, "observe").mockReturnValue(undefined);
-  return clusterOf(study).cluster;
+  return clusterOf(compiled).cluster;
 }
 afterEach(() => vi.restoreAllMocks());
 

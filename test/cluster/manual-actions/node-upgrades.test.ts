@@ -3,10 +3,10 @@
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 function upgrade(step: string, minAvailable: number) {
-  const study = studyOf(
+  const compiled = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -29,7 +29,7 @@ metadata: { name: web }
 spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } }`,
     },
   );
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   const { store, network, sim } = cluster;
   let [readyMin, outMax] = [4, 0];
   const off: number[] = [];

@@ -1,7 +1,7 @@
 /** Tests terminated, reclaimed, deleted and upgraded cloud nodes. Every run checks the invariants. */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const MANIFESTS = `
 apiVersion: apps/v1
@@ -29,7 +29,7 @@ const step = (text: string) => `actors: [{ name: ops, at: 2m, do: [${text}] }]`;
 
 /** Two nodes each hold one of two pods. Returns a function that runs the cluster up to a time. */
 function run(pool: string, ...fields: string[]) {
-  const study = studyOf(
+  const compiled = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -42,7 +42,7 @@ spec:
   ${fields.join("\n  ")}`,
     { "db.yaml": MANIFESTS },
   );
-  const { cluster } = clusterOf(study);
+  const { cluster } = clusterOf(compiled);
   const { store, sim, kubelets } = cluster;
   let [servingMin, nowUs] = [2, MINUTE];
   const serving = () => [...store.livePods].filter((pod) => kubelets.isServing(pod)).length;
@@ -53,7 +53,7 @@ spec:
     }
     const nodes = store.nodes.filter(({ exists }) => exists);
     return {
-      nodes: nodes.map(({ id }) => study.model.topology.nodes[id]?.name),
+      nodes: nodes.map(({ id }) => compiled.model.topology.nodes[id]?.name),
       usable: nodes.filter(({ ready, unschedulable }) => ready === "True" && !unschedulable).length,
       serving: serving(),
       servingMin,

@@ -5,7 +5,7 @@ import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectsAt } from "../../../src/cluster/store/objects-at.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 import { configuration, flavor, gang, job, queue, RECLAIMING, template } from "./support.js";
 
 interface Setup {
@@ -34,7 +34,7 @@ function compiled({ nodes = [4], objects, later, policyObjects, policy = "defaul
     policies: [policyObjects ? { name: "other", kueue: ["queues.json"] } : policy],
   };
   const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "t" }, spec };
-  const { model, policies } = studyOf(JSON.stringify(scenario), {
+  const { model, policies } = compiledOf(JSON.stringify(scenario), {
     "job.json": JSON.stringify(arriving ?? {}),
     "queues.json": JSON.stringify({ apiVersion: "v1", kind: "List", items: policyObjects }),
   });

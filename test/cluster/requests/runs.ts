@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 export const READINESS = "readinessProbe: { httpGet: { path: /, port: 80 }, periodSeconds: 5 }";
 
@@ -46,7 +46,7 @@ export function run(parts: Parts): Replication {
     (count, i) =>
       `{ name: ${"abc"[i]}, nodePools: [{ name: w, count: ${count}, allocatable: { cpu: "2", memory: 8Gi }, ${pool} }] }`,
   );
-  const { model, policies } = studyOf(`
+  const { model, policies } = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: requests }

@@ -1,7 +1,7 @@
 /** Compares long runs with random failures against closed-form availability. */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 const DAYS = 3;
 const RUNS = [0, 1, 2, 3];
@@ -11,7 +11,7 @@ const RUNS = [0, 1, 2, 3];
  * looks up a metric. To match the textbook formulas, pods are never evicted and start instantly.
  */
 function longRun(failure: string, replication: number) {
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: long-run }
@@ -27,9 +27,9 @@ spec:
     traffic: [{ service: web, from: { a: 1/s } }]
   data: [{ of: etcd, writes: 1/s }]
   failures: [${failure}]`);
-  const [policy] = study.policies;
+  const [policy] = compiled.policies;
   if (policy === undefined) throw new Error("a study has a policy");
-  const { metrics } = simulate(study.model, policy, replication);
+  const { metrics } = simulate(compiled.model, policy, replication);
   return (metric: string): number => metrics.find((one) => one.metric === metric)?.value ?? Number.NaN;
 }
 

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 it("does not call a node healthy if a slow monitor pass reaches it while it is still booting", () => {
   const pool = '[{ name: w, count: 30, allocatable: { cpu: "4", memory: 8Gi } }]';
-  const { model, policies } = studyOf(`
+  const { model, policies } = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: slow-pass }

@@ -6,7 +6,7 @@ import { SECOND } from "../../../src/base/units/time.js";
 import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { Draft, HORIZON_SECONDS, WEB } from "../fuzz/combinations/draft.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 /** Runs a cluster of one centre with four nodes, and with one pod of web on each, after `edit` has changed it. */
 function runOf(edit: (draft: Draft) => void): Replication {
@@ -26,7 +26,7 @@ function runOf(edit: (draft: Draft) => void): Replication {
     metadata: { name: "test" },
     spec: draft.spec,
   };
-  const { model, policies } = studyOf(JSON.stringify(scenario));
+  const { model, policies } = compiledOf(JSON.stringify(scenario));
   return simulate(model, present(policies[0], "a scenario has a policy"), 0, { checkInvariants: true });
 }
 

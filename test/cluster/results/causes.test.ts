@@ -7,7 +7,7 @@ import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 const CRON = `
 apiVersion: batch/v1
@@ -29,7 +29,7 @@ spec: { replicas: ${replicas}, selector: { matchLabels: { app: ${name} } }, temp
 }
 
 function runWith(more: string, manifests: string): Replication {
-  const { model, policies } = studyOf(
+  const { model, policies } = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

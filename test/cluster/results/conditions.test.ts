@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 interface Parts {
   readonly centres?: string;
@@ -38,7 +38,7 @@ function conditions({
   rate = 10,
   seed = "conditions",
 }: Parts): readonly ConditionRow[] {
-  const { model, policies } = studyOf(`
+  const { model, policies } = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: conditions }

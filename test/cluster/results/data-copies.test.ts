@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 const NODES = 'nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory: 8Gi } }]';
 
@@ -12,7 +12,7 @@ const NODES = 'nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory:
  * Simulates a database in centre `a` with a replica in centre `b`, at 100 writes per second for 20 minutes.
  */
 function run(copies: string, failures: readonly string[], members = "{ a: 1, b: 1, c: 1 }") {
-  const study = studyOf(`
+  const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: data }
@@ -27,9 +27,9 @@ spec:
     - { of: etcd, writes: 10/s }
     - { of: statefulset/db, copies: { from: a, to: b, ${copies} }, writes: 100/s }
   failures: [${failures.join(", ")}]`);
-  const [policy] = study.policies;
+  const [policy] = compiled.policies;
   if (policy === undefined) throw new Error("a study has a policy");
-  const { metrics, conditions = [] } = simulate(study.model, policy, 0);
+  const { metrics, conditions = [] } = simulate(compiled.model, policy, 0);
   const of = (metric: string, subject = "statefulset/default/db") => {
     const found = metrics.find((one) => one.metric === metric && one.of === subject);
     return found?.censored === true ? `> ${found.value}` : found?.value;

@@ -26,9 +26,9 @@ spec:
   failures: [{ kind: drain, scope: { node: a-w-0 }, at: [2m, 12m], for: 1m }]
 `;
   const compiled = loadScenario("s.yaml", memory({ "s.yaml": scenario }));
-  const policy = compiled.study?.policies[0];
-  if (compiled.study === undefined || policy === undefined) throw new Error(messages(compiled).join("\n"));
-  return simulate(compiled.study.model, policy, 0);
+  const policy = compiled.compiled?.policies[0];
+  if (compiled.compiled === undefined || policy === undefined) throw new Error(messages(compiled).join("\n"));
+  return simulate(compiled.compiled.model, policy, 0);
 }
 
 const failuresOf = (object: string) =>

@@ -34,10 +34,10 @@ function names(heading: string): string[] {
  */
 function richRun() {
   const file = `${root}scenarios/production-centre-lost/scenario.yaml`;
-  const { study, problems } = loadScenario(file, fileSource(), {});
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
-  return simulate(study.model, policy, 0, { events: true });
+  const { compiled, problems } = loadScenario(file, fileSource(), {});
+  const policy = compiled?.policies[0];
+  if (compiled === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
+  return simulate(compiled.model, policy, 0, { events: true });
 }
 
 describe("docs/reference/output-files.md", () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 function runOf(objects: readonly object[], nodes: number, more: object = {}): Replication {
   const pool = {
@@ -19,7 +19,7 @@ function runOf(objects: readonly object[], nodes: number, more: object = {}): Re
     ...more,
   };
   const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "t" }, spec };
-  const { model, policies } = studyOf(JSON.stringify(scenario));
+  const { model, policies } = compiledOf(JSON.stringify(scenario));
   return simulate(model, present(policies[0], "a scenario has a policy"), 0);
 }
 

@@ -8,9 +8,9 @@ import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js"
 import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf, threeCentresStudy } from "../scenarios.js";
+import { compiledOf, threeCentresScenario } from "../scenarios.js";
 
-function run({ model, policies }: ReturnType<typeof studyOf>, replication = 0): Replication {
+function run({ model, policies }: ReturnType<typeof compiledOf>, replication = 0): Replication {
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   return simulate(model, policy, replication);
@@ -62,7 +62,7 @@ describe("the users and capacity breakdowns", () => {
             `    - { name: f${index}, kind: ${kind}, scope: ${where}, at: ${at}s${until} }`,
         );
         const options = { nodes: 2, replicas: 6, tolerationSeconds: 20, horizon: "9m" };
-        for (const row of run(threeCentresStudy(lines.join("\n"), options)).failures) {
+        for (const row of run(threeCentresScenario(lines.join("\n"), options)).failures) {
           expect(endOf(row.users ?? [])).toBe(row.rtoUs ?? 0);
           expect(endOf(row.capacity?.spans ?? [])).toBe(row.capacity?.fullUs ?? 0);
           expect(row.capacity?.fullUs === null).toBe((row.capacity?.missingPods ?? 0) > 0);
@@ -116,7 +116,7 @@ describe("users and capacity after the loss of a node", () => {
     Object.fromEntries(replication.failures.map((row): [string, FailureRow] => [row.workload, row]));
 
   it("differ: users wait for the grace period, a Deployment's pod for its toleration, a StatefulSet's for its node", () => {
-    const replication = run(studyOf(oneNodeLost("")));
+    const replication = run(compiledOf(oneNodeLost("")));
     const { "deployment/default/site": site, "statefulset/default/queue": queue } = rowsOf(replication);
     // The failure is noticed when the 50 s node monitor grace period ends. That period starts at the last
     // lease renewal, up to 10 s before the failure. The pod is then evicted after its default toleration of
@@ -139,7 +139,7 @@ describe("users and capacity after the loss of a node", () => {
   });
 
   it("include the repair as a stage if the pod had to wait for it", () => {
-    const { "statefulset/default/queue": queue } = rowsOf(run(studyOf(oneNodeLost(", for: 10m"))));
+    const { "statefulset/default/queue": queue } = rowsOf(run(compiledOf(oneNodeLost(", for: 10m"))));
     const spans = queue?.capacity?.spans ?? [];
     expect(spans.map(({ stage }) => stage)).toEqual([
       "noticed",

@@ -9,9 +9,9 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { SuccessHistory } from "../../../src/cluster/requests/success-history.js";
 import { recoveryMetrics, recoveryOf } from "../../../src/cluster/results/recovery-time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { studyOf, threeCentresStudy } from "../scenarios.js";
+import { compiledOf, threeCentresScenario } from "../scenarios.js";
 
-const METRICS = { seriesIntervalUs: SECOND, recoveryShare: 0.99, recoveryHoldUs: 30 * SECOND };
+const METRICS = { seriesIntervalUs: SECOND, recoveryThreshold: 0.99, recoveryHoldUs: 30 * SECOND };
 const WEB = "deployment/shop/web";
 
 function history(...pieces: readonly [seconds: number, successRate: number][]): SuccessHistory {
@@ -29,7 +29,7 @@ function history(...pieces: readonly [seconds: number, successRate: number][]): 
 }
 
 function run(failures: string, horizon: string, tolerationSeconds = 30): Replication {
-  const { model, policies } = threeCentresStudy(failures, { horizon, tolerationSeconds });
+  const { model, policies } = threeCentresScenario(failures, { horizon, tolerationSeconds });
   const [policy] = policies;
   if (policy === undefined) throw new Error("a study has a policy");
   return simulate(model, policy, 0);
@@ -158,7 +158,7 @@ describe("the stages of a recovery", () => {
   });
 
   it("include the eviction of pods that have no grace period", () => {
-    const { model, policies } = threeCentresStudy(
+    const { model, policies } = threeCentresScenario(
       "    - { name: lost, kind: power, scope: { centre: production }, at: 2m }",
       { horizon: "6m" },
     );
@@ -185,7 +185,7 @@ describe("the stages of a recovery", () => {
 
 describe("the recovery of a service that is backed by bare pods", () => {
   it("is reported for those pods", () => {
-    const { model, policies } = studyOf(
+    const { model, policies } = compiledOf(
       `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

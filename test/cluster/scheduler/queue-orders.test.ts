@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 interface PodParameters {
   readonly name: string;
@@ -34,7 +34,7 @@ spec: { minMember: ${minMember}, scheduleTimeoutSeconds: 30 }
 
 /** Builds a cluster of `nodes` nodes with `cpu` cores each, under one policy. */
 function clusterWith(policy: string, nodes: number, cpu: number, manifests: readonly string[]) {
-  const study = studyOf(
+  const compiled = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -48,7 +48,7 @@ spec:
 `,
     { "pods.yaml": manifests.join("---\n") },
   );
-  return clusterOf(study).cluster;
+  return clusterOf(compiled).cluster;
 }
 
 describe("EasyBackfill", () => {

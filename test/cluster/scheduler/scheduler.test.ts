@@ -15,7 +15,7 @@ import type { ApiChange, ApiWrite } from "../../../src/cluster/store/writes.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { type Handlers, Simulation } from "../../../src/engine/simulation.js";
 import { registryWith } from "../../../src/policies/registry.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 interface Sent {
   readonly operation: ApiWrite;
@@ -27,7 +27,7 @@ interface Sent {
  * when the test calls `show()`.
  */
 function schedulerOver(nodes: number) {
-  const { model, policies } = studyOf(`
+  const { model, policies } = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: bare }
@@ -78,7 +78,7 @@ spec:
     sim.run(sim.now + seconds * SECOND);
   };
   const create = (name: string, cpu: string, priority = 0) => {
-    const { model: withPod } = studyOf(
+    const { model: withPod } = compiledOf(
       `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

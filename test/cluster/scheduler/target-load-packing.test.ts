@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
-import { clusterOf, studyOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 
 const deployment = (name: string, replicas: number, cpu: string) => `
 apiVersion: apps/v1
@@ -45,7 +45,7 @@ metadata: { name: web }
 spec: { selector: { app: web }, ports: [{ port: 80 }] }
 `;
   const manifests = `${deployment("web", 1, "4")}---${deployment("late", 0, "1")}${service}`;
-  const { cluster } = clusterOf(studyOf(text, { "web.yaml": manifests }));
+  const { cluster } = clusterOf(compiledOf(text, { "web.yaml": manifests }));
   cluster.sim.run(6 * MINUTE);
   const [web, late] = cluster.store.pods;
   expect([web?.node, late?.node].every((node) => node !== undefined && node >= 0)).toBe(true);

@@ -54,15 +54,15 @@ spec:
 
 describe("a snapshot of a run", () => {
   const from = withTexts(NO_FILES, "", [{ path: "s.yaml", text: SCENARIO }]);
-  const { study, problems } = loadScenario("s.yaml", from);
-  const [policy] = study?.policies ?? [];
-  if (study === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
+  const { compiled, problems } = loadScenario("s.yaml", from);
+  const [policy] = compiled?.policies ?? [];
+  if (compiled === undefined || policy === undefined) throw new Error(JSON.stringify(problems.list()));
   const { profiles } = policy;
-  const run = simulate(study.model, policy, 0);
+  const run = simulate(compiled.model, policy, 0);
 
   it("has every pod on the node that the run's pod table shows", () => {
     for (const atUs of [60e6, 200e6, 700e6]) {
-      const objects = objectsAt(study.model, policy, 0, atUs);
+      const objects = objectsAt(compiled.model, policy, 0, atUs);
       const pods = objects.flatMap((object) =>
         object.kind === "Pod"
           ? [`${object.metadata.namespace}/${object.metadata.name} ${object.spec.nodeName ?? ""}`]
@@ -79,7 +79,7 @@ describe("a snapshot of a run", () => {
   });
 
   it("gives the scheduler's own message for each Pending pod", () => {
-    const objects = objectsAt(study.model, policy, 0, study.model.horizonUs);
+    const objects = objectsAt(compiled.model, policy, 0, compiled.model.horizonUs);
     const explained = new Explainer(
       PlacementCluster.of(objects, { profiles, volumes: true }),
     ).explainPending();

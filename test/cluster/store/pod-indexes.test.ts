@@ -7,7 +7,7 @@ import { isActive, isTerminating } from "../../../src/cluster/controllers/pods.j
 import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
 import type { ClusterStore } from "../../../src/cluster/store/store.js";
 import { isTerminal } from "../../../src/kube/api/pods.js";
-import { clusterOf, threeCentresStudy } from "../scenarios.js";
+import { clusterOf, threeCentresScenario } from "../scenarios.js";
 
 const FAILURES = `
     - { name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 8m } }, for: 2m }
@@ -25,7 +25,7 @@ function endpointsByScan(store: ClusterStore, service: number): { ready: number[
 describe("the pod indexes", () => {
   it("equal a scan of all pods after every change", () => {
     const { cluster } = clusterOf(
-      threeCentresStudy(FAILURES, { nodes: 3, replicas: 7, tolerationSeconds: 5 }),
+      threeCentresScenario(FAILURES, { nodes: 3, replicas: 7, tolerationSeconds: 5 }),
       0,
       false,
     );

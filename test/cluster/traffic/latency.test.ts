@@ -57,7 +57,7 @@ describe("latency", () => {
     // Three quarters of the requests come from `production`, which is in a different site from the pods. They
     // determine the overall median.
     expect(opened["latencyP50 all"]).toBeCloseTo(2 * FAR_US, 0);
-    expect(latencies({ kept: 1 })["latencyP50 production"]).toBeCloseTo(FAR_US, 0);
+    expect(latencies({ keepAliveFraction: 1 })["latencyP50 production"]).toBeCloseTo(FAR_US, 0);
   });
 
   it("includes a pod's calls to other Services, for the fraction of requests that make them", () => {
@@ -65,11 +65,11 @@ describe("latency", () => {
       from: "deployment/shop/web",
       namespace: "shop",
       service: "back",
-      share: 0.3,
+      fraction: 0.3,
       by: "address",
       retries: 0,
     };
-    const found = latencies({ kept: 1 }, [call]);
+    const found = latencies({ keepAliveFraction: 1 }, [call]);
     expect(found["latencyP50 remote"]).toBeCloseTo(NEAR_US, 0);
     expect(found["latencyP99 remote"]).toBeCloseTo(NEAR_US + 2 * NEAR_US, 0);
   });

@@ -297,7 +297,7 @@ describe("a Service's traffic settings", () => {
   });
 
   it("send only new connections to a dead endpoint, while keep-alive connections are unaffected", () => {
-    const { harness, traffic, podsIn } = ruled({}, { kept: 0.6 });
+    const { harness, traffic, podsIn } = ruled({}, { keepAliveFraction: 0.6 });
     harness.setServing(podsIn(1)[0] as PodRecord, false);
     expect(traffic.successRate(0)).toBeCloseTo(0.6 + 0.4 * (5 / 6), 12);
   });

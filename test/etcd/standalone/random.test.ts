@@ -34,7 +34,7 @@ spec:
  * random.
  */
 function study(seed: number, events: number): string {
-  const stream = new RandomStreams(`random-study/${seed}`).stream("events");
+  const stream = new RandomStreams(`random-scenario/${seed}`).stream("events");
   const pick = <Item>(items: readonly Item[]): Item => items[stream.below(items.length)] as Item;
   const member = (): string => pick(MEMBERS);
   const scope = (): string =>

@@ -81,7 +81,7 @@ describe("a node pool with an instanceType", () => {
     );
 
   it("gets the type's resources, labels and price", () => {
-    const model = load("instanceType: m7g.large, allocatable: { pods: 110 }").study?.model;
+    const model = load("instanceType: m7g.large, allocatable: { pods: 110 }").compiled?.model;
     expect(model?.topology.nodes[0]).toMatchObject({
       labels: { "kubernetes.io/arch": "arm64", "node.kubernetes.io/instance-type": "m7g.large" },
       allocatable: { cpu: 1_930_000_000n, memory: BigInt(8192 - 615 - 1465 - 100) * 2n ** 20n * 10n ** 9n },

@@ -4,7 +4,7 @@ import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { RunOptions } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { type Playback, playbackOf } from "../../../src/report/playback/playback.js";
-import { studyOf } from "../../cluster/scenarios.js";
+import { compiledOf } from "../../cluster/scenarios.js";
 
 interface Parts {
   /** The items of `spec.failures`. */
@@ -60,7 +60,7 @@ spec:
 }
 
 export function simulated(parts: Parts, options: RunOptions, replication = 0): Replication {
-  const { model, policies } = studyOf(scenarioText(parts));
+  const { model, policies } = compiledOf(scenarioText(parts));
   return simulate(model, present(policies[0], "there is a policy"), replication, options);
 }
 

@@ -7,7 +7,7 @@ import { meanFailoverUs } from "../../../src/scenario/applications/describe.js";
 import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
 import { applicationProfile } from "../../../src/scenario/schema/applications.js";
 import { DB, scenarioText, service, workload } from "../../cluster/applications/harness.js";
-import { studyOf } from "../../cluster/scenarios.js";
+import { compiledOf } from "../../cluster/scenarios.js";
 
 const ZONES = ["a", "b", "c"];
 const DETECT = { detect: true };
@@ -24,7 +24,7 @@ function running(
 }
 
 function compiled(objects: object[], applications?: object, files: Record<string, string> = {}) {
-  return studyOf(scenarioText(objects, { applications }), files);
+  return compiledOf(scenarioText(objects, { applications }), files);
 }
 
 const profilesOf = (...input: Parameters<typeof compiled>) =>
@@ -122,10 +122,10 @@ describe("detection", () => {
   });
 
   it("lists the profile among the assumptions, and copies no configuration", () => {
-    const study = compiled(sentinel(5000), DETECT);
-    expect(JSON.stringify(study.assumptions)).toContain("default/db is Redis with Sentinel");
-    expect(study.model.applications?.[0]?.detectionUs).toEqual({ kind: "constant", value: 5e6 });
-    expect(JSON.stringify(study, (_, value) => (typeof value === "bigint" ? "" : value))).not.toContain(
+    const result = compiled(sentinel(5000), DETECT);
+    expect(JSON.stringify(result.assumptions)).toContain("default/db is Redis with Sentinel");
+    expect(result.model.applications?.[0]?.detectionUs).toEqual({ kind: "constant", value: 5e6 });
+    expect(JSON.stringify(result, (_, value) => (typeof value === "bigint" ? "" : value))).not.toContain(
       "hunter2",
     );
   });

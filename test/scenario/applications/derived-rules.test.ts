@@ -48,8 +48,8 @@ describe("A scenario with a reduced copy of the manifests", () => {
         { path: "scenario.yaml", text: scenario },
         { path: "manifests/rendered.yaml", text: manifests },
       ];
-      const { study, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
-      return study === undefined ? problems.list() : (study.model.applications ?? []);
+      const { compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
+      return compiled === undefined ? problems.list() : (compiled.model.applications ?? []);
     };
     const withoutRules = scenario.replace(/^ {4}rules:.*\n(?: {6}.*\n)*/m, "");
     const original = applications(withoutRules, text);

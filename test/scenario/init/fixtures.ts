@@ -97,9 +97,13 @@ export function edited(files: readonly TextFile[], path: string, from: string, t
 
 /** Loads the written scenario as `seatrial run` does. */
 export function load(files: readonly TextFile[]) {
-  const { study, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
+  const { compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
   const messages = problems.list().map(formatProblem);
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined) throw new Error(messages.join("\n"));
-  return { ...study, messages, run: (replication: number) => simulate(study.model, policy, replication) };
+  const policy = compiled?.policies[0];
+  if (compiled === undefined || policy === undefined) throw new Error(messages.join("\n"));
+  return {
+    ...compiled,
+    messages,
+    run: (replication: number) => simulate(compiled.model, policy, replication),
+  };
 }

@@ -58,18 +58,18 @@ export function rebuild(recording: Recording, seed: string): Rebuilt {
 /** Compiles a scenario built from a recording and applies the recording machine's concurrency limit. */
 export function compileRecorded(scenario: object): Rebuilt {
   const text = JSON.stringify(scenario);
-  const { study, problems } = loadScenario(FILE, {
+  const { compiled, problems } = loadScenario(FILE, {
     readFile: (path) => (path === FILE ? text : undefined),
     list: () => undefined,
   });
-  const policy = study?.policies[0];
-  if (study === undefined || policy === undefined) {
+  const policy = compiled?.policies[0];
+  if (compiled === undefined || policy === undefined) {
     const found = problems.list().map((problem) => `${problem.path}: ${problem.message}`);
     throw new UnusableRecording(`the recorded cluster is not a valid scenario: ${found.join("; ")}`);
   }
-  const { controlPlane } = study.model;
+  const { controlPlane } = compiled.model;
   const apiServers = { ...controlPlane.apiServers, parallelRequests: MACHINE_PARALLEL_REQUESTS };
-  return { model: { ...study.model, controlPlane: { ...controlPlane, apiServers } }, policy };
+  return { model: { ...compiled.model, controlPlane: { ...controlPlane, apiServers } }, policy };
 }
 
 function scenarioOf(recording: Recording, seed: string): object {

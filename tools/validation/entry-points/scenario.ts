@@ -48,7 +48,7 @@ export function compileTestbed(
   const files = { readFile: () => text, list: () => undefined };
   const parsed = parseScenario("scenario.yaml", files);
   const compiled = parsed.scenario && compile(parsed.scenario, files);
-  const [model, policy] = [compiled?.study?.model, compiled?.study?.policies[0]];
+  const [model, policy] = [compiled?.compiled?.model, compiled?.compiled?.policies[0]];
   if (model !== undefined && policy !== undefined) return { model, policy };
   throw new Error((compiled ?? parsed).problems.list().map(formatProblem).join("\n"));
 }

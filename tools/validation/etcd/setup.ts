@@ -234,7 +234,7 @@ export function modelOf(setup: Setup, costs: EtcdCosts = COSTS): EtcdModel {
     heartbeatUs: setup.heartbeatUs,
     electionUs: setup.electionUs,
     preVote: setup.preVote,
-    tickPhase: "together",
+    tickPhase: "synchronized",
     costs,
     snapshotCount: setup.snapshotCount,
     snapshotCatchUpEntries: setup.snapshotCatchUpEntries,

@@ -39,9 +39,9 @@ export function incidentScenario(
   const starter = starterScenario(source.objects, { ...source, parts: [...parts, ...more] });
   // The scenario is read back from the files that `init` would write, as `seatrial run` does.
   const files = [{ path: SCENARIO_FILE, text: scenarioText(starter) }, ...source.files];
-  const { study, problems } = loadScenario(SCENARIO_FILE, withTexts(input, "", files));
-  if (study === undefined) throw new UnusableFile(problems.list().map(formatProblem));
-  return study;
+  const { compiled, problems } = loadScenario(SCENARIO_FILE, withTexts(input, "", files));
+  if (compiled === undefined) throw new UnusableFile(problems.list().map(formatProblem));
+  return compiled;
 }
 
 type ActionKind = "note" | "powerOff" | "boot" | "drain" | "cordon" | "uncordon";

@@ -53,8 +53,8 @@ export const QUEUE_MEAN = (waitingProbability(SERVERS, UTILISATION) * UTILISATIO
 export function runTrials({ from, to }: TrialBatch): TrialCounts {
   let [falseAlarms, covered, queueSum] = [0, 0, 0];
   const values: [number, number][] = [];
-  const coins = compiled(COINS);
-  const queue = compiled(QUEUE);
+  const coins = compiledOf(COINS);
+  const queue = compiledOf(QUEUE);
   const registry = registryWith([coin("Coin-a"), coin("Coin-b")]);
   for (let study = from; study < to; study++) {
     const pairs = Array.from({ length: POLICY_REPLICATIONS }, (_, replication): [number, number] => {
@@ -175,13 +175,13 @@ metadata: { name: task }
 spec: { template: { spec: { restartPolicy: Never, containers: [{ name: c, image: i, resources: { requests: { cpu: "${cpu}", memory: 1Gi } } }] } } }
 `;
 
-function compiled(scenario: string): ScenarioModel {
+function compiledOf(scenario: string): ScenarioModel {
   const texts: Readonly<Record<string, string>> = {
     "scenario.yaml": scenario,
     "small.yaml": job(1),
     "large.yaml": job(3),
   };
   const from: FileSource = { readFile: (path) => texts[path], list: () => undefined };
-  const { study } = loadScenario("scenario.yaml", from, { ownPlugins: ["Coin-a", "Coin-b"] });
-  return present(study, "the trials' scenarios compile");
+  const { compiled } = loadScenario("scenario.yaml", from, { ownPlugins: ["Coin-a", "Coin-b"] });
+  return present(compiled, "the trials' scenarios compile");
 }

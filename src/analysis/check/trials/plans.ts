@@ -57,7 +57,7 @@ export function inTurn(setup: TrialSetup, placement: Placement, trials: readonly
 /** The fields of a run that upgrades these nodes, each as soon as the one before it is back. */
 export function rollingUpgrade(setup: TrialSetup, placement: Placement, nodes: readonly string[]): Fields {
   const atUs = setup.warmUpUs + MINUTE;
-  const steps = nodes.map((node) => ({ upgrade: { nodes: { node }, takes: formatDuration(REBOOT_US) } }));
+  const steps = nodes.map((node) => ({ upgrade: { nodes: { node }, duration: formatDuration(REBOOT_US) } }));
   const actors = [{ name: "upgrade", at: formatDuration(atUs), do: steps }];
   const lengthUs = nodes.length * (5 * MINUTE) + upgradeWaitUs(setup, placement, nodes);
   return runFields(setup, placement, [{ actors }], atUs + lengthUs);

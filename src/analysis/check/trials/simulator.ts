@@ -51,14 +51,14 @@ export class Simulator {
       name: this.#job.name,
       ...combined([{ spec: this.#job.spec }, { spec: fields }]),
     });
-    const { study, problems } = loadScenario(
+    const { compiled, problems } = loadScenario(
       path,
       withTexts(NO_FILES, "", [{ path, text }]),
       this.#overrides,
     );
-    if (study === undefined) return failWith(problems);
-    this.#policy = study.policies[0];
-    return study.model;
+    if (compiled === undefined) return failWith(problems);
+    this.#policy = compiled.policies[0];
+    return compiled.model;
   }
 
   run(compiled: Model, probe?: Probe): TrialRun {

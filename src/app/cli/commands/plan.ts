@@ -219,7 +219,7 @@ function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<Plan
 function searchOutput(terminal: Terminal): Partial<PlanExecution> {
   return {
     onWarning: (line) => terminal.err(line),
-    onSearch: (range, study) => terminal.err(searchHeading(range, study)),
+    onSearch: (range, compiled) => terminal.err(searchHeading(range, compiled)),
     onEvaluated: (evaluation) => terminal.err(evaluationLine(evaluation)),
   };
 }

@@ -55,10 +55,10 @@ async function showViews(file: string, name: string, options: Options, terminal:
     },
     "first",
   );
-  const { study, warnings } = await compileAndValidate(opened);
+  const { compiled, warnings } = await compileAndValidate(opened);
   if (quiet !== true) for (const line of warnings) terminal.err(line);
-  const policy = present(study.policies[0], "a scenario has a policy");
-  const rows = await nodeViews({ model: study.model, policy, replication }, name);
+  const policy = present(compiled.policies[0], "a scenario has a policy");
+  const rows = await nodeViews({ model: compiled.model, policy, replication }, name);
   terminal.out(
     json === true ? JSON.stringify({ node: name, rows }, undefined, 2) : nodeViewLines(rows).join("\n"),
   );

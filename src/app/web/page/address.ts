@@ -2,7 +2,7 @@
  * The page's state as a URL fragment, such as `#scenario=link-cut&runs=2&change=nodes:a-web-0:3:130&t=135`. The
  * address is the only record of what is shown, so a link and the Back button need no code of their own.
  */
-import { FAILURE_KIND_NAMES } from "../../../base/failures/failure-kinds.js";
+import { FAILURE_KIND_NAMES, recordedKind } from "../../../base/failures/failure-kinds.js";
 import type { TimeRange } from "../../../report/data/timeline-types.js";
 import { type Change, REPAIR_FIELDS, TIMERS } from "../changes.js";
 import type { RunChoice } from "../messages.js";
@@ -154,7 +154,10 @@ type Fields<One> = { readonly [Field in Exclude<keyof One, "kind">]: Codec<One[F
 /** A change is written as its kind and then these fields, separated by colons. */
 const CHANGE_FIELDS: { readonly [One in Change as One["kind"]]: Fields<One> } = {
   fail: {
-    failure: oneOf(FAILURE_KIND_NAMES),
+    failure: {
+      format: recordedKind,
+      parse: (text) => FAILURE_KIND_NAMES.find((kind) => recordedKind(kind) === text),
+    },
     scope: TEXT,
     target: LIST,
     atSeconds: NUMBER,

@@ -80,7 +80,7 @@ export interface HorizontalModel {
 
 export interface KnownMetric {
   /** Whether the metric counts successful requests per second, or requests that are queued or in service. */
-  readonly is: "requests" | "waiting";
+  readonly type: "requests" | "waiting";
   /** The Service as `namespace/name`, for Object and External metrics. */
   readonly service?: string;
 }

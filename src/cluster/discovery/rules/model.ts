@@ -7,13 +7,13 @@ import type { Micros } from "../../../base/units/time.js";
 /** How a caller obtains the callee's address. */
 export type FoundBy = "dns" | "environment" | "address";
 
-/** A call that a workload's pods make to a Service for a fraction (`share`) of their requests. */
+/** A call that a workload's pods make to a Service for a fraction of their requests. */
 export interface CallModel {
   /** The calling workload, as `<kind>/<namespace>/<name>` in lower case. */
   readonly from: string;
   readonly namespace: string;
   readonly service: string;
-  readonly share: number;
+  readonly fraction: number;
   readonly by: FoundBy;
   /** How many times a failed call is retried. */
   readonly retries: number;

@@ -77,7 +77,7 @@ export interface BgpEntryPointModel extends EntryPointBase {
  * A load balancer that spreads connections over the nodes that pass its health checks, such as HAProxy.
  */
 export interface LoadBalancerModel extends EntryPointBase {
-  readonly kind: "balancer";
+  readonly kind: "loadBalancer";
   /** The centres whose nodes it uses. If undefined, each host uses the nodes of its own centre. */
   readonly centres?: readonly number[];
   readonly check: HealthCheck;

@@ -13,7 +13,7 @@ export interface PassiveHealth {
    * apply. One server may be ejected even if that exceeds the fraction, and no server is ejected if none
    * would remain.
    */
-  readonly most: number;
+  readonly maxFraction: number;
 }
 
 /**

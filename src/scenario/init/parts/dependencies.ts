@@ -35,7 +35,7 @@ export function dependenciesPart({ objects, configuration }: ClusterFacts): Cont
     return {
       from: subjectOf(from),
       to: nameOf(to),
-      ...(upstreams > 1 && { share: Math.ceil(100 / upstreams) / 100 }),
+      ...(upstreams > 1 && { fraction: Math.ceil(100 / upstreams) / 100 }),
     };
   });
   const needed = `requests fail without the Services that their pods are configured with, in ${counted(calls.length, "inferred call")}`;

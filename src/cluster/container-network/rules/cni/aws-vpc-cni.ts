@@ -3,7 +3,7 @@ import { type ContainerNetwork, STATIC } from "./types.js";
 /** Pods get addresses of the VPC, so there is no overlay. `network.addresses.subnets` sets how many there are. */
 export const awsVpcCni: ContainerNetwork = {
   name: "aws-vpc-cni",
-  says: "addresses from each zone's subnet, no overlay; NetworkPolicy is off by default",
+  description: "addresses from each zone's subnet, no overlay; NetworkPolicy is off by default",
   defaultMode: "native",
   modes: { native: { overheadBytes: 0, hopUs: 5, convergence: STATIC, encrypts: false } },
   ipam: { kind: "shared" },

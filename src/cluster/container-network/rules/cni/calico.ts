@@ -5,7 +5,7 @@ const BIRD: Convergence = { kind: "bgp", holdMs: 240_000, errorWaitMs: 5000, ret
 
 export const calico: ContainerNetwork = {
   name: "calico",
-  says: "BGP routing or an overlay, address blocks of 64, NetworkPolicy and Calico policies",
+  description: "BGP routing or an overlay, address blocks of 64, NetworkPolicy and Calico policies",
   defaultMode: "ipip",
   modes: {
     ipip: { overheadBytes: 20, hopUs: 8, convergence: BIRD, encrypts: false },

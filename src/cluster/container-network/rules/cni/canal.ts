@@ -3,7 +3,7 @@ import { type ContainerNetwork, STATIC } from "./types.js";
 /** Canal combines flannel's networking with Calico's policy enforcement. */
 export const canal: ContainerNetwork = {
   name: "canal",
-  says: "flannel's overlay with Calico's NetworkPolicy enforcement",
+  description: "flannel's overlay with Calico's NetworkPolicy enforcement",
   defaultMode: "vxlan",
   modes: {
     vxlan: { overheadBytes: 50, hopUs: 15, convergence: STATIC, streamShare: 0.52, encrypts: false },

@@ -8,7 +8,7 @@ const GOBGP: Convergence = { kind: "bgp", holdMs: 90_000, errorWaitMs: 30_000, r
 
 export const cilium: ContainerNetwork = {
   name: "cilium",
-  says: "eBPF data path with an overlay or native routing; NetworkPolicy up to layer 7",
+  description: "eBPF data path with an overlay or native routing; NetworkPolicy up to layer 7",
   defaultMode: "vxlan",
   modes: {
     vxlan: { overheadBytes: 50, hopUs: 15, convergence: STATIC, streamShare: 0.7, encrypts: false },

@@ -3,7 +3,7 @@ import { type ContainerNetwork, STATIC } from "./types.js";
 /** Flannel only sets up a tunnel or a route to each node's pod CIDR. */
 export const flannel: ContainerNetwork = {
   name: "flannel",
-  says: "an overlay between per-node pod CIDRs; no NetworkPolicy support",
+  description: "an overlay between per-node pod CIDRs; no NetworkPolicy support",
   defaultMode: "vxlan",
   modes: {
     vxlan: { overheadBytes: 50, hopUs: 15, convergence: STATIC, streamShare: 0.64, encrypts: false },

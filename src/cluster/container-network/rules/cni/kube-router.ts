@@ -5,7 +5,7 @@ const GOBGP: Convergence = { kind: "bgp", holdMs: 90_000, errorWaitMs: 30_000, r
 
 export const kubeRouter: ContainerNetwork = {
   name: "kube-router",
-  says: "BGP routing, IPIP between subnets, NetworkPolicy",
+  description: "BGP routing, IPIP between subnets, NetworkPolicy",
   // --enable-overlay is on by default (pkg/options/options.go).
   defaultMode: "ipip",
   modes: {

@@ -53,7 +53,7 @@ export type Ipam =
 export interface ContainerNetwork {
   readonly name: string;
   /** A one-line description. */
-  readonly says: string;
+  readonly description: string;
   readonly modes: Readonly<Record<string, PathMode>>;
   readonly defaultMode: string;
   readonly ipam: Ipam;

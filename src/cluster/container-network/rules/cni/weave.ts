@@ -8,7 +8,7 @@ const MESH: Convergence = { kind: "mesh", heartbeatMs: 10_000, missed: 6 };
 
 export const weave: ContainerNetwork = {
   name: "weave",
-  says: "a mesh that routes around failed links; one address range for all nodes; unmaintained",
+  description: "a mesh that routes around failed links; one address range for all nodes; unmaintained",
   defaultMode: "fastdp",
   modes: {
     // Weave sets the pod MTU to 1376 bytes, whatever the underlying network.

@@ -14,7 +14,7 @@ import type { FailureScope } from "../../../src/base/failures/targets.js";
 import type { FailureModel } from "../../../src/cluster/model/failures.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { studyOf } from "../scenarios.js";
+import { compiledOf } from "../scenarios.js";
 import { randomRequestPath } from "./random-request-path.js";
 
 /** All failures are repaired by this time. The rest of the run is for recovery. */
@@ -22,7 +22,7 @@ const FAILURES_END_MINUTES = 8;
 const HORIZON_MINUTES = 14;
 
 /**
- * The failure scopes (what a failure hits, such as a node or a rack) that {@link randomStudy} can generate.
+ * The failure scopes (what a failure hits, such as a node or a rack) that {@link randomScenario} can generate.
  */
 const GENERATED_SCOPES: readonly FailureScope[] = [
   "node",
@@ -45,13 +45,13 @@ const GENERATED_SCOPES: readonly FailureScope[] = [
 const CHOSEN_SCOPES: Partial<Record<FailureKindName, readonly FailureScope[]>> = {
   power: ["node", "rack", "centre", "site"],
   isolate: ["node", "rack", "centre", "site"],
-  cut: ["link", "between"],
+  linkDown: ["link", "between"],
   slow: ["between"],
   crash: ["etcdMember", "apiServer", "controllerManager", "scheduler"],
   terminate: ["scheduler"],
   pause: ["etcdMember", "apiServer", "controllerManager", "scheduler"],
-  loseApi: ["node", "centre"],
-  // `randomStudy` adds certificate failures separately, using their own random stream.
+  apiUnreachable: ["node", "centre"],
+  // `randomScenario` adds certificate failures separately, using their own random stream.
   certificate: [],
 };
 
@@ -69,7 +69,7 @@ export const FUZZED_FAILURES = [
 });
 
 /**
- * The "kind/scope" name of a slow etcd disk. `randomStudy` adds this failure to some runs, using its own
+ * The "kind/scope" name of a slow etcd disk. `randomScenario` adds this failure to some runs, using its own
  * random stream.
  */
 export const SLOW_DISK = "slow/etcdMember";
@@ -91,7 +91,7 @@ export function kindOf(failure: FailureModel): string {
   return `${failure.kind}/${target === "link" && failure.targets.length > 1 ? "between" : target}`;
 }
 
-export function randomStudy(seed: number): ScenarioModel {
+export function randomScenario(seed: number): ScenarioModel {
   const random = new RandomStreams("swarm").stream(String(seed));
   const pick = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;
   const centres = ["alpha", "beta", "gamma"];
@@ -168,7 +168,7 @@ export function randomStudy(seed: number): ScenarioModel {
     (action, index) =>
       `    - { name: person-${index}, ${action(`${pick(centres)}-web-${random.below(nodesPerCentre)}`)} }`,
   );
-  return studyOf(
+  return compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

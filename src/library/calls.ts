@@ -1,0 +1,105 @@
+/** The functions and types of the library whose data has former names. Each translates, and calls the real one. */
+
+import type * as planOptions from "../analysis/capacity/plan-options.js";
+import * as execution from "../analysis/experiments/execute.js";
+import * as runState from "../analysis/inspect/run-state.js";
+import * as csv from "../analysis/results/csv.js";
+import type * as etcdResult from "../analysis/results/etcd-result.js";
+import * as etcdTables from "../analysis/results/etcd-tables.js";
+import type { WritableRun } from "../analysis/results/run-table.js";
+import * as experiment from "../analysis/runner/experiment.js";
+import * as divergence from "../analysis/search/divergence.js";
+import * as worst from "../analysis/search/worst.js";
+import * as etcd from "../app/experiments/etcd.js";
+import * as merge from "../app/experiments/merge.js";
+import type * as open from "../app/experiments/open.js";
+import * as planning from "../app/experiments/plan.js";
+import type { Replication } from "../base/metrics/replication.js";
+import type * as model from "../cluster/model/model.js";
+import * as simulation from "../cluster/simulate.js";
+import type * as etcdModel from "../etcd/standalone/model.js";
+import * as etcdRun from "../etcd/standalone/run.js";
+import * as compiler from "../scenario/compile/compile.js";
+import * as etcdStudy from "../scenario/etcd-study/etcd-study.js";
+import * as starter from "../scenario/init/starter.js";
+import * as parser from "../scenario/scenario.js";
+import type * as schema from "../scenario/schema/scenario.js";
+import * as NAMES from "./former-names.js";
+import { type Former, returning, taking, withCurrentNames, withFormerNames } from "./translation.js";
+
+export type Scenario = Former<schema.Scenario, typeof NAMES.SCENARIO>;
+export type ScenarioFile = Former<parser.ScenarioFile, typeof NAMES.SCENARIO_FILE>;
+export type ParsedScenario = Former<parser.ParsedScenario, typeof NAMES.PARSED>;
+export type CompiledScenario = Former<compiler.CompiledScenario, typeof NAMES.COMPILED>;
+export type Model = Former<model.Model, typeof NAMES.MODEL>;
+export type ScenarioModel = Former<model.ScenarioModel, typeof NAMES.WITH_MODEL>;
+export type InspectedRun = Former<runState.InspectedRun, typeof NAMES.WITH_MODEL>;
+export type ExperimentResult<Run = Replication> = Former<
+  experiment.ExperimentResult<Run>,
+  typeof NAMES.RESULT
+>;
+export type Execution<Details> = Former<execution.Execution<Details>, typeof NAMES.EXECUTION>;
+export type ExperimentDetails = Former<open.ExperimentDetails, typeof NAMES.EXECUTION.details>;
+export type WorstCase = Former<worst.WorstCase, typeof NAMES.WORST_CASE>;
+export type EtcdVariant = Former<etcdModel.EtcdVariant, typeof NAMES.ETCD_VARIANT>;
+export type EtcdStudyModel = Former<etcdModel.EtcdStudyModel, typeof NAMES.ETCD_STUDY>;
+export type LoadedEtcdStudy = Former<etcdStudy.LoadedEtcdStudy, typeof NAMES.WITH_ETCD_STUDY>;
+export type EtcdExperimentResult = Former<etcdResult.EtcdExperimentResult, typeof NAMES.WITH_ETCD_STUDY>;
+
+export const parseScenario = returning(parser.parseScenario, NAMES.PARSED);
+export const compile = returning(taking(compiler.compile, NAMES.SCENARIO_FILE), NAMES.COMPILED);
+export const loadScenario = returning(compiler.loadScenario, NAMES.COMPILED);
+export const compileStarter = returning(starter.compileStarter, NAMES.COMPILED);
+export const simulate = taking(simulation.simulate, NAMES.MODEL);
+export const runExperiment = returning(taking(experiment.runExperiment, NAMES.WITH_MODEL), NAMES.RESULT);
+export const firstDivergence = taking(divergence.firstDivergence, NAMES.WITH_MODEL);
+export const explainPendingAt = taking(runState.explainPendingAt, NAMES.WITH_MODEL);
+export const nodeViews = taking(runState.nodeViews, NAMES.WITH_MODEL);
+export const searchWorstCase = returning(worst.searchWorstCase, NAMES.WORST_CASE);
+export const mergeShards = returning(merge.mergeShards, NAMES.EXECUTION);
+export const loadEtcdStudy = returning(etcdStudy.loadEtcdStudy, NAMES.WITH_ETCD_STUDY);
+export const runEtcdVariant = taking(etcdRun.runEtcdVariant, NAMES.ETCD_STUDY);
+export const runEtcdExperiment = returning(
+  taking(etcd.runEtcdExperiment, NAMES.ETCD_STUDY),
+  NAMES.WITH_ETCD_STUDY,
+);
+
+export async function executeExperiment<Details, Setup, Result>(
+  ...args: Parameters<typeof execution.executeExperiment<Details, Setup, Result>>
+): Promise<Execution<Details>> {
+  return withFormerNames(await execution.executeExperiment(...args), NAMES.EXECUTION);
+}
+
+export function writeResult(
+  directory: string,
+  result: ExperimentResult<WritableRun>,
+  options: csv.WriteOptions,
+) {
+  return csv.writeResult(directory, withCurrentNames(result, NAMES.RESULT), options);
+}
+
+export function writeEtcdResult(
+  directory: string,
+  result: EtcdExperimentResult,
+  version: string,
+  inputs?: Omit<csv.ExperimentInputs, "policies">,
+) {
+  return etcdTables.writeEtcdResult(
+    directory,
+    withCurrentNames(result, NAMES.WITH_ETCD_STUDY),
+    version,
+    inputs,
+  );
+}
+
+export interface PlanExecution extends Omit<planOptions.PlanExecution, "onSearch"> {
+  /** Called once before the search over a single pool starts. */
+  readonly onSearch?: (range: compiler.PlanRange, compiled: ScenarioModel) => void;
+}
+
+export function planCapacity(file: string, options: planOptions.PlanOptions, hooks: PlanExecution) {
+  return planning.planCapacity(file, options, {
+    ...hooks,
+    onSearch: (range, compiled) => hooks.onSearch?.(range, withFormerNames(compiled, NAMES.WITH_MODEL)),
+  });
+}
