@@ -128,7 +128,7 @@ describe("Karpenter", () => {
       "  controlPlane: { managed: true }\n  failures: [{ kind: power, scope: { centre: one }, at: 30s }]\n  workload:",
     );
     const launchesAt = (seconds: number) => {
-      const { cluster } = clusterOf(studyOf(text));
+      const { cluster } = clusterOf(compiledOf(text));
       cluster.sim.run(seconds * 1e6);
       return cluster.nodeAutoscaler?.conditions().flatMap(({ facts }) => facts?.launches ?? []);
     };
