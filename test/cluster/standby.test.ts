@@ -6,7 +6,7 @@ import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { clusterOf, compiledOf } from "./scenarios.js";
 
-function scenarioWith(failures: string, more = ""): ScenarioModel {
+function scenarioWith(failures: string, more = "", network = "entryFailover: 60s"): ScenarioModel {
   return compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -17,7 +17,7 @@ spec:
     sites:
       - { name: metro, centres: [{ name: first, nodePools: [{ name: w, count: 2, allocatable: { cpu: "4", memory: 8Gi } }] }] }
       - { name: away, centres: [{ name: second }] }
-  network: { standby: [second], entryFailover: 60s }
+  network: { standby: [second], ${network} }
   workload:
     objects:
       - { apiVersion: apps/v1, kind: Deployment, metadata: { name: web }, spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: c }] } } } }
@@ -31,8 +31,8 @@ ${more}
  * Starts a cluster with these failures, and returns a function that gives the request success rate at a given
  * minute. That function advances the simulation, so call it with increasing times.
  */
-function successRateUnder(failures: string): (atMinutes: number) => number {
-  const compiled = scenarioWith(failures);
+function successRateUnder(failures: string, network?: string): (atMinutes: number) => number {
+  const compiled = scenarioWith(failures, "", network);
   const { cluster } = clusterOf(compiled);
   expect(compiled.model.controlPlane.etcd.members.map(({ centre }) => centre)).toEqual([0, 0, 0]);
   return (atMinutes) => {
@@ -55,6 +55,12 @@ describe("a standby cluster", () => {
     ]);
     const both = "{ kind: power, scope: { all: [{ centre: first }, { centre: second }] }, at: 5m }";
     expect(successRateUnder(both)(8)).toBe(0);
+  });
+
+  it("does not need the primary's ingress controller", () => {
+    const network =
+      "entryPoints: [{ name: dns, kind: dns }, { name: in, kind: ingress, workload: deployment/default/web }]";
+    expect(successRateUnder("{ kind: power, scope: { centre: first }, at: 5m }", network)(15)).toBe(1);
   });
 
   it("also serves users under the load model", () => {

@@ -14,7 +14,9 @@ import type { Webhook, WebhookConfiguration } from "../../kube/api/webhooks.js";
 import type { ClusterCore, WebhookAnswer } from "../core.js";
 import { centreAt } from "../network/rules/locations.js";
 import type { NewPod } from "../store/writes.js";
+import { IN_CLUSTER } from "../traffic/in-cluster-clients.js";
 import type { RequestOutcomes } from "../traffic/request-outcomes.js";
+import { isSilent } from "../traffic/request-path.js";
 
 /** The label that holds a namespace's name (NamespaceDefaultLabelName). */
 const NAMESPACE_NAME = "kubernetes.io/metadata.name";
@@ -125,10 +127,9 @@ export class Webhooks {
     const pods = this.#answers.endpointsFor(service, centre, false);
     const picked = pods[Math.floor(this.#core.noise.uniform("webhook") * pods.length)];
     if (picked === undefined) return 0;
-    const pod = this.#core.store.pod(picked);
-    if (this.#answers.reaches(centre, pod)) return undefined;
-    const timesOut = this.#answers.isRetried({ onRefusal: false, onTimeout: true, tries: 1 }, centre, pod);
-    return timesOut ? timeoutSeconds * SECOND : 0;
+    const fate = this.#answers.fateOf(this.#core.store.pod(picked), centre, IN_CLUSTER, service);
+    if (fate === "served") return undefined;
+    return isSilent(fate) ? timeoutSeconds * SECOND : 0;
   }
 
   /** Updates the workload's `refused` condition in the results. */

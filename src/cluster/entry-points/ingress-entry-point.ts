@@ -35,13 +35,15 @@ export class IngressEntryPoint implements EntryPoint {
   }
 
   forward(centre: number): readonly CentreFraction[] {
-    const { store, network, model } = this.#context.core;
-    if (!network.isCentrePowered(centre)) return [];
+    if (!this.#context.core.network.isCentrePowered(centre)) return [];
+    const path = this.#outcomes.walk(this.service, centre, this.#outcomes.users);
+    if (path === "missing") return [];
+    if (path === "outside") return [{ centre, fraction: 1 }];
     const sums = new Map<number, number>();
-    for (const { pods, fraction } of this.#outcomes.routedGroups(this.service, centre, true, -1)) {
-      const reachable = pods.map((id) => store.pod(id)).filter((pod) => this.#outcomes.reaches(centre, pod));
-      const centres = reachable.map(({ node }) => model.topology.nodes[node]?.centre ?? -1);
-      for (const to of fractionsByCentre(centres, pods.length))
+    for (const { targets, fraction } of path) {
+      const { endpoints } = targets;
+      const centres = endpoints.filter(({ fate }) => fate === "served").map((endpoint) => endpoint.centre);
+      for (const to of fractionsByCentre(centres, endpoints.length))
         sums.set(to.centre, (sums.get(to.centre) ?? 0) + fraction * to.fraction);
     }
     return [...sums].map(([to, fraction]) => ({ centre: to, fraction }));

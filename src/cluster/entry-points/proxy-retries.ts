@@ -3,6 +3,7 @@ import { MILLISECOND } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";
 import { shortestClientWaitUs } from "../traffic/client-wait.js";
 import type { RequestOutcomes } from "../traffic/request-outcomes.js";
+import { isSilent } from "../traffic/request-path.js";
 import { Ejections } from "./ejections.js";
 import type { EntryPointContext, RetryPolicy } from "./entry-point.js";
 import type { IngressModel, IngressRetries, NginxModel } from "./rules/model.js";
@@ -16,8 +17,9 @@ export class ProxyRetries {
     const { store } = context.core;
     const clientWaitUs = shortestClientWaitUs(context.core.model);
     const failsAfterMs = (entry: number, pod: PodRecord, service: number): number => {
-      if (outcomes.reaches(entry, pod, service)) return Infinity;
-      if (!outcomes.isSilent(entry, pod)) return 0;
+      const fate = outcomes.fateOf(pod, entry, outcomes.users.from, service);
+      if (fate === "served") return Infinity;
+      if (!isSilent(fate)) return 0;
       const { onTimeout, connectTimeoutUs = Infinity } = this.policyOf(service);
       return onTimeout ? connectTimeoutUs / MILLISECOND : Infinity;
     };

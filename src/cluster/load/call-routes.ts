@@ -3,6 +3,7 @@ import type { ClusterCore } from "../core.js";
 import type { Call, Discovery } from "../discovery/discovery.js";
 import type { PodRecord } from "../store/records.js";
 import type { RequestOutcomes } from "../traffic/request-outcomes.js";
+import { fractionAt, internalClient, isSilent, KEEP_ALIVE, NO_RETRY } from "../traffic/request-path.js";
 import type { Hop, Hops } from "./hops.js";
 import type { Transport } from "./rules/transport.js";
 
@@ -95,9 +96,8 @@ export class CallRoutes {
     const add = (fraction: number, callee: Destinations, lookup?: Connections["lookup"]): void => {
       if (fraction > 0) connections.push({ fraction, lookup, callee });
     };
-    const nowhere = { service, pods: [], refused: 1, silent: 0 };
     if (this.#discovery.isMissing(call, pod)) {
-      add(1, nowhere);
+      add(1, nowhere(service));
       return { call, isTimed, connections };
     }
     const fresh = 1 - (keepAlive?.fraction ?? 0);
@@ -106,39 +106,46 @@ export class CallRoutes {
     if (server === undefined) {
       const resolved = call.by === "dns" ? this.#discovery.resolutionRate(call, centre) : 1;
       add(fresh * resolved, callee);
-      add(fresh * (1 - resolved), nowhere);
+      add(fresh * (1 - resolved), nowhere(service));
     } else {
       const queries = this.#destinations(server.service, pod, "datagram", isTimed);
       add(fresh, callee, { fraction: server.lookups, server: queries });
     }
     if (keepAlive !== undefined) {
       const hung = this.#outcomes.hung.fractionOf(service, centre, call.from);
-      add(1 - fresh, overOpenConnections(this.#destinations(service, pod, "keepAlive", isTimed), hung));
+      add(1 - fresh, this.#destinations(service, pod, "keepAlive", isTimed, hung));
     }
     return { call, isTimed, connections };
   }
 
-  #destinations(service: number, from: PodRecord, transport: Transport, isTimed: boolean): Destinations {
-    const outcomes = this.#outcomes;
+  /** `hung` is the fraction of the requests that goes into connections whose pod has vanished. */
+  #destinations(
+    service: number,
+    from: PodRecord,
+    transport: Transport,
+    isTimed: boolean,
+    hung = 0,
+  ): Destinations {
     const centre = this.#centreOf(from);
+    const client = internalClient(
+      from.workload,
+      from.node,
+      transport === "keepAlive" ? KEEP_ALIVE : NO_RETRY,
+    );
+    const path = this.#outcomes.walk(service, centre, client);
+    if (path === "outside") return { service, pods: [], refused: 0, silent: 0 };
+    if (path === "missing") return nowhere(service);
     const pods: Destinations["pods"][number][] = [];
-    let [refused, silent] = [0, 0];
-    if (outcomes.isExternalName(service)) return { service, pods, refused, silent };
-    for (const group of outcomes.endpointGroups(service, centre, false, from.node)) {
-      // kube-proxy rejects connections to a Service without endpoints.
-      if (group.pods.length === 0) refused += group.fraction;
-      const fraction = group.fraction / group.pods.length;
-      for (const id of group.pods) {
-        const pod = this.#core.store.pod(id);
-        if (outcomes.isSilent(centre, pod) || this.#discovery.denies(from.workload, pod.workload))
-          silent += fraction;
-        else if (!outcomes.isServing(pod, service)) refused += fraction;
-        else
-          pods.push({
-            pod,
-            fraction,
-            hop: this.#hops.between(centre, this.#centreOf(pod), transport, isTimed),
-          });
+    let [refused, silent] = [0, hung];
+    for (const branch of path) {
+      if (branch.targets.endpoints.length === 0) refused += branch.fraction * (1 - hung);
+      for (const endpoint of branch.targets.endpoints) {
+        const { pod, fate } = endpoint;
+        const fraction = fractionAt(endpoint, branch) * (1 - hung);
+        if (fate === "served")
+          pods.push({ pod, fraction, hop: this.#hops.between(centre, endpoint.centre, transport, isTimed) });
+        else if (isSilent(fate)) silent += fraction;
+        else refused += fraction;
       }
     }
     return { service, pods, refused, silent };
@@ -149,11 +156,6 @@ export class CallRoutes {
   }
 }
 
-/** Keep-alive connections lead to pods that serve, except for the fraction that hangs. */
-function overOpenConnections(destinations: Destinations, hung: number): Destinations {
-  const { service, pods } = destinations;
-  const serving = pods.reduce((total, { fraction }) => total + fraction, 0);
-  if (serving === 0) return destinations;
-  const scaled = pods.map((one) => ({ ...one, fraction: (one.fraction * (1 - hung)) / serving }));
-  return { service, pods: scaled, refused: 0, silent: hung };
+function nowhere(service: number): Destinations {
+  return { service, pods: [], refused: 1, silent: 0 };
 }

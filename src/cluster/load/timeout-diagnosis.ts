@@ -11,7 +11,6 @@ import { whyOverloaded } from "../requests/overload-diagnosis.js";
 import type { PathDiagnosis } from "../requests/path-diagnosis.js";
 import type { Requests } from "../requests/requests.js";
 import type { PodRecord } from "../store/records.js";
-import { NO_RETRY } from "../traffic/request-outcomes.js";
 import type { Caller, CallRoutes, Destinations } from "./call-routes.js";
 import type { Hop } from "./hops.js";
 import type { PodLoads } from "./load-pods.js";
@@ -83,9 +82,7 @@ export class TimeoutDiagnosis {
     const all = paths.reduce((total, { requests }) => total + requests, 0);
     for (const { entry, requests, link, proxyWait } of paths) {
       pathParts.addPart(requests / all, link.outcome, timeoutUs, () => Blame.of(this.#ofLink(link, pod)));
-      pathParts.addPart(requests / all, proxyWait, timeoutUs, () =>
-        this.#paths.ofUsers(service, entry, NO_RETRY),
-      );
+      pathParts.addPart(requests / all, proxyWait, timeoutUs, () => this.#paths.ofUsers(service, entry));
     }
     pathParts.addAll(this.#ofCalls(pod, timeoutUs), 1);
     if (pathParts.failures.total >= EXPLAINED_MIN * failing) return pathParts.failures;

@@ -4,10 +4,7 @@
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { RetryPolicy } from "../entry-points/entry-point.js";
-import { allTriesFailFraction } from "../entry-points/rules/passive.js";
-import type { PodRecord } from "../store/records.js";
-import { IN_CLUSTER } from "../traffic/in-cluster-clients.js";
+import { type Client, isSilent, type Targets } from "../traffic/request-path.js";
 import type { Traffic } from "../traffic/traffic.js";
 import type { PodLoads } from "./load-pods.js";
 import { demandAt } from "./rules/demand.js";
@@ -20,7 +17,7 @@ type Routing = Pick<Traffic, "clients" | "flows" | "outcomes" | "successRate">;
 interface Origin {
   readonly group: UserGroup;
   readonly entry: number;
-  readonly retryPolicy: RetryPolicy;
+  readonly client: Client;
   readonly isKeepAlive: boolean;
 }
 
@@ -96,57 +93,45 @@ export class UserRequests {
   #enter(target: ServiceLoad, group: UserGroup, byEntry: readonly number[]): void {
     const { clients } = this.#routing;
     const { service, keepAliveFraction } = target;
-    const retryPolicy = clients.retryPolicyOf(service);
+    const client = clients.of(service);
     for (const [entry, requests] of byEntry.entries()) {
       if (requests <= 0) continue;
-      const origin = { group, entry, retryPolicy, isKeepAlive: false };
+      const origin = { group, entry, client, isKeepAlive: false };
       if (keepAliveFraction < 1) this.#route(target, origin, requests * (1 - keepAliveFraction));
       const keptAlive = requests * keepAliveFraction;
       if (keptAlive === 0) continue;
       const hung = keptAlive * clients.hungFraction(service, entry);
       group.failed += hung;
-      const keepAlive = { ...origin, retryPolicy: clients.keepAlivePolicyOf(service), isKeepAlive: true };
+      const keepAlive = { ...origin, client: clients.keepAliveOf(service), isKeepAlive: true };
       this.#route(target, keepAlive, keptAlive - hung);
     }
   }
 
   #route({ service }: ServiceLoad, origin: Origin, requests: number): void {
-    const { group, entry, retryPolicy } = origin;
-    const { outcomes, clients } = this.#routing;
-    if (outcomes.isStandby(entry)) group.succeeded += requests;
-    else if (outcomes.discovery?.isCreated(service) === false) group.failed += requests;
-    else if (outcomes.isExternalName(service)) group.succeeded += requests;
-    else {
-      const isExternal = !clients.isInCluster(service);
-      for (const { pods, fraction } of outcomes.endpointGroups(service, entry, isExternal, -1, retryPolicy))
-        this.#distribute(service, origin, requests * fraction, pods);
-    }
+    const { group, entry, client } = origin;
+    const path = this.#routing.outcomes.walk(service, entry, client);
+    if (path === "outside") group.succeeded += requests;
+    else if (path === "missing") group.failed += requests;
+    else
+      for (const { fraction, targets } of path)
+        this.#distribute(service, origin, requests * fraction, targets);
   }
 
-  /** Distributes requests evenly over these pods. */
-  #distribute(service: number, origin: Origin, requests: number, pods: readonly number[]): void {
-    const { group, entry, retryPolicy, isKeepAlive } = origin;
-    const { store, model, sim } = this.#core;
-    const { outcomes, clients } = this.#routing;
-    const from = clients.isInCluster(service) ? IN_CLUSTER : undefined;
-    const reaches = (pod: PodRecord): boolean => outcomes.reaches(entry, pod, service, from);
-    const isTried = (pod: PodRecord): boolean => reaches(pod) || !outcomes.isRetried(retryPolicy, entry, pod);
-    const tried = retryPolicy.tries > 1 ? pods.filter((id) => isTried(store.pod(id))) : pods;
-    if (tried.length === 0) {
-      group.failed += requests;
-      return;
-    }
-    const lost = requests * allTriesFailFraction(retryPolicy.tries, pods.length - tried.length, pods.length);
-    const each = (requests - lost) / tried.length;
+  #distribute(service: number, origin: Origin, requests: number, targets: Targets): void {
+    const { group, entry, client, isKeepAlive } = origin;
+    const { endpoints, finalCount, exhausted } = targets;
+    const { model, sim } = this.#core;
+    const lost = requests * exhausted;
     group.failed += lost;
+    if (finalCount === 0) return;
+    const each = (requests - lost) / finalCount;
     const { delays } = group;
     const byCentre = delays && model.topology.centres.map(() => 0);
-    for (const id of tried) {
-      const pod = store.pod(id);
-      const centre = model.topology.nodes[pod.node]?.centre ?? -1;
+    for (const { pod, centre, fate, isRetried } of endpoints) {
+      if (isRetried) continue;
       // With a timeout, lost packets delay a request instead, and the timeout decides whether it fails.
-      const loss = delays === undefined ? outcomes.routes.loss(entry, centre) : 0;
-      const arriving = reaches(pod) ? each * (1 - loss) : 0;
+      const loss = delays === undefined ? this.#routing.outcomes.routes.loss(entry, centre) : 0;
+      const arriving = fate === "served" ? each * (1 - loss) : 0;
       group.failed += each - arriving;
       if (arriving <= 0) continue;
       const part = this.#pods.partOf(this.#pods.of(pod, sim.now), service, group.index);
@@ -155,8 +140,12 @@ export class UserRequests {
       if (byCentre !== undefined) byCentre[centre] = (byCentre[centre] ?? 0) + arriving;
     }
     if (byCentre === undefined) return;
-    const silent =
-      tried.length === pods.length ? [] : pods.filter((id) => outcomes.isSilent(entry, store.pod(id)));
-    delays?.addPaths(entry, byCentre, isKeepAlive, proxyWaitOf(retryPolicy, silent.length, tried.length));
+    const silent = endpoints.filter(({ fate, isRetried }) => isRetried && isSilent(fate));
+    delays?.addPaths(
+      entry,
+      byCentre,
+      isKeepAlive,
+      proxyWaitOf(client.retryPolicy, silent.length, finalCount),
+    );
   }
 }

@@ -115,7 +115,9 @@ function centreViewsOf({ core, store, traffic, network }: Cluster, node: number)
       const sentTo = pods.filter((pod) =>
         pod.services.some((service) => outcomes.endpointsFor(service, id, true).includes(pod.id)),
       );
-      const answering = sentTo.filter((pod) => outcomes.reaches(id, pod)).length;
+      const answering = sentTo.filter(
+        (pod) => outcomes.fateOf(pod, id, outcomes.users.from) === "served",
+      ).length;
       return { centre: name, sentTo: sentTo.length, answering };
     });
 }

@@ -1,37 +1,28 @@
 /**
- * Explains why requests fail on their path from the users to the pods and on to other Services. It follows the
- * same path as the calculation of the success rate (request-outcomes.ts), which decides how many requests
- * fail. This file only decides how those are split between causes. An instance caches its answers, so it is
- * valid for one instant.
+ * Explains why requests fail on their path from the users to the pods and on to other Services. The walk of the path
+ * (request-outcomes.ts) decides which requests fail, and this file names the cause of each. An instance caches its
+ * answers, so it is valid for one instant.
  */
 import type { Cause } from "../../base/metrics/causes.js";
 import type { ClusterCore } from "../core.js";
-import type { RetryPolicy } from "../entry-points/entry-point.js";
 import type { EntryLoss } from "../entry-points/entry-point-chain.js";
 import type { PodRecord } from "../store/records.js";
 import type { EndpointGroup } from "../traffic/endpoint-selection.js";
-import { NO_RETRY, type RequestOutcomes } from "../traffic/request-outcomes.js";
+import { IN_CLUSTER } from "../traffic/in-cluster-clients.js";
+import type { RequestOutcomes } from "../traffic/request-outcomes.js";
+import { type Client, type Endpoint, fractionAt, internalClient } from "../traffic/request-path.js";
 import { dependsOnNode, readyEndpoints } from "../traffic/rules/endpoint-choice.js";
 import { Blame } from "./blame.js";
 import type { PodLosses } from "./pod-losses.js";
 
-/** The weight of a dead pod whose requests are retried. It counts only if there is no other explanation. */
-const RETRIED_WEIGHT = 1e-6;
+/** The weight of a dead pod that a proxy avoids. It counts only if there is no other explanation. */
+const AVOIDED_WEIGHT = 1e-6;
 
 const ENTRY_CAUSES = {
   capacity: "entryPointCapacity",
   down: "entryPoint",
   deadTarget: "deadTarget",
 } as const;
-
-/** Where requests come from: a workload or the external users, a centre, and the caller's node or -1. */
-interface Origin {
-  readonly from: string;
-  readonly centre: number;
-  readonly node: number;
-  readonly isExternal: boolean;
-  readonly retryPolicy: RetryPolicy;
-}
 
 export class PathDiagnosis {
   readonly #core: ClusterCore;
@@ -54,18 +45,11 @@ export class PathDiagnosis {
     this.#workloadsOf = workloadsOf;
   }
 
-  /** Explains the failures of the user requests that have entered the cluster at a centre. `client` names clients inside the cluster. */
-  ofUsers(service: number, centre: number, retryPolicy: RetryPolicy, client?: string): Blame {
-    const from = client ?? this.#core.model.discovery?.usersFrom ?? "";
-    const blame = this.#ofService(service, {
-      from,
-      centre,
-      node: -1,
-      isExternal: client === undefined,
-      retryPolicy,
-    });
-    if (blame.total > 0 || retryPolicy.activePods === undefined) return blame;
-    // Every pod could answer, so the proxy must have ejected them. Asking it would restart its timers.
+  /** Explains the failures of the user requests that have entered the cluster at a centre. */
+  ofUsers(service: number, centre: number, client = this.#outcomes.users): Blame {
+    const blame = this.#ofService(service, centre, client);
+    if (blame.total > 0 || client.retryPolicy.activePods === undefined) return blame;
+    // Every pod could answer, so the proxy must have ejected them.
     const failure = this.#losses.failures.find()?.name;
     return Blame.of({ kind: "ejected", object: this.#nameOf(service), effect: "direct", failure });
   }
@@ -95,7 +79,7 @@ export class PathDiagnosis {
       }
       case "ingress": {
         const blame = new Blame();
-        blame.addAll(this.ofUsers(loss.service, loss.centre, NO_RETRY), 1, this.#via(loss.service));
+        blame.addAll(this.ofUsers(loss.service, loss.centre), 1, this.#via(loss.service));
         return blame;
       }
       case "noTarget": {
@@ -110,15 +94,15 @@ export class PathDiagnosis {
     }
   }
 
-  #ofService(service: number, origin: Origin): Blame {
-    const { from, centre, node, retryPolicy } = origin;
+  #ofService(service: number, centre: number, client: Client): Blame {
+    const { from, node, retryPolicy } = client;
     const key = `${service}/${centre}/${node}/${retryPolicy.tries}/${from}`;
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     const blame = new Blame();
     this.#known.set(key, blame);
     const isOutermost = this.#searched.push(key) === 1;
-    this.#search(blame, service, origin);
+    this.#search(blame, service, centre, client);
     // In a cycle of calls, an answer is empty if it only led back to a Service that was still being searched.
     if (isOutermost)
       for (const one of this.#searched.splice(0))
@@ -126,83 +110,72 @@ export class PathDiagnosis {
     return blame;
   }
 
-  #search(blame: Blame, service: number, origin: Origin): void {
-    const { centre, node } = origin;
-    if (this.#outcomes.discovery?.isCreated(service) === false) {
+  #search(blame: Blame, service: number, entry: number, client: Client): void {
+    const path = this.#outcomes.walk(service, entry, client);
+    if (path === "outside") return;
+    if (path === "missing") {
       blame.add({ kind: "serviceMissing", object: this.#nameOf(service), effect: "direct" }, 1);
       return;
     }
-    for (const { pods, fraction, balancer } of this.#outcomes.endpointGroups(
-      service,
-      centre,
-      origin.isExternal,
-      node,
-    )) {
+    for (const branch of path) {
+      const { targets, fraction, balancer } = branch;
+      const { endpoints, ejected } = targets;
+      const count = endpoints.length + ejected.length;
       const own = new Blame();
-      if (pods.length === 0) own.addAll(this.#whyNoEndpoint(service, origin), fraction);
-      for (const id of pods)
-        this.#addPod(own, service, this.#core.store.pod(id), origin, fraction / pods.length);
+      if (count === 0) own.addAll(this.#whyNoEndpoint(service, client.isExternal), fraction);
+      for (const endpoint of [...endpoints, ...ejected]) {
+        const weight = ejected.includes(endpoint) ? 0 : fractionAt(endpoint, branch);
+        if (endpoint.fate === "served") this.#addServed(own, entry, endpoint, weight);
+        else
+          own.add(
+            this.#whyNotServed(service, entry, endpoint),
+            weight || (fraction / count) * AVOIDED_WEIGHT,
+          );
+      }
       blame.addAll(own, own.total, (cause) => behindBalancer(cause, balancer));
     }
   }
 
   /** Explains requests for which a load balancer had no target in rotation. */
-  #whyNoTarget({ service, name, centre, reason }: Extract<EntryLoss, { kind: "noTarget" }>): Blame {
+  #whyNoTarget({ service, name, reason }: Extract<EntryLoss, { kind: "noTarget" }>): Blame {
     const object = this.#nameOf(service);
     const failure = this.#losses.failures.active()?.name;
     if (reason !== "none") {
       const kind = reason === "pending" ? "pendingTarget" : "zoneWithoutTarget";
       return Blame.of({ kind, object, effect: "direct", detail: name, failure });
     }
-    const { store } = this.#core;
+    const { store, model } = this.#core;
     const blame = new Blame();
     for (const pod of store.service(service).endpoints.map((id) => store.pod(id))) {
-      if (this.#core.network.nodeOnNetwork(pod.node) && this.#outcomes.isServing(pod, service)) continue;
-      blame.add(this.#losses.whyDead(pod, service), 1);
+      const fate = this.#outcomes.fateOf(
+        pod,
+        model.topology.nodes[pod.node]?.centre ?? -1,
+        IN_CLUSTER,
+        service,
+      );
+      if (fate === "nodeDown" || fate === "refused") blame.add(this.#losses.whyDead(pod, service), 1);
     }
-    const origin = { from: "", centre, node: -1, isExternal: true, retryPolicy: NO_RETRY };
-    return blame.total > 0 ? blame : this.#whyNoEndpoint(service, origin);
+    return blame.total > 0 ? blame : this.#whyNoEndpoint(service, true);
   }
 
-  #addPod(
-    blame: Blame,
-    service: number,
-    pod: PodRecord,
-    { from, centre, retryPolicy }: Origin,
-    weight: number,
-  ): void {
-    const { routes, discovery } = this.#outcomes;
-    const { network, model } = this.#core;
-    const { failures } = this.#losses;
+  #whyNotServed(service: number, entry: number, { pod, fate }: Endpoint): Cause {
     const object = pod.workload;
-    const podCentre = model.topology.nodes[pod.node]?.centre ?? -1;
-    if (discovery?.denies(from, object) === true) {
-      blame.add({ kind: "networkPolicy", object, effect: "direct" }, weight);
-      return;
-    }
-    const isNodeUp = pod.node >= 0 && network.nodeOnNetwork(pod.node);
-    // Behind a partition, it makes no difference whether the pod is running.
-    const isCutOff = isNodeUp && !(routes.reachesNode(pod.node) && routes.connected(centre, podCentre));
-    if (isCutOff || !isNodeUp || !this.#outcomes.isServing(pod, service)) {
-      const cause: Cause = isCutOff
-        ? {
-            kind: "partition",
-            object,
-            effect: "direct",
-            detail: model.topology.centres[centre]?.name,
-            failure: failures.blameFor("partitionsNetwork"),
-          }
-        : this.#whyListed(service, pod);
-      blame.add(cause, this.#outcomes.isRetried(retryPolicy, centre, pod) ? weight * RETRIED_WEIGHT : weight);
-      return;
-    }
-    const loss = routes.loss(centre, podCentre);
+    if (fate === "denied") return { kind: "networkPolicy", object, effect: "direct" };
+    if (fate !== "partitioned") return this.#whyListed(service, pod);
+    const detail = this.#core.model.topology.centres[entry]?.name;
+    const failure = this.#losses.failures.blameFor("partitionsNetwork");
+    return { kind: "partition", object, effect: "direct", detail, failure };
+  }
+
+  /** Adds the requests that fail although the pod serves: on a lossy link, or in the pod's calls. */
+  #addServed(blame: Blame, entry: number, { pod, centre }: Endpoint, weight: number): void {
+    const loss = this.#outcomes.routes.loss(entry, centre);
     if (loss > 0) {
-      const failure = failures.active(({ kind }) => kind === "slow")?.name;
-      blame.add({ kind: "packetLoss", object, effect: "direct", failure }, weight * loss);
+      const failure = this.#losses.failures.active(({ kind }) => kind === "slow")?.name;
+      blame.add({ kind: "packetLoss", object: pod.workload, effect: "direct", failure }, weight * loss);
     }
-    const failing = 1 - this.#outcomes.callSuccessRate(pod, podCentre);
-    if (failing > 0) blame.addAll(this.ofCalls(pod, podCentre), weight * (1 - loss) * failing);
+    const failing = 1 - this.#outcomes.callSuccessRate(pod, centre);
+    if (failing > 0) blame.addAll(this.ofCalls(pod, centre), weight * (1 - loss) * failing);
   }
 
   /** Explains why a pod that cannot answer is still an endpoint. */
@@ -228,19 +201,18 @@ export class PathDiagnosis {
     const blame = new Blame();
     for (const { service, reason, fraction } of this.#outcomes.discovery?.failingCalls(pod, centre) ?? []) {
       const node = dependsOnNode(this.#core.store.service(service).routing) ? pod.node : -1;
-      const origin = { from: pod.workload, centre, node, isExternal: false, retryPolicy: NO_RETRY };
       const causes =
         reason === "hung"
           ? this.ofHung(service, centre, pod.workload)
           : reason === "missing"
             ? Blame.of({ kind: "serviceMissing", object: this.#nameOf(service), effect: "direct" })
-            : this.#ofService(service, origin);
+            : this.#ofService(service, centre, internalClient(pod.workload, node));
       blame.addAll(causes, fraction, this.#via(service));
     }
     return blame;
   }
 
-  #whyNoEndpoint(service: number, { isExternal }: Origin): Blame {
+  #whyNoEndpoint(service: number, isExternal: boolean): Blame {
     const object = this.#nameOf(service);
     const { routing, endpoints: pods, details, invalidBackend } = this.#core.store.service(service);
     if (invalidBackend !== undefined)

@@ -1,13 +1,14 @@
 /** The clients of each Service: where their requests enter the cluster, how they are retried, and how many succeed. */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { CentreFraction, RetryPolicy } from "../entry-points/entry-point.js";
+import type { CentreFraction } from "../entry-points/entry-point.js";
 import { type EntryLoss, EntryPointChain } from "../entry-points/entry-point-chain.js";
 import type { TrafficModel } from "../model/network.js";
 import { clientWaitUs } from "./client-wait.js";
 import type { Flow, Flows } from "./flows.js";
 import { IN_CLUSTER, inClusterEntries } from "./in-cluster-clients.js";
-import { KEEP_ALIVE, NO_RETRY, type RequestOutcomes } from "./request-outcomes.js";
+import type { RequestOutcomes } from "./request-outcomes.js";
+import { type Client, internalClient, KEEP_ALIVE, type KnownTargets, NO_RETRY } from "./request-path.js";
 import type { UserEntries } from "./user-entry.js";
 
 /** The name under which the keep-alive connections of a Service's users are tracked. */
@@ -46,12 +47,8 @@ export class Clients {
     if (inCluster) this.#inCluster.add(service);
     this.#flows.addRates(service, ratePerSecond, keepAliveFraction);
     this.#clientWaitUs.set(service, clientWaitUs(this.#core.model, users));
-    if (deadAfterUs !== undefined && this.keepAlivePolicyOf(service) === KEEP_ALIVE)
+    if (deadAfterUs !== undefined && this.keepAliveOf(service).retryPolicy === KEEP_ALIVE)
       this.#outcomes.hung.track({ service, from: USERS, isExternal: !inCluster, deadAfterUs });
-  }
-
-  isInCluster(service: number): boolean {
-    return this.#inCluster.has(service);
   }
 
   /**
@@ -82,17 +79,19 @@ export class Clients {
     return this.#inCluster.has(service) ? [] : this.#outcomes.shifts.homesOf(home);
   }
 
-  /**
-   * The retry policy of the last proxy before the pods, which decides whether a request that fails at a pod
-   * is retried.
-   */
-  retryPolicyOf(service: number): RetryPolicy {
-    return this.of(service).retryPolicy;
+  /** The retry policy is that of the last proxy before the pods, which alone retries a request that fails at a pod. */
+  of(service: number): Client {
+    if (this.#inCluster.has(service)) return internalClient(IN_CLUSTER);
+    const policy = this.#entries instanceof EntryPointChain ? this.#entries.retryPolicyOf(service) : NO_RETRY;
+    const onTimeout = (policy.connectTimeoutUs ?? Infinity) < (this.#clientWaitUs.get(service) ?? 0);
+    const retryPolicy = onTimeout === policy.onTimeout ? policy : { ...policy, onTimeout };
+    return { ...this.#outcomes.users, retryPolicy };
   }
 
   /** A proxy picks a pod for each request, so behind one it makes no difference that users keep their connections. */
-  keepAlivePolicyOf(service: number): RetryPolicy {
-    return this.#isDirect || this.#inCluster.has(service) ? KEEP_ALIVE : this.retryPolicyOf(service);
+  keepAliveOf(service: number): Client {
+    const client = this.of(service);
+    return this.#isDirect || !client.isExternal ? { ...client, retryPolicy: KEEP_ALIVE } : client;
   }
 
   /** Returns the fraction of the users' keep-alive requests that hang, of those that enter at a centre. */
@@ -100,43 +99,26 @@ export class Clients {
     return this.#outcomes.hung.fractionOf(service, centre, USERS);
   }
 
-  of(service: number): { readonly retryPolicy: RetryPolicy; readonly from?: string } {
-    if (this.#inCluster.has(service)) return { retryPolicy: NO_RETRY, from: IN_CLUSTER };
-    const policy = this.#entries instanceof EntryPointChain ? this.#entries.retryPolicyOf(service) : NO_RETRY;
-    const onTimeout = (policy.connectTimeoutUs ?? Infinity) < (this.#clientWaitUs.get(service) ?? 0);
-    return { retryPolicy: onTimeout === policy.onTimeout ? policy : { ...policy, onTimeout } };
-  }
-
   /** Updates the success rates of the flow at all centres, and returns the one over all users. */
   computeSuccessRate(service: number, flow: Flow): number {
-    const { keepAliveFraction, successRateAt } = flow;
-    const { retryPolicy, from } = this.of(service);
-    const newConnections = this.#outcomes.successRates(service, retryPolicy, from);
-    const keptAlive =
-      keepAliveFraction === 0
-        ? newConnections
-        : this.#outcomes.successRates(service, this.keepAlivePolicyOf(service), from);
-    for (let centre = 0; centre < successRateAt.length; centre++) {
-      successRateAt[centre] = withKeepAlive(
-        keepAliveFraction,
-        newConnections[centre] ?? 0,
-        (keptAlive[centre] ?? 0) * (1 - this.hungFraction(service, centre)),
-      );
-    }
+    const known: KnownTargets = new Map();
+    for (let centre = 0; centre < flow.successRateAt.length; centre++)
+      flow.successRateAt[centre] = this.successRateFrom(service, flow, centre, known);
     return this.weightedSuccessRate(service, flow);
   }
 
-  successRateFrom(service: number, { keepAliveFraction }: Flow, centre: number): number {
-    const { retryPolicy, from } = this.of(service);
-    const newConnections = this.#outcomes.successRateFrom(service, centre, retryPolicy, from);
-    return withKeepAlive(
-      keepAliveFraction,
-      newConnections,
-      keepAliveFraction === 0
-        ? newConnections
-        : this.#outcomes.successRateFrom(service, centre, this.keepAlivePolicyOf(service), from) *
-            (1 - this.hungFraction(service, centre)),
-    );
+  successRateFrom(
+    service: number,
+    { keepAliveFraction }: Flow,
+    centre: number,
+    known?: KnownTargets,
+  ): number {
+    const newConnections = this.#outcomes.successRateFrom(service, centre, this.of(service), known);
+    if (keepAliveFraction === 0) return newConnections;
+    const keptAlive =
+      this.#outcomes.successRateFrom(service, centre, this.keepAliveOf(service)) *
+      (1 - this.hungFraction(service, centre));
+    return (1 - keepAliveFraction) * newConnections + keepAliveFraction * keptAlive;
   }
 
   weightedSuccessRate(service: number, flow: Flow): number {
@@ -149,11 +131,4 @@ export class Clients {
     }
     return answered / flow.total;
   }
-}
-
-/** Combines the success rates of new connections and keep-alive connections. */
-function withKeepAlive(keepAliveFraction: number, newConnections: number, keptAlive: number): number {
-  return keepAliveFraction === 0
-    ? newConnections
-    : (1 - keepAliveFraction) * newConnections + keepAliveFraction * keptAlive;
 }

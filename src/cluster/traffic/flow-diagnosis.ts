@@ -101,7 +101,7 @@ export class FlowDiagnosis {
     diagnosis: PathDiagnosis,
   ): Blame {
     const blame = new Blame();
-    const { retryPolicy, from } = this.#clients.of(service);
+    const client = this.#clients.of(service);
     for (const [home, rate] of rates.entries()) {
       if (rate === 0) continue;
       const homes = this.#clients.externalHomes(home, service);
@@ -112,11 +112,11 @@ export class FlowDiagnosis {
         if (hung > 0) blame.addAll(diagnosis.ofHung(service, centre, USERS), rate * fraction * hung);
         const failing = 1 - (successRateAt[centre] ?? 0) - hung;
         if (failing < FAILURE_RATE_MIN) continue;
-        blame.addAll(diagnosis.ofUsers(service, centre, retryPolicy, from), rate * fraction * failing);
+        blame.addAll(diagnosis.ofUsers(service, centre, client), rate * fraction * failing);
       }
     }
     // Clients inside the cluster have no entry losses, but none of them is left if all their centres are down.
-    if (blame.total === 0 && this.#clients.isInCluster(service))
+    if (blame.total === 0 && !client.isExternal)
       return diagnosis.ofEntry(
         { kind: "centre", centre: rates.findIndex((rate) => rate > 0), fraction: 1 },
         false,

@@ -6,7 +6,9 @@
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
+import { IN_CLUSTER } from "./in-cluster-clients.js";
 import type { RequestOutcomes } from "./request-outcomes.js";
+import { type Fate, isSilent } from "./request-path.js";
 
 export interface HungConnection {
   readonly pod: PodRecord;
@@ -31,7 +33,7 @@ interface Pool extends KeepAliveClients {
   hung: readonly HungConnection[];
 }
 
-type Paths = Pick<RequestOutcomes, "endpointsFor" | "isSilent" | "isServing">;
+type Paths = Pick<RequestOutcomes, "endpointsFor" | "fateOf">;
 
 export class HungConnections {
   readonly #core: ClusterCore;
@@ -73,17 +75,19 @@ export class HungConnections {
   #refresh(pool: Pool): void {
     const { sim, store, network } = this.#core;
     const { service, centre, isExternal, deadAfterUs } = pool;
-    const isSilent = (pod: PodRecord): boolean => this.#paths.isSilent(centre, pod);
+    // A NetworkPolicy makes no pod vanish, so none is applied.
+    const fateOf = (pod: PodRecord): Fate => this.#paths.fateOf(pod, centre, IN_CLUSTER, service);
     const endpoints = this.#paths.endpointsFor(service, centre, isExternal).map((id) => store.pod(id));
-    const vanished = endpoints.filter((pod) => isSilent(pod) && !pool.silent.has(pod));
-    pool.silent = new Set(endpoints.filter(isSilent));
+    const silent = endpoints.filter((pod) => isSilent(fateOf(pod)));
+    const vanished = silent.filter((pod) => !pool.silent.has(pod));
+    pool.silent = new Set(silent);
     if (!network.isCentrePowered(centre)) {
       pool.hung = [];
       return;
     }
-    pool.hung = pool.hung.filter(({ pod, untilUs }) => untilUs > sim.now && isSilent(pod));
+    pool.hung = pool.hung.filter(({ pod, untilUs }) => untilUs > sim.now && isSilent(fateOf(pod)));
     if (vanished.length === 0) return;
-    const serving = endpoints.filter((pod) => !isSilent(pod) && this.#paths.isServing(pod, service));
+    const serving = endpoints.filter((pod) => fateOf(pod) === "served");
     const fraction = (1 - totalOf(pool.hung)) / (serving.length + vanished.length);
     const untilUs = sim.now + deadAfterUs;
     pool.hung = [...pool.hung, ...vanished.map((pod) => ({ pod, fraction, untilUs }))];

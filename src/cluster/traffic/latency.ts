@@ -7,7 +7,9 @@
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import { IN_CLUSTER } from "./in-cluster-clients.js";
 import { PathTimes, RequestRandom } from "./path-times.js";
+import { fractionAt, internalClient, type KnownTargets, NO_RETRY } from "./request-path.js";
 import type { Traffic } from "./traffic.js";
 
 /** The number of requests sampled for each Service and home centre. */
@@ -112,13 +114,25 @@ export class Latency {
   }
 
   #podsOf(service: number): readonly WeightedPath[] {
-    const pods: WeightedPath[] = [];
-    for (const [entry, fractions] of this.#traffic.outcomes.byCentre(service).entries()) {
-      for (const [centre, fraction] of fractions.entries()) {
-        if (fraction > 0) pods.push({ key: this.#key(service, entry, centre), fraction });
+    const { outcomes, flows, clients } = this.#traffic;
+    const client = flows.byService.has(service)
+      ? { ...clients.of(service), retryPolicy: NO_RETRY }
+      : internalClient(IN_CLUSTER);
+    const { model, network } = this.#core;
+    const known: KnownTargets = new Map();
+    return model.topology.centres.flatMap(({ id: entry }) => {
+      const path = network.isCentrePowered(entry) ? outcomes.walk(service, entry, client, known) : [];
+      if (path === "missing") return [];
+      if (path === "outside") return [{ key: this.#key(service, entry, entry), fraction: 1 }];
+      const byCentre = model.topology.centres.map(() => 0);
+      for (const branch of path) {
+        for (const endpoint of branch.targets.endpoints) {
+          const { centre, fate } = endpoint;
+          if (fate === "served") byCentre[centre] = (byCentre[centre] ?? 0) + fractionAt(endpoint, branch);
+        }
       }
-    }
-    return pods;
+      return byCentre.map((fraction, centre) => ({ key: this.#key(service, entry, centre), fraction }));
+    });
   }
 
   /**
