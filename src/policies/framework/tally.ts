@@ -30,8 +30,10 @@ export class RejectionTally {
     return new Set(this.#byPlugin.keys());
   }
 
+  /** Sorted by their text, because the fast paths count the nodes in another order. */
   get reasonCounts(): ReasonCount[] {
-    return Array.from(this.byReason.values(), ({ reason, nodes }) => ({ ...reason, nodes }));
+    const counts = Array.from(this.byReason.values(), ({ reason, nodes }) => ({ ...reason, nodes }));
+    return counts.sort((a, b) => (a.reason < b.reason ? -1 : 1));
   }
 
   /** Adds a rejection for `nodes` nodes. A negative number undoes an earlier addition. */
