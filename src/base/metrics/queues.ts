@@ -23,4 +23,20 @@ export interface QueueRow {
   readonly usageMean: number;
   readonly usageMax: number;
   readonly borrowedMean: number;
+  /** It is not written to queues.csv. Results stored by older versions lack it. */
+  readonly facts?: { readonly preemptions: readonly QueuePreemptions[] };
 }
+
+/** The part of a queue's preemptions that followed one rule, in favour of one ClusterQueue. */
+export interface QueuePreemptions {
+  readonly reason: PreemptionReason;
+  readonly by: string;
+  readonly count: number;
+}
+
+/** The reasons of a Workload's condition `Preempted`. */
+export type PreemptionReason =
+  | "InClusterQueue"
+  | "InCohortReclamation"
+  | "InCohortReclaimWhileBorrowing"
+  | "InCohortFairSharing";

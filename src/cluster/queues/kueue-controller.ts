@@ -140,9 +140,9 @@ export class KueueController implements Controller {
     else if (subject === RELEASE) this.#releaseStopped();
     for (const { admitted, preempted } of this.#kueue.cycles(this.#core.sim.now)) {
       for (const workload of admitted) this.#changed(workload);
-      for (const { workload } of preempted) {
-        this.results.evicted(workload, "preempted");
-        this.#changed(workload);
+      for (const preemption of preempted) {
+        this.results.preempted(preemption);
+        this.#changed(preemption.workload);
       }
     }
     if (this.#kueue.needsTick) this.#schedule(TICK, SECOND);
@@ -337,7 +337,7 @@ export class KueueController implements Controller {
     if (entry.timeouts++ >= backoffLimitCount)
       entry.deactivation = "its pods were not Ready in time, and backoffLimitCount allows no further attempt";
     if (requeuesByEvictionTime) entry.workload.queuedUs = this.#core.sim.now;
-    this.results.evicted(entry.workload, "timedOut");
+    this.results.timedOut(entry.workload);
     this.#evict(entry, "Exceeded the PodsReady timeout");
   }
 

@@ -1,11 +1,11 @@
 /** Measures the waits and the quota usage of each ClusterQueue after the warm-up. */
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { QueueRow } from "../../base/metrics/queues.js";
+import type { QueuePreemptions, QueueRow } from "../../base/metrics/queues.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { whyWaiting } from "../../policies/kueue/explain.js";
-import type { Kueue } from "../../policies/kueue/kueue.js";
+import type { Kueue, Preemption } from "../../policies/kueue/kueue.js";
 import type { Queue, Workload } from "../../policies/kueue/types.js";
 import type { ClusterCore } from "../core.js";
 
@@ -19,7 +19,7 @@ interface History {
   waitUs: Micros;
   waitingSinceUs: Micros;
   wasAdmitted: boolean;
-  preempted: number;
+  readonly preemptions: Omit<QueuePreemptions, "count">[];
   timedOut: number;
 }
 
@@ -55,7 +55,7 @@ export class QueueResults {
       waitUs: 0,
       waitingSinceUs: submittedUs,
       wasAdmitted: false,
-      preempted: 0,
+      preemptions: [],
       timedOut: 0,
     };
     this.#unfinished.set(workload, history);
@@ -63,9 +63,13 @@ export class QueueResults {
     this.update(workload);
   }
 
-  evicted(workload: Workload, reason: "preempted" | "timedOut"): void {
+  preempted({ workload, reason, by }: Preemption): void {
+    this.#unfinished.get(workload)?.preemptions.push({ reason, by: by.queue?.node.name ?? "" });
+  }
+
+  timedOut(workload: Workload): void {
     const history = this.#unfinished.get(workload);
-    if (history !== undefined) history[reason]++;
+    if (history !== undefined) history.timedOut++;
   }
 
   finished(workload: Workload): void {
@@ -133,7 +137,8 @@ export class QueueResults {
     return [...this.#meters].flatMap(([queue, { pairs }]) => {
       this.#measure(queue, horizonUs);
       const { node, spec } = queue;
-      const totals = this.#totals(byQueue.get(queue) ?? []);
+      const histories = byQueue.get(queue) ?? [];
+      const [totals, facts] = [this.#totals(histories), { preemptions: countPreemptions(histories) }];
       const flavors = spec.resourceGroups.flatMap((group) => group.flavors);
       return flavors.flatMap(({ name: flavor, resources }) =>
         resources.map(({ name: resource }): QueueRow => {
@@ -151,6 +156,7 @@ export class QueueResults {
             usageMean: usageSum / span,
             usageMax: max / unit,
             borrowedMean: borrowedSum / span,
+            facts,
           };
         }),
       );
@@ -194,12 +200,20 @@ export class QueueResults {
       submitted: histories.length,
       admitted: sum(({ wasAdmitted }) => wasAdmitted),
       waitingAtEnd: sum(({ waitingSinceUs }) => waitingSinceUs >= 0),
-      preemptions: sum(({ preempted }) => preempted),
+      preemptions: sum(({ preemptions }) => preemptions.length),
       readinessTimeouts: sum(({ timedOut }) => timedOut),
       waitMeanUs: isEmpty ? null : Math.round(waits.reduce((total, wait) => total + wait, 0) / waits.length),
       waitMaxUs: isEmpty ? null : waits.reduce((max, wait) => Math.max(max, wait), 0),
     };
   }
+}
+
+function countPreemptions(histories: readonly History[]): QueuePreemptions[] {
+  const all = histories.flatMap(({ preemptions }) => preemptions);
+  const alike = groupedBy(all, ({ reason, by }) => `${reason} ${by}`);
+  return [...alike.values()].flatMap((same) =>
+    same.slice(0, 1).map((one) => ({ ...one, count: same.length })),
+  );
 }
 
 function namesOf([first, ...others]: readonly Workload[]): string {

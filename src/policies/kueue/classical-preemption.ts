@@ -3,8 +3,9 @@
  * for each search. Here every queue keeps its Workloads in victim order, and a search merges those lists only
  * as far as it needs them.
  */
+import type { PreemptionReason } from "../../base/metrics/queues.js";
 import type { Amounts, QuotaNode } from "./quota-tree.js";
-import type { PreemptionReason, Queue, Victim, VictimSearch, Workload } from "./types.js";
+import type { Queue, Victim, VictimSearch, Workload } from "./types.js";
 import { candidatesIn, compareVictims, fewestVictims } from "./victims.js";
 
 /**

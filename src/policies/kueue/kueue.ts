@@ -2,7 +2,9 @@
  * Kueue's admission as a state machine without a clock (Kueue v0.19). The caller submits and finishes Workloads,
  * runs scheduling cycles, stops the victims that they name, and calls `tick` once a second while `needsTick`.
  */
+
 import { present } from "../../base/assert.js";
+import type { PreemptionReason } from "../../base/metrics/queues.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterQueue, KueueSettings, LocalQueue, PodSetAssignment } from "../../kube/api/kueue.js";
 import type { Labels } from "../../kube/api/metadata.js";
@@ -11,16 +13,7 @@ import { compileLabelSelector } from "../../kube/api/selectors.js";
 import { decideCycle, type Verdict } from "./cycle.js";
 import { type Amounts, type QuotaNode, QuotaTree } from "./quota-tree.js";
 import { insertSorted, removeSorted } from "./sorted-list.js";
-import type {
-  Admission,
-  Head,
-  PreemptionReason,
-  Queue,
-  QueueState,
-  Submission,
-  Victim,
-  Workload,
-} from "./types.js";
+import type { Admission, Head, Queue, QueueState, Submission, Victim, Workload } from "./types.js";
 import { charge, compareVictims, nodeOf } from "./victims.js";
 import { WaitingList } from "./waiting-list.js";
 

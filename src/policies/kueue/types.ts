@@ -1,4 +1,5 @@
 /** The state that Kueue's decisions read. `Kueue` in kueue.ts owns and changes it. */
+import type { PreemptionReason } from "../../base/metrics/queues.js";
 import type { Micros } from "../../base/units/time.js";
 import type {
   ClusterQueue,
@@ -85,12 +86,6 @@ export interface Head {
   readonly workload: Workload;
   readonly queue: Queue;
 }
-
-export type PreemptionReason =
-  | "InClusterQueue"
-  | "InCohortReclamation"
-  | "InCohortReclaimWhileBorrowing"
-  | "InCohortFairSharing";
 
 export interface Victim {
   readonly workload: Workload;
