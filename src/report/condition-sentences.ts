@@ -4,6 +4,8 @@
  * the cause, and the number of affected runs if not all were affected.
  */
 
+import { diagnosePending } from "../analysis/diagnosis/diagnose.js";
+import { chainText } from "../analysis/diagnosis/root-text.js";
 import { present } from "../base/assert.js";
 import { CAUSES, type CauseName, type ConditionRow, type LaunchOutcome } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
@@ -32,6 +34,8 @@ import type { ReportInput } from "./report-input.js";
 export interface ConditionGroup {
   /** The first of the rows. */
   readonly row: ConditionRow;
+  /** All conditions of the run that `row` is from. */
+  readonly conditions: readonly ConditionRow[];
   readonly rows: readonly ConditionRow[];
   /** The `amount` of each row. The Pending pods of all workloads add up within a run. */
   readonly amounts: readonly number[];
@@ -78,18 +82,19 @@ function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
     largestPendingFirst(conditions.flatMap(splitByOutcome)).map((row) => ({
       row,
       replication,
+      conditions,
       key: keyOf(row, conditions),
     })),
   );
   return [...groupedBy(entries, ({ key }) => key).values()].map((same) => {
     const rows = same.map(({ row }) => row);
-    const row = present(rows[0], "a group has a row");
+    const { row, conditions } = present(same[0], "a group has a row");
     const byRun = [...groupedBy(same, ({ replication }) => replication).values()];
     const amounts =
       row.condition === "unscheduled"
         ? byRun.map((own) => own.reduce((sum, one) => sum + one.row.amount, 0))
         : rows.map(({ amount }) => amount);
-    return { row, rows, amounts, subjects: [...new Set(rows.map(({ of }) => of))], runs: byRun.length };
+    return { row, conditions, rows, amounts, subjects: [...new Set(rows.map(({ of }) => of))], runs: byRun.length };
   });
 }
 
@@ -193,6 +198,15 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "nodesKept",
 ];
 
+/** The scheduler's message names only the first filter that rejects each node, which need not be the one to act on. */
+function pendingRootText({ row: { of, facts }, conditions, subjects }: ConditionGroup): string {
+  if (facts?.pending?.obstacles === undefined) return "";
+  const atEnd = conditions.filter(({ untilUs }) => untilUs === null);
+  const { chain } = diagnosePending(atEnd, of, facts.pending);
+  const owner = subjects.length > 1 ? ` for ${subjectText(of)}` : "";
+  return chain.length === 0 ? "" : `. Reason${owner}: ${chainText(chain)}`;
+}
+
 function rankOf(row: ConditionRow): number {
   const { condition, detail } = row;
   if ((launchOutcomeOf(row) ?? "joined") !== "joined") return SEVERITY_ORDER.indexOf("noNewNode");
@@ -289,7 +303,7 @@ function textOf(group: ConditionGroup): string {
     case "dataLost":
       return dataLostText(row, amounts);
     case "unscheduled":
-      return `${rangeText(amounts, "pod")} of ${listText(subjects.toSorted().map(subjectText))} ${was} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}`;
+      return `${rangeText(amounts, "pod")} of ${listText(subjects.toSorted().map(subjectText))} ${was} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}${pendingRootText(group)}`;
     case "volume": {
       const { claim = "", nodes = "" } = facts;
       const wait = `${subjectText(of)} waited ${when} for its volume ${nameText(`claim/${claim}`)}`;

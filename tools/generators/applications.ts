@@ -1,7 +1,9 @@
 /** Generates applications for the tests and the benchmark of `seatrial check`: well-built ones, and ones with one weakness. */
 import type { RuleName } from "../../src/analysis/check/rules/list.js";
 import type { Severity } from "../../src/base/check/result.js";
+import type { Setting } from "../../src/base/metrics/settings.js";
 import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
+import { TAINT_UNREACHABLE } from "../../src/kube/api/well-known.js";
 
 type Manifest = Record<string, unknown>;
 
@@ -33,6 +35,8 @@ export interface Weakness {
   readonly rule: RuleName;
   /** The finding must be at least this severe. */
   readonly severity: Severity;
+  /** The setting that `change` plants, and the key on the line that holds it or at which it is missing. */
+  readonly planted: readonly [setting: Setting | undefined, key: string];
   change(context: Context): Partial<Design>;
 }
 
@@ -52,6 +56,11 @@ const spread = (name: string, topologyKey: string, more: Manifest = {}) => ({
 const required = (name: string, topologyKey: string) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: selector(name) }],
 });
+export const requiredNodes = (key: string, value: string) => ({
+  requiredDuringSchedulingIgnoredDuringExecution: {
+    nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values: [value] }] }],
+  },
+});
 const CLAIM = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "8Gi" } } };
 const stateful = (name: string, replicas: number, image: string): Partial<Design> => ({
   kind: "StatefulSet",
@@ -68,16 +77,38 @@ export const WEAKNESSES = {
   oneReplica: {
     rule: "single-replica",
     severity: "critical",
-    change: () => ({ replicas: 1, pod: {}, budget: undefined }),
+    planted: ["spec.replicas", "replicas"],
+    change: () => ({ replicas: 1, workload: {}, pod: {}, budget: undefined }),
+  },
+  oneSlowReplica: {
+    rule: "single-replica",
+    severity: "critical",
+    planted: ["spec.replicas", "replicas"],
+    change: ({ sound }) => ({
+      replicas: 1,
+      budget: undefined,
+      workload: {},
+      pod: {
+        tolerations: [
+          { key: TAINT_UNREACHABLE, operator: "Exists", tolerationSeconds: 10, effect: "NoExecute" },
+        ],
+      },
+      container: {
+        ...sound.container,
+        readinessProbe: { tcpSocket: { port: 8080 }, initialDelaySeconds: 300 },
+      },
+    }),
   },
   oneDatabase: {
     rule: "single-volume",
     severity: "critical",
+    planted: ["spec.replicas", "replicas"],
     change: ({ name }) => ({ ...stateful(name, 1, "postgres:17"), pod: {}, budget: undefined }),
   },
   sharedClaim: {
     rule: "single-volume",
     severity: "critical",
+    planted: ["spec.replicas", "replicas"],
     change: ({ name }) => ({
       replicas: 1,
       budget: undefined,
@@ -89,36 +120,49 @@ export const WEAKNESSES = {
   oneZone: {
     rule: "pinned-placement",
     severity: "critical",
+    planted: ["nodeSelector", "nodeSelector"],
     change: () => ({ pod: { nodeSelector: { [ZONE]: "zone-b" } } }),
+  },
+  oneZoneByAffinity: {
+    rule: "pinned-placement",
+    severity: "critical",
+    planted: ["nodeAffinity", "nodeAffinity"],
+    change: () => ({ pod: { affinity: { nodeAffinity: requiredNodes(ZONE, "zone-a") } } }),
   },
   oneNode: {
     rule: "pinned-placement",
     severity: "critical",
+    planted: ["nodeSelector", "nodeSelector"],
     change: ({ name }) => ({ pod: { nodeSelector: { [HOST]: `host-${name}` } }, budget: undefined }),
   },
   selfAffinity: {
     rule: "replicas-not-spread",
     severity: "critical",
+    planted: ["podAffinity", "podAffinity"],
     change: ({ name }) => ({ replicas: 3, pod: { affinity: { podAffinity: required(name, ZONE) } } }),
   },
   noSpread: {
     rule: "replicas-not-spread",
     severity: "warning",
+    planted: ["topologySpreadConstraints", "spec"],
     change: ({ random }) => ({ replicas: pick(random, [2, 3]), pod: {} }),
   },
   onlyHostSpread: {
     rule: "replicas-not-spread",
     severity: "warning",
+    planted: ["topologySpreadConstraints", "topologySpreadConstraints"],
     change: ({ name }) => ({ replicas: 2, pod: spread(name, HOST) }),
   },
   evenMembers: {
     rule: "quorum-size",
     severity: "critical",
+    planted: ["spec.replicas", "replicas"],
     change: ({ name, random }) => stateful(name, pick(random, [2, 4]), pick(random, QUORUM_IMAGES)),
   },
   quorumNotSpread: {
     rule: "quorum-not-spread",
     severity: "warning",
+    planted: ["topologySpreadConstraints", "topologySpreadConstraints"],
     change: ({ name, random }) => ({
       ...stateful(name, 3, pick(random, QUORUM_IMAGES)),
       pod: spread(name, HOST),
@@ -127,6 +171,7 @@ export const WEAKNESSES = {
   noFailover: {
     rule: "no-failover",
     severity: "critical",
+    planted: [undefined, "name"],
     change: ({ name }) => ({
       ...stateful(name, 3, "registry.example/ledger:1"),
       annotations: { "seatrial.dev/application": "{ serves: primary, election: none }" },
@@ -135,17 +180,19 @@ export const WEAKNESSES = {
   strictBudget: {
     rule: "drain-blocked",
     severity: "warning",
-    change: ({ random, sound }) => ({
-      budget: pick(random, [
-        { maxUnavailable: 0 },
-        { minAvailable: sound.replicas },
-        { minAvailable: "100%" },
-      ]),
-    }),
+    planted: ["minAvailable", "minAvailable"],
+    change: ({ random, sound }) => ({ budget: { minAvailable: pick(random, [sound.replicas, "100%"]) } }),
+  },
+  noneUnavailable: {
+    rule: "drain-blocked",
+    severity: "warning",
+    planted: ["maxUnavailable", "maxUnavailable"],
+    change: () => ({ budget: { maxUnavailable: 0 } }),
   },
   slowStartWithoutBudget: {
     rule: "drain-outage",
     severity: "warning",
+    planted: ["PodDisruptionBudget", "name"],
     change: ({ sound }) => ({
       replicas: 2,
       budget: undefined,
@@ -158,16 +205,19 @@ export const WEAKNESSES = {
   recreate: {
     rule: "rollout-outage",
     severity: "warning",
+    planted: ["strategy", "strategy"],
     change: () => ({ workload: { strategy: { type: "Recreate" } } }),
   },
   allUnavailable: {
     rule: "rollout-outage",
     severity: "warning",
+    planted: ["strategy", "maxUnavailable"],
     change: () => ({ workload: rolling("100%") }),
   },
   noZoneForSurge: {
     rule: "rollout-stuck",
     severity: "warning",
+    planted: ["podAntiAffinity", "podAntiAffinity"],
     change: ({ name }) => ({
       replicas: 3,
       workload: rolling(0),
@@ -177,6 +227,7 @@ export const WEAKNESSES = {
   tooManyForZones: {
     rule: "pods-pending",
     severity: "warning",
+    planted: ["podAntiAffinity", "podAntiAffinity"],
     change: ({ name }) => ({
       replicas: 4,
       budget: undefined,
@@ -186,6 +237,7 @@ export const WEAKNESSES = {
   neverEvicted: {
     rule: "replacement-blocked",
     severity: "info",
+    planted: ["tolerations", "tolerations"],
     change: ({ sound }) => ({
       pod: { ...sound.pod, tolerations: [{ operator: "Exists", effect: "NoExecute" }] },
     }),
@@ -193,16 +245,19 @@ export const WEAKNESSES = {
   countsLostZone: {
     rule: "replacement-blocked",
     severity: "info",
+    planted: ["topologySpreadConstraints", "topologySpreadConstraints"],
     change: ({ name }) => ({ replicas: 3, pod: spread(name, ZONE, { nodeTaintsPolicy: "Ignore" }) }),
   },
   noPreStop: {
     rule: "missing-prestop",
     severity: "info",
+    planted: ["lifecycle.preStop", "{"],
     change: ({ sound }) => ({ container: { ...sound.container, lifecycle: undefined } }),
   },
   noProbe: {
     rule: "missing-readiness-probe",
     severity: "info",
+    planted: ["readinessProbe", "{"],
     change: ({ sound }) => ({ container: { ...sound.container, readinessProbe: undefined } }),
   },
 } as const satisfies Record<string, Weakness>;

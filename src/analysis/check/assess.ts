@@ -7,7 +7,7 @@ import type { Fields } from "../../scenario/init/part.js";
 import { type RunnerOptions, runPlan } from "../runner/runner.js";
 import { type CheckedCluster, describeCluster, fieldsAt, SETTINGS_FILE } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
-import { inspectManifests } from "./diagnosis/inspect.js";
+import { inspectManifests } from "./detection/inspect.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
 import { jobsOf, type PendingJob } from "./jobs.js";

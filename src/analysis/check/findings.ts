@@ -9,8 +9,9 @@ import {
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Field } from "../../kube/read/field.js";
+import { nearestField, pathOfSetting } from "../../kube/read/setting-lines.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { CheckedCluster } from "./cluster.js";
 import type { Dependents } from "./dependents.js";
 import { RULES } from "./rules/list.js";
@@ -43,7 +44,7 @@ export function mergeSymptoms(
     );
     const [main] = ranked;
     if (main === undefined) return [];
-    const { rule, severity, workloads, trial, figures, object, likelihood } = main;
+    const { rule, severity, workloads, trial, figures, object, likelihood, field, cause, stages } = main;
     const subject = main.service ?? workloads[0] ?? object ?? "cluster";
     const harmed = ranked.flatMap((one) => one.alsoDown ?? (isHarmed(one) ? (one.service ?? []) : []));
     // The requests that a rollout drops also fail in the callers, but that does not take them down.
@@ -65,6 +66,9 @@ export function mergeSymptoms(
       ...locate(main),
       title: RULES[rule].title(titleParts(subject, main, isAnywhere)),
       why: `${main.why}${needs}`,
+      ...(field && { setting: field.setting }),
+      ...(cause && { cause }),
+      ...(stages && { stages }),
       trial,
       figures,
       otherTrials: worstOfEachKind(ranked).filter((one) => one.trial.kind !== trial.kind),
@@ -161,28 +165,18 @@ function locator(
     );
     return pod && manifests.get(subjectOf(pod));
   };
-  const autoscalers = new Map([...fields.keys()].map((one) => [scaleTargetOf(one), subjectOf(one)]));
-  return (symptom) => {
-    const [workload] = symptom.workloads;
-    const autoscaler =
-      workload && symptom.field.at(-1) === "replicas" ? autoscalers.get(workload) : undefined;
-    const { object, field: path } = autoscaler
-      ? { object: autoscaler, field: ["spec", "minReplicas"] }
-      : symptom;
+  return ({ workloads: [workload], object, field: blamed, path: exact }) => {
     const [node] = facts.nodes;
-    const name = object ?? workload;
+    const name = blamed?.object ?? object ?? workload;
     const manifest = name === undefined ? node && fields.get(node) : manifests.get(name);
-    let field = manifest ?? firstPodOf(workload);
+    const field = manifest ?? firstPodOf(workload);
     if (field === undefined) {
       const { document } = settings;
       if (document === undefined) return { file: documents[0]?.file ?? "", line: 1 };
       return { file: document.file, line: document.positionOf(["spec", "topology"]).line ?? 1 };
     }
-    for (const step of manifest && path.length > 0 ? path : ["metadata", "name"]) {
-      const below: Field | undefined = typeof step === "string" ? field.at(step) : field.list()[step];
-      if (below?.present !== true) break;
-      field = below;
-    }
-    return { file: field.file, line: field.line() };
+    const path = manifest && (exact ?? (blamed && pathOfSetting(manifest, blamed.setting)));
+    const place = nearestField(field, path ?? ["metadata", "name"]);
+    return { file: place.file, line: place.line() };
   };
 }

@@ -2,6 +2,7 @@
 import { unreachable } from "../../base/assert.js";
 import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
 import type { Setting } from "../../base/metrics/settings.js";
+import { subjectOf } from "../../base/metrics/subject.js";
 import type { Binding } from "./binding.js";
 import type { BlamedField, Root } from "./types.js";
 
@@ -20,6 +21,10 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
       return own(root.rules[0]);
     case "drawnTogether":
       return own("podAffinity");
+    case "sharedClaim":
+      return own("volumes");
+    case "onePodService":
+      return { object: root.service, setting: "spec.selector" };
     case "notKeptApart":
       return own(root.rule);
     case "noRule":
@@ -41,10 +46,19 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "nowhereElse":
     case "cordoned":
     case "noLeader":
+    case "noFailover":
+    case "operatorLost":
       return undefined;
     default:
       return unreachable(root);
   }
+}
+
+export function strategyOf(workload: string): BlamedField {
+  return {
+    object: workload,
+    setting: subjectOf(workload).kind === "deployment" ? "strategy" : "updateStrategy",
+  };
 }
 
 const SETTINGS_OF_REASONS: Partial<Record<ReasonCode, Setting>> = {

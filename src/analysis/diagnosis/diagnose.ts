@@ -5,14 +5,15 @@
  * it. A diagnosis follows these facts and the conditions of the same period to the root: "Pending, because every node
  * is cordoned, because a budget blocks the upgrade". The root decides which field is blamed.
  */
-import { causeKind } from "../../base/metrics/cause-kinds.js";
+
+import type { Placement } from "../../base/metrics/cause-facts.js";
+import { type CauseKindName, causeKind } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import { placeOfSetting, type Setting } from "../../base/metrics/settings.js";
-import { subjectOf } from "../../base/metrics/subject.js";
 import { bindingOf } from "./binding.js";
-import { fieldOfRoot } from "./blame.js";
+import { fieldOfRoot, strategyOf } from "./blame.js";
 import { mainCause, rowsWithin } from "./main-cause.js";
 import { stagesOf } from "./stages.js";
 import type {
@@ -25,9 +26,23 @@ import type {
   Root,
 } from "./types.js";
 
+/** These causes say why lost pods were slow to return, and not why they were lost. */
+const REPLACEMENT_WAITS: readonly CauseKindName[] = [
+  "notCreated",
+  "unschedulable",
+  "volume",
+  "imagePull",
+  "imagePullAlways",
+  "noAddress",
+  "starting",
+];
+
+/** These causes take single pods away, which does no lasting harm if the Service can use the others. */
+const POD_LOSSES: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "drain", "rollout"];
+
 /** Explains the requests that failed for one cause. */
 export function diagnose(run: DiagnosedRun, cause: CauseRow): Diagnosis {
-  const { object } = cause;
+  const object = cause.facts?.operator?.of ?? cause.object;
   const chain = chainOf(conditionsDuring(run, cause), cause);
   const root = chain.at(-1);
   return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(cause) };
@@ -41,7 +56,8 @@ export function diagnoseOutage(
 ): OutageDiagnosis | undefined {
   const own = (run.causes ?? []).filter(({ of }) => of === service);
   const rows = periods.flatMap((period) => rowsWithin(own, period));
-  const [main, last] = [mainCause(rows), periods.at(-1)];
+  const main = mainCause(rows.filter(({ kind }) => !REPLACEMENT_WAITS.includes(kind))) ?? mainCause(rows);
+  const last = periods.at(-1);
   if (main === undefined || last === undefined) return undefined;
   const lasting = last.ongoing
     ? mainCause(rows.filter(({ untilUs }) => untilUs === last.untilUs))
@@ -53,20 +69,19 @@ export function diagnoseOutage(
   };
 }
 
-/** Explains why pods of a workload found no node in a period. */
+/** Explains why pods of a workload find no node, given the conditions that hold at the time. */
 export function diagnosePending(
-  run: DiagnosedRun,
+  conditions: readonly ConditionRow[],
   workload: string,
   reasons: PendingReasons,
-  period: Pick<Period, "fromUs" | "untilUs">,
 ): Explanation {
-  const chain = pendingChain(conditionsDuring(run, period), reasons);
+  const chain = pendingChain(conditions, reasons);
   const root = chain.at(-1);
   return { object: workload, chain, field: root && fieldOfRoot(root, workload) };
 }
 
 /** Returns the conditions that held for more than half of a period. */
-function conditionsDuring(
+export function conditionsDuring(
   { conditions = [] }: DiagnosedRun,
   { fromUs, untilUs }: Pick<Period, "fromUs" | "untilUs">,
 ): ConditionRow[] {
@@ -80,7 +95,15 @@ function chainOf(
   conditions: readonly ConditionRow[],
   { kind, effect, object, facts = {} }: CauseRow,
 ): Root[] {
-  const { placement, eviction, pending, replicas, autoscaler, maxReplicas } = facts;
+  const { placement, eviction, pending, replicas, autoscaler, maxReplicas, operator, onePodService } = facts;
+  if (onePodService !== undefined && POD_LOSSES.includes(kind))
+    return [{ kind: "onePodService", service: onePodService }];
+  if (facts.outage === "noFailover") return [{ kind: "noFailover" }];
+  if (operator !== undefined)
+    return [
+      { kind: "operatorLost", operator: operator.of },
+      rootOfLoss(operator.replicas, operator.placement),
+    ];
   if (kind === "unschedulable") return pending ? pendingChain(conditions, pending) : [];
   if (kind === "notCreated") return admissionChain(conditions.filter(({ of }) => of === object));
   if (eviction !== undefined && eviction.by !== "drain") return [{ kind: "evicted", ...eviction }];
@@ -91,11 +114,15 @@ function chainOf(
     (kind === "nodeFailure" || kind === "allReplicasLost") &&
     conditions.some(({ condition, of }) => condition === "noLeader" && of !== "kube-scheduler");
   const chain: Root[] = staysListed ? [{ kind: "noLeader" }] : [];
-  // More replicas help only if they could run elsewhere.
-  const isConfined = placement?.kind === "pinned" || placement?.kind === "nowhereElse";
-  if (replicas === 1 && !isConfined && (kind === "allReplicasLost" || kind === "drain"))
-    return [...chain, { kind: "oneReplica", autoscaler }];
-  return placement === undefined ? chain : [...chain, placement];
+  if (placement !== undefined) return [...chain, rootOfLoss(replicas, placement, autoscaler)];
+  const isOnly = replicas === 1 && (kind === "allReplicasLost" || kind === "drain");
+  return isOnly ? [...chain, { kind: "oneReplica", autoscaler }] : chain;
+}
+
+/** Says why one failure could take all pods of a workload. More replicas help only if they could run elsewhere. */
+export function rootOfLoss(replicas: number | undefined, placement: Placement, autoscaler?: string): Root {
+  const isConfined = placement.kind === "pinned" || placement.kind === "nowhereElse";
+  return replicas === 1 && !isConfined ? { kind: "oneReplica", autoscaler } : placement;
 }
 
 function pendingChain(conditions: readonly ConditionRow[], reasons: PendingReasons): Root[] {
@@ -123,7 +150,8 @@ function fieldOfCause(cause: CauseRow): BlamedField | undefined {
   const { kind, object, of, via, facts = {} } = cause;
   const [budget] = facts.eviction?.by === "drain" ? facts.eviction.budgets : [];
   if (budget !== undefined) return { object: budget.of, setting: budget.field };
-  const setting = kind === "rollout" ? strategyOf(object) : settingOf(cause);
+  if (kind === "rollout") return strategyOf(object);
+  const setting = settingOf(cause);
   if (setting === undefined) return undefined;
   if (setting === "spec.replicas" && kind === "overloaded" && facts.autoscaler !== undefined)
     return { object: facts.autoscaler, setting: "minReplicas" };
@@ -136,8 +164,4 @@ function settingOf({ kind, effect, facts }: CauseRow): Setting | undefined {
   // The survivors are overloaded however soon the loss is noticed.
   if (effect === "overload") return "spec.replicas";
   return facts?.isControlPlaneManaged ? undefined : setting;
-}
-
-function strategyOf(workload: string): Setting {
-  return subjectOf(workload).kind === "deployment" ? "strategy" : "updateStrategy";
 }

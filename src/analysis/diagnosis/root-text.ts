@@ -1,12 +1,24 @@
 /** Puts the chain of a diagnosis into words. */
 import { unreachable } from "../../base/assert.js";
 import type { NodeRule } from "../../base/metrics/cause-facts.js";
+import { causeKind } from "../../base/metrics/cause-kinds.js";
+import type { Cause } from "../../base/metrics/causes.js";
 import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
 import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import { pendingRemedy } from "../remedies/pending.js";
 import type { Binding } from "./binding.js";
 import type { Root } from "./types.js";
+
+/** Says what happened, as a clause in the past tense. */
+export function causeText({ kind, object, detail = "", facts }: Cause): string {
+  return causeKind(kind).sentence({
+    object: subjectText(object),
+    detail,
+    allDetails: detail,
+    replicas: facts?.replicas,
+  });
+}
 
 /** Returns a clause in which "it" is the workload, or "" for an empty chain. */
 export function chainText(chain: readonly Root[]): string {
@@ -38,6 +50,14 @@ export function rootText(root: Root): string {
       return `${allowText(root.rules)} ${root.node ? `only the node ${root.node}` : "no node elsewhere"}`;
     case "drawnTogether":
       return "its pod affinity draws its pods together";
+    case "sharedClaim":
+      return `its pods share the ReadWriteOnce claim ${nameText(root.claim)}, which attaches to one node at a time`;
+    case "onePodService":
+      return `the selector of ${subjectText(root.service)} names one pod, so no other pod takes over its requests`;
+    case "noFailover":
+      return "it has replicas of its data, but nothing promotes one when the primary is lost";
+    case "operatorLost":
+      return `the same failure took its operator, ${subjectText(root.operator)}`;
     case "notKeptApart":
       if (root.topologyKey === LABEL_HOSTNAME) return "its pods are spread over nodes, but not over zones";
       if (root.topologyKey !== undefined) return `its pods are spread only by ${root.topologyKey}`;
@@ -89,7 +109,7 @@ function bindingText({ reasons, rules, ownNodes, countsTaintedNodes }: Binding):
     const { code } = reason;
     if (code === "nodeSelector" && rules.length > 0)
       return `${allowText(rules)} ${ownNodes ? only : "no node"}`;
-    if (code === "volumeZone" && ownNodes) return `its volume can be mounted on ${only}`;
+    if (code === "volumeZone" && ownNodes) return `its volume can only be mounted on nodes that are ${ownNodes}`;
     if (code === "taint" && ownNodes) return `${allowText(["tolerations"])} ${only}`;
     const own = OWN_RULES[code];
     if (own === undefined) return pendingRemedy(reason).problem;

@@ -16,8 +16,8 @@ import type { DiagnosedRun, Period } from "./types.js";
 /** Each stage with the event that ends it. */
 export const OUTAGE_STAGES = {
   ...USER_STAGES,
-  tainted: "their nodes get the NoExecute taint",
-  evicted: "they are evicted (tolerationSeconds)",
+  tainted: "the lost nodes get the NoExecute taint",
+  evicted: "the lost pods are evicted (tolerationSeconds)",
   created: "new pods are created",
   scheduled: "the new pods are scheduled",
   attached: "the volumes are attached",
@@ -69,6 +69,8 @@ const LOST_PODS: readonly CauseKindName[] = [
 
 /** A load model notices a recovery only at its next step. */
 const SAME_TIME_US = SECOND / 10;
+/** A pod gets requests about this long after it is Ready, given kube-proxy's minSyncPeriod of 1 s. */
+const PROPAGATION_US = 2 * SECOND;
 
 /** `rows` are the causes of the Service's failed requests in `periods`, which are disjoint and in order. */
 export function stagesOf(run: DiagnosedRun, rows: readonly CauseRow[], periods: readonly Period[]): Stage[] {
@@ -90,6 +92,16 @@ export function stagesOf(run: DiagnosedRun, rows: readonly CauseRow[], periods: 
   return [...Array.from(stages, ([stage, durationUs]) => ({ stage, durationUs })), ...(open ? [open] : [])];
 }
 
+/** Rounds the end of each stage to a multiple of `stepUs`, so that the stages add up to their rounded total. */
+export function roundedStages(stages: readonly Stage[], stepUs: Micros): Stage[] {
+  let endUs = 0;
+  return stages.flatMap((stage) => {
+    const steps = Math.round((endUs + stage.durationUs) / stepUs) - Math.round(endUs / stepUs);
+    endUs += stage.durationUs;
+    return steps === 0 && !stage.isOpen ? [] : [{ ...stage, durationUs: steps * stepUs }];
+  });
+}
+
 /** Returns the events of a period in order, with absolute times. The last one is at its end. */
 function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Period): Milestone<OutageStage>[] {
   const { fromUs, untilUs, ongoing } = period;
@@ -99,7 +111,7 @@ function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Perio
     ...replacementSteps(lost, rows),
     ...rows.flatMap(({ kind, untilUs: atUs }) => (WAITS[kind] ? [{ stage: WAITS[kind], atUs }] : [])),
   ].filter(({ atUs }) => atUs > fromUs && atUs < untilUs - SAME_TIME_US);
-  const recovery = ongoing ? undefined : recoveryRow(run, rows, untilUs);
+  const recovery = ongoing ? undefined : recoveryRow(run, rows, period);
   if (recovery?.users === undefined) {
     const leaderUs = Math.max(lost?.stages.etcdLeader ?? 0, lost?.stages.kcmLeader ?? 0);
     const leader =
@@ -144,15 +156,16 @@ function replacementSteps(lost: FailureRow | undefined, rows: readonly CauseRow[
 function recoveryRow(
   { failures = [], backends }: DiagnosedRun,
   rows: readonly CauseRow[],
-  untilUs: Micros,
+  { fromUs, untilUs }: Period,
 ): FailureRow | undefined {
   const workloads = backends?.[rows[0]?.of ?? ""];
-  return failures.find(
+  const ended = failures.filter(
     ({ workload, atUs, rtoUs, users = [] }) =>
       users.length > 0 &&
       Math.abs(atUs + (rtoUs ?? 0) - untilUs) <= SAME_TIME_US &&
       (workloads?.includes(workload) ?? true),
   );
+  return ended.find(({ atUs }) => atUs === fromUs) ?? ended[0];
 }
 
 /** Names the event that ended the period, or for which it was still waiting. */
@@ -173,7 +186,8 @@ function lastStage(
     );
     return REPLACEMENT[reached + 1]?.[0] ?? "serving";
   }
-  return last.effect === "noReadyPod" ? "serving" : "recovered";
+  const hadNoPod = rows.some((row) => row.effect === "noReadyPod" && row.untilUs >= endUs - PROPAGATION_US);
+  return hadNoPod ? "serving" : "recovered";
 }
 
 function inOrder(milestones: readonly Milestone<OutageStage>[]): Milestone<OutageStage>[] {

@@ -33,6 +33,9 @@ export type Root =
   | { readonly kind: "overQuota"; readonly quota: string | undefined }
   | { readonly kind: "webhook"; readonly webhook: string }
   | { readonly kind: "noLeader" }
+  | { readonly kind: "noFailover" }
+  | { readonly kind: "operatorLost"; readonly operator: string }
+  | { readonly kind: "onePodService"; readonly service: string }
   | ({ readonly kind: "evicted" } & Exclude<Eviction, { by: "drain" }>);
 
 /** A setting whose change would alter the outcome. */
@@ -57,6 +60,7 @@ export interface Diagnosis extends Explanation {
   readonly cause: CauseRow;
 }
 
+/** The diagnosis itself says why the Service went down. */
 export interface OutageDiagnosis extends Diagnosis {
   /** In order. They add up to the length of the outage. */
   readonly stages: readonly Stage[];

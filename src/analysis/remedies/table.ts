@@ -22,7 +22,9 @@ interface Words {
 
 export function adviceFor(diagnosis: Explanation & Partial<Pick<Diagnosis, "cause">>): string {
   const { object, chain, cause } = diagnosis;
-  const { detail = "", effect = "noReadyPod", facts = {} } = cause ?? {};
+  const { detail = "", effect = "noReadyPod", facts: own = {} } = cause ?? {};
+  // The other facts describe the application, and not its operator.
+  const facts = own.operator ? { replicas: own.operator.replicas } : own;
   const words = { object: subjectText(object), kind: subjectOf(object).kind, detail, effect, facts };
   const root = chain.at(-1);
   if (root !== undefined) return adviceForRoot(root, words);
@@ -54,6 +56,11 @@ const ROOT_REMEDIES: {
   },
   drawnTogether: (_, { object }) =>
     `remove the pod affinity of ${object}, and spread its pods with ${SPREAD}`,
+  sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
+  onePodService: ({ service }) =>
+    `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
+  noFailover: () => "add automatic failover, for example with an operator, Patroni or Sentinel",
+  operatorLost: none,
   notKeptApart: ({ topologyKey }, { object }) =>
     topologyKey === undefined
       ? `make the spread of ${object} a requirement, with maxSkew: 1 and DoNotSchedule`

@@ -89,6 +89,12 @@ export interface Finding extends TrialOutcome, Location {
   readonly title: string;
   /** Why it happens, in full sentences. */
   readonly why: string;
+  /** The setting at `file` and `line` whose change alters the outcome, such as `nodeSelector`. */
+  readonly setting?: string;
+  /** Why the Service went down, as `seatrial run` diagnoses the replay. `kind` and `object` are as in causes.csv. */
+  readonly cause?: { readonly kind: string; readonly object: string; readonly roots: readonly string[] };
+  /** The measured stages of the outage, in order. They add up to `figures.downSeconds`. */
+  readonly stages?: readonly { readonly stage: string; readonly seconds: number }[];
   /** The worst trial of each other kind that has the same cause. */
   readonly otherTrials: readonly TrialOutcome[];
   /** How many of the sampled placements have the weakness. It is undefined if the placement is known or does not matter. */

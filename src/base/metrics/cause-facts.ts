@@ -2,6 +2,7 @@
  * What a run observed about a cause of failed requests, as data. The diagnosis (analysis/diagnosis) reads only these
  * facts, and never the `detail` or `note` of causes.csv. Results stored by older versions lack them.
  */
+import type { CauseName } from "./conditions.js";
 import type { PendingReasons } from "./pending-reasons.js";
 
 export interface CauseFacts {
@@ -19,6 +20,12 @@ export interface CauseFacts {
   readonly autoscaler?: string;
   /** Set if that autoscaler had reached this value of `maxReplicas` during an overload. */
   readonly maxReplicas?: number;
+  /** Why a replicated application did not serve. */
+  readonly outage?: CauseName;
+  /** Set if the failure also took every pod of the operator that promotes the application's replicas. */
+  readonly operator?: { readonly of: string; readonly replicas: number; readonly placement: Placement };
+  /** The Service, if its selector names one pod of a StatefulSet that has several. */
+  readonly onePodService?: string;
 }
 
 /** The fields of a pod spec that exclude nodes whatever runs on them. */
@@ -30,6 +37,8 @@ export type Placement =
   /** Without `rules`, a node outside the failure would accept the pods. `node` is set if they allow only that one. */
   | { readonly kind: "pinned"; readonly rules: readonly NodeRule[]; readonly node?: string }
   | { readonly kind: "drawnTogether" }
+  /** The pods mount one ReadWriteOnce claim, given as `persistentvolumeclaim/NAMESPACE/NAME`. */
+  | { readonly kind: "sharedClaim"; readonly claim: string }
   | {
       readonly kind: "notKeptApart";
       readonly rule: "topologySpreadConstraints" | "podAntiAffinity";

@@ -47,6 +47,7 @@ export const SETTINGS = {
   PodDisruptionBudget: undefined,
   NetworkPolicy: undefined,
   accessModes: undefined,
+  targetPort: undefined,
   backendRefs: undefined,
   podCIDR: undefined,
   failurePolicy: undefined,

@@ -253,6 +253,7 @@ export class PodLosses {
         effect: "direct",
         detail: CAUSES[outage.cause],
         failure,
+        facts: { outage: outage.cause },
       }
     );
   }

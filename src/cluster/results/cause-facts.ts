@@ -1,14 +1,18 @@
 /** Adds to the causes of failed requests the facts that do not change during a run. */
-import type { CauseFacts, Placement } from "../../base/metrics/cause-facts.js";
+import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { Micros } from "../../base/units/time.js";
+import { selectsOnePod } from "../../kube/rules/service-clients.js";
+import { isScalable, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { TopologyNode } from "../../topology/topology.js";
 import { quorumOf } from "../applications/rules/model.js";
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
-import { Placements } from "./placement.js";
+import { type PlacedPod, Placements } from "./placement.js";
+
+type PlacementFacts = Pick<CauseFacts, "placement" | "operator">;
 
 /** `nodesOf` returns the nodes that a failure affected, given its name in failures.csv. */
 export function withFacts(
@@ -18,59 +22,82 @@ export function withFacts(
   nodesOf: (failure: string) => ReadonlySet<number> | undefined,
 ): CauseRow[] {
   if (rows.length === 0) return [];
+  const { objects } = model;
   const stores = new Set(model.unreplicatedStores);
-  const autoscalers = new Map(model.objects.map((object) => [scaleTargetOf(object), object]));
-  const placementOf = placementFinder(model, store, nodesOf);
+  const autoscalers = new Map(objects.map((object) => [scaleTargetOf(object), object]));
+  const forOnePod = new Set(
+    objects.filter((one) => one.kind === "Service" && selectsOnePod(one)).map(subjectOf),
+  );
+  const replicated = new Set(objects.filter((one) => isScalable(one) && one.replicas > 1).map(subjectOf));
+  const placementFacts = placementFinder(model, store, nodesOf);
   return rows.map((row) => {
-    const [autoscaler, placement] = [autoscalers.get(row.object), placementOf(row)];
+    const [autoscaler, service] = [autoscalers.get(row.object), row.via ?? row.of];
     const facts: CauseFacts = {
       ...row.facts,
       ...(stores.has(row.object) && { holdsData: true }),
       ...(model.controlPlane.isManaged && { isControlPlaneManaged: true }),
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),
-      ...(placement && { placement }),
+      ...(forOnePod.has(service) && replicated.has(row.object) && { onePodService: service }),
+      ...placementFacts(row),
     };
     return Object.keys(facts).length === 0 ? row : { ...row, facts };
   });
 }
 
-/** The placement matters only if one failure took all replicas, or too many members for a quorum. */
+/** The placement matters only if one failure took all replicas, too many members for a quorum, or the operator. */
 function placementFinder(
   model: Model,
   store: ClusterStore,
   nodesOf: (failure: string) => ReadonlySet<number> | undefined,
-): (row: CauseRow) => Placement | undefined {
-  const known = new Map<string, Placement | undefined>();
+): (row: CauseRow) => PlacementFacts {
+  const known = new Map<string, PlacementFacts>();
   let placements: Placements | undefined;
-  let podsOf: ReadonlyMap<string, readonly PodRecord[]> | undefined;
+  let records: ReadonlyMap<string, readonly PodRecord[]> | undefined;
+  const podsAt = (workloads: readonly string[], atUs: Micros): PodRecord[] => {
+    records ??= groupedBy(store.pods, ({ workload }) => workload);
+    return workloads
+      .flatMap((workload) => records?.get(workload) ?? [])
+      .filter(
+        ({ node, boundUs, endedUs }) => node >= 0 && boundUs <= atUs && (endedUs < 0 || endedUs >= atUs),
+      );
+  };
   const explain = (
-    { kind, object, fromUs }: CauseRow,
+    { kind, object, fromUs, facts }: CauseRow,
     failed: ReadonlySet<number>,
-  ): Placement | undefined => {
+  ): PlacementFacts => {
     placements ??= new Placements(model);
-    podsOf ??= groupedBy(store.pods, ({ workload }) => workload);
+    const hasFailed = ({ id }: TopologyNode): boolean => failed.has(id);
     const application = model.applications?.find(({ name }) => name === object);
     const voters = kind === "allReplicasLost" ? undefined : application && quorumOf(application);
-    const lost = (voters?.workloads ?? [object])
-      .flatMap((workload) => podsOf?.get(workload) ?? [])
-      .filter(
-        ({ node, boundUs, endedUs }) =>
-          failed.has(node) && boundUs <= fromUs && (endedUs < 0 || endedUs >= fromUs),
-      );
+    const operators = facts?.outage === "noOperator" ? application?.operators : undefined;
+    const all = podsAt(operators ?? voters?.workloads ?? [object], fromUs);
+    const lost = all.filter(({ node }) => failed.has(node));
     const first = lost.find(({ workload }) => workload === object) ?? lost[0];
-    if (first === undefined) return undefined;
-    const pod = { namespace: first.namespace, ...first.template };
-    const hasFailed = ({ id }: TopologyNode): boolean => failed.has(id);
-    if (kind === "allReplicasLost") return placements.explain(pod, hasFailed);
+    if (first === undefined) return {};
+    const pod = placed(first);
+    if (operators !== undefined) {
+      const operator = {
+        of: first.workload,
+        replicas: all.length,
+        placement: placements.explain(pod, hasFailed),
+      };
+      return lost.length === all.length ? { operator } : {};
+    }
+    if (kind === "allReplicasLost")
+      return { placement: placements.sharedClaim(lost.map(placed)) ?? placements.explain(pod, hasFailed) };
     const isQuorumLost = voters !== undefined && voters.members - lost.length < voters.quorum;
-    return isQuorumLost ? placements.explainQuorum(pod, hasFailed, voters) : undefined;
+    return isQuorumLost ? { placement: placements.explainQuorum(pod, hasFailed, voters) } : {};
   };
   return (row) => {
-    const { kind, object, failure } = row;
-    if (failure === undefined || !["allReplicasLost", "noQuorum", "noPrimary"].includes(kind))
-      return undefined;
-    const key = `${kind}\n${object}\n${failure}`;
-    if (!known.has(key)) known.set(key, explain(row, nodesOf(failure) ?? new Set()));
-    return known.get(key);
+    const { kind, object, failure, facts } = row;
+    if (failure === undefined || !["allReplicasLost", "noQuorum", "noPrimary"].includes(kind)) return {};
+    const key = [kind, object, failure, facts?.outage].join("\n");
+    const found = known.get(key) ?? explain(row, nodesOf(failure) ?? new Set());
+    known.set(key, found);
+    return found;
   };
+}
+
+function placed({ namespace, template }: PodRecord): PlacedPod {
+  return { namespace, ...template };
 }

@@ -39,6 +39,22 @@ export class Placements {
     this.#nodes = model.topology.nodes.filter(({ id, replaces }) => !down.has(id) && replaces === undefined);
   }
 
+  /** Returns the ReadWriteOnce claim that all these pods mount, which keeps them on one node. */
+  sharedClaim([first, ...others]: readonly PlacedPod[]): Placement | undefined {
+    if (first === undefined || others.length === 0) return undefined;
+    const volume = first.spec.volumes.find(
+      ({ claimName, volumeClaimTemplate }) =>
+        volumeClaimTemplate === undefined &&
+        this.#claim(first.namespace, claimName)?.spec.accessModes.every((one) =>
+          one.startsWith("ReadWriteOnce"),
+        ) &&
+        others.every(({ spec }) => spec.volumes.some((one) => one.claimName === claimName)),
+    );
+    return (
+      volume && { kind: "sharedClaim", claim: `persistentvolumeclaim/${first.namespace}/${volume.claimName}` }
+    );
+  }
+
   /** Returns the nodes whose labels and taints admit the pod. */
   eligibleNodes(pod: PlacedPod): TopologyNode[] {
     const tests = this.#rulesOf(pod).map(([, test]) => test);
@@ -96,12 +112,7 @@ export class Placements {
   /** Tests the `allowedTopologies` of the StorageClasses of the pod's claims. */
   #storageTest({ namespace, spec }: PlacedPod): NodeTest {
     const allowed = spec.volumes.flatMap(({ claimName, volumeClaimTemplate }) => {
-      const claim =
-        volumeClaimTemplate ??
-        this.#objects
-          .get("PersistentVolumeClaim")
-          ?.filter((one) => one.kind === "PersistentVolumeClaim")
-          .find(({ metadata }) => metadata.namespace === namespace && metadata.name === claimName);
+      const claim = volumeClaimTemplate ?? this.#claim(namespace, claimName);
       if (claim === undefined) return [];
       const { storageClassName } = claim.spec;
       const storageClass = this.#objects
@@ -116,6 +127,13 @@ export class Placements {
       allowed.every((terms) =>
         terms.some((term) => term.every(({ key, values }) => values.includes(labels[key] ?? ""))),
       );
+  }
+
+  #claim(namespace: string, name: string | undefined) {
+    return this.#objects
+      .get("PersistentVolumeClaim")
+      ?.filter((one) => one.kind === "PersistentVolumeClaim")
+      .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   }
 
   #whyNotApart(pod: PlacedPod, failed: readonly TopologyNode[]): Placement {

@@ -1,5 +1,5 @@
 /** Describes what happened around a Service's longest outage: autoscaling, a late recovery, and a further outage. */
-import type { CauseRow } from "../../base/metrics/causes.js";
+import { rowsWithin } from "../../analysis/diagnosis/main-cause.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { FailureRow, SeriesTable } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
@@ -33,19 +33,11 @@ export function lateRecovery(
   const [{ endedUs }, recoveredUs] = [row, recoveryTimeUs(row)];
   if (endedUs === null || recoveredUs <= endedUs) return undefined;
   const delay = `Recovery came ${durationText(recoveredUs - endedUs)} after the repair`;
-  const causes = (run.causes ?? []).flatMap((cause) => partWithin(cause, endedUs, recoveredUs));
+  const causes = rowsWithin(run.causes ?? [], { fromUs: endedUs, untilUs: recoveredUs });
   const [cause] = recoveredUs - endedUs < EXPLAINED_US_MIN ? [] : rankCauses([{ ...run, causes }], of);
   return cause?.matters && cause.kind !== main.kind
     ? { text: `${delay}: ${cause.clause}.`, cause }
     : { text: `${delay}.`, cause: undefined };
-}
-
-/** Cuts a row to a period, assuming that its requests failed at a constant rate. */
-function partWithin(row: CauseRow, startUs: Micros, endUs: Micros): CauseRow[] {
-  const [fromUs, untilUs] = [Math.max(row.fromUs, startUs), Math.min(row.untilUs, endUs)];
-  if (fromUs >= untilUs) return [];
-  const failedRequests = (row.failedRequests * (untilUs - fromUs)) / (row.untilUs - row.fromUs);
-  return [{ ...row, fromUs, untilUs, failedRequests }];
 }
 
 /** Describes the longest outage of the same run that does not overlap the one of `row`, or returns "". */

@@ -3,6 +3,7 @@
  * all render this one object. Numbers are in the unit of their metric.
  */
 
+import type { OutageStage } from "../../analysis/diagnosis/stages.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
@@ -110,7 +111,11 @@ export interface WorstRun {
   /** What makes it the worst, as a clause such as `shop/cart recovered after 6m 27s`. */
   readonly text: string;
   /** The stages of that recovery, in order. */
-  readonly stages: readonly { readonly stage: string; readonly seconds: number; readonly text: string }[];
+  readonly stages: readonly {
+    readonly stage: OutageStage;
+    readonly seconds: number;
+    readonly text: string;
+  }[];
   /** The command that replays the run, or null if it cannot be replayed from a file. */
   readonly command: string | null;
 }

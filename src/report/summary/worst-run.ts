@@ -1,11 +1,11 @@
 /** Chooses the run that most deserves a closer look. */
+
+import { OUTAGE_STAGES, stagesOf } from "../../analysis/diagnosis/stages.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import { USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst, rowOfService, slowestFailure } from "./services.js";
 import { lowerCased, metricTitle, type PolicyResults, runValueText } from "./spread.js";
@@ -52,13 +52,16 @@ export function slowestRecovery(
 ): { stages: WorstRun["stages"]; row: FailureRow | undefined } {
   const run = results.run(service.recovery?.worst.replication ?? -1);
   const row = slowestFailure(run?.failures ?? [], service)?.row;
-  // A stage can be recorded in several spans.
-  const stages = [...groupedBy(row?.users ?? [], ({ stage }) => stage)].map(([stage, spans]) => ({
+  if (run === undefined || row === undefined) return { stages: [], row: undefined };
+  const own = rowOfService(row, service.of);
+  const period = { fromUs: own.atUs, untilUs: own.atUs + (own.rtoUs ?? 0), ongoing: false };
+  const causes = (run.causes ?? []).filter(({ of }) => of === service.of);
+  const stages = stagesOf(run, causes, [period]).map(({ stage, durationUs }) => ({
     stage,
-    seconds: spans.reduce((sum, { fromUs, toUs }) => sum + toUs - fromUs, 0) / SECOND,
-    text: `until ${USER_STAGES[stage]}`,
+    seconds: durationUs / SECOND,
+    text: `until ${OUTAGE_STAGES[stage]}`,
   }));
-  return { stages, row: row && rowOfService(row, service.of) };
+  return { stages, row: own };
 }
 
 /** Returns the run with the worst value of a metric, or undefined if the metric has no bad direction. */

@@ -1,4 +1,5 @@
 /** Renders the summary of `run` and `compare`. Every list has a limit, so that it fits a screen at any cluster size. */
+import { shownStages } from "../../analysis/diagnosis/stage-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { REQUEST_METRICS } from "../summary/outcome.js";
@@ -19,8 +20,6 @@ import { commandLines, proseWidth, wrapped } from "./wrap.js";
 const FINDINGS_MAX = 6;
 const OBJECTIVES_MAX = 4;
 const ASSUMPTIONS_MAX = 6;
-/** A stage of the worst run is listed if it takes at least this fraction of the recovery. */
-const STAGE_FRACTION_MIN = 0.05;
 
 const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
   pass: "good",
@@ -94,12 +93,10 @@ function worstRunLines({ worstRun, rankings, runs }: Summary, width: number): Li
   const isOnlyRun = runs === 1 && rankings.length === 0;
   if (isOnlyRun && stages.length === 0) return [];
   const run = `${rankings.length > 0 ? `${policy}, ` : ""}replication ${replication}`;
-  const total = stages.reduce((sum, { seconds }) => sum + seconds, 0);
+  const shown = shownStages(stages.map(({ stage, seconds }) => ({ stage, durationUs: seconds * SECOND })));
   return [
     ...wrapped(`${isOnlyRun ? "" : `Worst run (${run}): `}${text}.`, proseWidth(width), "  "),
-    ...stages
-      .filter(({ seconds }) => seconds >= STAGE_FRACTION_MIN * total)
-      .map((stage) => `${durationText(stage.seconds * SECOND).padStart(9)}  ${stage.text}`),
+    ...shown.map((stage) => `${durationText(stage.seconds * SECOND).padStart(9)}  ${stage.text}`),
     ...(command === null || isOnlyRun ? [] : ["Replay it:", ...commandLines(command, width)]),
   ];
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runCheck } from "../../../src/analysis/check/check.js";
 import { describeCluster } from "../../../src/analysis/check/cluster.js";
-import { inspectManifests } from "../../../src/analysis/check/diagnosis/inspect.js";
+import { inspectManifests } from "../../../src/analysis/check/detection/inspect.js";
 import { groupsOf } from "../../../src/analysis/check/groups.js";
 import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
 import { serviceClients } from "../../../src/kube/rules/service-clients.js";

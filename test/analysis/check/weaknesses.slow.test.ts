@@ -1,29 +1,38 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of generated sets, and SEATRIAL_SEED the first seed. */
-import { describe, expect, it } from "vitest";
-import { SEVERITIES } from "../../../src/base/check/result.js";
+import { sum } from "d3-array";
+import { beforeAll, describe, expect, it } from "vitest";
+import type { Assessment } from "../../../src/analysis/check/types.js";
+import { present } from "../../../src/base/assert.js";
+import { type Finding, SEVERITIES } from "../../../src/base/check/result.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { rankCauses } from "../../../src/report/causes.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import {
   generateApplication,
+  manifestText,
   WEAKNESSES,
   type WeaknessName,
 } from "../../../tools/generators/applications.js";
+import { withDecoys } from "../../../tools/generators/decoys.js";
 import { assessed, seeds } from "./harness.js";
 
 const WELL_BUILT = 12;
+const KINDS = Object.keys(WEAKNESSES) as WeaknessName[];
 
-describe("check, on generated applications", () => {
-  it.each(
-    seeds(1),
-  )("finds each planted weakness, and nothing in well-built applications (seed %s)", async (seed) => {
-    const kinds = Object.keys(WEAKNESSES) as WeaknessName[];
-    const weak = kinds.map((kind) => generateApplication(seed, kind.toLowerCase(), kind));
-    const sound = Array.from({ length: WELL_BUILT }, (_, index) =>
-      generateApplication(seed, `sound-${index}`),
-    );
-    const result = await assessed([...weak, ...sound].flatMap(({ manifests }) => manifests));
-    const findingsOf = (name: string) =>
-      result.findings.filter(({ subject }) => subject.endsWith(`/${name}`));
+describe.each(seeds(1))("check, on generated applications with decoy fields (seed %s)", (seed) => {
+  const weak = KINDS.map((kind) => generateApplication(seed, kind.toLowerCase(), kind));
+  const sound = Array.from({ length: WELL_BUILT }, (_, index) => generateApplication(seed, `sound-${index}`));
+  const text = manifestText([...weak, ...sound].flatMap((one) => withDecoys(seed, one).manifests));
+  let result: Assessment;
+  beforeAll(async () => {
+    result = await assessed(text);
+  });
+  const findingsOf = (name: string) => result.findings.filter(({ subject }) => subject.endsWith(`/${name}`));
+  const outages = () => result.findings.filter(({ figures }) => figures.downSeconds >= 1.5);
 
-    const missed = kinds.filter((kind) => {
+  it("finds each planted weakness, and nothing in well-built applications", () => {
+    const missed = KINDS.filter((kind) => {
       const { rule, severity } = WEAKNESSES[kind];
       return !findingsOf(kind.toLowerCase()).some(
         (one) => one.rule === rule && SEVERITIES.indexOf(one.severity) <= SEVERITIES.indexOf(severity),
@@ -33,5 +42,43 @@ describe("check, on generated applications", () => {
     expect(sound.flatMap(({ name }) => findingsOf(name).map(({ id }) => id))).toEqual([]);
     expect(result.unchecked).toEqual([]);
     expect(result.services).toHaveLength(weak.length + sound.length);
+  });
+
+  it("blames the planted field in every finding, at its line", () => {
+    const lines = text.split("\n");
+    const keyAt = (line: number) => /^\s*"?([^":]+)/.exec(lines[line - 1] ?? "")?.[1];
+    for (const kind of KINDS) {
+      for (const { id, setting, line, why } of findingsOf(kind.toLowerCase()))
+        expect.soft([setting, keyAt(line)], `${id}: ${why}`).toEqual(WEAKNESSES[kind].planted);
+    }
+  });
+
+  it("gives every outage stages that add up to it", () => {
+    expect(outages().length).toBeGreaterThan(10);
+    for (const { id, stages = [], figures } of outages())
+      expect
+        .soft(
+          sum(stages, ({ seconds }) => seconds),
+          id,
+        )
+        .toBeCloseTo(figures.downSeconds, 6);
+  });
+
+  it("names the cause and the setting that `run` names for the replay", () => {
+    const files = withTexts(NO_FILES, "", result.replayFiles());
+    const causesInReplay = ({ scenario = "", subject }: Finding) => {
+      const { model, policies } = present(loadScenario(scenario, files).study, "the replay is valid");
+      const run = simulate(model, present(policies[0], "a scenario has a policy"), 0);
+      return rankCauses([run], subject).map(({ kind, objects, roots, setting }) => ({
+        kind,
+        object: objects[0],
+        roots,
+        setting,
+      }));
+    };
+    for (const finding of outages()) {
+      const { id, cause, setting = "" } = finding;
+      expect.soft(causesInReplay(finding), id).toContainEqual({ ...cause, setting });
+    }
   });
 });

@@ -9,7 +9,7 @@ import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { ownersOf, type PodSource } from "../../../kube/rules/pod-index.js";
 import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetDefect, budgetText, limitField, podsOfBudget } from "../diagnosis/budgets.js";
+import { budgetDefect, budgetText, limitField, podsOfBudget } from "../detection/budgets.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { minimumReplicas } from "../groups.js";
 import type { Defect } from "../trials/types.js";

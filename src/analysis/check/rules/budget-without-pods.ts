@@ -4,7 +4,7 @@ import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { keepsRunning, ownersOf, type PodIndex, type PodSource } from "../../../kube/rules/pod-index.js";
 import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetDefect, podsOfBudget } from "../diagnosis/budgets.js";
+import { budgetDefect, podsOfBudget } from "../detection/budgets.js";
 import type { Defect } from "../trials/types.js";
 import type { Detected, Inspection, Rated, Rule } from "./rule.js";
 
@@ -43,7 +43,7 @@ function withoutPods(
   const { selector, metadata } = budget;
   const isUnprotected = (pod: PodSource): boolean =>
     keepsRunning(pod) && isScalable(pod.owner) && !covered.has(pod.owner) && !isManagedByOperator(pod.owner);
-  const field = ["spec", "selector"];
+  const field = { object: subjectOf(budget), setting: "spec.selector" } as const;
   const [elsewhere] = index.matching(index.namespaces, selector).filter(isUnprotected);
   const candidates = index.inNamespace(metadata.namespace).filter(isUnprotected);
   const meant = mostSimilar(budget, candidates);

@@ -1,9 +1,9 @@
 import { counted } from "../../../base/text-table.js";
 import { listText, nameText, subjectText } from "../../../base/words.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetsOf, budgetText, limitField } from "../diagnosis/budgets.js";
-import { newPodProblem } from "../diagnosis/changes.js";
-import { podsOf } from "../diagnosis/workload-facts.js";
+import { budgetsOf, budgetText, limitField } from "../detection/budgets.js";
+import { newPodProblem } from "../detection/changes.js";
+import { podsOf } from "../detection/workload-facts.js";
 import { UNBLOCK } from "../fixes/remedies/candidates.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { preferSpread } from "../fixes/remedies/placement.js";

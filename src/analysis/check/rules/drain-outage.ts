@@ -1,15 +1,15 @@
 import { subjectText } from "../../../base/words.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetsOf, budgetText, limitField } from "../diagnosis/budgets.js";
-import { causeText } from "../diagnosis/outages.js";
+import { budgetsOf, budgetText, limitField } from "../detection/budgets.js";
+import { causeSentence } from "../detection/outages.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { preferSpread } from "../fixes/remedies/placement.js";
 import { readinessProbe } from "../fixes/remedies/pods.js";
 import { oddMembers, secondReplica } from "../fixes/remedies/replicas.js";
 import { outageTitle } from "../titles.js";
 import { ONE_DISRUPTION } from "./examples.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import type { Explanation, Outage, Rule } from "./rule.js";
 
 export const drainOutage: Rule = {
   summary: "A node drain that takes a Service down",
@@ -32,18 +32,18 @@ export const drainOutage: Rule = {
   },
 };
 
-function unprotectedPods(impact: Impact): Explanation | undefined {
+function unprotectedPods(impact: Outage): Explanation | undefined {
   const { setup, timed, target } = impact;
   if (timed.trial.kind !== "drain") return undefined;
   const workloads = target.backends;
   const [workload = ""] = workloads;
   const [budget] = budgetsOf(setup, workload);
   if (budget !== undefined) {
-    const why = `${budgetText(budget)} does not keep enough pods Ready. ${causeText(impact)}`;
+    const why = `${budgetText(budget)} does not keep enough pods Ready. ${causeSentence(impact)}`;
     return { workloads, why, object: subjectOf(budget), field: limitField(budget) };
   }
   const object = setup.workloads.get(workload);
   if (object !== undefined && isManagedByOperator(object) && setup.job.scope !== "snapshot") return undefined;
   const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.`;
-  return { workloads, why, field: [] };
+  return { workloads, why, field: { object: workload, setting: "PodDisruptionBudget" } };
 }

@@ -3,7 +3,7 @@ import { lacksCapacity } from "../../../base/metrics/pending-reasons.js";
 import { counted } from "../../../base/text-table.js";
 import { listText, nameText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { isBlockedByOwnRules, reasonText } from "../diagnosis/replacements.js";
+import { isBlockedByOwnRules, whyPending } from "../detection/pending-pods.js";
 import { higherPriority } from "../fixes/remedies/pods.js";
 import type { ClusterFinding, ClusterImpact, Rule } from "./rule.js";
 
@@ -52,7 +52,7 @@ function missingCapacity({ setup, run, timed, outcomes }: ClusterImpact): Cluste
   );
   return {
     severity: down.length > 0 ? "critical" : "warning",
-    why: `The other nodes cannot hold the pods of ${listText([...workloads].map(nameText))} (${reasonText(first)}), unless an autoscaler adds nodes.`,
+    why: `The other nodes cannot hold the pods of ${listText([...workloads].map(nameText))} (${whyPending(run, first, timed.untilUs).text}), unless an autoscaler adds nodes.`,
     figures: combinedFigures(down, pending.length),
     alsoDown: down.flatMap(({ target }) => target.service ?? []),
   };

@@ -1,7 +1,7 @@
 import { subjectText } from "../../../base/words.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { causesOfDrops } from "../diagnosis/changes.js";
-import { podField, specOf } from "../diagnosis/workload-facts.js";
+import { causesOfDrops } from "../detection/changes.js";
+import { specOf } from "../detection/workload-facts.js";
 import { PRE_STOP } from "../fixes/remedies/candidates.js";
 import { outageTitle } from "../titles.js";
 import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
@@ -45,5 +45,5 @@ function earlyExit(impact: Impact): Explanation | undefined {
       ? "clients with cached DNS answers have"
       : "the proxies have";
   const why = `${hook}. A pod that exits on SIGTERM is gone before ${sender} stopped sending to it.`;
-  return { workloads: [workload], why, field: podField(workload, "containers", 0) };
+  return { workloads: [workload], why, field: { object: workload, setting: "lifecycle.preStop" } };
 }

@@ -1,6 +1,5 @@
 import { subjectText } from "../../../base/words.js";
-import { causesOfDrops } from "../diagnosis/changes.js";
-import { podField } from "../diagnosis/workload-facts.js";
+import { causesOfDrops } from "../detection/changes.js";
 import { readinessProbe } from "../fixes/remedies/pods.js";
 import { outageTitle } from "../titles.js";
 import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
@@ -31,5 +30,5 @@ function unprobedPods(impact: Impact): Explanation | undefined {
   if (!causesOfDrops(impact).has("noReadinessProbe")) return undefined;
   const workload = impact.timed.trial.target;
   const why = `${subjectText(workload)} has no readiness probe, so its new pods get requests before they listen.`;
-  return { workloads: [workload], why, field: podField(workload, "containers", 0) };
+  return { workloads: [workload], why, field: { object: workload, setting: "readinessProbe" } };
 }

@@ -1,7 +1,6 @@
 import { subjectText } from "../../../base/words.js";
-import { membersWith } from "../diagnosis/outages.js";
-import { replacementText } from "../diagnosis/replacements.js";
-import { initialPods, podsOf } from "../diagnosis/workload-facts.js";
+import { membersWith } from "../detection/outages.js";
+import { initialPods, podsOf } from "../detection/workload-facts.js";
 import { outageTitle } from "../titles.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
 
@@ -28,7 +27,7 @@ function fixedPod({ setup, target }: Impact): Explanation | undefined {
   if (service === undefined || isForOnePod !== true || initialPods(setup, workload).length < 2)
     return undefined;
   const why = `The selector of ${subjectText(service)} names one pod of ${subjectText(workload)}, so no other pod takes over its requests.`;
-  return { workloads: backends, why, object: service, field: ["spec", "selector"] };
+  return { workloads: backends, why, object: service, field: { object: service, setting: "spec.selector" } };
 }
 
 function missingFailover(impact: Impact): Explanation | undefined {
@@ -42,6 +41,6 @@ function missingFailover(impact: Impact): Explanation | undefined {
     .filter(({ role }) => role === "replica")
     .map(({ workload }) => workload);
   if (impact.target.backends.every((one) => replicas.includes(one))) return undefined;
-  const why = `${subjectText(name)} has replicas of its data, but nothing promotes one when the primary is lost. ${replacementText(impact, name)}`;
-  return { workloads: [name], why, field: [] };
+  const why = `${subjectText(name)} has replicas of its data, but nothing promotes one when the primary is lost.`;
+  return { workloads: [name], why, field: undefined };
 }

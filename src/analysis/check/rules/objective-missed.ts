@@ -54,7 +54,7 @@ function missedObjectives({
         : withDependents([one.service]).find((service) => pattern.test(service));
       if (owner === undefined) return [];
       const why = `The objective of ${nameText(owner)} allows ${durationText(atMostUs)}.`;
-      return [{ ...one, workloads: one.involved, severity, why, field: [] }];
+      return [{ ...one, workloads: one.involved, severity, why }];
     });
   });
 }

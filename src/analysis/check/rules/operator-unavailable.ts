@@ -1,7 +1,8 @@
 import { nameText, subjectText } from "../../../base/words.js";
-import { lostPods } from "../diagnosis/outages.js";
-import { replacementText } from "../diagnosis/replacements.js";
-import { podsOf, REPLICAS } from "../diagnosis/workload-facts.js";
+import { fieldOfRoot } from "../../diagnosis/blame.js";
+import { rootOfLoss } from "../../diagnosis/diagnose.js";
+import { lostPods, placementOf } from "../detection/outages.js";
+import { autoscalerOf, podsOf } from "../detection/workload-facts.js";
 import { SPREAD } from "../fixes/remedies/candidates.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { preferSpread, requireSpread, unpin } from "../fixes/remedies/placement.js";
@@ -47,6 +48,7 @@ function lostOperator(impact: Impact): Explanation | undefined {
   const [operator] = operators;
   if (operator === undefined || hit.length === 0 || hit.length < all.length) return undefined;
   const pods = all.length === 1 ? "its only replica" : "all its replicas";
-  const why = `Only the operator, ${subjectText(operator)}, promotes a replica of ${nameText(name)}, and ${pods} can fail together with the primary. ${replacementText(impact, operator)}`;
-  return { workloads: [...operators, name], why, field: REPLICAS };
+  const why = `Only the operator, ${subjectText(operator)}, promotes a replica of ${nameText(name)}, and ${pods} can fail together with the primary.`;
+  const root = rootOfLoss(all.length, placementOf(impact, operator), autoscalerOf(impact.setup, operator));
+  return { workloads: [...operators, name], why, field: fieldOfRoot(root, operator) };
 }

@@ -1,4 +1,4 @@
-import { type Loss, lostPods, lostQuorum, pinOf, singlePoint } from "../diagnosis/outages.js";
+import { type Loss, lostPods, lostQuorum, placed, placementOf, singlePoint } from "../detection/outages.js";
 import { preferSpread, unpin } from "../fixes/remedies/placement.js";
 import { outageTitle } from "../titles.js";
 import { ZONE_SPREAD } from "./examples.js";
@@ -32,7 +32,8 @@ function pinnedPods(impact: Impact): Explanation | undefined {
   return explain(impact, lost, `${lost.pods} ${lost.lostCount === 1 ? "runs" : "run"} there`);
 }
 
-function explain(impact: Impact, { main, workloads }: Loss, place: string): Explanation | undefined {
-  const pin = pinOf(impact, main);
-  return pin && { workloads, why: `${place}, because ${pin.text}.`, field: pin.field };
+function explain(impact: Impact, loss: Loss, clause: string): Explanation | undefined {
+  const placement = placementOf(impact, loss.main);
+  const isConfined = placement.kind === "pinned" || placement.kind === "nowhereElse";
+  return isConfined ? placed(loss, clause, placement) : undefined;
 }

@@ -4,9 +4,8 @@ import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration } from "../../../base/units/time.js";
 import { subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { quotaOf } from "../diagnosis/changes.js";
-import { isBlockedByOwnRules, isRejectedFor, reasonText } from "../diagnosis/replacements.js";
-import { podField } from "../diagnosis/workload-facts.js";
+import { quotaOf } from "../detection/changes.js";
+import { isBlockedByOwnRules, isRejectedFor, whyPending } from "../detection/pending-pods.js";
 import { dropMinDomains, honorTaints, relaxAntiAffinity } from "../fixes/remedies/placement.js";
 import type { TrialSetup } from "../trials/setup.js";
 import type { Symptom } from "../trials/types.js";
@@ -47,12 +46,16 @@ function pendingAtStart(setup: TrialSetup): Detected<Symptom>[] {
       (job.knowsNodes || (isBlockedByOwnRules(pod) && !isRejectedFor(pod, ["affinity", "label"]))),
   );
   return [...groupedBy(pending, ({ workload }) => workload)].flatMap(([workload, pods]) =>
-    pods.slice(0, 1).map((pod) => ({
-      ...lackingPods(setup, workload),
-      figures: { ...NO_HARM, missingPods: pods.length },
-      why: `The scheduler finds no node for ${counted(pods.length, "pod")} of ${subjectText(workload)}: ${reasonText(pod)}.`,
-      field: podField(workload),
-    })),
+    pods.slice(0, 1).map((pod) => {
+      const { text, field } = whyPending(start, pod, start.model.horizonUs);
+      const why = `The scheduler finds no node for ${counted(pods.length, "pod")} of ${subjectText(workload)}: ${text}.`;
+      return {
+        ...lackingPods(setup, workload),
+        figures: { ...NO_HARM, missingPods: pods.length },
+        why,
+        field,
+      };
+    }),
   );
 }
 
@@ -65,7 +68,7 @@ function rejectedAtStart(setup: TrialSetup): Detected<Symptom>[] {
   });
 }
 
-function lackingPods({ warmUpUs }: TrialSetup, workload: string): Omit<Detected<Symptom>, "why" | "field"> {
+function lackingPods({ warmUpUs }: TrialSetup, workload: string): Omit<Detected<Symptom>, "why"> {
   return {
     severity: "warning",
     trial: { kind: "start", target: "" },

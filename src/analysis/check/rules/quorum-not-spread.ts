@@ -1,4 +1,4 @@
-import { lostQuorum, runThere, spreadOf } from "../diagnosis/outages.js";
+import { lostQuorum, placed, placementOf, runThere } from "../detection/outages.js";
 import { SPREAD } from "../fixes/remedies/candidates.js";
 import { requireSpread, spreadAllMembers, unpin } from "../fixes/remedies/placement.js";
 import { oddMembers } from "../fixes/remedies/replicas.js";
@@ -27,7 +27,6 @@ export const quorumNotSpread: Rule = {
 function membersTogether(impact: Impact): Explanation | undefined {
   const lost = lostQuorum(impact);
   if (lost === undefined) return undefined;
-  const { main, workloads, needs, lostCount } = lost;
-  const { text, field } = spreadOf(impact, main);
-  return { workloads, why: `${needs}, and ${lostCount} of them ${runThere(impact)}, ${text}.`, field };
+  const clause = `${lost.needs}, and ${lost.lostCount} of them ${runThere(impact)}`;
+  return placed(lost, clause, placementOf(impact, lost.main));
 }

@@ -1,10 +1,10 @@
-import { counted } from "../../../base/text-table.js";
-import { lostQuorum, pinOf } from "../diagnosis/outages.js";
-import { eligibleNodes, REPLICAS } from "../diagnosis/workload-facts.js";
+import { subjectText } from "../../../base/words.js";
+import { fieldOfRoot } from "../../diagnosis/blame.js";
+import { rootText } from "../../diagnosis/root-text.js";
+import { lostQuorum, placementOf } from "../detection/outages.js";
 import { requireSpread } from "../fixes/remedies/placement.js";
 import { oddMembers } from "../fixes/remedies/replicas.js";
 import { outageTitle } from "../titles.js";
-import { zoneOf } from "../trials/setup.js";
 import { ZONE_SPREAD } from "./examples.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
 
@@ -28,16 +28,12 @@ export const quorumSize: Rule = {
 function tooFewMembers(impact: Impact): Explanation | undefined {
   const lost = lostQuorum(impact);
   if (lost === undefined) return undefined;
-  const { main, workloads, voters, quorum, needs } = lost;
-  if (voters - 1 < quorum)
-    return { workloads, why: `${needs}, so it cannot lose any of them.`, field: REPLICAS };
-  if (pinOf(impact, main) !== undefined) return undefined;
-  const { setup, timed } = impact;
-  const isZone = timed.trial.kind === "zoneOutage" || timed.trial.kind === "zonePartition";
-  const eligible = eligibleNodes(setup, main);
-  const domains = isZone ? new Set(eligible.map((node) => zoneOf(setup.model, node))).size : eligible.length;
-  const fewest = Math.ceil(voters / domains);
-  if (voters - fewest >= quorum) return undefined;
-  const why = `${needs}. However they are spread over ${counted(domains, isZone ? "zone" : "node")}, one has ${fewest} of them.`;
-  return { workloads, why, field: REPLICAS };
+  const { main, workloads, voters } = lost;
+  const root = placementOf(impact, main, voters);
+  if (root.kind !== "tooFewMembers") return undefined;
+  return {
+    workloads,
+    why: `${subjectText(main)} loses its quorum: ${rootText(root)}.`,
+    field: fieldOfRoot(root, main),
+  };
 }

@@ -1,8 +1,7 @@
 import { counted } from "../../../base/text-table.js";
 import { subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { isBlockedByOwnRules, isRejectedFor, pendingPods, reasonText } from "../diagnosis/replacements.js";
-import { podField, specOf } from "../diagnosis/workload-facts.js";
+import { isBlockedByOwnRules, pendingPods, whyPending } from "../detection/pending-pods.js";
 import { UNBLOCK } from "../fixes/remedies/candidates.js";
 import { shorterTolerations } from "../fixes/remedies/pods.js";
 import { missingPods } from "../trials/measure.js";
@@ -44,19 +43,11 @@ function blockedReplacements(impact: Impact, isOutage: boolean): Rated[] {
     const base = { severity: "info", workloads: [workload] } as const;
     if (tolerationSeconds(setup, workload) === Number.POSITIVE_INFINITY) {
       const why = `The pods of ${subjectText(workload)} tolerate an unreachable node without tolerationSeconds, so they are never evicted.`;
-      return [{ ...base, why, field: podField(workload, "tolerations") }];
+      return [{ ...base, why, field: { object: workload, setting: "tolerations" } }];
     }
     const pod = pendingPods(impact, workload).find(isBlockedByOwnRules);
     if (pod === undefined) return [];
-    const countsLostZone = specOf(setup, workload).topologySpreadConstraints.some(
-      ({ whenUnsatisfiable, nodeTaintsPolicy }) =>
-        whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
-    );
-    const isSpread = isRejectedFor(pod, ["spread", "label"]);
-    const why =
-      isSpread && countsLostZone
-        ? `The spread constraint of ${subjectText(workload)} still counts the lost zone, because nodeTaintsPolicy is not Honor.`
-        : `The new pods of ${subjectText(workload)} stay Pending: ${reasonText(pod)}.`;
-    return [{ ...base, why, field: podField(workload, isSpread ? "topologySpreadConstraints" : "affinity") }];
+    const { text, field } = whyPending(run, pod, timed.untilUs);
+    return [{ ...base, why: `The new pods of ${subjectText(workload)} stay Pending: ${text}.`, field }];
   });
 }

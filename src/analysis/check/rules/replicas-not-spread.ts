@@ -1,5 +1,4 @@
-import { lostPods, runThere, spreadOf } from "../diagnosis/outages.js";
-import { replacementText } from "../diagnosis/replacements.js";
+import { lostPods, placed, placementOf, runThere } from "../detection/outages.js";
 import { SPREAD } from "../fixes/remedies/candidates.js";
 import { preferSpread, unpin } from "../fixes/remedies/placement.js";
 import { shorterTolerations } from "../fixes/remedies/pods.js";
@@ -29,7 +28,5 @@ export const replicasNotSpread: Rule = {
 function replicasTogether(impact: Impact): Explanation | undefined {
   const lost = lostPods(impact);
   if (lost === undefined || lost.lostCount === 1) return undefined;
-  const { main, workloads, pods } = lost;
-  const { text, field } = spreadOf(impact, main);
-  return { workloads, why: `${pods} ${runThere(impact)}, ${text}. ${replacementText(impact, main)}`, field };
+  return placed(lost, `${lost.pods} ${runThere(impact)}`, placementOf(impact, lost.main));
 }

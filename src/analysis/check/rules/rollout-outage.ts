@@ -1,15 +1,16 @@
 import { counted } from "../../../base/text-table.js";
 import { subjectText } from "../../../base/words.js";
 import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
-import { limitText } from "../diagnosis/budgets.js";
-import { causesOfDrops, rolledOutDeployment, STRATEGY } from "../diagnosis/changes.js";
-import { causeText } from "../diagnosis/outages.js";
-import { initialPods } from "../diagnosis/workload-facts.js";
+import { strategyOf } from "../../diagnosis/blame.js";
+import { limitText } from "../detection/budgets.js";
+import { causesOfDrops, rolledOutDeployment } from "../detection/changes.js";
+import { causeSentence } from "../detection/outages.js";
+import { initialPods } from "../detection/workload-facts.js";
 import { MORE_REPLICAS } from "../fixes/remedies/candidates.js";
 import { replaceOne, surgeFirst } from "../fixes/remedies/disruptions.js";
 import { readinessProbe } from "../fixes/remedies/pods.js";
 import { outageTitle } from "../titles.js";
-import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
+import { type Explanation, type Impact, type Outage, type Rule, rated } from "./rule.js";
 
 export const rolloutOutage: Rule = {
   summary: "A rollout that takes a Service down",
@@ -41,18 +42,18 @@ export const rolloutOutage: Rule = {
   },
 };
 
-function outageInRollout(impact: Impact): Explanation | undefined {
+function outageInRollout(impact: Outage): Explanation | undefined {
   const { kind, target: workload } = impact.timed.trial;
   if (kind !== "rollout") return undefined;
   const workloads = [workload];
   const deployment = rolledOutDeployment(impact);
   if (deployment?.strategy.type === "Recreate") {
     const why = `${subjectText(workload)} has the strategy Recreate, which stops all old pods before it starts new ones.`;
-    return { workloads, why, field: STRATEGY };
+    return { workloads, why, field: strategyOf(workload) };
   }
   const unlimited = unlimitedRollout(impact);
   if (unlimited !== undefined || causesOfDrops(impact).has("noReadinessProbe")) return unlimited;
-  return { workloads, why: causeText(impact), field: deployment ? STRATEGY : ["spec", "updateStrategy"] };
+  return { workloads, why: causeSentence(impact) };
 }
 
 /**
@@ -68,5 +69,10 @@ function unlimitedRollout(impact: Impact): Explanation | undefined {
   const replicas = initialPods(setup, workload).length;
   if (resolveIntOrPercent(strategy.maxUnavailable, replicas, "down") < replicas) return undefined;
   const why = `${subjectText(workload)} has maxUnavailable: ${limitText(strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout terminates all its pods before a new one is Ready.`;
-  return { workloads: [workload], why, field: [...STRATEGY, "rollingUpdate", "maxUnavailable"] };
+  return {
+    workloads: [workload],
+    why,
+    field: strategyOf(workload),
+    path: ["spec", "strategy", "rollingUpdate", "maxUnavailable"],
+  };
 }

@@ -1,5 +1,6 @@
 import { subjectText } from "../../../base/words.js";
-import { newPodProblem, STRATEGY } from "../diagnosis/changes.js";
+import { strategyOf } from "../../diagnosis/blame.js";
+import { newPodProblem } from "../detection/changes.js";
 import { UNBLOCK } from "../fixes/remedies/candidates.js";
 import { replaceOne, replaceOneWithoutSurge, stopFirst } from "../fixes/remedies/disruptions.js";
 import type { Impact, Rated, Rule } from "./rule.js";
@@ -35,5 +36,5 @@ function stuckRollout(impact: Impact): Rated[] {
   if (kind !== "rollout" || !impact.figures.neverEnds) return [];
   const { text = "that never happens", ...place } = newPodProblem(impact, workload) ?? {};
   const why = `The rollout of ${subjectText(workload)} waits until its new pod is Ready, but ${text}.`;
-  return [{ severity: "warning", workloads: [workload], why, field: STRATEGY, ...place }];
+  return [{ severity: "warning", workloads: [workload], why, field: strategyOf(workload), ...place }];
 }

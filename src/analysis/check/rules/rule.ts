@@ -5,6 +5,7 @@ import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { Service } from "../../../kube/api/services.js";
 import type { PodIndex } from "../../../kube/rules/pod-index.js";
 import type { ServiceClients } from "../../../kube/rules/service-clients.js";
+import type { OutageDiagnosis } from "../../diagnosis/types.js";
 import type { Dependents } from "../dependents.js";
 import type { Candidate } from "../fixes/remedies/candidates.js";
 import type { Remedy } from "../fixes/remedies/remedy.js";
@@ -12,7 +13,7 @@ import type { TitleParts } from "../titles.js";
 import type { TimedTrial } from "../trials/plans.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { Simulator, TrialRun } from "../trials/simulator.js";
-import type { Defect, Diagnosis, Observation, Symptom } from "../trials/types.js";
+import type { Defect, Observation, Symptom, Weakness } from "../trials/types.js";
 import type { CheckObjective } from "../types.js";
 
 export interface Rule {
@@ -58,8 +59,11 @@ export interface RuleHelp {
 
 /** Where a rule looks for its weakness. */
 export interface Detection {
-  /** Explains why a trial took a Service down. The length of the outage decides the severity. */
-  readonly outage?: (impact: Impact) => Explanation | undefined;
+  /**
+   * Claims an outage for this rule, and says what is weak. The length of the outage decides the severity. Its stages
+   * are added to the explanation, and the diagnosis supplies the field unless the rule names one.
+   */
+  readonly outage?: (impact: Outage) => Explanation | undefined;
   /** Finds what else a trial shows about a Service or workload. */
   readonly inTrial?: (impact: Impact, isOutage: boolean) => readonly Rated[];
   /** Explains what the loss of a zone or node does to the whole cluster. Only the first such rule counts. */
@@ -79,7 +83,7 @@ type AtLeastOne<Fields> = Fields & { [Key in keyof Fields]-?: Required<Pick<Fiel
 /** A rule does not repeat its own name. */
 export type Detected<Found> = Omit<Found, "rule">;
 
-export type Rated = Detected<Diagnosis>;
+export type Rated = Detected<Weakness>;
 
 export type Explanation = Omit<Rated, "severity">;
 
@@ -94,6 +98,11 @@ export interface Impact {
   readonly timed: TimedTrial;
   readonly target: TrialTarget;
   readonly figures: Figures;
+}
+
+/** A trial that took its target down. */
+export interface Outage extends Impact {
+  readonly diagnosis: OutageDiagnosis | undefined;
 }
 
 /** What one trial did to all targets. */

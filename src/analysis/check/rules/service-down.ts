@@ -1,9 +1,8 @@
-import { causeText, isChange, lostPods } from "../diagnosis/outages.js";
-import { replacementText } from "../diagnosis/replacements.js";
+import { causeSentence, isChange, lostPods } from "../detection/outages.js";
 import { ANY_OUTAGE } from "../fixes/remedies/candidates.js";
 import { shorterTolerations } from "../fixes/remedies/pods.js";
 import { outageTitle } from "../titles.js";
-import type { Explanation, Impact, Rule } from "./rule.js";
+import type { Explanation, Outage, Rule } from "./rule.js";
 
 export const serviceDown: Rule = {
   summary: "A Service that a failure takes down for a reason without a rule of its own",
@@ -23,10 +22,9 @@ export const serviceDown: Rule = {
   },
 };
 
-function otherOutage(impact: Impact): Explanation | undefined {
+function otherOutage(impact: Outage): Explanation | undefined {
   if (isChange(impact)) return undefined;
   const lost = lostPods(impact);
-  if (lost === undefined) return { workloads: impact.target.backends, why: causeText(impact), field: [] };
-  const why = `${lost.pods} runs there. ${replacementText(impact, lost.main)}`;
-  return { workloads: lost.workloads, why, field: [] };
+  if (lost === undefined) return { workloads: impact.target.backends, why: causeSentence(impact) };
+  return { workloads: lost.workloads, why: `${lost.pods} runs there.` };
 }

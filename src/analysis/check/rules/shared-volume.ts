@@ -8,7 +8,7 @@ import { sortTexts } from "../../../base/units/lists.js";
 import { formatDuration, type Micros } from "../../../base/units/time.js";
 import { listText, nameText, subjectText } from "../../../base/words.js";
 import type { Fields } from "../../../scenario/init/part.js";
-import { exclusiveClaims } from "../diagnosis/workload-facts.js";
+import { exclusiveClaims } from "../detection/workload-facts.js";
 import { outageTitle, type TitleParts } from "../titles.js";
 import { separatedPlacement } from "../trials/placement.js";
 import type { TrialSetup } from "../trials/setup.js";
@@ -109,6 +109,7 @@ function explain(setup: TrialSetup, { facts }: ConditionRow): Explanation | unde
     workloads,
     object,
     why: `${listText(workloads.map(subjectText))} use the ReadWriteOnce claim ${nameText(object)}, which attaches to one node at a time. The scheduler can put their pods on different nodes, as it did here, and the later pod then cannot start (Multi-Attach error).`,
-    field: ["spec", "accessModes"],
+    field: { object, setting: "accessModes" },
+    path: ["spec", "accessModes"],
   };
 }

@@ -1,8 +1,7 @@
 import { subjectText } from "../../../base/words.js";
-import { rolledOutDeployment } from "../diagnosis/changes.js";
-import { oneReplicaText, singlePoint } from "../diagnosis/outages.js";
-import { replacementText } from "../diagnosis/replacements.js";
-import { REPLICAS } from "../diagnosis/workload-facts.js";
+import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
+import { rolledOutDeployment } from "../detection/changes.js";
+import { onlyPod, singlePoint } from "../detection/outages.js";
 import { MORE_REPLICAS } from "../fixes/remedies/candidates.js";
 import { shorterTolerations } from "../fixes/remedies/pods.js";
 import { outageTitle } from "../titles.js";
@@ -18,7 +17,7 @@ export const singleReplica: Rule = {
       "Run two replicas, spread over zones. If the application cannot run twice, a shorter `tolerationSeconds` for the taints `node.kubernetes.io/unreachable` and `node.kubernetes.io/not-ready` shortens the outage of a Deployment.",
     example: `spec:\n  replicas: 2\n${ZONE_SPREAD}`,
   },
-  detect: { outage: onlyPod },
+  detect: { outage: oneReplica },
   title: outageTitle,
   treatment: {
     candidates: MORE_REPLICAS,
@@ -28,12 +27,10 @@ export const singleReplica: Rule = {
   },
 };
 
-function onlyPod(impact: Impact): Explanation | undefined {
+function oneReplica(impact: Impact): Explanation | undefined {
   const { workload } = singlePoint(impact) ?? {};
   // A Deployment without a volume can start its new pod first, so its number of replicas is not the cause.
   if (workload === undefined || rolledOutDeployment(impact) !== undefined) return undefined;
-  const isBare = workload.startsWith("pod/");
-  const cause = isBare ? `It depends on the ${subjectText(workload)}` : oneReplicaText(impact, workload);
-  const why = `${cause}. ${replacementText(impact, workload)}`;
-  return { workloads: [workload], why, field: isBare ? [] : REPLICAS };
+  if (workloadKindOfSubject(workload)?.controller !== undefined) return onlyPod(impact, workload);
+  return { workloads: [workload], why: `It depends on the ${subjectText(workload)}.`, field: undefined };
 }

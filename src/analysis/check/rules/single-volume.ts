@@ -1,7 +1,7 @@
 import { nameText, subjectText } from "../../../base/words.js";
-import { oneReplicaText, singlePoint } from "../diagnosis/outages.js";
-import { replacementText } from "../diagnosis/replacements.js";
-import { exclusiveClaims, podField, REPLICAS } from "../diagnosis/workload-facts.js";
+import { fieldOfRoot } from "../../diagnosis/blame.js";
+import { onlyPod, singlePoint } from "../detection/outages.js";
+import { exclusiveClaims } from "../detection/workload-facts.js";
 import { MORE_REPLICAS } from "../fixes/remedies/candidates.js";
 import { outageTitle } from "../titles.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
@@ -28,11 +28,12 @@ function onlyVolume(impact: Impact): Explanation | undefined {
   if (single === undefined) return undefined;
   const { workload, sharedClaim } = single;
   if (exclusiveClaims(impact.setup, workload).length === 0) return undefined;
-  const wait = replacementText(impact, workload);
-  if (sharedClaim !== undefined) {
-    const why = `All replicas of ${subjectText(workload)} share the ReadWriteOnce claim ${nameText(sharedClaim)}, which attaches to one node at a time. ${wait}`;
-    return { workloads: [workload], why, field: podField(workload, "volumes") };
-  }
-  const why = `${oneReplicaText(impact, workload)}, and its data is on one ReadWriteOnce volume. ${wait}`;
-  return { workloads: [workload], why, field: REPLICAS };
+  if (sharedClaim === undefined)
+    return onlyPod(impact, workload, ", with its data on one ReadWriteOnce volume");
+  const why = `All replicas of ${subjectText(workload)} share the ReadWriteOnce claim ${nameText(sharedClaim)}, which attaches to one node at a time.`;
+  return {
+    workloads: [workload],
+    why,
+    field: fieldOfRoot({ kind: "sharedClaim", claim: sharedClaim }, workload),
+  };
 }

@@ -50,7 +50,8 @@ function unreachablePorts(service: Service, { clientsOf, index }: Inspection): D
       involved: workloads,
       workloads,
       why: explanation(missed, workloads, pods),
-      field: ["spec", "ports", service.ports.indexOf(main), main.targetPort ? "targetPort" : "port"],
+      field: { object: name, setting: "targetPort" },
+      path: ["spec", "ports", service.ports.indexOf(main), main.targetPort ? "targetPort" : "port"],
     },
   ];
 }

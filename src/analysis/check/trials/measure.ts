@@ -5,12 +5,15 @@ import { isDown } from "../../../base/metrics/down.js";
 import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import { intervalsOf } from "../../../cluster/requests/success-history.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
+import type { Period } from "../../diagnosis/types.js";
 import type { TimedTrial } from "./plans.js";
 import { podsAt, startedAt, type TrialTarget } from "./setup.js";
 import type { TrialRun } from "./simulator.js";
 
 /** Below this success rate a Service is degraded. */
 const FULL_RATE = 0.9995;
+/** The precision of the times in a finding. */
+export const FIGURE_STEP_US = SECOND / 10;
 
 export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): Figures {
   const { trial, fromUs, untilUs } = timed;
@@ -35,6 +38,24 @@ export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): 
     neverEnds,
     missingPods: target.backends.reduce((sum, workload) => sum + missingPods(run, timed, workload), 0),
   };
+}
+
+/** Returns the periods that make up `downSeconds`. */
+export function downPeriods(
+  { histories, model }: TrialRun,
+  { fromUs, untilUs }: TimedTrial,
+  { service = "" }: TrialTarget,
+  { untilRepair }: Figures,
+): Period[] {
+  const history = histories.get(service);
+  const periods: Period[] = [];
+  for (const interval of history ? intervalsOf(history, fromUs, untilUs, model.horizonUs) : []) {
+    if (!isDown(interval.successRate)) continue;
+    const before = periods.at(-1)?.untilUs === interval.fromUs ? periods.pop() : undefined;
+    const ongoing = untilRepair && interval.toUs === untilUs;
+    periods.push({ fromUs: (before ?? interval).fromUs, untilUs: interval.toUs, ongoing });
+  }
+  return periods;
 }
 
 /** A drain ends when the next one begins, which can be before the new pods are Ready. */
@@ -93,5 +114,5 @@ function isStuck(run: TrialRun, timed: TimedTrial, target: TrialTarget): boolean
 }
 
 function inSeconds(us: Micros): number {
-  return Math.round((10 * us) / SECOND) / 10;
+  return (Math.round(us / FIGURE_STEP_US) * FIGURE_STEP_US) / SECOND;
 }

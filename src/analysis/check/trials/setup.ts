@@ -4,6 +4,7 @@ import { groupedBy } from "../../../base/units/lists.js";
 import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { Model } from "../../../cluster/model/model.js";
+import { Placements } from "../../../cluster/results/placement.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { ownersOf, PodIndex } from "../../../kube/rules/pod-index.js";
 import { selectsOnePod } from "../../../kube/rules/service-clients.js";
@@ -38,6 +39,7 @@ export interface TrialSetup {
   readonly job: TrialJob;
   readonly model: Model;
   readonly start: TrialRun;
+  readonly placements: Placements;
   /** The workloads and bare pods, by name. */
   readonly workloads: ReadonlyMap<string, KubernetesObject>;
   /** The workloads whose pods differ in their roles: the members of an application, and those of which a Service selects one pod. */
@@ -78,6 +80,7 @@ export function setupOf(job: TrialJob, simulator: Simulator): TrialSetup {
     job,
     model,
     start,
+    placements: new Placements(model),
     workloads,
     members,
     objects,

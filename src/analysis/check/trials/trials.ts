@@ -1,7 +1,7 @@
 /** Runs each kind of trial on one placement, and has the outcomes diagnosed. */
 import type { Trial } from "../../../base/check/result.js";
 import { groupedBy } from "../../../base/units/lists.js";
-import { clusterSymptoms, diagnose } from "../diagnosis/diagnose.js";
+import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.js";
 import { RULES } from "../rules/list.js";
 import { measure } from "./measure.js";
 import type { Placement } from "./placement.js";
@@ -149,8 +149,8 @@ export class Trials {
       const { service, involved } = target;
       const observation = { trial, figures, replay, involved, ...(service !== undefined && { service }) };
       if (isCovered) found.observations.push(observation);
-      for (const diagnosis of diagnose({ setup, run, timed, target, figures })) {
-        if (isCovered || diagnosis.needsWholeCluster) found.symptoms.push({ ...observation, ...diagnosis });
+      for (const weakness of weaknessesOf({ setup, run, timed, target, figures })) {
+        if (isCovered || weakness.needsWholeCluster) found.symptoms.push({ ...observation, ...weakness });
       }
     }
   }

@@ -3,6 +3,7 @@ import type { Finding, TrialOutcome } from "../../../base/check/result.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import type { Fields } from "../../../scenario/init/part.js";
+import type { BlamedField } from "../../diagnosis/types.js";
 import type { RuleName } from "../rules/list.js";
 
 /**
@@ -45,15 +46,18 @@ export interface Observation extends TrialOutcome {
 }
 
 /** A root cause, as far as one trial shows it. */
-export interface Diagnosis extends Pick<Finding, "severity" | "workloads" | "why" | "object"> {
+export interface Weakness
+  extends Pick<Finding, "severity" | "workloads" | "why" | "object" | "cause" | "stages"> {
   readonly rule: RuleName;
-  /** The field to look at, in `object` if that is set and otherwise in the first workload. */
-  readonly field: YamlPath;
+  /** The setting to change. Without one, the finding points to `object`, or else to the first workload. */
+  readonly field?: BlamedField | undefined;
+  /** The exact place of that setting in its object, if the table of settings has none or a coarser one. */
+  readonly path?: YamlPath;
   /** Set if the cause lies in the nodes or the quota that the workload shares with others. */
   readonly needsWholeCluster?: true;
 }
 
-export interface Symptom extends Observation, Diagnosis, Pick<Finding, "likelihood"> {
+export interface Symptom extends Observation, Weakness, Pick<Finding, "likelihood"> {
   /** Other Services that lose requests, for a cause that concerns the whole cluster. */
   readonly alsoDown?: readonly string[];
 }

@@ -1,30 +1,32 @@
 /** Facts about a workload that explain why a trial harmed it. */
 import type { PodRow } from "../../../base/metrics/replication.js";
+import type { PlacedPod } from "../../../cluster/results/placement.js";
 import { emptyPodSpec, type PodSpec } from "../../../kube/api/pods.js";
 import type { ClaimSpec } from "../../../kube/api/storage.js";
-import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { daemonEligibility } from "../../../kube/rules/daemon-pods.js";
-import { podSpecOf, scaleTargetOf } from "../../../kube/rules/workload-kinds.js";
-import { compileRequiredNodeAffinity } from "../../../policies/framework/node-selector.js";
-import type { TopologyNode } from "../../../topology/topology.js";
+import { isWorkload, podSpecOf, scaleTargetOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { Impact } from "../rules/rule.js";
 import { isHit } from "../trials/measure.js";
 import { startedAt, type TrialSetup } from "../trials/setup.js";
-
-export const REPLICAS: YamlPath = ["spec", "replicas"];
-
-/** Returns the path of a field of the workload's pod spec. */
-export function podField(workload: string, ...below: readonly (string | number)[]): YamlPath {
-  return [...(workload.startsWith("pod/") ? [] : ["spec", "template"]), "spec", ...below];
-}
 
 export function specOf({ workloads }: TrialSetup, workload: string): PodSpec {
   const object = workloads.get(workload);
   return (object && podSpecOf(object)) ?? emptyPodSpec();
 }
 
-export function isAutoscaled({ objects }: TrialSetup, workload: string): boolean {
-  return objects.get("HorizontalPodAutoscaler")?.some((one) => scaleTargetOf(one) === workload) === true;
+/** Returns the HorizontalPodAutoscaler that sets the workload's replicas. */
+export function autoscalerOf({ objects }: TrialSetup, workload: string): string | undefined {
+  const autoscaler = objects.get("HorizontalPodAutoscaler")?.find((one) => scaleTargetOf(one) === workload);
+  return autoscaler && subjectOf(autoscaler);
+}
+
+export function templateOf(setup: TrialSetup, workload: string): PlacedPod {
+  const object = setup.workloads.get(workload);
+  const { namespace = "", labels = {} } = object?.metadata ?? {};
+  return {
+    namespace,
+    labels: object && isWorkload(object) ? object.template.labels : labels,
+    spec: specOf(setup, workload),
+  };
 }
 
 /** The pods that are Ready without any failure. */
@@ -39,27 +41,6 @@ export function podsOf(
 ): { all: PodRow[]; hit: PodRow[] } {
   const all = workloads.flatMap((workload) => startedAt(run.pods.get(workload), timed.fromUs));
   return { all, hit: all.filter((pod) => isHit(timed, pod)) };
-}
-
-/** The nodes whose labels and taints admit the workload's pods. */
-export function eligibleNodes(setup: TrialSetup, workload: string): TopologyNode[] {
-  const spec = specOf(setup, workload);
-  const matches = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
-  const allowed = claimsOf(setup, workload).flatMap(({ spec: { storageClassName } }) => {
-    const storageClass = (setup.objects.get("StorageClass") ?? [])
-      .filter((object) => object.kind === "StorageClass")
-      .find((one) =>
-        storageClassName === undefined ? one.isDefault : one.metadata.name === storageClassName,
-      );
-    return storageClass?.allowedTopologies.length ? [storageClass.allowedTopologies] : [];
-  });
-  const hasStorage = ({ labels }: TopologyNode): boolean =>
-    allowed.every((terms) =>
-      terms.some((term) => term.every(({ key, values }) => values.includes(labels[key] ?? ""))),
-    );
-  return setup.nodes.filter(
-    (node) => daemonEligibility(spec, node, matches?.(node) ?? true).run && hasStorage(node),
-  );
 }
 
 export interface Claim {

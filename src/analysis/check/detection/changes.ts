@@ -8,10 +8,8 @@ import type { Explanation, Impact } from "../rules/rule.js";
 import { causesBetween } from "../trials/causes.js";
 import { podsAt } from "../trials/setup.js";
 import type { Symptom } from "../trials/types.js";
-import { pendingPods, reasonText } from "./replacements.js";
+import { pendingPods, whyPending } from "./pending-pods.js";
 import { exclusiveClaims } from "./workload-facts.js";
-
-export const STRATEGY = ["spec", "strategy"];
 
 /** Returns the workload of a rollout, if a Deployment controls it. */
 export function rolledOutDeployment({ setup, timed: { trial } }: Impact) {
@@ -36,8 +34,10 @@ export function newPodProblem(impact: Impact, workload: string): NewPodProblem |
   const [pending] = pendingPods(impact, workload);
   if (pending !== undefined) {
     const isFull = pending.reasons !== undefined && lacksCapacity(pending.reasons);
+    const { text, field } = whyPending(run, pending, timed.untilUs);
     return {
-      text: `that pod stays Pending: ${reasonText(pending)}`,
+      text: `that pod stays Pending: ${text}`,
+      ...(field && { field }),
       ...(isFull && { needsWholeCluster: true }),
     };
   }
@@ -63,10 +63,7 @@ export function newPodProblem(impact: Impact, workload: string): NewPodProblem |
   };
 }
 
-/** Returns the quota that the API server's message names. */
-export function quotaOf({ of, detail }: ConditionRow): Required<Pick<Symptom, "object" | "field">> {
-  return {
-    object: `resourcequota/${of.split("/")[1]}/${/quota: ([^,:\s]+)/.exec(detail)?.[1]}`,
-    field: ["spec", "hard"],
-  };
+export function quotaOf({ facts }: ConditionRow): Pick<Symptom, "object" | "field"> {
+  const object = facts?.quota;
+  return object === undefined ? {} : { object, field: { object, setting: "spec.hard" } };
 }

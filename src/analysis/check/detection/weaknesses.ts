@@ -3,10 +3,15 @@ import type { Severity } from "../../../base/check/result.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { ROLES } from "../../../cluster/applications/rules/model.js";
 import { quantile } from "../../../engine/variates.js";
+import { diagnoseOutage } from "../../diagnosis/diagnose.js";
+import { outageText } from "../../diagnosis/stage-text.js";
+import { roundedStages } from "../../diagnosis/stages.js";
+import type { OutageDiagnosis } from "../../diagnosis/types.js";
 import { detectAll, detectFirst } from "../rules/list.js";
 import type { ClusterImpact, Impact } from "../rules/rule.js";
+import { downPeriods, FIGURE_STEP_US } from "../trials/measure.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
-import type { Diagnosis, Symptom } from "../trials/types.js";
+import type { Symptom, Weakness } from "../trials/types.js";
 import { isChange } from "./outages.js";
 
 /**
@@ -19,12 +24,27 @@ const PROPAGATION_US = 10 * SECOND;
 /** An application's own failover time is the one that it stays below in 999 of 1,000 failovers. */
 const FAILOVER_QUANTILE = 0.999;
 
-export function diagnose(impact: Impact): Diagnosis[] {
+export function weaknessesOf(impact: Impact): Weakness[] {
   const severity = outageSeverity(impact);
   const others = detectAll(({ inTrial }) => inTrial?.(impact, severity !== undefined));
   if (severity === undefined) return others;
-  const explanation = detectFirst(({ outage }) => outage?.(impact));
-  return explanation === undefined ? others : [...others, { ...explanation, severity }];
+  const diagnosis = diagnosisOf(impact);
+  const found = detectFirst(({ outage }) => outage?.({ ...impact, diagnosis }));
+  if (found === undefined) return others;
+  if (diagnosis === undefined) return [...others, { ...found, severity }];
+  const { cause, chain, field, stages } = diagnosis;
+  const measured = {
+    why: `${found.why} ${outageText(diagnosis)}`.trimEnd(),
+    cause: { kind: cause.kind, object: cause.object, roots: chain.map(({ kind }) => kind) },
+    stages: stages.map(({ stage, durationUs }) => ({ stage, seconds: durationUs / SECOND })),
+  };
+  return [...others, { field, ...found, ...measured, severity }];
+}
+
+function diagnosisOf({ run, timed, target, figures }: Impact): OutageDiagnosis | undefined {
+  const periods = downPeriods(run, timed, target, figures);
+  const diagnosis = diagnoseOutage(run.result, target.service ?? "", periods);
+  return diagnosis && { ...diagnosis, stages: roundedStages(diagnosis.stages, FIGURE_STEP_US) };
 }
 
 /** Only a run of the whole cluster shows these, and only while the failure lasts to the end of the run. */
@@ -33,7 +53,7 @@ export function clusterSymptoms(impact: ClusterImpact): Symptom[] {
   const isLoss = trial.kind === "zoneOutage" || trial.kind === "nodeFailure";
   if (impact.setup.job.scope === "sampled" || !isLoss || untilUs < impact.run.model.horizonUs) return [];
   const found = detectFirst(({ inCluster }) => inCluster?.(impact));
-  return found === undefined ? [] : [{ trial, replay, involved: [], workloads: [], field: [], ...found }];
+  return found === undefined ? [] : [{ trial, replay, involved: [], workloads: [], ...found }];
 }
 
 /**

@@ -1,0 +1,48 @@
+/** Facts about Pending pods that several rules read. */
+import { NO_REASONS, type ReasonCode } from "../../../base/metrics/pending-reasons.js";
+import type { PodRow } from "../../../base/metrics/replication.js";
+import type { Micros } from "../../../base/units/time.js";
+import { conditionsDuring, diagnosePending } from "../../diagnosis/diagnose.js";
+import { chainText } from "../../diagnosis/root-text.js";
+import type { Explanation, Impact } from "../rules/rule.js";
+import { podsAt } from "../trials/setup.js";
+import type { TrialRun } from "../trials/simulator.js";
+
+const PLACEMENT_RULES: readonly ReasonCode[] = [
+  "spread",
+  "label",
+  "affinity",
+  "antiAffinity",
+  "existingAntiAffinity",
+];
+
+/** The pods that had no node at the end of the trial. */
+export function pendingPods({ run, timed }: Pick<Impact, "run" | "timed">, workload: string): PodRow[] {
+  const atUs = timed.untilUs - 1;
+  return podsAt(run.pods.get(workload), atUs).filter(
+    ({ scheduledUs }) => scheduledUs === null || scheduledUs > atUs,
+  );
+}
+
+/** Whether a node with enough free resources rejected the pod for one of the pod's own placement rules. */
+export function isBlockedByOwnRules(pod: PodRow): boolean {
+  return isRejectedFor(pod, PLACEMENT_RULES);
+}
+
+export function isRejectedFor({ reasons }: PodRow, codes: readonly ReasonCode[]): boolean {
+  return reasons?.filters.some(({ code }) => codes.includes(code)) === true;
+}
+
+/** Says why a pod was still Pending at a time, as a clause, and which setting keeps it so. */
+export function whyPending(
+  { result }: TrialRun,
+  { workload, reasons = NO_REASONS, createdUs }: PodRow,
+  untilUs: Micros,
+): Pick<Explanation, "field"> & { readonly text: string } {
+  const { chain, field } = diagnosePending(
+    conditionsDuring(result, { fromUs: createdUs, untilUs }),
+    workload,
+    reasons,
+  );
+  return { text: chainText(chain) || "the scheduler gave no reason", field };
+}
