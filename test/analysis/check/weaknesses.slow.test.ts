@@ -67,7 +67,7 @@ describe.each(seeds(1))("check, on generated applications with decoy fields (see
   it("names the cause and the setting that `run` names for the replay", () => {
     const files = withTexts(NO_FILES, "", result.replayFiles());
     const causesInReplay = ({ scenario = "", subject }: Finding) => {
-      const { model, policies } = present(loadScenario(scenario, files).study, "the replay is valid");
+      const { model, policies } = present(loadScenario(scenario, files).compiled, "the replay is valid");
       const run = simulate(model, present(policies[0], "a scenario has a policy"), 0);
       return rankCauses([run], subject).map(({ kind, objects, roots, setting }) => ({
         kind,
