@@ -35,9 +35,14 @@ export function parseScenario(file: string, from: FileSource): ParsedScenario {
   const problems = new Problems();
   const document = readOnlyDocument(file, "scenario", from, problems);
   if (document === undefined) return { problems };
-  const scenario = checkShape(scenarioSchema, document.data, { document, at: [] }, problems);
+  return validateScenario(document.data, document, problems);
+}
+
+/** Checks `data` like the content of a scenario file. Errors point into `document`. */
+export function validateScenario(data: unknown, document: YamlDocument, problems: Problems): ParsedScenario {
+  const scenario = checkShape(scenarioSchema, data, { document, at: [] }, problems);
   if (scenario === undefined) return { problems, document };
-  const parsed = { file, document, scenario };
+  const parsed = { file: document.file, document, scenario };
   checkScenario(parsed, problems);
   return problems.hasErrors ? { problems, document } : { scenario: parsed, problems, document };
 }

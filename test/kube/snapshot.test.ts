@@ -1,6 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readSnapshot, renderSnapshot, type Snapshot, topologyOf } from "../../src/kube/read/snapshot.js";
+import {
+  placeOf,
+  readSnapshot,
+  reducedSnapshot,
+  renderManifests,
+  type Snapshot,
+  unlabelledNodeCount,
+} from "../../src/kube/read/snapshot.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { objectsOf } from "./helpers.js";
 
@@ -202,17 +209,15 @@ describe("A snapshot", () => {
   });
 
   it("takes regions and zones from the node labels", () => {
-    expect(topologyOf(snapshot.objects)).toEqual({
-      regions: [
-        { name: "metro", zones: ["production"] },
-        { name: "region-1", zones: ["zone-1"] },
-      ],
-      unlabelled: ["n2"],
-    });
+    expect(snapshot.objects.filter((object) => object.kind === "Node").map(placeOf)).toEqual([
+      { region: "metro", zone: "production" },
+      { region: "region-1", zone: "zone-1" },
+    ]);
+    expect(unlabelledNodeCount(snapshot.objects)).toBe(1);
   });
 
   it("is rendered as manifests without owned pods or server-side fields", () => {
-    const files = renderSnapshot(snapshot);
+    const files = reducedSnapshot(snapshot).flatMap(renderManifests);
     expect(files.map(({ path }) => path)).toEqual(["nodes.yaml", "deployments.yaml", "pods.yaml"]);
     const text = files.map((file) => file.text).join("---\n");
     expect(text).not.toMatch(/managedFields|resourceVersion|last-applied|revision|replicas: 1\n.*status/);
@@ -229,7 +234,8 @@ describe("A snapshot", () => {
   });
 
   it("keeps owned pods on their nodes if requested", () => {
-    const text = renderSnapshot(snapshot, { owned: true })
+    const text = reducedSnapshot(snapshot, { owned: true })
+      .flatMap(renderManifests)
       .map((file) => file.text)
       .join("---\n");
     const again = objectsOf(text);
@@ -252,7 +258,7 @@ describe("A snapshot", () => {
       "apiVersion: batch/v1\nkind: Job\nmetadata: {name: backup}\n" +
       "spec: {template: {spec: {restartPolicy: Never, containers: [{name: c}]}}}\n" +
       'status: {succeeded: 1, startTime: "2026-01-01T00:00:00Z", conditions: [{type: Complete, status: "True"}]}\n';
-    const [file] = renderSnapshot(read(text).snapshot);
+    const [file] = reducedSnapshot(read(text).snapshot).flatMap(renderManifests);
     const again = read(file?.text ?? "").snapshot.objects[0];
     expect(again).toMatchObject({ kind: "Job", status: { finished: "Complete", succeeded: 1, failed: 0 } });
   });
@@ -271,7 +277,7 @@ describe("A snapshot", () => {
         },
       ],
     });
-    const [file] = renderSnapshot(read(text).snapshot);
+    const [file] = reducedSnapshot(read(text).snapshot).flatMap(renderManifests);
     expect(file?.text).toMatch(/^# Do not deploy.*\napiVersion: apps\/v1\nkind: Deployment\n/);
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../src/base/units/quantity.js";
 import { Problems } from "../../src/kube/read/problems.js";
-import { readSnapshot, renderSnapshot } from "../../src/kube/read/snapshot.js";
+import { readSnapshot, reducedSnapshot, renderManifests } from "../../src/kube/read/snapshot.js";
 import { messagesFor, objectOf } from "./helpers.js";
 
 const GI = parseQuantity("1Gi") ?? -1n;
@@ -245,7 +245,7 @@ items:
   - {apiVersion: v1, kind: PersistentVolume, metadata: {name: v}, spec: {accessModes: [ReadWriteOnce]}, status: {phase: Released}}
   - {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: c}, provisioner: p}`;
     const problems = new Problems();
-    const files = renderSnapshot(readSnapshot(text, "s.yaml", problems));
+    const files = reducedSnapshot(readSnapshot(text, "s.yaml", problems)).flatMap(renderManifests);
     expect(files.map(({ path }) => path)).toEqual([
       "persistent-volume-claims.yaml",
       "persistent-volumes.yaml",

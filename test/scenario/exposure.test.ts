@@ -4,6 +4,7 @@ import { readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { clusterFacts } from "../../src/scenario/init/facts.js";
 import { entryPointsPart } from "../../src/scenario/init/parts/entry-points.js";
 import { app } from "../cluster/requests/runs.js";
 import { memory } from "./support.js";
@@ -254,7 +255,7 @@ describe("init", () => {
   function kindsFor(texts: readonly string[]): unknown {
     const problems = new Problems();
     const objects = readManifests(readYaml(texts.join("\n---\n"), "m.yaml", problems), problems);
-    return entryPointsPart({ objects, given: objects, nodes: [], zones: ["a"], warmUpUs: 0 }).spec?.network;
+    return entryPointsPart({ ...clusterFacts({ objects }), zones: ["a"] }).spec?.network;
   }
   const controller = app("proxy", { service: "type: LoadBalancer" }).map((text) =>
     text.replace("c:1", "registry.k8s.io/ingress-nginx/controller:v1"),

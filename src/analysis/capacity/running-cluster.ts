@@ -3,17 +3,17 @@
  * of a scenario are replaced by pools of similar nodes, and all pods are scheduled again.
  */
 import { dirname, join, relative } from "node:path";
-import { formatDuration, MINUTE } from "../../base/units/time.js";
+import { formatDuration } from "../../base/units/time.js";
 import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readSnapshotFiles } from "../../kube/read/snapshot.js";
-import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
-import { withStoredNames } from "../../scenario/aliases.js";
-import { rulesForReducedCopy } from "../../scenario/applications/derived-rules.js";
+import { writeYaml } from "../../kube/read/yaml.js";
+import { clusterFacts, warmUpFor } from "../../scenario/init/facts.js";
+import { scenarioData } from "../../scenario/init/fields.js";
 import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
-import { asManaged, pooledCluster, pooledScenarioFiles } from "../../scenario/init/snapshot-pools.js";
+import { pooledCluster, snapshotPlanSpec } from "../../scenario/init/snapshot-pools.js";
+import { SCENARIO_FILE } from "../../scenario/init/starter.js";
 import { runTrial, TRIAL_US } from "../../scenario/init/trial.js";
-import { topology as topologySchema } from "../../scenario/schema/topology.js";
 import { nameOfPath } from "../import/names.js";
 import { BadInput, stopOrWarn, type Warn } from "../input/bad-input.js";
 import { kindOfFile } from "../input/file-kind.js";
@@ -40,8 +40,10 @@ export function scenarioOfSnapshot(file: string, options: PlanOptions, warn: War
   if (!snapshot.objects.some(({ kind }) => kind === "Node"))
     throw new BadInput([`${file}: expected a scenario, or a snapshot with its Node objects`]);
   const folder = convertedFolder(options, name);
-  writeFiles(folder, pooledScenarioFiles(snapshot, name, warn));
-  return join(folder, "scenario.yaml");
+  const facts = clusterFacts(snapshot, { cluster: {}, file, from });
+  const { spec, files } = pooledCluster(snapshot, facts, snapshotPlanSpec(facts), MANIFESTS_FOLDER, warn);
+  writeFiles(folder, [...files, { path: SCENARIO_FILE, text: writeYaml(scenarioData(name, spec)) }]);
+  return join(folder, SCENARIO_FILE);
 }
 
 /** Returns undefined if the scenario has node pools of its own, or no Node objects. */
@@ -52,46 +54,15 @@ export function withNodesAsPools(opened: Opened, warn: Warn): Opened | undefined
   const problems = new Problems();
   const configuration = new PodConfiguration();
   const written = writtenManifests(parsed, from, problems, configuration);
-  const snapshot = { objects: [...written.keys()], raw: [...written.values()] };
+  const snapshot = { objects: [...written.keys()], raw: [...written.values()], configuration };
   if (!snapshot.objects.some(({ kind }) => kind === "Node")) return undefined;
   stopOrWarn(problems, warn);
-  const { regions, files } = pooledCluster(snapshot, warn);
   const folder = convertedFolder(options, scenario.metadata.name);
+  const manifests = relative(dirname(parsed.file), join(folder, MANIFESTS_FOLDER)).replaceAll("\\", "/");
+  const facts = clusterFacts(snapshot, { cluster: scenario.spec, file: parsed.file, from });
+  const { spec, files } = pooledCluster(snapshot, facts, scenario.spec, manifests, warn);
   writeFiles(folder, files);
-  // The plan injects its own failures, and those of the scenario can name nodes that no longer exist.
-  const {
-    failures,
-    controlPlane,
-    topology,
-    workload: { objects, ...workload } = {},
-    ...spec
-  } = scenario.spec;
-  const manifests = [relative(dirname(parsed.file), join(folder, MANIFESTS_FOLDER)).replaceAll("\\", "/")];
-  const isPlaced = (controlPlane?.apiServers ?? controlPlane?.etcd?.members) !== undefined;
-  const isOnNodes = (controlPlane?.nodes ?? controlPlane?.etcd?.nodes) !== undefined;
-  const { applications } = spec;
-  const added = rulesForReducedCopy(applications, {
-    objects: completeSnapshot(snapshot.objects).objects,
-    configuration,
-    scenario: { file: parsed.file, from },
-  });
-  const rules = [...(applications?.rules ?? []), ...added];
-  return withScenario(opened, {
-    ...scenario,
-    spec: {
-      ...spec,
-      ...(added.length > 0 && { applications: { ...applications, rules } }),
-      topology: {
-        ...topology,
-        ...topologySchema.parse(withStoredNames(topologySchema, { regions }, () => {})),
-      },
-      controlPlane:
-        controlPlane?.mode === "ideal" || (isPlaced && !isOnNodes)
-          ? controlPlane
-          : asManaged(controlPlane ?? {}),
-      workload: { ...workload, manifests },
-    },
-  });
+  return withScenario(opened, { ...scenario, spec });
 }
 
 /**
@@ -104,7 +75,7 @@ export async function withTimeToStart(opened: Opened): Promise<Opened> {
   const { compiled } = await compileAndValidate(opened);
   const { model } = compiled;
   const { readyUs } = runTrial({ ...compiled, model: { ...model, horizonUs: TRIAL_US, warmUpUs: 0 } });
-  const addedUs = Math.ceil(readyUs / MINUTE) * MINUTE - model.warmUpUs;
+  const addedUs = warmUpFor(readyUs) - model.warmUpUs;
   if (addedUs <= 0) return opened;
   const warmUp = formatDuration(model.warmUpUs + addedUs);
   const horizon = formatDuration(model.horizonUs + addedUs);

@@ -3,9 +3,10 @@ import { fail } from "../../base/assert.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { CheckResult, Finding } from "../../base/check/result.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
-import type { Fields } from "../../scenario/init/part.js";
+import type { ClusterFacts } from "../../scenario/init/facts.js";
+import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import { type RunnerOptions, runPlan } from "../runner/runner.js";
-import { type CheckedCluster, describeCluster, fieldsAt, SETTINGS_FILE } from "./cluster.js";
+import { type CheckedCluster, describeCluster } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
 import { inspectManifests } from "./detection/inspect.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
@@ -48,7 +49,7 @@ export function createAssessor(options: AssessorOptions): Assess {
     const missed = detectAll(({ inOutcomes }) => inOutcomes?.(all));
     const defects = inspectManifests(cluster, grouping, symptoms);
     const merged = mergeSymptoms([...symptoms, ...missed, ...defects], cluster, withDependents, input);
-    const replayOf = (finding: Finding, fields: Fields | undefined, folder: string): Replay[] => {
+    const replayOf = (finding: Finding, fields: ScenarioFields | undefined, folder: string): Replay[] => {
       if (fields === undefined) return [];
       const job = jobByReplay.get(fields) ?? fail("every trial comes from a job");
       const scenario = `${folder}/${scenarioPath(job, finding.id)}`;
@@ -90,7 +91,7 @@ async function runJobs(
   const outcomes = await runPlan<"trials", TrialResults>(
     {
       variantCount: jobs.length,
-      simulation: (variant) => ({ kind: "trials", ...jobAt(variant).job("json") }),
+      simulation: (variant) => ({ kind: "trials", ...jobAt(variant).job() }),
       runs: (variant) =>
         Array.from({ length: jobAt(variant).parts }, (_, replication) => ({ policyIndex: 0, replication })),
       keep: (output) => output,
@@ -100,7 +101,7 @@ async function runJobs(
   const results = outcomes.map((outcome) => {
     if (outcome.status === "skipped") throw new Error("the check was interrupted");
     if (outcome.status === "failed")
-      return fail(`the trials of ${jobAt(outcome.variant).job("json").name} failed: ${outcome.error}`);
+      return fail(`the trials of ${jobAt(outcome.variant).job().name} failed: ${outcome.error}`);
     return { key: jobAt(outcome.variant).key, result: outcome.read() };
   });
   return new Map(
@@ -109,19 +110,19 @@ async function runJobs(
 }
 
 function coverageOf(
-  { name, settings }: CheckInput,
+  { name }: CheckInput,
   cluster: CheckedCluster,
   results: readonly TrialResults[],
 ): Omit<CheckResult, "findings" | "unchecked"> &
-  Pick<Assessment, "zones" | "knowsNodes" | "snapshotPods" | "nodeGroups"> {
-  const { model, facts, knowsNodes } = cluster;
+  Pick<Assessment, "facts" | "zones" | "knowsNodes" | "snapshotPods"> {
+  const { model, facts } = cluster;
   const zones = facts.zones.length > 1 ? facts.zones.length : 0;
   const nodes =
     model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length -
     (model.downNodes?.length ?? 0);
   const sum = (count: (part: TrialResults) => number): number =>
     results.reduce((total, part) => total + count(part), 0);
-  const file = settings.document?.file ?? SETTINGS_FILE;
+  const { file } = facts.own;
   return {
     name,
     services: sortTexts(results.flatMap(({ checked }) => checked)),
@@ -135,30 +136,29 @@ function coverageOf(
     },
     runs: sum(({ runs }) => runs),
     assumptions: [
-      ...ownAssumptions(cluster).map((one): Assumption => ({ ...one, file, isKey: true })),
+      ...ownAssumptions(facts).map((one): Assumption => ({ ...one, file, isKey: true })),
       ...cluster.assumptions,
     ],
+    facts,
     zones: facts.zones,
-    knowsNodes,
-    snapshotPods: cluster.isSnapshot ? facts.given.filter(({ kind }) => kind === "Pod").length : 0,
-    nodeGroups: facts.nodeGroups ?? [],
+    knowsNodes: facts.layout === undefined,
+    snapshotPods: facts.isSnapshot ? facts.given.filter(({ kind }) => kind === "Pod").length : 0,
   };
 }
 
 function ownAssumptions({
-  facts,
-  knowsNodes,
+  zones,
+  layout,
   isSnapshot,
   own,
-}: CheckedCluster): Pick<Assumption, "text" | "field">[] {
-  const { zones } = facts;
+}: ClusterFacts): Pick<Assumption, "text" | "field">[] {
   return [
-    ...(knowsNodes
+    ...(layout === undefined
       ? []
       : [{ text: `${zones.length} zones with enough nodes for all pods`, field: "topology" }]),
     ...(zones.length > 1 ? [] : [{ text: `the only zone, ${zones[0]}, does not fail`, field: "topology" }]),
     ...(isSnapshot ? [] : [{ text: "other pods fill the nodes unevenly, which decides where replicas go" }]),
-    ...("timings" in fieldsAt(own, "workload")
+    ...(own.cluster.workload?.timings
       ? []
       : [
           {

@@ -5,15 +5,14 @@ import type { Micros } from "../../base/units/time.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { CHECK_LIMITS } from "../../kube/read/size-limits.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { checkScenario } from "../../scenario/checks.js";
 import { jsonSchemaOf } from "../../scenario/json-schema.js";
 import { durationUs } from "../../scenario/scalars.js";
 import { readOnlyDocument } from "../../scenario/scenario.js";
 import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor } from "../../scenario/schema/check.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { checkShape } from "../../scenario/shape.js";
 import { RULE_NAMES, type RuleName } from "./rules/list.js";
+import type { CheckSettings } from "./types.js";
 
 export const checkSchema = checkSchemaFor(RULE_NAMES);
 
@@ -25,10 +24,8 @@ export function checkJsonSchema(): Readonly<Record<string, unknown>> {
 export interface CheckConfig {
   readonly name?: string;
   /** What the trials need. */
-  readonly settings: {
-    readonly cluster: Partial<ScenarioSpec>;
+  readonly settings: Omit<CheckSettings, "objectives"> & {
     readonly objectives: readonly ConfiguredObjective[];
-    readonly document?: YamlDocument;
   };
   readonly accepted: readonly AcceptedPattern[];
 }
@@ -78,6 +75,7 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
     settings: {
       cluster,
       document,
+      from,
       objectives: objectives.map(({ of, atMost, severity }, index) => ({
         of: of ?? CHECK_OBJECTIVE_DEFAULTS.of,
         atMostUs: durationUs(atMost),

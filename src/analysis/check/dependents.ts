@@ -2,7 +2,7 @@
 import { groupedBy } from "../../base/units/lists.js";
 import { exposures } from "../../kube/rules/exposure.js";
 import { entryPointsPart } from "../../scenario/init/parts/entry-points.js";
-import { type CheckedCluster, fieldsAt, listAt } from "./cluster.js";
+import type { CheckedCluster } from "./cluster.js";
 import type { Grouping } from "./groups.js";
 
 const CLUSTER_DNS = "service/kube-system/kube-dns";
@@ -15,8 +15,8 @@ export function dependentFinder({ model, facts }: CheckedCluster, { backends }: 
     requested.has(service) ? workloads.map((workload) => ({ service, workload })) : [],
   );
   const byWorkload = groupedBy(selections, ({ workload }) => workload);
-  const servicesOf = (workload: unknown): string[] =>
-    byWorkload.get(String(workload))?.map(({ service }) => service) ?? [];
+  const servicesOf = (workload = ""): string[] =>
+    byWorkload.get(workload)?.map(({ service }) => service) ?? [];
   const calls = (model.discovery?.calls ?? []).flatMap(({ from, namespace, service, by }) =>
     [`service/${namespace}/${service}`, ...(by === "dns" ? [CLUSTER_DNS] : [])].map((needed) => ({
       needed,
@@ -26,7 +26,7 @@ export function dependentFinder({ model, facts }: CheckedCluster, { backends }: 
   const routed = [...exposures(facts.objects)].flatMap(([name, { proxyRoutes }]) =>
     proxyRoutes.length > 0 ? `service/${name}` : [],
   );
-  const proxies = listAt(fieldsAt(entryPointsPart(facts).spec ?? {}, "network"), "entryPoints")
+  const proxies = (entryPointsPart(facts).spec?.network?.entryPoints ?? [])
     .flatMap(({ workload }) => servicesOf(workload))
     .map((needed) => ({ needed, dependents: routed }));
   const edges = groupedBy([...calls, ...proxies], ({ needed }) => needed);

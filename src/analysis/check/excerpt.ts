@@ -9,10 +9,9 @@
 import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isMirrorPod, isTerminal, type Pod } from "../../kube/api/pods.js";
-import type { TextFile } from "../../kube/read/texts.js";
+import type { ManifestGroup } from "../../kube/read/snapshot.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
 import { ownerFinder } from "./cluster.js";
 import type { Group } from "./groups.js";
 import { OTHER_PODS_NAMESPACE } from "./trials/types.js";
@@ -22,7 +21,7 @@ export interface Excerpt {
   /** The workloads and pods that are present but get no trials. */
   readonly supporting: readonly string[];
   /** The manifests of the static pods. */
-  readonly file: TextFile;
+  readonly otherPods: ManifestGroup;
 }
 
 /** `groups` may overlap. The excerpt has all those that contain one of the `workloads`. */
@@ -53,10 +52,7 @@ export function excerptOf(
   return {
     objects,
     supporting: [...supporting, ...staticPods.filter((name) => !own.has(name))],
-    file: {
-      path: `${MANIFESTS_FOLDER}/other-pods.json`,
-      text: JSON.stringify({ apiVersion: "v1", kind: "List", items }),
-    },
+    otherPods: { name: "other-pods", manifests: items },
   };
 }
 

@@ -54,7 +54,7 @@ export function mergeSymptoms(
       callers.length === 0
         ? ""
         : ` ${callers.length > NAMED_CALLERS_MAX ? `${callers.length} Services` : listText(callers)} ${callers.length === 1 ? "depends" : "depend"} on it.`;
-    const isAnywhere = !cluster.isSnapshot && workloads.length > 0 && !RULES[rule].concernsOnePlace;
+    const isAnywhere = !cluster.facts.isSnapshot && workloads.length > 0 && !RULES[rule].concernsOnePlace;
     const finding = {
       id,
       severity,

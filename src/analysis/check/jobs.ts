@@ -1,13 +1,16 @@
 /** Turns each group of workloads, or the whole cluster, into a self-contained scenario for a worker. */
 import { namePattern } from "../../base/name-pattern.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { isMapping } from "../../base/units/plain-data.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { TextFile } from "../../kube/read/texts.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { type ManifestGroup, reducedSnapshot } from "../../kube/read/snapshot.js";
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { ClusterFacts } from "../../scenario/init/facts.js";
 import { scenarioName } from "../../scenario/init/name.js";
-import { type ClusterFacts, combined, type Fields, isFields, type Part } from "../../scenario/init/part.js";
+import { combined, mergedFields, type Part } from "../../scenario/init/part.js";
 import { controlPlanePart } from "../../scenario/init/parts/control-plane.js";
 import { controlPlaneFlagsPart } from "../../scenario/init/parts/control-plane-flags.js";
 import { entryPointsPart } from "../../scenario/init/parts/entry-points.js";
@@ -16,12 +19,14 @@ import { timingsPart } from "../../scenario/init/parts/timings.js";
 import { topologyPart } from "../../scenario/init/parts/topology.js";
 import { trafficPart } from "../../scenario/init/parts/traffic.js";
 import { versionPart } from "../../scenario/init/parts/version.js";
-import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.js";
+import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
 import { fullReference } from "../../scenario/scalars.js";
-import { type CheckedCluster, fieldsAt, listAt, withOwnFields } from "./cluster.js";
+import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import type { CheckedCluster } from "./cluster.js";
 import { excerptOf } from "./excerpt.js";
 import { GROUPED_KINDS, type Group, minimumReplicas } from "./groups.js";
 import { estimatedNodes, estimatedTopology, namedNodes, withNodesFor, withoutSurplusNodes } from "./nodes.js";
+import { withOwnFields } from "./own-fields.js";
 import { fixedSettings } from "./trials/fixed-settings.js";
 import type { TrialJob, TrialScope } from "./trials/types.js";
 
@@ -29,8 +34,8 @@ export interface PendingJob {
   /** Equal for jobs with equal results. */
   readonly key: string;
   readonly parts: number;
-  /** Writing the manifests takes time, which a job whose results are known does not need. People get YAML. */
-  job(format: "json" | "yaml"): TrialJob;
+  /** Reducing the manifests takes time, which a job whose results are known does not need. */
+  job(): TrialJob;
 }
 
 /** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
@@ -51,7 +56,7 @@ const PARTS: readonly Part[] = [
   }),
   timingsPart,
   (facts) => {
-    const entryPoints = listAt(fieldsAt(entryPointsPart(facts).spec ?? {}, "network"), "entryPoints");
+    const entryPoints = entryPointsPart(facts).spec?.network?.entryPoints ?? [];
     const outer = entryPoints.filter(({ kind }) => kind !== "ingress");
     return outer.length === 0 ? {} : { spec: { network: { entryPoints: outer } } };
   },
@@ -65,7 +70,8 @@ export function jobsOf(
   exhaustive: boolean,
   focus?: ReadonlySet<string>,
 ): PendingJob[] {
-  const { facts, isSnapshot, knowsNodes } = cluster;
+  const { facts } = cluster;
+  const { isSnapshot } = facts;
   const unused = unusedServices(cluster);
   const everything = (isSnapshot ? facts.given : sortedByName(facts.given)).filter(
     (object) =>
@@ -74,7 +80,7 @@ export function jobsOf(
   const whole = (scope: TrialScope) =>
     jobFor(cluster, everything, { name: "cluster", scope, supporting: [], unused, exhaustive });
   if (isSnapshot && focus !== undefined) {
-    const { objects, supporting, file } = excerptOf(
+    const { objects, supporting, otherPods } = excerptOf(
       everything,
       [...groups, ...quotaGroups(everything, groups)],
       focus,
@@ -84,7 +90,9 @@ export function jobsOf(
       facts: { ...facts, given: objects, objects: completeSnapshot(objects).objects },
     };
     return [
-      jobFor(part, objects, { name: "cluster", scope: "snapshot", supporting, unused, exhaustive }, [file]),
+      jobFor(part, objects, { name: "cluster", scope: "snapshot", supporting, unused, exhaustive }, [
+        otherPods,
+      ]),
     ];
   }
   if (isSnapshot) return [whole("snapshot")];
@@ -98,7 +106,9 @@ export function jobsOf(
     return [jobFor(cluster, objects, { name, scope, supporting, unused: ownUnused, exhaustive })];
   };
   return [
-    ...(knowsNodes || cluster.own.controlPlane !== undefined ? [whole("capacity")] : []),
+    ...(facts.layout === undefined || facts.own.cluster.controlPlane !== undefined
+      ? [whole("capacity")]
+      : []),
     ...quotaGroups(everything, groups).flatMap((group) => jobOf("quota", group)),
     ...groups.flatMap((group) => jobOf("sampled", group)),
   ];
@@ -151,9 +161,10 @@ function jobFor(
   cluster: CheckedCluster,
   objects: readonly KubernetesObject[],
   settings: Pick<TrialJob, "name" | "scope" | "supporting" | "unused" | "exhaustive">,
-  moreFiles: readonly TextFile[] = [],
+  more: readonly ManifestGroup[] = [],
 ): PendingJob {
-  const { fields, knowsNodes } = cluster;
+  const { fields, own } = cluster;
+  const knowsNodes = cluster.facts.layout === undefined;
   const { scope } = settings;
   const isWhole = scope === "snapshot" || scope === "capacity";
   const facts = isWhole ? cluster.facts : groupFacts(cluster, objects);
@@ -162,33 +173,32 @@ function jobFor(
     ...PARTS.map((part) => part(facts)),
     nodes.length === 0 ? {} : { spec: { workload: { objects: nodes } } },
   ]);
-  const own = ownFieldsFor(cluster, topLevelObjects(facts.objects).map(subjectOf));
-  const full = combined([{ spec: fixedSettings(scope) }, { spec: withOwnFields(guessed.spec, own) }]).spec;
+  const relevant = fieldsFor(own.fields, topLevelObjects(facts.objects).map(subjectOf));
+  const full = mergedFields(fixedSettings(scope), withOwnFields(guessed.spec, relevant));
   const manifestOf = (object: KubernetesObject): unknown => fields.get(object)?.value;
   const needsFewNodes = scope === "sampled" && knowsNodes;
   const spec = needsFewNodes ? withNodesFor(full, objects) : full;
   const kept = needsFewNodes ? withoutSurplusNodes(full, objects, manifestOf) : objects;
-  const written = kept.map(manifestOf).filter(isFields);
+  const written = kept.map(manifestOf).filter(isMapping);
   const raw = scope === "sampled" ? atMinimumScale(kept, written) : written;
   const parts = isWhole ? 2 + facts.zones.length : 1;
   const rest = { ...settings, spec, knowsNodes, parts };
   return {
-    key: JSON.stringify([rest, raw, moreFiles], (_, value: unknown) =>
+    key: JSON.stringify([rest, raw, more], (_, value: unknown) =>
       typeof value === "bigint" ? String(value) : value,
     ),
     parts,
-    job: (format) => ({
+    job: () => ({
       ...rest,
-      files: [
-        ...snapshotFiles({ objects: kept, raw }, scope === "snapshot", format === "json"),
-        ...moreFiles,
-      ],
+      manifests: [...reducedSnapshot({ objects: kept, raw }, { owned: scope === "snapshot" }), ...more],
+      files: own.files,
+      uncheckedProfiles: new Map(facts.applications.profiles.map((one) => [one.name, one.unchecked])),
     }),
   };
 }
 
 /** An autoscaled workload has only `minReplicas` pods whenever its load is low, whatever its manifest says. */
-function atMinimumScale(objects: readonly KubernetesObject[], manifests: readonly Fields[]): Fields[] {
+function atMinimumScale(objects: readonly KubernetesObject[], manifests: readonly Mapping[]): Mapping[] {
   const minimums = minimumReplicas(objects);
   return manifests.map((manifest, index) => {
     const object = objects[index];
@@ -196,34 +206,37 @@ function atMinimumScale(objects: readonly KubernetesObject[], manifests: readonl
       object && isScalable(object) && object.replicas > 0 ? minimums.get(subjectOf(object)) : undefined;
     return replicas === undefined
       ? manifest
-      : { ...manifest, spec: { ...fieldsAt(manifest, "spec"), replicas: Math.max(1, replicas) } };
+      : {
+          ...manifest,
+          spec: { ...(isMapping(manifest.spec) && manifest.spec), replicas: Math.max(1, replicas) },
+        };
   });
 }
 
-function groupFacts({ facts, own }: CheckedCluster, objects: readonly KubernetesObject[]): ClusterFacts {
+function groupFacts({ facts }: CheckedCluster, objects: readonly KubernetesObject[]): ClusterFacts {
   const alone = { ...facts, objects, given: objects };
   if (facts.layout === undefined) return alone;
   // The zones that other workloads name must not change this group's cluster, unless the control plane is in them.
   const { region, zones } = facts.layout;
-  const layout = { ...estimatedNodes(objects), ...(own.controlPlane !== undefined && { region, zones }) };
+  const layout = {
+    ...estimatedNodes(objects),
+    ...(facts.own.cluster.controlPlane !== undefined && { region, zones }),
+  };
   return { ...alone, layout, zones: layout.zones };
 }
 
-/** Returns the user's fields and the applications' rules, without the items that concern other workloads. */
-function ownFieldsFor({ own, applicationRules }: CheckedCluster, workloads: readonly string[]): Fields {
+/** Returns the user's fields without the calls, and without the rules and timings of other workloads. */
+function fieldsFor(own: ScenarioFields, workloads: readonly string[]): ScenarioFields {
   const names = new Set(workloads);
-  const isPresent = (reference: unknown): boolean =>
-    typeof reference === "string" &&
-    (reference.includes("*")
+  const isPresent = (reference: string): boolean =>
+    reference.includes("*")
       ? workloads.some((one) => namePattern(reference).test(one))
-      : names.has(fullReference(reference)));
-  const isRelevant = ({ of }: Fields): boolean => [of].flat().some(isPresent);
-  const applications = fieldsAt(own, "applications");
-  const rules = applicationRules.filter(isRelevant);
+      : names.has(fullReference(reference));
+  const isRelevant = ({ of }: { of: string | string[] }): boolean => [of].flat().some(isPresent);
   return {
     ...own,
-    applications: { ...applications, detect: false, rules },
-    workload: { timings: listAt(fieldsAt(own, "workload"), "timings").filter(isRelevant) },
+    applications: { ...own.applications, rules: own.applications?.rules?.filter(isRelevant) ?? [] },
+    workload: { timings: own.workload?.timings?.filter(isRelevant) ?? [] },
   };
 }
 

@@ -1,14 +1,16 @@
 /** The nodes of a check that the input does not give: estimated ones, and spare ones that a fix adds. */
 
 import { groupedBy } from "../../base/units/lists.js";
+import { isMapping } from "../../base/units/plain-data.js";
 import { parseQuantity, wholeValue } from "../../base/units/quantity.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { type PodSpec, podAffinityTermsOf } from "../../kube/api/pods.js";
 import type { Field } from "../../kube/read/field.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { reducedManifest } from "../../kube/read/reduce/reduce.js";
 import { OLD_REGION, OLD_ZONE, placeOf } from "../../kube/read/snapshot.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
 import { isWorkload, podSpecOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf } from "../../policies/framework/pod-requests.js";
 import {
@@ -20,7 +22,8 @@ import {
   namedValues,
   type PodGroup,
 } from "../../scenario/init/nodes.js";
-import { type Fields, isFields } from "../../scenario/init/part.js";
+import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import type { NodePoolInput, TopologyInput } from "../../scenario/schema/topology.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
 /** The pods per node that the estimate allows for, of the kubelet's default limit of 110. */
@@ -88,7 +91,10 @@ function allocatableFor(workloads: readonly PodGroup[]): NodePool["allocatable"]
  * Writes estimated nodes as a scenario's topology. Each label over which pods are spread gets the zone's name as its
  * value, because a node without the label would accept none of those pods.
  */
-export function estimatedTopology(objects: readonly KubernetesObject[], layout: ClusterLayout): Fields {
+export function estimatedTopology(
+  objects: readonly KubernetesObject[],
+  layout: ClusterLayout,
+): TopologyInput {
   const keys = objects
     .flatMap((object) => podSpecOf(object) ?? [])
     .flatMap((spec) => [...spec.topologySpreadConstraints, ...podAffinityTermsOf(spec)])
@@ -105,7 +111,7 @@ export function estimatedTopology(objects: readonly KubernetesObject[], layout: 
 export function namedNodes(
   objects: readonly KubernetesObject[],
   { region, zones, pools }: ClusterLayout,
-): Fields[] {
+): Mapping[] {
   const names = new Set([
     ...namedValues(objects, LABEL_HOSTNAME),
     ...objects.flatMap((one) => podSpecOf(one)?.nodeName ?? []),
@@ -154,30 +160,30 @@ export function spareNodeDocuments(
       const name = `spare-${zone + 1}-${index + 1}`;
       const metadata = { name, labels: { ...largest.metadata.labels, [LABEL_HOSTNAME]: name } };
       const data = {
-        ...(isFields(manifest) && reducedManifest(manifest)),
+        ...(isMapping(manifest) && reducedManifest(manifest)),
         apiVersion: "v1",
         kind: "Node",
         metadata,
       };
-      return { file: "spare nodes", data, positionOf: () => ({ line: 1, column: 1 }) };
+      return generatedDocument("spare nodes", data);
     });
   });
 }
 
 /** Enlarges the pool with the most nodes in each zone of the user's topology. */
-export function withSpareNodes(own: Fields, perZone: number): Fields {
+export function withSpareNodes(own: ScenarioFields, perZone: number): ScenarioFields {
   if (perZone === 0) return own;
   return withPools(own, (pools) => {
-    const largest = pools.toSorted((a, b) => Number(b.count) - Number(a.count))[0];
-    return pools.map((pool) => (pool === largest ? { ...pool, count: Number(pool.count) + perZone } : pool));
+    const largest = pools.toSorted((a, b) => b.count - a.count)[0];
+    return pools.map((pool) => (pool === largest ? { ...pool, count: pool.count + perZone } : pool));
   });
 }
 
 /** Leaves out the nodes of a pool that a group by itself cannot use, so that its cost does not grow with the cluster. */
-export function withNodesFor(spec: Fields, objects: readonly KubernetesObject[]): Fields {
+export function withNodesFor(spec: ScenarioFields, objects: readonly KubernetesObject[]): ScenarioFields {
   const countMax = equalNodesMax(spec, objects);
   return withPools(spec, (pools) =>
-    pools.map((pool) => (Number(pool.count) > countMax ? { ...pool, count: countMax } : pool)),
+    pools.map((pool) => (pool.count > countMax ? { ...pool, count: countMax } : pool)),
   );
 }
 
@@ -186,7 +192,7 @@ export function withNodesFor(spec: Fields, objects: readonly KubernetesObject[])
  * mentions, and a node whose name one mentions is always kept.
  */
 export function withoutSurplusNodes(
-  spec: Fields,
+  spec: ScenarioFields,
   objects: readonly KubernetesObject[],
   manifestOf: (object: KubernetesObject) => unknown,
 ): readonly KubernetesObject[] {
@@ -216,11 +222,10 @@ export function withoutSurplusNodes(
 }
 
 /** The most equal nodes of one zone that a group can use. There is no limit if it matters which nodes exist. */
-function equalNodesMax(spec: Fields, objects: readonly KubernetesObject[]): number {
+function equalNodesMax(spec: ScenarioFields, objects: readonly KubernetesObject[]): number {
   const namesNodes =
     namedValues(objects, LABEL_HOSTNAME).length > 0 || objects.some((one) => podSpecOf(one)?.nodeName);
-  if (namesNodes || !(isFields(spec.controlPlane) && spec.controlPlane.managed))
-    return Number.POSITIVE_INFINITY;
+  if (namesNodes || !spec.controlPlane?.managed) return Number.POSITIVE_INFINITY;
   const pods = objects.reduce(
     (sum, object) => sum + (isWorkload(object) ? (workloadSize(object) ?? 0) : Number(object.kind === "Pod")),
     0,
@@ -229,12 +234,16 @@ function equalNodesMax(spec: Fields, objects: readonly KubernetesObject[]): numb
   return Math.max(NODES_PER_ZONE_MIN, 2 * pods);
 }
 
-function withPools(spec: Fields, change: (pools: Fields[]) => Fields[]): Fields {
-  const changed = (value: unknown, key: string): unknown => {
-    if (isFields(value))
-      return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, changed(one, name)]));
-    if (!Array.isArray(value)) return value;
-    return key === "nodePools" ? change(value.filter(isFields)) : value.map((item) => changed(item, ""));
-  };
-  return spec.topology === undefined ? spec : { ...spec, topology: changed(spec.topology, "") };
+function withPools(
+  spec: ScenarioFields,
+  change: (pools: NodePoolInput[]) => NodePoolInput[],
+): ScenarioFields {
+  const sites = spec.topology?.sites?.map((site) => ({
+    ...site,
+    centres: site.centres.map((zone) => ({
+      ...zone,
+      ...(zone.nodePools && { nodePools: change(zone.nodePools) }),
+    })),
+  }));
+  return sites === undefined ? spec : { ...spec, topology: { ...spec.topology, sites } };
 }

@@ -3,15 +3,15 @@ import type { Finding } from "../../base/check/result.js";
 import { quoted } from "../../base/shell-word.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { TextFile } from "../../kube/read/texts.js";
-import { combined, type Fields } from "../../scenario/init/part.js";
-import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
-import { QUESTION, scenarioText } from "../../scenario/init/text.js";
+import { MANIFESTS_FOLDER, manifestFiles } from "../../scenario/init/snapshot.js";
+import { draftOf, QUESTION, scenarioText } from "../../scenario/init/text.js";
+import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { PendingJob } from "./jobs.js";
 
 export interface Replay extends Required<Pick<Finding, "id" | "title" | "scenario">> {
   readonly job: PendingJob;
   /** The fields that repeat the trial when they are added to the job's `spec`. */
-  readonly fields: Fields;
+  readonly fields: ScenarioFields;
 }
 
 /** The scenarios of a whole cluster share one folder, because their manifests are large. */
@@ -37,20 +37,21 @@ export function withReplay(finding: Finding, scenario: string | undefined, out: 
 
 export function replayFiles(replays: readonly Replay[], question = "is it true"): TextFile[] {
   return [...groupedBy(replays, ({ job }) => job)].flatMap(([pending, own]) => {
-    const job = pending.job("yaml");
+    const job = pending.job();
+    const files = [...manifestFiles(job.manifests), ...job.files];
     const folders = new Set(own.map(({ scenario }) => scenario.replace(/\/[^/]+$/, "")));
     const scenarios = own.map(({ title, scenario, fields }) => {
       const comments = {
         [QUESTION]: `${question} that ${title}?`,
         "workload.manifests": `a reduced copy of the objects that matter, in ${MANIFESTS_FOLDER}/`,
       };
-      const draft = combined([{ spec: { replications: 1 }, comments }, { spec: job.spec }, { spec: fields }]);
-      return { path: scenario, text: scenarioText({ name: job.name, ...draft }) };
+      const parts = [{ spec: { replications: 1 }, comments }, { spec: job.spec }, { spec: fields }];
+      return { path: scenario, text: scenarioText(draftOf(job.name, parts)) };
     });
     return [
       ...scenarios,
       ...[...folders].flatMap((folder) =>
-        job.files.map(({ path, text }) => ({ path: `${folder}/${path}`, text })),
+        files.map(({ path, text }) => ({ path: `${folder}/${path}`, text })),
       ),
     ];
   });

@@ -3,8 +3,9 @@
 import { basename } from "node:path";
 import { formatDuration, MINUTE, type Micros } from "../../base/units/time.js";
 import { Problems } from "../../kube/read/problems.js";
-import { readSnapshotFiles, topologyOf } from "../../kube/read/snapshot.js";
-import type { ClusterFacts, Contribution } from "../../scenario/init/part.js";
+import { readSnapshotFiles, unlabelledNodeCount } from "../../kube/read/snapshot.js";
+import type { ClusterFacts } from "../../scenario/init/facts.js";
+import type { Contribution } from "../../scenario/init/part.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.js";
 import { CLUSTER_PARTS, SCENARIO_FILE, starterScenario } from "../../scenario/init/starter.js";
 import { QUESTION, scenarioText } from "../../scenario/init/text.js";
@@ -29,12 +30,9 @@ export function importSnapshot(
     problems.addFileError(files.join(" "), "expected Node objects (kubectl get nodes,… -A -o yaml)");
   }
   stopOrWarn(problems, warn);
-  const { unlabelled } = topologyOf(snapshot.objects);
-  if (unlabelled.length > 0) {
-    warn(
-      `warning: ${unlabelled.length} nodes have no zone label, so they are grouped into one separate zone`,
-    );
-  }
+  const unlabelled = unlabelledNodeCount(snapshot.objects);
+  if (unlabelled > 0)
+    warn(`warning: ${unlabelled} nodes have no zone label, so they are grouped into one separate zone`);
   const owned = options.owned !== false;
   const starter = starterScenario(snapshot.objects, {
     configuration: snapshot.configuration,

@@ -5,7 +5,7 @@ import { readDocuments } from "../../kube/read/json-documents.js";
 import { readManifests } from "../../kube/read/manifests.js";
 import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
-import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { generatedDocument } from "../../kube/read/yaml-document.js";
 import { pathBeside } from "../../scenario/paths.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 
@@ -20,9 +20,7 @@ export function writtenManifests(
   const raw = new Map<KubernetesObject, Record<string, unknown>>();
   const paths = manifests.flatMap((path) => expandPaths([pathBeside(parsed.file, path)], from, problems));
   const documents = [...new Set(paths)].flatMap((path) => [...readDocuments(path, from, problems)]);
-  const inline = objects.map(
-    (data): YamlDocument => ({ file: parsed.file, data, positionOf: () => ({ line: 1, column: 1 }) }),
-  );
+  const inline = objects.map((data) => generatedDocument(parsed.file, data));
   readManifests([...documents, ...inline], problems, {
     configuration,
     onObject: (object, field) => raw.set(object, field.value as Record<string, unknown>),

@@ -1,7 +1,6 @@
 /**
  * Reads a snapshot of a running cluster, as printed by `kubectl get nodes,pods,deployments,… -A -o yaml` (or
- * json). It also derives the cluster's regions and zones, and renders the snapshot as manifests for a
- * scenario.
+ * json). It also renders the snapshot as manifests for a scenario.
  */
 
 import { groupedBy } from "../../base/units/lists.js";
@@ -21,6 +20,7 @@ import type { Problems } from "./problems.js";
 import type { ReadOptions } from "./read-options.js";
 import { REDUCED_NOTICE, reducedManifest, reducedYaml } from "./reduce/reduce.js";
 import { templateStamp } from "./template-stamp.js";
+import type { TextFile } from "./texts.js";
 import { apiVersionOf } from "./unmodelled.js";
 import type { YamlDocument } from "./yaml-document.js";
 import { readManifestYaml } from "./yaml-reader.js";
@@ -84,13 +84,6 @@ export function readWithRaw(
   return { objects, raw, configuration };
 }
 
-/** The regions and zones in the nodes' labels, in order of first appearance. */
-export interface SnapshotTopology {
-  readonly regions: readonly { readonly name: string; readonly zones: readonly string[] }[];
-  /** The nodes without a zone label. They are placed in `UNLABELLED_ZONE`. */
-  readonly unlabelled: readonly string[];
-}
-
 /** Returns a node's zone and region from its current or legacy labels, or the defaults if it has none. */
 export function placeOf(node: Node): { readonly region: string; readonly zone: string } {
   const { labels } = node.metadata;
@@ -100,36 +93,12 @@ export function placeOf(node: Node): { readonly region: string; readonly zone: s
   };
 }
 
-export function topologyOf(objects: readonly KubernetesObject[]): SnapshotTopology {
-  const regions = new Map<string, Set<string>>();
-  const unlabelled: string[] = [];
-  for (const node of objects) {
-    if (node.kind !== "Node") continue;
-    const { region, zone } = placeOf(node);
-    const zones = regions.get(region) ?? new Set();
-    regions.set(region, zones.add(zone));
-    const { labels } = node.metadata;
-    if (labels[LABEL_ZONE] === undefined && labels[OLD_ZONE] === undefined)
-      unlabelled.push(node.metadata.name);
-  }
-  return { regions: [...regions].map(([name, zones]) => ({ name, zones: [...zones] })), unlabelled };
-}
-
-export interface RenderOptions {
-  /** Writes only JSON, which is faster to write and to read, for files that no person reads. */
-  readonly json?: boolean;
-  /**
-   * If true, pods and ReplicaSets that are owned by a controller in the snapshot are kept, so that the
-   * scenario starts from the snapshot's exact placement. Otherwise they are dropped, and the simulated
-   * controllers recreate them.
-   */
-  readonly owned?: boolean;
-}
-
-export interface RenderedFile {
-  /** The path relative to the scenario's folder. */
-  readonly path: string;
-  readonly text: string;
+/** Counts the nodes that {@link placeOf} puts into the default zone. */
+export function unlabelledNodeCount(objects: readonly KubernetesObject[]): number {
+  return objects.filter(
+    ({ kind, metadata: { labels } }) =>
+      kind === "Node" && (labels[LABEL_ZONE] ?? labels[OLD_ZONE]) === undefined,
+  ).length;
 }
 
 /** A kind with more objects than this is written as JSON, which is many times faster to write and to read. */
@@ -137,32 +106,40 @@ const YAML_OBJECTS_MAX = 2000;
 /** The most objects in one JSON file, which keeps a file far below the longest string of JavaScript. */
 const JSON_OBJECTS_MAX = 20_000;
 
+/** The manifests of one kind. */
+export interface ManifestGroup {
+  /** The name of their file, without an extension. */
+  readonly name: string;
+  readonly manifests: readonly Readonly<Plain>[];
+}
+
 /**
- * Renders the snapshot as manifests, with one file per kind. It drops terminated pods, and every field that
- * the simulation does not need. Every node gets zone and region labels.
+ * Groups the snapshot's manifests by kind. It drops terminated pods, and every field that the simulation does not
+ * need. Every node gets zone and region labels. With `owned`, the pods and ReplicaSets of controllers are kept, so that
+ * a scenario starts from the snapshot's exact placement. Otherwise the simulated controllers recreate them.
  */
-export function renderSnapshot(
-  snapshot: Snapshot,
-  { owned = false, json = false }: RenderOptions = {},
-): RenderedFile[] {
+export function reducedSnapshot(snapshot: Snapshot, { owned = false } = {}): ManifestGroup[] {
   const isKept = keptObjectTest(snapshot.objects, owned);
   const kept = snapshot.objects.flatMap((object, index) => {
     const raw = snapshot.raw[index];
     return raw !== undefined && isKept(object) ? [{ object, raw }] : [];
   });
-  return [...groupedBy(kept, ({ object }) => object.kind)].flatMap(([kind, group]) => {
-    const manifestOf = ({ object, raw }: (typeof group)[number]): Plain => cleaned(object, raw, owned);
-    if (!json && group.length <= YAML_OBJECTS_MAX)
-      return [{ path: `${fileNameOf(kind)}.yaml`, text: reducedYaml(group.map(manifestOf)) }];
-    return Array.from({ length: Math.ceil(group.length / JSON_OBJECTS_MAX) }, (_, index) => {
-      const items = group
-        .slice(index * JSON_OBJECTS_MAX, (index + 1) * JSON_OBJECTS_MAX)
-        .map((one) => JSON.stringify(manifestOf(one)));
-      return {
-        path: `${fileNameOf(kind)}-${String(index + 1).padStart(3, "0")}.json`,
-        text: `{"comment":"${REDUCED_NOTICE}","apiVersion":"v1","kind":"List","items":[\n${items.join(",\n")}\n]}\n`,
-      };
-    });
+  return [...groupedBy(kept, ({ object }) => object.kind)].map(([kind, group]) => ({
+    name: fileNameOf(kind),
+    manifests: group.map(({ object, raw }) => cleaned(object, raw, owned)),
+  }));
+}
+
+export function renderManifests({ name, manifests }: ManifestGroup): TextFile[] {
+  if (manifests.length <= YAML_OBJECTS_MAX) return [{ path: `${name}.yaml`, text: reducedYaml(manifests) }];
+  return Array.from({ length: Math.ceil(manifests.length / JSON_OBJECTS_MAX) }, (_, index) => {
+    const items = manifests
+      .slice(index * JSON_OBJECTS_MAX, (index + 1) * JSON_OBJECTS_MAX)
+      .map((manifest) => JSON.stringify(manifest));
+    return {
+      path: `${name}-${String(index + 1).padStart(3, "0")}.json`,
+      text: `{"comment":"${REDUCED_NOTICE}","apiVersion":"v1","kind":"List","items":[\n${items.join(",\n")}\n]}\n`,
+    };
   });
 }
 

@@ -22,6 +22,11 @@ export interface YamlDocument {
   readonly itemOf?: ListItemContext;
 }
 
+/** Returns a document of data that no file holds. Every path is at its first line. */
+export function generatedDocument(file: string, data?: unknown): YamlDocument {
+  return { file, data, positionOf: () => ({ line: 1, column: 1 }) };
+}
+
 /** What an item needs to know about its list when a long list is read one item at a time. */
 export interface ListItemContext {
   /** The item's path in the whole document, such as `["items", 1234]`. */

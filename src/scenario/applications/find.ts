@@ -33,7 +33,13 @@ interface Declaration {
 }
 
 export interface FoundApplications {
+  /** The applications that the simulation needs to know. */
   readonly found: readonly FoundApplication[];
+  /** Those, and the ones that serve from any pod. */
+  readonly all: readonly FoundApplication[];
+  /** What the profiles recognise, before annotations and rules override it. */
+  readonly detected: readonly FoundApplication[];
+  readonly profiles: readonly ApplicationProfile[];
   readonly workloads: readonly Workload[];
 }
 
@@ -42,7 +48,8 @@ export function findApplications(
   { objects, complete, configuration }: ScenarioObjects & { readonly configuration: PodConfiguration },
   context: ObjectContext,
 ): FoundApplications {
-  if (input === undefined && !objects.some(isAnnotated)) return { found: [], workloads: [] };
+  if (input === undefined && !objects.some(isAnnotated))
+    return { found: [], all: [], detected: [], profiles: [], workloads: [] };
   const { problems } = context;
   const place = placeBelow(context.place, "applications");
   const { detect = false, without = [], rules = [], profiles: files = [] } = input ?? {};
@@ -78,7 +85,11 @@ export function findApplications(
   }
   const unrecognised = detect ? describeUnrecognised(workloads, found) : undefined;
   if (unrecognised !== undefined) addKeyAssumption(place, ["detect"], unrecognised, problems);
-  return { found: found.filter((one) => settingsOf(one).settings.serves !== "any"), workloads };
+  return { found: found.filter(needsRule), all: found, detected, profiles, workloads };
+}
+
+export function needsRule(application: FoundApplication): boolean {
+  return settingsOf(application).settings.serves !== "any";
 }
 
 /** Returns the workloads that match a reference such as `statefulset/shop/db-*`. */
@@ -120,7 +131,7 @@ function declared(
   return { members: [...members].map(([workload, role]) => ({ workload, role })), profile, own, place };
 }
 
-function isAnnotated({ metadata }: KubernetesObject): boolean {
+export function isAnnotated({ metadata }: KubernetesObject): boolean {
   return metadata.annotations[ANNOTATION_APPLICATION] !== undefined;
 }
 

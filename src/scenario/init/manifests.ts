@@ -6,6 +6,7 @@ import { expandPaths, type FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
 import { omittedPath } from "../../kube/read/omissions.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { failsStrict, formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
 import type { ReadOptions } from "../../kube/read/read-options.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
@@ -135,8 +136,6 @@ export function readWithGroups(
 function errorsOf(problems: Problems): string[] {
   return problems.list().flatMap((problem) => (problem.severity === "error" ? [formatProblem(problem)] : []));
 }
-
-type Mapping = Readonly<Record<string, unknown>>;
 
 /** Repositories also hold templates and the configuration of other tools, which need not be valid YAML. */
 function isOtherFile(text: string | undefined): boolean {

@@ -10,6 +10,7 @@ import type { PodSpec } from "../../kube/api/pods.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
+import type { TopologyInput } from "../schema/topology.js";
 
 export interface NodePool {
   readonly name: string;
@@ -81,14 +82,14 @@ export function estimateLayout(objects: readonly KubernetesObject[], scale = 1):
 export function layoutTopology(
   { region, zones, pools }: ClusterLayout,
   labelsOf: (pool: NodePool, zone: string) => Labels = ({ labels }) => labels,
-) {
+): TopologyInput {
   const poolsIn = (zone: string) =>
     pools.map((pool) => {
       const { name, count, allocatable } = pool;
       const labels = labelsOf(pool, zone);
       return { name, count, allocatable, ...(Object.keys(labels).length > 0 && { labels }) };
     });
-  return { regions: [{ name: region, zones: zones.map((name) => ({ name, nodePools: poolsIn(name) })) }] };
+  return { sites: [{ name: region, centres: zones.map((name) => ({ name, nodePools: poolsIn(name) })) }] };
 }
 
 function groupOf(object: KubernetesObject): PodGroup[] {

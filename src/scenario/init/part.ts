@@ -1,63 +1,47 @@
-/** The interface between the core of `seatrial init` and the files in `parts/`, which each decide one concern. */
-import type { Micros } from "../../base/units/time.js";
-import type { Node } from "../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { NodeGroup } from "../../kube/read/node-groups.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import type { ClusterLayout } from "./nodes.js";
+/** The interface between a generated scenario and the files in `parts/`, which each decide one concern. */
+import { isMapping } from "../../base/units/plain-data.js";
+import type { ScenarioFields } from "../schema/scenario.js";
+import type { ClusterFacts } from "./facts.js";
 
-/** What is known about the cluster for which a scenario is written. */
-export interface ClusterFacts {
-  /** All objects, including the stand-ins for controllers and volumes that a snapshot lacks. */
-  readonly objects: readonly KubernetesObject[];
-  /** The objects as they were read, which also have the pods whose nodes are missing. */
-  readonly given: readonly KubernetesObject[];
-  readonly configuration?: PodConfiguration | undefined;
-  /** True if the scenario gets a reduced copy of the objects, which lacks their `configuration`. */
-  readonly isCopied?: boolean;
-  readonly nodes: readonly Node[];
-  /** The estimated node pools. It is undefined if there are Node objects or node groups. */
-  readonly layout?: ClusterLayout;
-  /** The node groups of an eksctl file or of Cluster API objects. They are used if there are no Node objects. */
-  readonly nodeGroups?: readonly NodeGroup[];
-  readonly zones: readonly string[];
-  /** The time that the pods need to become Ready. It is 0 if they are already running. */
-  readonly warmUpUs: Micros;
+/** A guess that a part has made. */
+export interface Guess {
+  readonly text: string;
+  /** The path below `spec` at which the user can correct it. */
+  readonly field?:
+    | keyof ScenarioFields
+    | `workload.${keyof NonNullable<ScenarioFields["workload"]>}`
+    | `${"controlPlane" | "network"}.${string}`;
 }
-
-/** Fields of a scenario, as they are written in its file. */
-export type Fields = Readonly<Record<string, unknown>>;
 
 /** What one concern adds to the scenario. */
 export interface Contribution {
-  /** Fields below `spec`. Mappings are merged with those of the other parts, and lists are concatenated. */
-  readonly spec?: Fields;
+  readonly spec?: ScenarioFields;
   /** A comment for each path below `spec`, such as `workload.timings` or `workload.calls[2]`. */
   readonly comments?: Readonly<Record<string, string>>;
-  /** The guesses that were made. `field` is the path below `spec` at which the user can correct one. */
-  readonly assumptions?: readonly { readonly text: string; readonly field?: string }[];
+  readonly assumptions?: readonly Guess[];
 }
 
 export type Part = (facts: ClusterFacts) => Contribution;
 
 export function combined(contributions: readonly Contribution[]): Required<Contribution> {
   return {
-    spec: contributions.reduce<Fields>((all, { spec = {} }) => merged(all, spec), {}),
+    spec: mergedFields(...contributions.map(({ spec = {} }) => spec)),
     comments: Object.assign({}, ...contributions.map(({ comments }) => comments)),
     assumptions: contributions.flatMap(({ assumptions = [] }) => assumptions),
   };
 }
 
-export function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+/** Mappings are merged and lists are concatenated. Of other values, the last one counts. */
+export function mergedFields(...all: readonly ScenarioFields[]): ScenarioFields {
+  return all.reduce(merged, {});
 }
 
-function merged(base: Fields, added: Fields): Fields {
-  const all = { ...base };
-  for (const [key, value] of Object.entries(added)) {
-    const before = all[key];
-    if (isFields(before) && isFields(value)) all[key] = merged(before, value);
-    else all[key] = Array.isArray(before) && Array.isArray(value) ? [...before, ...value] : value;
-  }
-  return all;
+function merged<Fields extends object>(base: Fields, added: Fields): Fields {
+  const before = new Map<string, unknown>(Object.entries(base));
+  const members = Object.entries(added).map(([key, value]) => {
+    const old = before.get(key);
+    if (isMapping(old) && isMapping(value)) return [key, merged(old, value)];
+    return [key, Array.isArray(old) && Array.isArray(value) ? [...old, ...value] : value];
+  });
+  return { ...base, ...Object.fromEntries(members) };
 }

@@ -1,12 +1,13 @@
 /** Copies the manifests that `seatrial init` reads from standard input, because the scenario needs them in a file. */
+import { isMapping } from "../../base/units/plain-data.js";
 import { batchKindOf } from "../../kube/read/batch-kinds.js";
 import { Field } from "../../kube/read/field.js";
 import { isModelled } from "../../kube/read/kind-readers.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { Problems } from "../../kube/read/problems.js";
 import { isReadByOperator, reducedManifest, reducedYaml } from "../../kube/read/reduce/reduce.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { policyIn } from "../compile/descheduler-policy.js";
-import { type Fields, isFields } from "./part.js";
 
 /** An object that is not simulated keeps its kind and name, so that a run still warns about it. */
 export function reducedCopy(documents: readonly YamlDocument[]): string {
@@ -19,9 +20,9 @@ export function reducedCopy(documents: readonly YamlDocument[]): string {
   );
 }
 
-function reducedObjects(object: Field): Fields[] {
+function reducedObjects(object: Field): Mapping[] {
   const { value } = object;
-  if (!isFields(value)) return [];
+  if (!isMapping(value)) return [];
   const { apiVersion } = value;
   const kind = String(value.kind);
   if (kind.endsWith("List") && "items" in value)
@@ -30,7 +31,7 @@ function reducedObjects(object: Field): Fields[] {
       .list()
       .flatMap((item) => reducedObjects(asItem(item, kind, apiVersion)));
   const policy = policyIn(object, kind, "")?.data;
-  if (isFields(policy)) {
+  if (isMapping(policy)) {
     const { metadata, metricsCollector, metricsProviders, ...simulated } = policy;
     return [simulated];
   }

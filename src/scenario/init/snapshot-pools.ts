@@ -2,7 +2,9 @@
 
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { valueAt } from "../../base/units/plain-data.js";
 import { formatQuantity } from "../../base/units/quantity.js";
+import { formatDuration } from "../../base/units/time.js";
 import { LABEL_DEVICES } from "../../kube/api/devices.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -11,79 +13,82 @@ import { clusterVersionOf, DEFAULT_KUBERNETES_VERSION } from "../../kube/api/ver
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, NODE_GROUP_LABELS } from "../../kube/api/well-known.js";
 import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.js";
 import { capacityTypeOf } from "../../kube/machines/prices.js";
-import { placeOf, type Snapshot } from "../../kube/read/snapshot.js";
+import { placeOf, reducedSnapshot, type Snapshot } from "../../kube/read/snapshot.js";
 import type { TextFile } from "../../kube/read/texts.js";
-import { writeYaml } from "../../kube/read/yaml.js";
-import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { podSpecOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import { rulesForReducedCopy } from "../applications/derived-rules.js";
 import type { ControlPlaneInput } from "../schema/control-plane.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import type { NodePoolInput, TopologyInput } from "../schema/topology.js";
+import { rulesForReducedCopy } from "./derived-rules.js";
+import { type ClusterFacts, warmUpFor } from "./facts.js";
 import { scenarioName } from "./name.js";
 import { combined } from "./part.js";
 import { controlPlaneFlagsPart } from "./parts/control-plane-flags.js";
-import { priorityClassesPart } from "./parts/placeholders.js";
+import { placeholdersPart } from "./parts/placeholders.js";
 import { timingsPart } from "./parts/timings.js";
-import { MANIFESTS_FOLDER, snapshotManifests } from "./snapshot.js";
+import { manifestFiles } from "./snapshot.js";
 import { withDeviceTemplates } from "./snapshot-devices.js";
 import { staticPodFiles } from "./static-pods.js";
 
-export interface PooledCluster {
-  /** The value of `topology.regions`. */
-  readonly regions: readonly object[];
-  /** The manifests without the Nodes, and without the pods that controllers create again. */
-  readonly files: readonly TextFile[];
-}
-
-/** The Nodes of a large cluster are spread over several JSON files. */
-const NODE_FILES = /\/nodes(?:\.yaml|-\d+\.json)$/;
-
-export function pooledCluster(given: Snapshot, warn: (line: string) => void): PooledCluster {
-  const snapshot = withDeviceTemplates(given);
-  const nodes = snapshot.objects.filter((object): object is Node => object.kind === "Node");
-  const manifests = snapshotManifests(withPodsUnbound(withoutStaticPods(snapshot)), false, warn);
+/** Returns the `spec` with which a plan of a snapshot starts, before {@link pooledCluster} adds the cluster. */
+export function snapshotPlanSpec(facts: ClusterFacts): ScenarioSpec {
   return {
-    regions: regionsOf(nodes, selectedLabels(snapshot.objects)),
-    files: [...manifests.filter(({ path }) => !NODE_FILES.test(path)), ...staticPodFiles(snapshot, warn)],
+    kubernetesVersion: clusterVersionOf(facts.nodes)?.modelled ?? DEFAULT_KUBERNETES_VERSION,
+    warmUp: formatDuration(warmUpFor(0)),
+    horizon: "20m",
+    replications: 1,
+    ...combined([controlPlaneFlagsPart(facts), timingsPart(facts)]).spec,
+    objectives: [{ metric: "podsPendingAtEnd", atMost: 0 }],
+    plan: { survive: [] },
   };
 }
 
-/** Returns the files of the generated scenario: the manifests and `scenario.yaml`. */
-export function pooledScenarioFiles(given: Snapshot, name: string, warn: (line: string) => void): TextFile[] {
-  const { regions, files } = pooledCluster(given, warn);
-  const { objects } = completeSnapshot(given.objects);
-  const nodes = objects.filter((object) => object.kind === "Node");
-  const facts = { objects, given: given.objects, nodes, zones: [], warmUpUs: 0 };
-  const { controlPlane = {} } = controlPlaneFlagsPart(facts).spec ?? {};
-  const { configuration } = given;
-  const rules = configuration === undefined ? [] : rulesForReducedCopy(undefined, { objects, configuration });
-  const { spec } = combined([
-    {
-      spec: {
-        kubernetesVersion: clusterVersionOf(nodes)?.modelled ?? DEFAULT_KUBERNETES_VERSION,
-        warmUp: "2m",
-        horizon: "20m",
-        replications: 1,
-        controlPlane: asManaged(controlPlane as ControlPlaneInput),
-        topology: { regions },
-        workload: { manifests: [MANIFESTS_FOLDER] },
-        objectives: [{ metric: "podsPendingAtEnd", atMost: 0 }],
-        plan: { survive: [] },
-      },
+/**
+ * Returns the `spec` with node pools in place of the Nodes, and the files that it will find at the path `manifests`.
+ * They lack the pods that controllers create again.
+ */
+export function pooledCluster(
+  given: Snapshot,
+  facts: ClusterFacts,
+  // The plan injects its own failures, and those of the scenario can name nodes that no longer exist.
+  { failures, workload: { objects, ...workload } = {}, ...spec }: ScenarioSpec,
+  manifests: string,
+  warn: (line: string) => void,
+): { readonly spec: ScenarioSpec; readonly files: readonly TextFile[] } {
+  const snapshot = withDeviceTemplates(given);
+  const nodes = snapshot.objects.filter((object) => object.kind === "Node");
+  const unbound = withPodsUnbound(withoutStaticPods(snapshot));
+  const groups = reducedSnapshot(unbound).filter(({ name }) => name !== "nodes");
+  const placeholders = placeholdersPart({ ...facts, objects: unbound.objects }).spec?.workload;
+  const storage = (placeholders?.objects ?? []).flatMap(({ kind, metadata }) =>
+    kind === "PriorityClass" ? [] : `${kind} ${valueAt(metadata, ["name"])}`,
+  );
+  if (storage.length > 0)
+    warn(
+      `warning: the snapshot has no ${storage.join(", no ")}; the plan uses placeholders for them (to get the real ones, run kubectl get storageclasses,pv,pvc)`,
+    );
+  const rules = [...(spec.applications?.rules ?? []), ...rulesForReducedCopy(facts)];
+  return {
+    spec: {
+      ...spec,
+      ...(rules.length > 0 && { applications: { ...spec.applications, rules } }),
+      controlPlane: withoutNodes(spec.controlPlane ?? {}),
+      topology: { ...spec.topology, sites: regionsOf(nodes, selectedLabels(snapshot.objects)) },
+      workload: { ...workload, manifests: [manifests], ...placeholders },
     },
-    rules.length === 0 ? {} : { spec: { applications: { rules } } },
-    priorityClassesPart(facts),
-    timingsPart(facts),
-  ]);
-  const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name }, spec };
-  return [...files, { path: "scenario.yaml", text: writeYaml(scenario) }];
+    files: [...manifestFiles(groups), ...staticPodFiles(snapshot, warn)],
+  };
 }
 
 /**
- * Keeps a control plane's settings, but not its place. A plan does not size the control plane, so the simulation
- * assumes that it stays available.
+ * Keeps a control plane's settings, but not its place on the Nodes. A plan does not size the control plane, so the
+ * simulation assumes that it stays available.
  */
-export function asManaged(input: ControlPlaneInput): ControlPlaneInput {
+function withoutNodes(input: ControlPlaneInput): ControlPlaneInput {
   const { nodes, apiServers, etcd, controllerManager, scheduler, ...settings } = input;
+  const isPlacedElsewhere =
+    (apiServers ?? etcd?.members) !== undefined && (nodes ?? etcd?.nodes) === undefined;
+  if (input.mode === "ideal" || isPlacedElsewhere) return input;
   const unplaced = <Given extends { readonly instances?: unknown }>({ instances, ...others }: Given) =>
     others;
   return {
@@ -122,12 +127,12 @@ function withoutStaticPods({ objects, raw }: Snapshot): Snapshot {
   };
 }
 
-function regionsOf(nodes: readonly Node[], selected: readonly string[]): object[] {
+function regionsOf(nodes: readonly Node[], selected: readonly string[]): TopologyInput["sites"] {
   const regionOf = (node: Node): string => placeOf(node).region;
   const zoneOf = (node: Node): string => placeOf(node).zone;
   return [...groupedBy(nodes, regionOf)].map(([region, inRegion]) => ({
     name: region,
-    zones: [...groupedBy(inRegion, zoneOf)].map(([zone, inZone]) => ({
+    centres: [...groupedBy(inRegion, zoneOf)].map(([zone, inZone]) => ({
       name: zone,
       nodePools: poolsOf(inZone, nodes, selected),
     })),
@@ -195,7 +200,7 @@ function nameOf({ metadata: { labels } }: Node, all: readonly Node[]): string {
   return isMixed ? `${labels[key]}-${type}` : (labels[key] ?? "");
 }
 
-function poolsOf(nodes: readonly Node[], all: readonly Node[], selected: readonly string[]): object[] {
+function poolsOf(nodes: readonly Node[], all: readonly Node[], selected: readonly string[]): NodePoolInput[] {
   const taken = new Set<string>();
   return kindsOf(nodes, selected).map((similar) => {
     const first = present(similar[0], "a group has a node");

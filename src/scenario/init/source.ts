@@ -1,25 +1,18 @@
 /** Reads the input of a starter scenario: a project's manifests or a cluster snapshot. */
 import { relative } from "node:path";
-import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { FileSource } from "../../kube/read/files.js";
-import type { NodeGroup } from "../../kube/read/node-groups.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { type TextFile, withTexts } from "../../kube/read/texts.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { EXAMPLE } from "./example.js";
+import { type ClusterInput, isSnapshot } from "./facts.js";
 import { type FoundManifests, findManifests, shortestPaths } from "./manifests.js";
 import { reducedCopy } from "./piped.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "./snapshot.js";
 
-export interface Source {
+export interface Source extends ClusterInput {
   readonly name: string;
   /** The paths of the manifest files and folders, as they are written in the scenario. */
   readonly manifests: readonly string[];
-  readonly objects: readonly KubernetesObject[];
-  readonly configuration?: PodConfiguration | undefined;
-  /** True if `files` has reduced copies of the objects. */
-  readonly isCopied?: boolean;
-  readonly nodeGroups?: readonly NodeGroup[];
   /** The files to write next to the scenario. */
   readonly files: readonly TextFile[];
 }
@@ -64,7 +57,8 @@ export function readSource(
   for (const line of found.rejected) warn(`left out: ${line}`);
   for (const line of found.notes) warn(line);
   const { objects, configuration } = found;
-  if (isSnapshot(found))
+  // The Nodes of a running cluster are copied like a snapshot, also without their pods.
+  if (isSnapshot(objects) || objects.some(({ kind, metadata }) => kind === "Node" && metadata.uid !== ""))
     return {
       name,
       manifests: [MANIFESTS_FOLDER],
@@ -106,16 +100,4 @@ function withoutManifests(
     files,
   );
   return { name, manifests: ["manifests"], objects, files: EXAMPLE };
-}
-
-/** The objects come from a running cluster if there are Nodes, and one has a UID or a pod is already bound. */
-function isSnapshot({ objects }: FoundManifests): boolean {
-  return (
-    objects.some(({ kind }) => kind === "Node") &&
-    objects.some(
-      (object) =>
-        (object.kind === "Pod" && object.spec.nodeName !== undefined) ||
-        (object.kind === "Node" && object.metadata.uid !== ""),
-    )
-  );
 }

@@ -3,25 +3,22 @@
  * files, and the same objects always give the same scenario.
  */
 
-import { MINUTE, type Micros } from "../../base/units/time.js";
+import { formatDuration, MINUTE } from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { NodeGroup } from "../../kube/read/node-groups.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { topologyOf } from "../../kube/read/snapshot.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { initialPodCount } from "../../kube/rules/desired-pods.js";
-import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { type CompileOverrides, loadScenario } from "../compile/compile.js";
+import { type ClusterFacts, type ClusterInput, clusterFacts, warmUpFor } from "./facts.js";
+import { compileFields } from "./fields.js";
 import { estimateLayout } from "./nodes.js";
-import { type ClusterFacts, type Contribution, combined, type Part } from "./part.js";
+import { type Contribution, combined, type Part } from "./part.js";
 import { applicationsPart } from "./parts/applications.js";
 import { controlPlanePart } from "./parts/control-plane.js";
 import { controlPlaneFlagsPart } from "./parts/control-plane-flags.js";
 import { dependenciesPart } from "./parts/dependencies.js";
 import { entryPointsPart } from "./parts/entry-points.js";
-import { zonesOfGroups } from "./parts/node-groups.js";
 import { outagePart } from "./parts/outage.js";
 import { placeholdersPart } from "./parts/placeholders.js";
 import { timingsPart } from "./parts/timings.js";
@@ -29,7 +26,7 @@ import { topologyPart } from "./parts/topology.js";
 import { objectivePart, trafficPart } from "./parts/traffic.js";
 import { transientDataPart } from "./parts/transient-data.js";
 import { versionPart } from "./parts/version.js";
-import { scenarioText } from "./text.js";
+import { draftOf, type ScenarioDraft, scenarioText } from "./text.js";
 import { runTrial, TRIAL_US } from "./trial.js";
 
 export const SCENARIO_FILE = "scenario.yaml";
@@ -50,21 +47,15 @@ export const CLUSTER_PARTS: readonly Part[] = [
 /** The parts that ask the question: what do clients notice when a zone is lost? */
 export const QUESTION_PARTS: readonly Part[] = [trafficPart, outagePart, objectivePart];
 
-export interface StarterOptions {
+export interface StarterOptions extends Omit<ClusterInput, "objects"> {
   readonly name: string;
-  /** Without it, applications are recognised only by their images and labels. */
-  readonly configuration?: PodConfiguration | undefined;
   /** The value of `workload.manifests`: the paths at which the scenario's file will find the objects. */
   readonly manifests?: readonly string[];
-  /** True if some of `manifests` are reduced copies. */
-  readonly isCopied?: boolean;
-  readonly nodeGroups?: readonly NodeGroup[];
   /** The default is `CLUSTER_PARTS` followed by `QUESTION_PARTS`. */
   readonly parts?: readonly Part[];
 }
 
-export interface StarterScenario extends Required<Contribution> {
-  readonly name: string;
+export interface StarterScenario extends ScenarioDraft {
   readonly facts: ClusterFacts;
   /** Messages about pods that stay Pending even without a failure. */
   readonly warnings: readonly string[];
@@ -85,30 +76,26 @@ export function starterScenario(
   options: StarterOptions,
 ): StarterScenario {
   const { name, manifests = [], parts = [...CLUSTER_PARTS, ...QUESTION_PARTS] } = options;
-  const assemble = (facts: ClusterFacts, from: readonly Part[], warnings: readonly string[] = []) => {
-    const contributions = [{ spec: { workload: { manifests } } }, ...from.map((part) => part(facts))];
-    return { name, facts, warnings, ...combined(contributions) };
-  };
-  const { objects } = completeSnapshot(given);
-  const nodes = objects.filter((object) => object.kind === "Node");
-  const factsAt = (scale: number, warmUpUs: Micros): ClusterFacts => {
-    const { nodeGroups = [], configuration, isCopied = false } = options;
-    const common = { objects, given, configuration, isCopied, nodes, warmUpUs };
-    if (nodes.length === 0 && nodeGroups.length > 0)
-      return { ...common, nodeGroups, zones: zonesOfGroups(nodeGroups) };
-    const layout = nodes.length > 0 ? undefined : estimateLayout(topLevelObjects(objects), scale);
-    const zones = layout?.zones ?? topologyOf(nodes).regions.flatMap((region) => region.zones);
-    return { ...common, ...(layout && { layout }), zones };
-  };
-  if (objects.some((pod) => pod.kind === "Pod" && pod.spec.nodeName && pod.status.phase === "Running"))
-    return assemble(factsAt(1, hasAllPods(objects) ? 0 : WARM_UP_MIN_US), parts);
-  for (let attempt = 1, scale = 1; ; attempt++, scale *= GROWTH) {
-    const facts = factsAt(scale, WARM_UP_MIN_US);
-    const draft = assemble(facts, [...CLUSTER_PARTS, () => ({ spec: { horizon: "1h" } })]);
-    const trial = runTrial(compileStarter(draft, { horizonUs: TRIAL_US, warmUpUs: 0 }).compiled);
-    if (trial.lacksCapacity && facts.layout !== undefined && attempt < ATTEMPTS_MAX) continue;
-    const warmUpUs = Math.max(WARM_UP_MIN_US, Math.ceil(trial.readyUs / MINUTE) * MINUTE);
-    return assemble({ ...facts, warmUpUs }, parts, trial.warnings);
+  const contributions = (facts: ClusterFacts, from: readonly Part[]): Contribution[] => [
+    { spec: { workload: { manifests: [...manifests] } } },
+    ...from.map((part) => part(facts)),
+  ];
+  const starter = (facts: ClusterFacts, warnings: readonly string[] = []): StarterScenario => ({
+    ...draftOf(name, contributions(facts, parts)),
+    facts,
+    warnings,
+  });
+  let facts = clusterFacts({ ...options, objects: given });
+  const { objects } = facts;
+  if (facts.isSnapshot) return starter({ ...facts, warmUpUs: hasAllPods(objects) ? 0 : WARM_UP_MIN_US });
+  for (let attempt = 1; ; attempt++) {
+    const spec = { ...combined(contributions(facts, CLUSTER_PARTS)).spec, horizon: formatDuration(TRIAL_US) };
+    const trial = runTrial(compileFields(name, spec, NO_FILES, objectsOf(facts)).compiled);
+    if (!trial.lacksCapacity || facts.layout === undefined || attempt === ATTEMPTS_MAX) {
+      const warmUpUs = Math.max(WARM_UP_MIN_US, warmUpFor(trial.readyUs));
+      return starter({ ...facts, warmUpUs }, trial.warnings);
+    }
+    facts = { ...facts, layout: estimateLayout(topLevelObjects(objects), GROWTH ** attempt) };
   }
 }
 
@@ -122,8 +109,12 @@ export function compileStarter(
   file = SCENARIO_FILE,
 ): ReturnType<typeof loadScenario> {
   const files = withTexts(NO_FILES, "", [{ path: file, text: scenarioText(starter) }]);
-  const { given: objects, configuration } = starter.facts;
-  return loadScenario(file, files, { objects, ...(configuration && { configuration }), ...overrides });
+  return loadScenario(file, files, { ...objectsOf(starter.facts), ...overrides });
+}
+
+/** The overrides that give a scenario the objects of these facts in place of its manifests. */
+export function objectsOf({ given: objects, configuration }: ClusterFacts): CompileOverrides {
+  return { objects, ...(configuration && { configuration }) };
 }
 
 /** Whether every workload that wants pods has some, so that nothing has to start. */

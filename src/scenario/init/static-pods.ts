@@ -5,11 +5,11 @@
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isMirrorPod } from "../../kube/api/pods.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { reducedManifest, reducedYaml } from "../../kube/read/reduce/reduce.js";
 import type { Snapshot } from "../../kube/read/snapshot.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { detectControlPlane } from "../../kube/rules/control-plane-detection.js";
-import type { Fields } from "./part.js";
 import { MANIFESTS_FOLDER } from "./snapshot.js";
 
 /** Returns a file with a DaemonSet for each static pod that runs on most of the worker nodes. */
@@ -24,7 +24,7 @@ export function staticPodFiles({ objects, raw }: Snapshot, warn: (line: string) 
     if (pod.kind !== "Pod" || !isMirrorPod(pod.metadata) || !workers.has(pod.spec.nodeName ?? "")) return [];
     // The kubelet appends the node's name to that of a static pod.
     const name = pod.metadata.name.replace(`-${pod.spec.nodeName}`, "");
-    return [{ name, namespace: pod.metadata.namespace, spec: raw[index]?.spec as Fields }];
+    return [{ name, namespace: pod.metadata.namespace, spec: raw[index]?.spec as Mapping }];
   });
   const daemonSets = [...groupedBy(pods, ({ namespace, name }) => `${namespace}/${name}`)].flatMap(
     ([key, same]) => {
@@ -41,7 +41,7 @@ export function staticPodFiles({ objects, raw }: Snapshot, warn: (line: string) 
   ];
 }
 
-function daemonSetOf(pod: { name: string; namespace: string; spec: Fields }): Fields {
+function daemonSetOf(pod: { name: string; namespace: string; spec: Mapping }): Mapping {
   const { nodeName, priority, ...spec } = pod.spec;
   const name = `${pod.name}-static`;
   const labels = { "seatrial.dev/static-pod": name };

@@ -1,9 +1,13 @@
 /** Writes a generated scenario as YAML for people to edit: short items on one line, and comments at the settings. */
+import { isMapping } from "../../base/units/plain-data.js";
 import { resolvePlain } from "../../kube/read/yaml-scalars.js";
-import { type Contribution, type Fields, isFields } from "./part.js";
+import { scenarioData } from "./fields.js";
+import { type Contribution, combined } from "./part.js";
 
-export interface ScenarioDraft extends Required<Contribution> {
+export interface ScenarioDraft extends Required<Omit<Contribution, "spec">> {
   readonly name: string;
+  /** The fields as the file spells them. */
+  readonly spec: Readonly<Record<string, unknown>>;
 }
 
 /** The order of the fields of `spec`. An empty line separates the groups, and other fields follow `workload`. */
@@ -15,8 +19,13 @@ const INLINE_LENGTH_MAX = 70;
 /** The path under which a part gives the question that the scenario answers. */
 export const QUESTION = "";
 
+export function draftOf(name: string, contributions: readonly Contribution[]): ScenarioDraft {
+  const { spec, ...notes } = combined(contributions);
+  return { name, spec: { ...scenarioData(name, spec).spec }, ...notes };
+}
+
 export function scenarioText({ name, spec, comments, assumptions }: ScenarioDraft): string {
-  const all: Fields = { ...spec, ...(assumptions.length > 0 && { assumptions }) };
+  const all: ScenarioDraft["spec"] = { ...spec, ...(assumptions.length > 0 && { assumptions }) };
   const others = Object.keys(all).filter((key) => ![...FIRST, ...BEFORE, ...LAST].includes(key));
   const writer = new Writer({
     assumptions: "`seatrial run` repeats these; delete each one that you have checked",
@@ -60,16 +69,16 @@ class Writer {
 
   /** Returns the lines below a key, or none if the value belongs on the key's line. */
   #block(value: unknown, path: string, indent: string): string[] {
-    if (isFields(value))
+    if (isMapping(value))
       return Object.entries(value).flatMap(([key, member]) =>
         this.field(key, member, `${path}.${key}`, indent),
       );
-    if (!Array.isArray(value) || (!value.some(isFields) && inline(value).length <= INLINE_LENGTH_MAX))
+    if (!Array.isArray(value) || (!value.some(isMapping) && inline(value).length <= INLINE_LENGTH_MAX))
       return [];
     return value.flatMap((item: unknown, index) => {
       const at = `${path}[${index}]`;
       const isNested =
-        isFields(item) && Object.values(item).some((one) => Array.isArray(one) && one.some(isFields));
+        isMapping(item) && Object.values(item).some((one) => Array.isArray(one) && one.some(isMapping));
       if (!isNested) return [`${indent}- ${inline(item)}${this.#comment(at)}`];
       const [first = "", ...rest] = this.#block(item, at, `${indent}  `);
       return [`${indent}- ${first.trimStart()}`, ...rest];
@@ -85,7 +94,7 @@ class Writer {
 /** Formats a value in YAML's flow style, with quotes only where they are needed. */
 function inline(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
-  if (isFields(value)) {
+  if (isMapping(value)) {
     const members = Object.entries(value).map(([key, member]) => `${inline(key)}: ${inline(member)}`);
     return members.length === 0 ? "{}" : `{ ${members.join(", ")} }`;
   }

@@ -162,6 +162,10 @@ const profileSpec = z.strictObject({
   title: z.string().min(1).describe("The application's name in messages."),
   sources: z.array(z.string().min(1)).describe("Where the rule and its timers come from."),
   assumes: optional(z.string().min(1), "What the rule takes for granted, as a phrase."),
+  unchecked: optional(
+    z.string().min(1),
+    "Why `seatrial check` cannot pass the application's Services. Their trials still run.",
+  ),
   workloads: z
     .array(
       z.strictObject({
@@ -169,6 +173,7 @@ const profileSpec = z.strictObject({
         when: optional(patterns, "All of these must match the configuration."),
         unless: optional(patterns, "None of these may match the configuration."),
         role: optional(role, ROLES_TEXT, "member"),
+        onlyOne: optional(z.string().min(1), "Why no fix may add a pod with this role, in full sentences."),
         deployment: optional(
           flag,
           "Whether Deployments match too, besides StatefulSets and operators' pods.",

@@ -330,6 +330,8 @@ export const scenarioSchema = z
 /** A scenario as the user wrote it, after validation against the schema. */
 export type Scenario = z.infer<typeof scenarioSchema>;
 export type ScenarioSpec = Scenario["spec"];
+/** Some fields of `spec`, from which a scenario is put together. */
+export type ScenarioFields = Partial<ScenarioSpec>;
 export type PolicyInput = z.infer<typeof policy>;
 export type ObjectiveInput = z.infer<typeof objective>;
 export type PlanInput = z.infer<typeof plan>;

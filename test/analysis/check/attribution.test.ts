@@ -53,8 +53,8 @@ describe("two workloads with one claim", () => {
 describe("a primary without failover", () => {
   it("is not blamed for the outage of the Service of its replica", async () => {
     const member = (name: string) => application(name, { kind: "StatefulSet" });
-    const roles = { "statefulset/default/reader": "replica" };
-    const rule = { of: "statefulset/default/writer", roles, serves: "primary", election: "none" };
+    const roles = { "statefulset/default/reader": "replica" } as const;
+    const rule = { of: "statefulset/default/writer", roles, serves: "primary", election: "none" } as const;
     const input = inputOf(member("writer") + member("reader"), {
       cluster: { applications: { rules: [rule] } },
     });

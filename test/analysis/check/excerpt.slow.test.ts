@@ -35,7 +35,7 @@ describe.each(seeds(1))("an excerpt of a snapshot (seed %s)", (seed) => {
     const cluster = describeCluster(input, []);
     const requested = (only?: ReadonlySet<string>) =>
       jobsOf(cluster, groupsOf(cluster.model).groups, false, only).map((pending) => {
-        const simulator = new Simulator(pending.job("json"));
+        const simulator = new Simulator(pending.job());
         const { pods } = simulator.run(simulator.compile({ horizon: "1m" })).result;
         const cores = [...groupedBy(pods, ({ node }) => node)].map(([node, own]) => [
           node,
@@ -63,7 +63,7 @@ describe("a group among many Node objects", () => {
     const [large] = generateNodes({ zones: 1, nodesPerZone: 21, cores: 64 }).slice(-1);
     const cluster = describeCluster(inputOf([...nodes, large ?? {}, ...manifests]), []);
     const counts = jobsOf(cluster, groupsOf(cluster.model).groups, false).map((pending) => {
-      const job = pending.job("json");
+      const job = pending.job();
       return [job.scope, new Simulator(job).compile({ horizon: "1m" }).topology.nodes.length];
     });
     expect(counts).toEqual([

@@ -58,7 +58,7 @@ spec:
     expect(model.topology.centres).toHaveLength(3);
     expect(model.topology.nodes[0]?.labels).toMatchObject({ disk: "fast" });
     expect(model.traffic).toHaveLength(1);
-    expect(model.warmUpUs).toBe(4 * MINUTE);
+    expect(model.warmUpUs).toBe(6 * MINUTE);
     expect(model.objects.map(({ kind }) => kind).sort()).toEqual([
       "Deployment",
       "PriorityClass",

@@ -97,7 +97,7 @@ describe("plan on a running cluster", () => {
     const simulated = workspace.read(`${out}/${name}`);
     expect(simulated).toContain("nodeMonitorGracePeriod: 25s");
     expect(simulated).toContain("ready: 5m");
-    expect(simulated).toContain("warmUp: 6m");
+    expect(simulated).toContain("warmUp: 8m");
   };
 
   it("keeps a snapshot's start times and control plane flags, and waits until the pods are Ready", () =>

@@ -8,7 +8,8 @@ import { formatProblem } from "../../../src/kube/read/problems.js";
 import { placeOf } from "../../../src/kube/read/snapshot.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import type { ClusterFacts, Contribution, Part } from "../../../src/scenario/init/part.js";
+import type { ClusterFacts } from "../../../src/scenario/init/facts.js";
+import type { Contribution, Part } from "../../../src/scenario/init/part.js";
 import { outagePart } from "../../../src/scenario/init/parts/outage.js";
 import { readSource } from "../../../src/scenario/init/source.js";
 import {
@@ -71,7 +72,7 @@ function actionsPart(actions: readonly Action[], end: number, facts: ClusterFact
       of("boot").find((boot) => boot.at > loss.at && (boot.nodes?.includes(node) ?? true));
     const nodes = nodesOf(loss, facts);
     return [...new Set(nodes.map(bootOf))].map((boot) => ({
-      kind: "power",
+      kind: "power" as const,
       scope: { all: nodes.filter((node) => bootOf(node) === boot).map((node) => ({ node })) },
       at: span(ZERO_SECONDS + loss.at),
       ...(boot && { for: span(boot.at - loss.at) }),

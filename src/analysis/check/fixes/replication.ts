@@ -2,19 +2,13 @@
  * Decides whether a workload can really run more pods. The simulation treats the pods of an unknown workload as
  * interchangeable, so it would "prove" that two unrelated copies of a database are highly available.
  */
-import { namePattern } from "../../../base/name-pattern.js";
 import { valueAt } from "../../../base/units/plain-data.js";
-import { ROLES } from "../../../cluster/applications/rules/model.js";
+import { ROLES, type Role } from "../../../cluster/applications/rules/model.js";
 import type { AccessMode } from "../../../kube/api/storage.js";
 import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
-import { Problems } from "../../../kube/read/problems.js";
-import { readYaml } from "../../../kube/read/yaml-reader.js";
 import { subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { dataStoreOf, imageName } from "../../../scenario/applications/data-stores.js";
-import { detectApplications, type FoundApplication } from "../../../scenario/applications/detect.js";
-import { BUILT_IN_PROFILES } from "../../../scenario/applications/registry.js";
-import { workloadsOf } from "../../../scenario/applications/workloads.js";
-import { fullReference } from "../../../scenario/scalars.js";
+import type { FoundApplication } from "../../../scenario/applications/detect.js";
 import type { FixTarget } from "./targets.js";
 
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
@@ -29,10 +23,13 @@ export function whyNotScalable(target: FixTarget): string | undefined {
   if (manager !== undefined && target.paths.pod === undefined) return undefined;
   const volume = whyVolumeIsExclusive(target);
   if (volume !== undefined) return volume;
-  if (isOnlyArbiter(target))
-    return "A MongoDB replica set should have only one arbiter. Replace it with a member that holds data.";
+  const role = roleOf(target);
+  const limited = applicationOf(target)?.profile?.workloads.find(
+    (entry) => entry.onlyOne !== undefined && (entry.role ?? "member") === role,
+  );
+  if (limited !== undefined) return limited.onlyOne;
   // A further read replica copies the data from the primary.
-  if (roleOf(target) === "replica") return undefined;
+  if (role === "replica") return undefined;
   if (isInterchangeable(target) || votersOf(target) !== undefined) return undefined;
   const singleton = whySingleton(target);
   if (singleton !== undefined || workload.kind !== "StatefulSet") return singleton;
@@ -111,27 +108,22 @@ export function votersOf(target: FixTarget): number | undefined {
   if (isInterchangeable(target)) return undefined;
   const size = workloadSize(target.workload) ?? 0;
   const members = applicationOf(target)?.members;
-  if (members === undefined) return size > 1 && declarationOf(target) !== undefined ? size : undefined;
+  if (members === undefined) return undefined;
+  // Only a profile can tell that a single pod is configured for others to join it.
+  if (size === 1 && withMember(target.manifests.applications.detected, target) === undefined)
+    return undefined;
   // A primary that has its replicas in another workload would become two primaries.
   if (size === 1 && members.some(({ role }) => role === "replica")) return undefined;
   return members.reduce((sum, one) => sum + (ROLES[one.role].votes ? one.workload.replicas : 0), 0);
 }
 
-export function applicationOf({
-  workload,
-  neighbours,
-  manifests,
-}: FixTarget): Omit<FoundApplication, "place"> | undefined {
-  const workloads = workloadsOf(neighbours, manifests.configuration);
-  const services = neighbours.filter((object) => object.kind === "Service");
-  return detectApplications(workloads, services, BUILT_IN_PROFILES).find(({ members }) =>
-    members.some((member) => member.workload.object === workload),
-  );
+/** Returns the workload's application as the trials simulate it: detected, annotated or given in seatrial.yaml. */
+export function applicationOf(target: FixTarget): FoundApplication | undefined {
+  return withMember(target.manifests.applications.all, target);
 }
 
-/** A MongoDB replica set should have at most one arbiter. Sentinels have the same role, but any number can run. */
-function isOnlyArbiter(target: FixTarget): boolean {
-  return applicationOf(target)?.profile?.name === "mongodb" && roleOf(target) === "arbiter";
+function withMember(all: readonly FoundApplication[], { workload }: FixTarget): FoundApplication | undefined {
+  return all.find(({ members }) => members.some((one) => one.workload.subject === subjectOf(workload)));
 }
 
 /** Whether the configuration lists the members by name, and lacks the last one of `replicas`. */
@@ -146,28 +138,13 @@ export function listsMembers({ workload, manifests }: FixTarget, replicas: numbe
 
 /** A proxy belongs to an application, but it neither votes nor holds data. */
 export function isInterchangeable(target: FixTarget): boolean {
-  return declarationOf(target)?.serves === "any" || roleOf(target) === "proxy";
+  return applicationOf(target)?.own.serves === "any" || roleOf(target) === "proxy";
 }
 
-function roleOf(target: FixTarget): unknown {
-  const detected = applicationOf(target)?.members.find(({ workload }) => workload.object === target.workload);
-  return declarationOf(target)?.role ?? detected?.role;
-}
-
-/** Returns what the user says about the workload. A rule in seatrial.yaml overrides an annotation. */
-function declarationOf({ workload, manifests }: FixTarget): { serves: unknown; role: unknown } | undefined {
-  const matches = (reference: string): boolean =>
-    namePattern(reference.includes("*") ? reference : fullReference(reference)).test(subjectOf(workload));
-  for (const { of, roles = {}, serves } of manifests.rules.toReversed()) {
-    const role = Object.entries(roles).findLast(([reference]) => matches(reference))?.[1];
-    if (role !== undefined || [of].flat().some(matches)) return { serves, role };
-  }
-  const text = workload.metadata.annotations[ANNOTATION_APPLICATION];
-  if (text === undefined) return undefined;
-  const data = readYaml(text, "", new Problems())[0]?.data;
-  return typeof data === "string"
-    ? { serves: data, role: undefined }
-    : { serves: valueAt(data, ["serves"]), role: valueAt(data, ["role"]) };
+function roleOf(target: FixTarget): Role | undefined {
+  return applicationOf(target)?.members.find(
+    ({ workload }) => workload.subject === subjectOf(target.workload),
+  )?.role;
 }
 
 function whySingleton(target: FixTarget): string | undefined {

@@ -4,7 +4,6 @@
  */
 import type { Finding } from "../../../base/check/result.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import type { ApplicationsInput } from "../../../scenario/schema/applications.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
 import { applyEdits, changesPods, type Edit } from "./edits.js";
 import type { Change, FixResult, Search, State } from "./search.js";
@@ -43,7 +42,7 @@ export function evaluator(input: CheckInput, original: Assessment, assess: Asses
       : await assess({ ...input, documents, settings }, [...rescheduled], focus);
     let manifests: Manifests | undefined;
     const read = (): Manifests => {
-      manifests ??= new Manifests(documents, settings.cluster.applications as ApplicationsInput | undefined);
+      manifests ??= new Manifests(documents, assessment.facts);
       return manifests;
     };
     const reachable = [

@@ -8,17 +8,16 @@ import { compileLabelSelector, compileMatchLabels } from "../../../kube/api/sele
 import type { Service } from "../../../kube/api/services.js";
 import { ANNOTATION_OPERATOR } from "../../../kube/api/well-known.js";
 import type { WorkloadObject } from "../../../kube/api/workloads.js";
-import { readManifests } from "../../../kube/read/manifests.js";
 import { type FieldPaths, WORKLOAD_PATHS } from "../../../kube/read/operators/field-paths.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { OPERATORS, operatorId } from "../../../kube/read/operators/registry.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
-import { Problems } from "../../../kube/read/problems.js";
 import { groupOf } from "../../../kube/read/unmodelled.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { controllerOf } from "../../../kube/rules/snapshot/controllers.js";
 import { isWorkload, scaleTargetOf, subjectOf, WORKLOAD_KINDS } from "../../../kube/rules/workload-kinds.js";
-import type { ApplicationsInput } from "../../../scenario/schema/applications.js";
+import type { FoundApplications } from "../../../scenario/applications/find.js";
+import type { ClusterFacts } from "../../../scenario/init/facts.js";
 import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
 
 export interface FixTarget {
@@ -40,18 +39,18 @@ export interface FixTarget {
 /** One version of the input, as written and as read. */
 export class Manifests {
   readonly written: WrittenObjects;
-  readonly configuration = new PodConfiguration();
-  /** The serving rules of seatrial.yaml. */
-  readonly rules: NonNullable<ApplicationsInput["rules"]>;
+  readonly configuration: PodConfiguration;
+  readonly applications: FoundApplications;
   readonly #namespaces: ReadonlyMap<string, readonly KubernetesObject[]>;
   readonly #workloads: ReadonlyMap<string, WorkloadObject>;
 
-  constructor(documents: readonly YamlDocument[], applications?: ApplicationsInput) {
-    this.rules = applications?.rules ?? [];
+  constructor(
+    documents: readonly YamlDocument[],
+    { given: objects, configuration, applications }: ClusterFacts,
+  ) {
     this.written = new WrittenObjects(documents);
-    // The check has already reported the problems of these documents, and finding their lines is slow.
-    const unplaced = documents.map((one) => ({ ...one, positionOf: () => ({ line: 1, column: 1 }) }));
-    const objects = readManifests(unplaced, new Problems(), { configuration: this.configuration });
+    this.configuration = configuration ?? new PodConfiguration();
+    this.applications = applications;
     this.#namespaces = groupedBy(objects, ({ metadata }) => metadata.namespace);
     this.#workloads = new Map(objects.filter(isWorkload).map((one) => [subjectOf(one), one]));
   }

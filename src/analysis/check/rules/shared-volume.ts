@@ -7,7 +7,7 @@ import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { sortTexts } from "../../../base/units/lists.js";
 import { formatDuration, type Micros } from "../../../base/units/time.js";
 import { listText, nameText, subjectText } from "../../../base/words.js";
-import type { Fields } from "../../../scenario/init/part.js";
+import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import { exclusiveClaims } from "../detection/workload-facts.js";
 import { outageTitle, type TitleParts } from "../titles.js";
 import { separatedPlacement } from "../trials/placement.js";
@@ -60,7 +60,7 @@ function unattachedIfSeparated(setup: TrialSetup, simulator: Simulator): Detecte
   return unattachedIn(setup, simulator.run(simulator.compile(replay)), replay);
 }
 
-function unattachedIn(setup: TrialSetup, run: TrialRun, replay: Fields): Detected<Symptom>[] {
+function unattachedIn(setup: TrialSetup, run: TrialRun, replay: ScenarioFields): Detected<Symptom>[] {
   return multiAttachErrors(run, run.model.horizonUs).flatMap((row): Detected<Symptom>[] => {
     const explanation = explain(setup, row);
     if (explanation === undefined || setup.job.supporting.includes(row.of)) return [];

@@ -1,12 +1,12 @@
 /** The settings of a scenario that keep chance, names and resource requests out of a check's findings. */
-import type { Fields } from "../../../scenario/init/part.js";
+import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import type { TrialScope } from "./types.js";
 
 /**
  * A simulation samples these times for each pod and node, so alike workloads would fall on both sides of the limit
  * between two severities. The start of a pod and its volume take the medians of their default distributions.
  */
-const TIMES: Fields = {
+const TIMES: ScenarioFields = {
   kubelet: {
     sandbox: "600ms",
     imagePull: "2s",
@@ -22,8 +22,12 @@ const TIMES: Fields = {
 const WEIGHTS = { NodeResourcesFit: 0, NodeResourcesBalancedAllocation: 0, ImageLocality: 0 };
 
 /** A random tie-break depends on the pod's name. Only a snapshot keeps it, because its pods are already placed. */
-export function fixedSettings(scope: TrialScope): Fields {
+export function fixedSettings(scope: TrialScope): ScenarioFields {
   if (scope === "snapshot") return TIMES;
-  const policy = { name: "check", tieBreak: "first", ...(scope !== "capacity" && { weights: WEIGHTS }) };
+  const policy = {
+    name: "check",
+    tieBreak: "first" as const,
+    ...(scope !== "capacity" && { weights: WEIGHTS }),
+  };
   return { ...TIMES, policies: [policy] };
 }

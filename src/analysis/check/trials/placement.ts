@@ -1,7 +1,7 @@
 /** Where the pods of a group run, and where they could run. Manifests do not say, so the scheduler is probed. */
 import type { PodRow } from "../../../base/metrics/replication.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import type { Fields } from "../../../scenario/init/part.js";
+import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import { apartProbe, emptyNodesProbe, type Probe, sampleProbe } from "./probes.js";
 import { type TrialSetup, zoneOf } from "./setup.js";
@@ -18,7 +18,7 @@ export interface Placement {
   /** The location of each running pod in order of creation, by workload. */
   readonly pods: ReadonlyMap<string, readonly Location[]>;
   /** The fields of a scenario that start the pods there. */
-  readonly fields: Fields;
+  readonly fields: ScenarioFields;
 }
 
 export type Level = keyof Location;

@@ -8,7 +8,8 @@ import { preStopSeconds } from "../../../kube/api/pods.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { unreachableToleratedUs } from "../../../kube/rules/taint-eviction.js";
 import { isWorkload, managedBy, podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { combined, type Fields } from "../../../scenario/init/part.js";
+import { mergedFields } from "../../../scenario/init/part.js";
+import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import type { Placement } from "./placement.js";
 import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
 
@@ -29,18 +30,18 @@ export interface PlannedTrial {
 export interface TimedTrial extends PlannedTrial {
   readonly fromUs: Micros;
   readonly untilUs: Micros;
-  readonly replay: Fields;
+  readonly replay: ScenarioFields;
 }
 
 export interface RunPlan {
-  readonly fields: Fields;
+  readonly fields: ScenarioFields;
   readonly trials: readonly TimedTrial[];
 }
 
 /** Plans one run in which the trials follow each other. The replay of each has only that trial. */
 export function inTurn(setup: TrialSetup, placement: Placement, trials: readonly PlannedTrial[]): RunPlan {
   const { warmUpUs } = setup;
-  const parts: Fields[] = [];
+  const parts: ScenarioFields[] = [];
   let nextUs = warmUpUs + MINUTE;
   const timed = trials.map((planned): TimedTrial => {
     const [fromUs, lengthUs, firstUs] = [nextUs, lengthOf(setup, placement, planned), warmUpUs + MINUTE];
@@ -55,7 +56,11 @@ export function inTurn(setup: TrialSetup, placement: Placement, trials: readonly
 }
 
 /** The fields of a run that upgrades these nodes, each as soon as the one before it is back. */
-export function rollingUpgrade(setup: TrialSetup, placement: Placement, nodes: readonly string[]): Fields {
+export function rollingUpgrade(
+  setup: TrialSetup,
+  placement: Placement,
+  nodes: readonly string[],
+): ScenarioFields {
   const atUs = setup.warmUpUs + MINUTE;
   const steps = nodes.map((node) => ({ upgrade: { nodes: { node }, duration: formatDuration(REBOOT_US) } }));
   const actors = [{ name: "upgrade", at: formatDuration(atUs), do: steps }];
@@ -79,11 +84,11 @@ export function rollsOut({ workloads }: TrialSetup, name: string): boolean {
 function runFields(
   setup: TrialSetup,
   placement: Placement,
-  parts: readonly Fields[],
+  parts: readonly ScenarioFields[],
   horizonUs: Micros,
-): Fields {
+): ScenarioFields {
   const times = { warmUp: formatDuration(setup.warmUpUs), horizon: formatDuration(horizonUs) };
-  return combined([times, placement.fields, ...parts].map((spec) => ({ spec }))).spec;
+  return mergedFields(times, placement.fields, ...parts);
 }
 
 const ROLLOUT_KEYS: Readonly<Record<string, string>> = { statefulset: "statefulSet", daemonset: "daemonSet" };
@@ -94,17 +99,17 @@ function fieldsOf(
   { kind, target }: Trial,
   atUs: Micros,
   lengthUs: Micros | undefined,
-): Fields {
+): ScenarioFields {
   const at = formatDuration(atUs);
   const when = { at, ...(lengthUs !== undefined && { for: formatDuration(lengthUs) }) };
   switch (kind) {
     case "start":
       return {};
     case "zoneOutage":
-      return { failures: [{ kind: "power", scope: { zone: target }, ...when }] };
+      return { failures: [{ kind: "power", scope: { centre: target }, ...when }] };
     case "zonePartition":
       return {
-        failures: [{ kind: "isolate", scope: { zone: target }, ...when }],
+        failures: [{ kind: "isolate", scope: { centre: target }, ...when }],
         workload: { traffic: trafficOutside(setup, target) },
       };
     case "nodeFailure":
@@ -131,7 +136,7 @@ function fieldsOf(
  * The clients inside a partitioned zone lose most requests whatever the manifests say. A partition is therefore
  * judged by the clients outside it.
  */
-function trafficOutside({ model, zones }: TrialSetup, cut: string): Fields[] {
+function trafficOutside({ model, zones }: TrialSetup, cut: string) {
   const others = zones.filter((zone) => zone !== cut);
   return model.traffic.map(({ namespace, service, ratePerSecond, inCluster }) => {
     const rate = ratePerSecond.reduce((sum, one) => sum + one, 0) / others.length;

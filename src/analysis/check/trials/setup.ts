@@ -1,7 +1,7 @@
 /** What the trials of one job know about its cluster after the pods have started without any failure. */
 import type { PodRow } from "../../../base/metrics/replication.js";
 import { groupedBy } from "../../../base/units/lists.js";
-import { MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
+import { type Micros, SECOND } from "../../../base/units/time.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { Placements } from "../../../cluster/results/placement.js";
@@ -10,6 +10,7 @@ import { ownersOf, PodIndex } from "../../../kube/rules/pod-index.js";
 import { selectsOnePod } from "../../../kube/rules/service-clients.js";
 import { topLevelObjects } from "../../../kube/rules/snapshot/workloads.js";
 import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { warmUpFor } from "../../../scenario/init/facts.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import { causeSentence } from "./causes.js";
 import type { Simulator, TrialRun } from "./simulator.js";
@@ -19,9 +20,6 @@ import { type Coverage, coversServices, type TrialJob, type UncheckedService } f
 const START_HORIZON = "3h";
 /** A Service with a lower success rate than this without any failure cannot be checked. */
 const HEALTHY_SUCCESS_RATE = 0.99;
-
-const SHARDS_UNKNOWN =
-  "the shards of Redis Cluster are not simulated, and the loss of one shard stops the cluster";
 
 export interface TrialTarget {
   /** `service/NAMESPACE/NAME`, or undefined for a workload that no checked Service selects. */
@@ -68,8 +66,7 @@ export function setupOf(job: TrialJob, simulator: Simulator): TrialSetup {
     (latest, { atUs }) => Math.max(latest, atUs.at(-1) ?? 0),
     0,
   );
-  // Other placements start with other random delays, so they get a margin.
-  const warmUpUs = Math.ceil((1.25 * Math.max(readyUs, servingUs) + 90 * SECOND) / MINUTE) * MINUTE;
+  const warmUpUs = warmUpFor(Math.max(readyUs, servingUs));
   const pinned = onePodBackends(model, start);
   const members = new Set([
     ...(model.applications ?? []).flatMap((one) => one.members.map(({ workload }) => workload)),
@@ -140,7 +137,7 @@ function onePodBackends({ objects }: Model, { histories }: TrialRun): Map<string
 }
 
 function targetsOf(
-  { supporting, unused }: TrialJob,
+  { supporting, unused, uncheckedProfiles }: TrialJob,
   start: TrialRun,
   workloads: TrialSetup["workloads"],
   pinned: ReadonlyMap<string, readonly string[]>,
@@ -171,9 +168,9 @@ function targetsOf(
     if ((successRates.at(-1) ?? 0) >= HEALTHY_SUCCESS_RATE) {
       const target = { service, isForOnePod: pinned.has(service), ...targetFor(backends) };
       targets.push(target);
-      // Its trials still run, because the loss of all pods takes it down whatever its shards are.
-      if (target.application?.profile === "redis-cluster")
-        unchecked.push({ service, reason: SHARDS_UNKNOWN });
+      // Its trials still run, because the loss of all pods takes it down whatever else is unknown.
+      const reason = uncheckedProfiles.get(target.application?.profile ?? "");
+      if (reason !== undefined) unchecked.push({ service, reason });
     } else {
       const cause = causeSentence(result, service, model.horizonUs - SECOND, model.horizonUs);
       unchecked.push({ service, reason: `it does not serve even without a failure: ${cause}` });

@@ -1,22 +1,23 @@
 /**
- * Simulates variations of one scenario. Every run is compiled from scenario text, so that `seatrial run` gives the
- * same result for the text that a finding refers to.
+ * Simulates variations of one scenario. A finding's replay has the same fields and manifests as its run, so
+ * `seatrial run` gives the same result.
  */
 import { fail, present } from "../../../base/assert.js";
 import type { PodRow, Replication } from "../../../base/metrics/replication.js";
-import { groupedBy } from "../../../base/units/lists.js";
+import { groupedBy, sortTexts } from "../../../base/units/lists.js";
 import type { Model, PolicyModel } from "../../../cluster/model/model.js";
 import type { SuccessHistory } from "../../../cluster/requests/success-history.js";
 import { runCluster } from "../../../cluster/simulate.js";
-import type { FileSource } from "../../../kube/read/file-source.js";
+import { readManifests } from "../../../kube/read/manifests.js";
+import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
 import { formatProblem, Problems } from "../../../kube/read/problems.js";
-import { readSnapshotFiles } from "../../../kube/read/snapshot.js";
 import { NO_FILES, withTexts } from "../../../kube/read/texts.js";
+import { generatedDocument } from "../../../kube/read/yaml-document.js";
 import { registryWith } from "../../../policies/registry.js";
-import { type CompileOverrides, loadScenario } from "../../../scenario/compile/compile.js";
-import { combined, type Fields } from "../../../scenario/init/part.js";
-import { MANIFESTS_FOLDER } from "../../../scenario/init/snapshot.js";
-import { scenarioText } from "../../../scenario/init/text.js";
+import type { CompileOverrides } from "../../../scenario/compile/compile.js";
+import { compileFields } from "../../../scenario/init/fields.js";
+import { mergedFields } from "../../../scenario/init/part.js";
+import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import { type Probe, withProbe } from "./probes.js";
 import type { TrialJob } from "./types.js";
 
@@ -38,24 +39,21 @@ export class Simulator {
   constructor(job: TrialJob) {
     this.#job = job;
     const problems = new Problems();
-    const files: FileSource = withTexts(NO_FILES, "", job.files);
-    const { objects, configuration } = readSnapshotFiles([MANIFESTS_FOLDER], files, problems);
+    // `seatrial run` reads the files in the order of their names, and pods are created in the order of their objects.
+    const byName = new Map(job.manifests.map(({ name, manifests }) => [name, manifests]));
+    const documents = sortTexts([...byName.keys()]).flatMap((file) =>
+      (byName.get(file) ?? []).map((data) => generatedDocument(file, data)),
+    );
+    const configuration = new PodConfiguration();
+    this.#overrides = { objects: readManifests(documents, problems, { configuration }), configuration };
     if (problems.hasErrors) failWith(problems);
-    this.#overrides = { objects, ...(configuration && { configuration }) };
   }
 
   /** Compiles the job's scenario with these additional fields. */
-  compile(fields: Fields): Model {
-    const path = "scenario.yaml";
-    const text = scenarioText({
-      name: this.#job.name,
-      ...combined([{ spec: this.#job.spec }, { spec: fields }]),
-    });
-    const { compiled, problems } = loadScenario(
-      path,
-      withTexts(NO_FILES, "", [{ path, text }]),
-      this.#overrides,
-    );
+  compile(fields: ScenarioFields): Model {
+    const { name, spec, files } = this.#job;
+    const from = withTexts(NO_FILES, "", files);
+    const { compiled, problems } = compileFields(name, mergedFields(spec, fields), from, this.#overrides);
     if (compiled === undefined) return failWith(problems);
     this.#policy = compiled.policies[0];
     return compiled.model;

@@ -1,8 +1,9 @@
 /** What a worker needs to run the trials of one group of workloads, and what it returns. */
 import type { Finding, TrialOutcome } from "../../../base/check/result.js";
+import type { ManifestGroup } from "../../../kube/read/snapshot.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import type { Fields } from "../../../scenario/init/part.js";
+import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import type { BlamedField } from "../../diagnosis/types.js";
 import type { RuleName } from "../rules/list.js";
 
@@ -20,9 +21,12 @@ export const OTHER_PODS_NAMESPACE = "seatrial-other-pods";
 export interface TrialJob {
   readonly name: string;
   readonly scope: TrialScope;
-  /** The `spec` of a scenario without trials, and its manifests. */
-  readonly spec: Fields;
+  /** The `spec` of a scenario without trials, its reduced manifests, and the other files that it refers to. */
+  readonly spec: ScenarioFields;
+  readonly manifests: readonly ManifestGroup[];
   readonly files: readonly TextFile[];
+  /** For the name of each application profile, its `unchecked`. */
+  readonly uncheckedProfiles: ReadonlyMap<string, string | undefined>;
   /** The workloads that belong to another group, and are only present because these workloads need them. */
   readonly supporting: readonly string[];
   /** Read-only Services that nothing is known to use. They have no pod after a failover between two members. */
@@ -40,7 +44,7 @@ export interface Observation extends TrialOutcome {
   /** The workloads whose pods decide the outcome. */
   readonly involved: readonly string[];
   /** The fields that repeat the trial when they are added to the job's `spec`. */
-  readonly replay: Fields;
+  readonly replay: ScenarioFields;
   /** Set if the hard constraints also allow a placement without this outcome. */
   readonly isAvoidable?: true;
 }

@@ -17,6 +17,8 @@ export const MONGODB: ApplicationProfile = {
       image: "(^|/)(mongo|mongodb|mongodb-(community|enterprise)-server|percona-server-mongodb)$",
       when: ["^MONGODB_REPLICA_SET_MODE=arbiter|^label app.kubernetes.io/component=arbiter"],
       role: "arbiter",
+      onlyOne:
+        "A MongoDB replica set should have only one arbiter. Replace it with a member that holds data.",
     },
     {
       image: "(^|/)(mongo|mongodb|mongodb-(community|enterprise)-server|percona-server-mongodb)$",

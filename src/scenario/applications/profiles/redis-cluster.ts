@@ -12,6 +12,7 @@ export const REDIS_CLUSTER: ApplicationProfile = {
   sources: ["https://github.com/redis/redis: redis.conf"],
   assumes:
     "optimistic: shards are not simulated, and two pods in one zone or node can be two masters or a whole shard, whose loss stops the cluster",
+  unchecked: "the shards of Redis Cluster are not simulated, and the loss of one shard stops the cluster",
   workloads: [
     { image: "(^|/)(redis|valkey)-cluster$" },
     { image: "(^|/)(redis|valkey)$", when: ["cluster-enabled\\W+yes"] },

@@ -4,15 +4,14 @@ import type { Labels } from "../../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import type { Service } from "../../../kube/api/services.js";
-import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
 import type { WorkloadObject } from "../../../kube/api/workloads.js";
 import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.js";
 import { type ServiceClients, serviceClients } from "../../../kube/rules/service-clients.js";
 import { topLevelObjects } from "../../../kube/rules/snapshot/workloads.js";
 import { isWorkload, managedBy, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { detectApplications } from "../../applications/detect.js";
+import type { FoundApplications } from "../../applications/find.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
-import { keyOfAny, workloadsOf } from "../../applications/workloads.js";
+import { keyOfAny } from "../../applications/workloads.js";
 import type { ServiceLookup } from "./addresses.js";
 
 const RULES = BUILT_IN_PROFILES.map(({ rule }) => rule);
@@ -37,6 +36,7 @@ export interface ServiceGraph {
 export function serviceGraph(
   objects: readonly KubernetesObject[],
   configuration: PodConfiguration,
+  { detected, found }: FoundApplications,
 ): ServiceGraph {
   const services = objects.filter((object) => object.kind === "Service");
   const running = topLevelObjects(objects)
@@ -51,20 +51,13 @@ export function serviceGraph(
   );
   const served = new Set([...backends.values()].flat());
   const clients = serviceClients(objects);
-  const detected = detectApplications(workloadsOf(objects, configuration), services, BUILT_IN_PROFILES);
   const firstMembers = new Map(
-    detected.flatMap(({ members }) =>
+    [...detected, ...found.filter(({ members }) => members.length > 1)].flatMap(({ members }) =>
       members.map(({ workload }) => [workload.object, members[0]?.workload.subject] as const),
     ),
   );
-  const applicationOf = (workload: WorkloadObject): string => {
-    const group = /group"?:\s*"?([\w.-]+)/.exec(
-      workload.metadata.annotations[ANNOTATION_APPLICATION] ?? "",
-    )?.[1];
-    return group === undefined
-      ? (firstMembers.get(workload) ?? subjectOf(workload))
-      : `${workload.metadata.namespace}/${group}`;
-  };
+  const applicationOf = (workload: WorkloadObject): string =>
+    firstMembers.get(workload) ?? subjectOf(workload);
   return {
     backends,
     running,

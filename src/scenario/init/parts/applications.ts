@@ -1,10 +1,10 @@
 /** Switches on the recognition of applications that need a quorum or a primary. */
-import { rulesForReducedCopy } from "../../applications/derived-rules.js";
-import type { ClusterFacts, Contribution } from "../part.js";
+import { rulesForReducedCopy } from "../derived-rules.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution } from "../part.js";
 
-export function applicationsPart({ objects, configuration, isCopied }: ClusterFacts): Contribution {
-  const rules =
-    isCopied && configuration ? rulesForReducedCopy({ detect: true }, { objects, configuration }) : [];
+export function applicationsPart(facts: ClusterFacts): Contribution {
+  const rules = facts.isCopied ? rulesForReducedCopy(facts) : [];
   return {
     spec: { applications: { detect: true, ...(rules.length === 0 ? {} : { rules }) } },
     comments: {

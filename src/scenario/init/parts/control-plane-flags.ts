@@ -1,7 +1,9 @@
 /** Reads the control plane's settings from the command lines of its static pods, as kubeadm and RKE2 run them. */
 import { formatDuration, parseDuration } from "../../../base/units/time.js";
 import type { Pod } from "../../../kube/api/pods.js";
-import { type ClusterFacts, type Contribution, combined, type Fields } from "../part.js";
+import type { ScenarioFields } from "../../schema/scenario.js";
+import type { ClusterFacts } from "../facts.js";
+import { type Contribution, combined } from "../part.js";
 
 /** Returns the value of a scenario field, or undefined if the flag's value is not valid. */
 type Parse = (text: string) => unknown;
@@ -68,8 +70,10 @@ function setting(instances: readonly Pod[], name: string, field: string, parse: 
   const text = texts.find((one) => one !== undefined);
   const value = text === undefined ? undefined : parse(text);
   if (value === undefined) return [];
-  const path = `controlPlane.${field}`;
-  const spec = path.split(".").reduceRight<unknown>((below, key) => ({ [key]: below }), value) as Fields;
+  const path = `controlPlane.${field}` as const;
+  const spec = path
+    .split(".")
+    .reduceRight<unknown>((below, key) => ({ [key]: below }), value) as ScenarioFields;
   const differs = texts.some((one) => one !== text);
   const assumptions = differs ? [{ text: `--${name}=${text} on every control plane node`, field: path }] : [];
   return [{ spec, comments: { [path]: `--${name} of the static pod` }, assumptions }];

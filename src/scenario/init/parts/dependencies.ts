@@ -13,7 +13,8 @@ import {
 } from "../dependencies/gaps.js";
 import { type InferredCall, type InferredCalls, inferCalls, runs } from "../dependencies/infer.js";
 import { nameOf, type ServiceGraph, serviceGraph } from "../dependencies/service-graph.js";
-import type { ClusterFacts, Contribution } from "../part.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution, Guess } from "../part.js";
 
 /** A reverse proxy passes each request to one of its upstreams. */
 const PROXY_IMAGE = /(?:^|\/)(?:nginx[\w-]*|haproxy|envoy|traefik|caddy|openresty|kong|apisix)(?:[:@]|$)/;
@@ -21,9 +22,9 @@ const PROXY_NAME = /(?:^|-)(?:proxy|gateway)$/;
 
 const FIELD = "workload.calls";
 
-export function dependenciesPart({ objects, configuration }: ClusterFacts): Contribution {
+export function dependenciesPart({ objects, configuration, applications }: ClusterFacts): Contribution {
   if (configuration === undefined) return {};
-  const graph = serviceGraph(objects, configuration);
+  const graph = serviceGraph(objects, configuration, applications);
   const inferred = inferCalls(graph);
   const { calls } = inferred;
   const unknown = assumedAbsent(graph, inferred, configuration);
@@ -54,10 +55,13 @@ function assumedAbsent(
   graph: ServiceGraph,
   inferred: InferredCalls,
   configuration: PodConfiguration,
-): { text: string; field: string }[] {
+): Guess[] {
   const { leftOut } = inferred;
-  const stated = (names: readonly string[], field: string, sentence: (list: string) => string) =>
-    names.length === 0 ? [] : [{ text: sentence(firstNames([...new Set(names)])), field }];
+  const stated = (
+    names: readonly string[],
+    field: NonNullable<Guess["field"]>,
+    sentence: (list: string) => string,
+  ) => (names.length === 0 ? [] : [{ text: sentence(firstNames([...new Set(names)])), field }]);
   return [
     ...stated(
       leftOut.map(({ to }) => nameOf(to)),

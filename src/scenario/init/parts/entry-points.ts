@@ -7,7 +7,9 @@ import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import { type Exposure, exposures } from "../../../kube/rules/exposure.js";
 import { topControllers } from "../../../kube/rules/snapshot/workloads.js";
 import { isWorkload, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import type { ClusterFacts, Contribution, Fields } from "../part.js";
+import type { EntryPointInput } from "../../schema/entry-points.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution, Guess } from "../part.js";
 
 /** The scheme of a Node's providerID, and the annotations that only this provider's controllers read. */
 const PROVIDER_MARKS: Readonly<
@@ -42,14 +44,15 @@ export function entryPointsPart({ objects, nodes, zones }: ClusterFacts): Contri
   const ingress = isRouted ? ingressController(objects, all) : undefined;
   // Without a load balancer that checks the nodes, a Local Service would lose the requests of zones that have no pod.
   const hasLocal = all.some(({ service }) => service.type !== "ClusterIP" && service.routing?.externalLocal);
-  const unknownProxy =
+  const unknownProxy: Guess[] =
     isRouted && provider === undefined && ingress === undefined ? [{ text: NO_PROXY, field: FIELD }] : [];
   if (provider === undefined && ingress === undefined && !hasLocal) return { assumptions: unknownProxy };
-  const generic = [
+  const generic: EntryPointInput[] = [
     { name: "dns", kind: "dns" },
-    ...(hasLocal ? [{ name: "lb", kind: "loadBalancer", to: [...zones] }] : []),
+    ...(hasLocal ? [{ name: "lb", kind: "loadBalancer" as const, to: [...zones] }] : []),
   ];
-  const outer = provider === undefined ? generic : [{ name: provider, kind: "cloudLoadBalancer", provider }];
+  const outer: EntryPointInput[] =
+    provider === undefined ? generic : [{ name: provider, kind: "cloudLoadBalancer", provider }];
   const guesses = [
     provider === undefined && "DNS health checks move clients away from a lost zone",
     provider === undefined && hasLocal && "a load balancer in each zone checks the nodes as HAProxy does",
@@ -62,7 +65,7 @@ export function entryPointsPart({ objects, nodes, zones }: ClusterFacts): Contri
     spec: { network: { entryPoints: [...outer, ...(ingress === undefined ? [] : [ingress])] } },
     comments: { [FIELD]: "chosen from the Services of type LoadBalancer, the Ingresses and the Gateways" },
     assumptions: [
-      ...guesses.flatMap((text) => (text === false ? [] : [{ text, field: FIELD }])),
+      ...guesses.flatMap((text): Guess[] => (text === false ? [] : [{ text, field: FIELD }])),
       ...unknownProxy,
     ],
   };
@@ -83,9 +86,9 @@ function providerOf(all: readonly Exposure[], nodes: readonly Node[]): CloudProv
 function ingressController(
   objects: readonly KubernetesObject[],
   all: readonly Exposure[],
-): Fields | undefined {
+): EntryPointInput | undefined {
   const controllerAbove = topControllers(objects);
-  const found = objects.filter(isWorkload).flatMap((workload): Fields[] => {
+  const found = objects.filter(isWorkload).flatMap((workload): EntryPointInput[] => {
     const { labels, spec } = workload.template;
     const runs = (image: RegExp): boolean => spec.containers.some((container) => image.test(container.image));
     const isProxy =
@@ -98,7 +101,7 @@ function ingressController(
       compileMatchLabels(selector)(labels);
     // If every route leads to the proxy, it is an application's own gateway, behind the real controller.
     if (all.filter(({ proxyRoutes }) => proxyRoutes.length > 0).every(selectsIt)) return [];
-    const entryPoint = { name: "ingress", kind: "ingress", workload: subjectOf(workload) };
+    const entryPoint = { name: "ingress", kind: "ingress", workload: subjectOf(workload) } as const;
     return all.some(selectsIt) ? [runs(NGINX_IMAGE) ? entryPoint : { ...entryPoint, tries: 1 }] : [];
   });
   return found.length === 1 ? found[0] : undefined;

@@ -23,14 +23,14 @@ export function nodeGroupsTopology(groups: readonly NodeGroup[]): Contribution {
         ...(instanceType && { instanceType }),
         allocatable,
         ...(Object.keys(labels).length > 0 && { labels }),
-        ...(taints.length > 0 && { taints }),
+        ...(taints.length > 0 && { taints: [...taints] }),
       };
     });
-  const zones = all.map((name) => ({ name, nodePools: poolsIn(name) }));
+  const centres = all.map((name) => ({ name, nodePools: poolsIn(name) }));
   const spread = groups.filter((group) => group.zones.length === 0).map(({ name }) => name);
   const text = `${spread.join(", ")} spread evenly over ${all.join(", ")}`;
   return {
-    spec: { topology: { regions: [{ name: groups[0]?.region ?? "region", zones }] } },
+    spec: { topology: { sites: [{ name: groups[0]?.region ?? "region", centres }] } },
     comments: { topology: "from your node groups, at their desired sizes" },
     assumptions: spread.length === 0 ? [] : [{ text, field: "topology" }],
   };

@@ -2,7 +2,9 @@
 import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration, MINUTE } from "../../../base/units/time.js";
 import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.js";
-import type { ClusterFacts, Contribution } from "../part.js";
+import type { FailureInput } from "../../schema/failures.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution } from "../part.js";
 import { QUESTION } from "../text.js";
 
 const BEFORE_FAILURE_US = 2 * MINUTE;
@@ -21,11 +23,15 @@ export function outagePart(facts: ClusterFacts): Contribution {
   const atUs = warmUpUs + BEFORE_FAILURE_US;
   const outage = { at: formatDuration(atUs), for: formatDuration(OUTAGE_US), separateRuns: true };
   const busiest = what === "node" && nodes.length > NODES_MAX ? busiestNodes(facts) : undefined;
-  const failures = busiest?.map((node) => ({ kind: "power", scope: { node }, ...outage })) ?? [
+  const failures: FailureInput[] = busiest?.map((node) => ({
+    kind: "power",
+    scope: { node },
+    ...outage,
+  })) ?? [
     {
       name: `${what}-lost`,
       kind: "power",
-      scope: what === "zone" ? { eachZone: true } : { eachNode: true },
+      scope: what === "zone" ? { eachCentre: true } : { eachNode: true },
       ...outage,
     },
   ];
@@ -54,7 +60,7 @@ export function outagePart(facts: ClusterFacts): Contribution {
     assumptions: [
       { text: `a lost ${what} is back after ${outage.for}`, field: "failures" },
       ...(busiest
-        ? [{ text: `only the ${NODES_MAX} nodes with the most pods fail`, field: "failures" }]
+        ? [{ text: `only the ${NODES_MAX} nodes with the most pods fail`, field: "failures" as const }]
         : []),
     ],
   };

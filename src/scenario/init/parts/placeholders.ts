@@ -2,10 +2,12 @@
 import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { assumedStorage } from "../../../kube/read/storage.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../../../kube/rules/admission.js";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import type { ClusterFacts, Contribution, Fields } from "../part.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution } from "../part.js";
 
 /** The value of a PriorityClass that no pod of a snapshot reveals. It only has to be above the default of 0. */
 const ASSUMED_PRIORITY = 1000;
@@ -23,13 +25,7 @@ export function placeholdersPart({ objects, given }: ClusterFacts): Contribution
   };
 }
 
-/** Only the placeholders for PriorityClasses, for a scenario whose manifests already have those for storage. */
-export function priorityClassesPart({ given }: ClusterFacts): Contribution {
-  const objects = assumedPriorityClasses(given);
-  return objects.length === 0 ? {} : { spec: { workload: { objects } } };
-}
-
-function assumedPriorityClasses(objects: readonly KubernetesObject[]): Fields[] {
+function assumedPriorityClasses(objects: readonly KubernetesObject[]): Mapping[] {
   const values = new Map<string, number | undefined>();
   for (const { priorityClassName: name, priority } of objects.flatMap((object) => podSpecOf(object) ?? [])) {
     if (name !== undefined && !SYSTEM_PRIORITY_CLASSES.has(name))

@@ -7,7 +7,8 @@ import { topControllers } from "../../../kube/rules/snapshot/workloads.js";
 import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { CONTROLLER_MANAGER_DEFAULTS } from "../../defaults.js";
 import { durationUs } from "../../scalars.js";
-import type { ClusterFacts, Contribution } from "../part.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution } from "../part.js";
 
 /**
  * A longer time than this is taken to come from a pod that lost its readiness later, or that waited for

@@ -4,7 +4,8 @@ import { isWorkload, managedBy, workloadSize } from "../../../kube/rules/workloa
 import { dataStoreKind } from "../../applications/data-stores.js";
 import { firstNames } from "../../applications/unrecognised.js";
 import { nameOf } from "../dependencies/service-graph.js";
-import type { ClusterFacts, Contribution } from "../part.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution } from "../part.js";
 
 export function transientDataPart({ objects, configuration }: ClusterFacts): Contribution {
   const names = topLevelObjects(objects)

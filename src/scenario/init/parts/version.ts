@@ -1,6 +1,7 @@
 /** The Kubernetes version: that of the nodes, or the newest one if they state none. */
 import { clusterVersionOf, NEWEST_KUBERNETES_VERSION } from "../../../kube/api/version.js";
-import type { ClusterFacts, Contribution } from "../part.js";
+import type { ClusterFacts } from "../facts.js";
+import type { Contribution } from "../part.js";
 
 export function versionPart({ nodes }: ClusterFacts): Contribution {
   const cluster = clusterVersionOf(nodes);

@@ -4,8 +4,12 @@ import { type FixTarget, Manifests } from "../../../../src/analysis/check/fixes/
 import { fail, present } from "../../../../src/base/assert.js";
 import type { Mapping } from "../../../../src/kube/read/operators/manifest.js";
 import { Problems } from "../../../../src/kube/read/problems.js";
+import { readWithRaw } from "../../../../src/kube/read/snapshot.js";
+import { NO_FILES } from "../../../../src/kube/read/texts.js";
 import { writeYaml } from "../../../../src/kube/read/yaml.js";
 import { readYaml } from "../../../../src/kube/read/yaml-reader.js";
+import { clusterFacts } from "../../../../src/scenario/init/facts.js";
+import type { ApplicationsInput } from "../../../../src/scenario/schema/applications.js";
 
 export const ZONE = "topology.kubernetes.io/zone";
 export const HOSTNAME = "kubernetes.io/hostname";
@@ -75,9 +79,15 @@ export function autoscaler(name: string, maxReplicas: number): string {
   return document("autoscaling/v2", "HorizontalPodAutoscaler", name, { scaleTargetRef, maxReplicas });
 }
 
+export function manifestsOf(text: string, applications?: ApplicationsInput): Manifests {
+  const documents = readYaml(text, "a.yaml", new Problems());
+  const own = { cluster: { applications: { detect: true, ...applications } }, file: "", from: NO_FILES };
+  return new Manifests(documents, clusterFacts(readWithRaw(documents, new Problems()), own));
+}
+
 /** Returns the Deployment or StatefulSet with that name. */
 export function targetOf(text: string, name = "a"): FixTarget {
-  const manifests = new Manifests(readYaml(text, "a.yaml", new Problems()));
+  const manifests = manifestsOf(text);
   return present(
     manifests.target(`deployment/default/${name}`) ?? manifests.target(`statefulset/default/${name}`),
     name,

@@ -13,18 +13,25 @@ import {
 import type { Remedy } from "../../../../src/analysis/check/fixes/remedies/remedy.js";
 import { oddMembers, secondReplica } from "../../../../src/analysis/check/fixes/remedies/replicas.js";
 import { applicationOf, questionAboutRestart } from "../../../../src/analysis/check/fixes/replication.js";
-import { Manifests } from "../../../../src/analysis/check/fixes/targets.js";
 import { present } from "../../../../src/base/assert.js";
-import { Problems } from "../../../../src/kube/read/problems.js";
-import { readYaml } from "../../../../src/kube/read/yaml-reader.js";
 import type { ApplicationsInput } from "../../../../src/scenario/schema/applications.js";
-import { application, budget, claim, DATA, document, type Parts, ZONE, zoneSpread } from "./applications.js";
+import {
+  application,
+  budget,
+  claim,
+  DATA,
+  document,
+  manifestsOf,
+  type Parts,
+  ZONE,
+  zoneSpread,
+} from "./applications.js";
 
 const STATEFUL = "statefulset/default/a";
 
 /** Returns the changed objects, the obstacle, or undefined. */
 function apply(remedy: Remedy, text: string, subject = "deployment/default/a"): unknown {
-  const manifests = new Manifests(readYaml(text, "a.yaml", new Problems()));
+  const manifests = manifestsOf(text);
   const result = remedy(present(manifests.target(subject), subject), {
     zones: ["a", "b", "c"],
     knowsNodes: true,
@@ -36,7 +43,7 @@ function apply(remedy: Remedy, text: string, subject = "deployment/default/a"): 
 describe("what the user and the profiles say about a workload", () => {
   const cluster = { zones: ["a", "b", "c"], knowsNodes: true };
   const targetOf = (text: string, subject: string, applications?: ApplicationsInput) =>
-    present(new Manifests(readYaml(text, "a.yaml", new Problems()), applications).target(subject), subject);
+    present(manifestsOf(text, applications).target(subject), subject);
 
   it("lets a rule of seatrial.yaml make a StatefulSet scalable", () => {
     const text = application("a", { kind: "StatefulSet" });

@@ -6,9 +6,10 @@ import type { RuleName } from "../../../../src/analysis/check/rules/list.js";
 import type { Assess } from "../../../../src/analysis/check/types.js";
 import type { Finding } from "../../../../src/base/check/result.js";
 import type { Deployment } from "../../../../src/kube/api/workloads.js";
-import { readManifests } from "../../../../src/kube/read/manifests.js";
 import { Problems } from "../../../../src/kube/read/problems.js";
+import { readWithRaw } from "../../../../src/kube/read/snapshot.js";
 import { readYaml } from "../../../../src/kube/read/yaml-reader.js";
+import { clusterFacts } from "../../../../src/scenario/init/facts.js";
 import { application } from "./applications.js";
 
 const ZONES = ["a", "b", "c"];
@@ -57,10 +58,10 @@ async function search(
   let assessments = -1;
   const assess: Assess = async ({ documents, settings }) => {
     assessments += 1;
-    const deployments = readManifests(documents, new Problems()).filter(
-      (object) => object.kind === "Deployment",
-    );
+    const facts = clusterFacts(readWithRaw(documents, new Problems()));
+    const deployments = facts.given.filter((object) => object.kind === "Deployment");
     return {
+      facts,
       findings: script(deployments, podsMax + ZONES.length * (settings.spareNodesPerZone ?? 0)),
       trials: { zoneOutage: 3, zonePartition: 0, nodeFailure: 0, drain: 0, rollout: 0 },
       ...{
@@ -72,7 +73,7 @@ async function search(
         assumptions: [],
         outcomes: new Map(),
       },
-      ...{ zones: ZONES, knowsNodes: true, nodeGroups: [], replayFiles: () => [] },
+      ...{ zones: ZONES, knowsNodes: true, replayFiles: () => [] },
       ...{
         snapshotPods,
         sharedCauses: new Set(["insufficient-capacity:cluster"]),

@@ -1,5 +1,7 @@
 /** Remedies that change where pods may run. */
+
 import { isDeepEqual, isMapping, valueAt } from "../../../../base/units/plain-data.js";
+import { ROLES } from "../../../../cluster/applications/rules/model.js";
 import type { PodAffinityTerm } from "../../../../kube/api/affinity.js";
 import type { Labels } from "../../../../kube/api/metadata.js";
 import { compileLabelSelector, compileMatchLabels } from "../../../../kube/api/selectors.js";
@@ -40,9 +42,11 @@ export const requireSpread: Remedy = (target, cluster) =>
 export const requireSpreadOverNodes: Remedy = (target, cluster) =>
   spread(target, cluster, "DoNotSchedule", "DoNotSchedule");
 
-/** Spreads the members of an application that consists of several workloads, by the labels that they share. */
+/** Spreads the voting members of an application that consists of several workloads, by the labels that they share. */
 export const spreadAllMembers: Remedy = (target, cluster) => {
-  const members = (applicationOf(target)?.members ?? []).map(({ workload }) => workload);
+  const application = applicationOf(target);
+  if (application === undefined || application.own.serves === "any") return undefined;
+  const members = application.members.flatMap(({ workload, role }) => (ROLES[role].votes ? workload : []));
   const shared = Object.entries(selectorOf(target).matchLabels ?? {}).filter(([key, value]) =>
     members.every(({ labels }) => labels[key] === value),
   );

@@ -5,29 +5,23 @@
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { formatDuration, MILLISECOND, type Micros } from "../../base/units/time.js";
 import { scaled } from "../../engine/variates.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { FileSource } from "../../kube/read/file-source.js";
-import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { Problems } from "../../kube/read/problems.js";
-import { NO_FILES } from "../../kube/read/texts.js";
+import { type FoundApplication, settingsOf } from "../applications/detect.js";
+import { isAnnotated, needsRule } from "../applications/find.js";
 import { variateUs } from "../scalars.js";
 import type { ApplicationsInput } from "../schema/applications.js";
-import { type FoundApplication, settingsOf } from "./detect.js";
-import { findApplications } from "./find.js";
+import { applicationsIn, type ClusterFacts } from "./facts.js";
 
 type Rule = NonNullable<ApplicationsInput["rules"]>[number];
 
-export interface WrittenObjects {
-  readonly objects: readonly KubernetesObject[];
-  readonly configuration: PodConfiguration;
-  /** The scenario, if it names files with profiles. */
-  readonly scenario?: { readonly file: string; readonly from: FileSource };
-}
-
 /** Returns the rules to add to `input`, so that it finds the same applications in a reduced copy of the objects. */
-export function rulesForReducedCopy(input: ApplicationsInput | undefined, written: WrittenObjects): Rule[] {
-  const wanted = rulesFor(input, written);
-  const found = rulesFor(input, { ...written, configuration: written.configuration.reduced() });
+export function rulesForReducedCopy(facts: ClusterFacts, input = facts.own.cluster.applications): Rule[] {
+  const { objects, configuration, own, applications } = facts;
+  const inCopy = applicationsIn(objects, configuration?.reduced(), {
+    ...own,
+    cluster: { applications: input },
+  });
+  const wanted = applications.found.map(ruleFor);
+  const found = inCopy.found.map(ruleFor);
   const members = new Set(wanted.flatMap(({ of }) => of));
   // The missing text may be what rules a profile out, such as a variable that switches clustering off.
   const mistaken = found.flatMap(({ of }) => of).filter((workload) => !members.has(workload));
@@ -37,14 +31,15 @@ export function rulesForReducedCopy(input: ApplicationsInput | undefined, writte
   ];
 }
 
-/** Returns a rule for each application that `input` finds. Errors are reported when the scenario is compiled. */
-export function rulesFor(
-  input: ApplicationsInput | undefined,
-  { objects, configuration, scenario = { file: "", from: NO_FILES } }: WrittenObjects,
-): Rule[] {
-  const place = { document: { file: scenario.file, positionOf: () => ({ line: 1, column: 1 }) }, at: [] };
-  const context = { ...scenario, place, problems: new Problems() };
-  return findApplications(input, { objects, configuration, complete: true }, context).found.map(ruleFor);
+/** Returns settings that give the same applications in any part of a reduced copy, because they need no detection. */
+export function withoutDetection(facts: ClusterFacts): ApplicationsInput {
+  const { detect, rules: own = [], ...input } = facts.own.cluster.applications ?? {};
+  const detected = (detect ? facts.applications.detected : []).filter(
+    (one) => needsRule(one) && !one.members.some(({ workload }) => isAnnotated(workload.object)),
+  );
+  // The detected applications come first, because a rule of the user may only adjust one of them.
+  const stated = { ...input, detect: false, rules: [...detected.map(ruleFor), ...own] };
+  return { ...stated, rules: [...stated.rules, ...rulesForReducedCopy(facts, stated)] };
 }
 
 function ruleFor(application: FoundApplication): Rule {

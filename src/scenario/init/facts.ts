@@ -1,0 +1,106 @@
+/** What is known about the cluster of some manifests or of a snapshot. `init`, `check` and `plan` all start from it. */
+import { groupedBy } from "../../base/units/lists.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import type { Node } from "../../kube/api/nodes.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import type { NodeGroup } from "../../kube/read/node-groups.js";
+import { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { Problems } from "../../kube/read/problems.js";
+import { placeOf } from "../../kube/read/snapshot.js";
+import { NO_FILES } from "../../kube/read/texts.js";
+import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
+import { type FoundApplications, findApplications } from "../applications/find.js";
+import type { ScenarioFields } from "../schema/scenario.js";
+import { type ClusterLayout, estimateLayout } from "./nodes.js";
+import { zonesOfGroups } from "./parts/node-groups.js";
+
+export interface ClusterInput {
+  readonly objects: readonly KubernetesObject[];
+  /** Without it, applications are recognised only by their images and labels. */
+  readonly configuration?: PodConfiguration | undefined;
+  /** True if the scenario gets a reduced copy of the objects, which lacks their `configuration`. */
+  readonly isCopied?: boolean;
+  /** The node groups of an eksctl file or of Cluster API objects. The facts have them only if nothing else gives nodes. */
+  readonly nodeGroups?: readonly NodeGroup[];
+}
+
+/** What the user has said about the cluster, in seatrial.yaml or in a scenario. */
+export interface OwnSettings {
+  readonly cluster: ScenarioFields;
+  /** The paths in `cluster` are relative to this file. */
+  readonly file: string;
+  readonly from: FileSource;
+}
+
+export interface ClusterFacts extends ClusterInput {
+  /** All objects, including the stand-ins for controllers and volumes that a snapshot lacks. */
+  readonly objects: readonly KubernetesObject[];
+  /** The objects as they were read, which also have the pods whose nodes are missing. */
+  readonly given: readonly KubernetesObject[];
+  readonly isSnapshot: boolean;
+  readonly own: OwnSettings;
+  readonly applications: FoundApplications;
+  readonly nodes: readonly Node[];
+  /** The estimated node pools. It is undefined if there are Node objects, node groups or a topology of the user. */
+  readonly layout?: ClusterLayout;
+  /** The zones of the Node objects, the node groups or the estimate. */
+  readonly zones: readonly string[];
+  /** The time that the pods need to become Ready. It is 0 until a trial run has measured it. */
+  readonly warmUpUs: Micros;
+}
+
+const ONLY_DETECTION: OwnSettings = { cluster: { applications: { detect: true } }, file: "", from: NO_FILES };
+
+/** `estimate` chooses the nodes for the workloads if neither the input nor the user's settings have any. */
+export function clusterFacts(
+  { objects: given, configuration, isCopied = false, nodeGroups = [] }: ClusterInput,
+  own = ONLY_DETECTION,
+  estimate: (objects: readonly KubernetesObject[]) => ClusterLayout = estimateLayout,
+): ClusterFacts {
+  const { objects } = completeSnapshot(given);
+  const nodes = objects.filter((object) => object.kind === "Node");
+  const applications = applicationsIn(objects, configuration, own);
+  const read = { objects, given, configuration, isCopied, isSnapshot: isSnapshot(given), nodes };
+  const facts = { ...read, own, applications, warmUpUs: 0 };
+  if (nodes.length > 0 || own.cluster.topology !== undefined) {
+    const byRegion = [...groupedBy(nodes.map(placeOf), ({ region }) => region).values()].flat();
+    return { ...facts, zones: [...new Set(byRegion.map(({ zone }) => zone))] };
+  }
+  if (nodeGroups.length > 0) return { ...facts, nodeGroups, zones: zonesOfGroups(nodeGroups) };
+  const layout = estimate(topLevelObjects(objects));
+  return { ...facts, layout, zones: layout.zones };
+}
+
+/** The objects show where the pods of a cluster are if a pod is running on one of their Nodes. */
+export function isSnapshot(objects: readonly KubernetesObject[]): boolean {
+  const nodes = new Set(objects.flatMap(({ kind, metadata }) => (kind === "Node" ? metadata.name : [])));
+  return objects.some(
+    (pod) => pod.kind === "Pod" && pod.status.phase === "Running" && nodes.has(pod.spec.nodeName ?? ""),
+  );
+}
+
+/** Errors in the settings are reported when the scenario is compiled. */
+export function applicationsIn(
+  objects: readonly KubernetesObject[],
+  configuration = new PodConfiguration(),
+  { cluster, file, from }: OwnSettings,
+): FoundApplications {
+  const context = {
+    file,
+    from,
+    place: { document: generatedDocument(file), at: [] },
+    problems: new Problems(),
+  };
+  return findApplications(cluster.applications, { objects, configuration, complete: true }, context);
+}
+
+/**
+ * Returns the warm-up for pods that were all Ready at `readyUs` in one run. Other runs have other random delays and
+ * placements, so it adds a margin.
+ */
+export function warmUpFor(readyUs: Micros): Micros {
+  return Math.ceil((1.25 * readyUs + 90 * SECOND) / MINUTE) * MINUTE;
+}
