@@ -21,8 +21,8 @@ export function rangeText(counts: readonly number[], noun: string): string {
 }
 
 /** For example `3`, or `3 to 4` if the runs differ. */
-export function boundsText(counts: readonly number[]): string {
-  return [...new Set([Math.min(...counts), Math.max(...counts)])].join(" to ");
+export function boundsText(values: readonly number[], textOf: (value: number) => string = String): string {
+  return [...new Set([textOf(Math.min(...values)), textOf(Math.max(...values))])].join(" to ");
 }
 
 /** For example `a`, `a and b` or `a, b, c and 3 more`. */

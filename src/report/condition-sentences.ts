@@ -31,7 +31,7 @@ import type { ReportInput } from "./report-input.js";
  * Rows of conditions.csv that describe the same problem and cause, collected from the runs of one policy.
  * Each group becomes one sentence.
  */
-export interface ConditionGroup {
+interface ConditionGroup {
   /** The first of the rows. */
   readonly row: ConditionRow;
   /** All conditions of the run that `row` is from. */
@@ -47,6 +47,10 @@ export interface ConditionGroup {
   readonly runs: number;
 }
 
+export interface DescribedCondition extends ConditionGroup {
+  readonly sentence: string;
+}
+
 /** Returns the sentences for a policy's runs, the most severe first. */
 export function conditionSentences(result: Pick<ReportInput, "runs">, policy: string): string[] {
   return describedConditions(result.runs.filter((run) => run.policy === policy)).map(
@@ -55,7 +59,7 @@ export function conditionSentences(result: Pick<ReportInput, "runs">, policy: st
 }
 
 /** Returns the groups that are worth a sentence, the most severe first. `runs` are those of one policy. */
-export function describedConditions(runs: ReportInput["runs"]): (ConditionGroup & { sentence: string })[] {
+export function describedConditions(runs: ReportInput["runs"]): DescribedCondition[] {
   const groups = groupsOf(runs);
   const isDrainStuck = groups.some(({ row }) => row.condition === "drain" && row.untilUs === null);
   const hasUpgrade = groups.some(({ row }) => row.condition === "upgrade");
@@ -222,7 +226,7 @@ function textOf(group: ConditionGroup): string {
   const was = isOne ? "was" : "were";
   const from = at(fromUs);
   const lengthsUs = lengthsOf(group);
-  const length = untilUs === null ? "" : durationText(mean(lengthsUs));
+  const length = untilUs === null ? "" : boundsText(lengthsUs, durationText);
   const when = untilUs === null ? `from ${from} onwards` : `for ${length}`;
   const whenWithStart = untilUs === null ? when : `${when} starting at ${from}`;
   switch (row.condition) {
@@ -390,7 +394,7 @@ function textOf(group: ConditionGroup): string {
             ? "it was rolled back"
             : "it was still in progress when the run ended";
       const why = row.cause === "lostPods" ? lost : unfinished;
-      return `the rollout of ${subjectText(of)}, started at ${from}, did not finish and updated ${progress}: ${why}`;
+      return `the rollout of ${subjectText(of)}, started at ${from}, did not finish, with ${progress} updated: ${why}`;
     }
     case "rollOutFailed": {
       const end = untilUs === null ? "it was not rolled back" : `it resumed after ${length}`;

@@ -87,7 +87,7 @@ export interface ReportInput {
     | "metrics"
     | "warnings"
   > &
-    Partial<Pick<Replication, "backends" | "series">>)[];
+    Partial<Pick<Replication, "backends" | "series" | "queues">>)[];
   readonly summary: readonly MetricSummary[];
   readonly comparison: readonly MetricComparison[];
   readonly objectives: readonly EvaluatedObjective[];

@@ -133,7 +133,7 @@ describe("the sentences of a ranking", () => {
 describe("the verdict of a comparison's page", () => {
   it("has whole sentences, and hands the others on", () => {
     const sentences = ["a", "b", "c"].map((name) => `Policy ${name}-1.5 is ${"very ".repeat(20)}slow.`);
-    expect(splitText(sentences.join(" "), 270)).toEqual({
+    expect(splitText(sentences, 270)).toEqual({
       shown: sentences.slice(0, 2).join(" "),
       rest: sentences[2],
     });

@@ -5,9 +5,10 @@ import { measurement } from "../../src/base/metrics/metric-table.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { runVerdict } from "../../src/report/data/run.js";
 import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
-import { isolationResults, pendingGroups } from "../../src/report/data/run-facts.js";
 import { resultTables } from "../../src/report/data/run-tables.js";
 import type { ReportInput } from "../../src/report/report-input.js";
+import { pendingGroups } from "../../src/report/summary/facts/capacity.js";
+import { isolationResults } from "../../src/report/summary/facts/isolation.js";
 import { PolicyResults } from "../../src/report/summary/spread.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
@@ -17,7 +18,7 @@ function numbersOf(input: ReportInput) {
 }
 
 function tableOf(input: ReportInput, title: string) {
-  const tables = resultTables(input, summaryOf(input), new PolicyResults(input, "default"), []);
+  const tables = resultTables(input, summaryOf(input), new PolicyResults(input, "default"));
   return tables.find((table) => table.title === title);
 }
 
@@ -178,8 +179,8 @@ describe("an isolation rule", () => {
       }),
     );
     expect(isolationResults(new PolicyResults(inputOf(runs), "default"))).toEqual([
-      { rule: "racks", health: "down", text: "broken for 1m 30s (1 of 3 runs)" },
-      { rule: "zones", health: "ok", text: "held" },
+      { rule: "racks", health: "down", text: "broken for 1m 30s (1 of 3 runs)", shortText: "1m 30s" },
+      { rule: "zones", health: "ok", text: "held", shortText: "held" },
     ]);
   });
 });

@@ -1,11 +1,11 @@
 /** The metric table's entries for batch workloads. */
-import type { MetricDefinition } from "./metric-definition.js";
+import { type MetricDefinition, statistic } from "./metric-definition.js";
 
 export const JOB_METRICS = {
   jobWaitMean: {
     unit: "s",
     subjects: ["cluster", "namespace"],
-    label: "Job waiting time (mean)",
+    ...statistic("mean", "Job waiting time"),
     description:
       "The mean time for which a job (a Job, or a bare pod with a run time) existed without any pod on a node. It counts from the job's creation, and includes the wait for admission and any wait after a preemption. It is only a lower bound (censored) if more than 10% of the jobs still wait at the end. Namespaces are reported if several have jobs.",
     better: "lower",
@@ -14,7 +14,7 @@ export const JOB_METRICS = {
   admissionWaitMean: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Wait for admission (mean)",
+    ...statistic("mean", "Wait for admission"),
     description:
       "The mean time for which a Workload of Kueue had no quota, including the time after a preemption. It is only a lower bound (censored) if more than 10% of the Workloads still wait at the end.",
     better: "lower",
@@ -40,7 +40,7 @@ export const JOB_METRICS = {
   jobWaitP95: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Job waiting time (p95)",
+    ...statistic("p95", "Job waiting time"),
     description:
       "The 95th percentile of the time for which a job existed without any pod on a node. It is censored if more than 5% of the jobs still wait at the end.",
     better: "lower",
@@ -48,7 +48,7 @@ export const JOB_METRICS = {
   jobWaitMax: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Job waiting time (longest)",
+    ...statistic("longest", "Job waiting time"),
     description:
       "The longest time for which a job existed without any pod on a node. It is censored if any job still waits at the end.",
     better: "lower",
@@ -56,7 +56,7 @@ export const JOB_METRICS = {
   jobSlowdown: {
     unit: "ratio",
     subjects: ["cluster", "namespace"],
-    label: "Job slowdown (mean)",
+    ...statistic("mean", "Job slowdown"),
     description:
       "The mean bounded slowdown: a job's time from creation to completion, divided by its run time at full parallelism or by 10 seconds, whichever is longer. It is at least 1. An unfinished job counts with its earliest possible completion. Failed jobs and jobs that never end are left out. It is censored if more than 10% of the jobs still wait at the end.",
     better: "lower",

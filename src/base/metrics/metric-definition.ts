@@ -66,6 +66,8 @@ export interface MetricDefinition {
   readonly subjects: readonly [SubjectKind, ...SubjectKind[]];
   /** A short name for table rows and chart titles. */
   readonly label: string;
+  /** The parts of a label such as `Replicas (lowest)`, which a sentence puts in another order. */
+  readonly statistic?: { readonly name: string; readonly of: string };
   /** Full sentences for the manual, which can be understood without reading any other entry. */
   readonly description: string;
   /** Which direction is an improvement. "neither" means that the metric only describes the run. */
@@ -85,4 +87,9 @@ export interface MetricDefinition {
    * for it.
    */
   readonly onlyAfterFailure?: true;
+}
+
+/** Labels a metric that is a statistic, such as the `mean`, of a quantity. */
+export function statistic(name: string, of: string): Pick<MetricDefinition, "label" | "statistic"> {
+  return { label: `${of} (${name})`, statistic: { name, of } };
 }

@@ -24,16 +24,26 @@ export function valueText(value: number, unit: string): string {
  * Formats the threshold of an objective (SLO) with extra digits, such as `at least 99.95 %` or `at most 1m
  * 30s`.
  */
-export function boundText(
-  bound: { readonly atLeast?: number; readonly atMost?: number; readonly runsFraction?: number },
-  unit: string,
-): string {
+export function boundText(bound: Bound, unit: string): string {
   const { atLeast, atMost = 0, runsFraction } = bound;
-  const runs =
-    runsFraction === undefined
-      ? ""
-      : ` in ${runsFraction === 1 ? "every run" : `${preciseValueText(runsFraction, "share")} of the runs`}`;
+  const runs = runsFraction === 1 ? " in every run" : fractionOfRunsText(bound);
   return `${atLeast === undefined ? "at most" : "at least"} ${preciseValueText(atLeast ?? atMost, unit)}${runs}`;
+}
+
+/** For example `≤ 2m`, for the place beside the value of the worst run. */
+export function shortBoundText(bound: Bound, unit: string): string {
+  const { atLeast, atMost = 0 } = bound;
+  return `${atLeast === undefined ? "≤" : "≥"} ${preciseValueText(atLeast ?? atMost, unit)}${fractionOfRunsText(bound)}`;
+}
+
+interface Bound {
+  readonly atLeast?: number;
+  readonly atMost?: number;
+  readonly runsFraction?: number;
+}
+
+function fractionOfRunsText({ runsFraction = 1 }: Bound): string {
+  return runsFraction === 1 ? "" : ` in ${preciseValueText(runsFraction, "share")} of the runs`;
 }
 
 /**

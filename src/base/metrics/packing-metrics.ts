@@ -1,5 +1,5 @@
 /** The metric table's entries for how pods are distributed over the nodes. */
-import type { MetricDefinition } from "./metric-definition.js";
+import { type MetricDefinition, statistic } from "./metric-definition.js";
 
 export const PACKING_METRICS = {
   nodesUsed: {
@@ -13,7 +13,7 @@ export const PACKING_METRICS = {
   nodesUsedMax: {
     unit: "nodes",
     subjects: ["cluster"],
-    label: "Nodes in use (peak)",
+    ...statistic("peak", "Nodes in use"),
     description: "The highest number of nodes that had a pod other than DaemonSet pods at the same time.",
     better: "lower",
   },

@@ -1,6 +1,6 @@
 /** The metric table's section for Scenarios. A metric covers the time after the warm-up unless it says otherwise. */
 import { JOB_METRICS } from "./job-metrics.js";
-import type { MetricDefinition } from "./metric-definition.js";
+import { type MetricDefinition, statistic } from "./metric-definition.js";
 import { PACKING_METRICS } from "./packing-metrics.js";
 
 export const SCENARIO_METRICS = {
@@ -60,7 +60,7 @@ export const SCENARIO_METRICS = {
   responseTime: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time (mean)",
+    ...statistic("mean", "Response time"),
     description:
       "The mean response time of successful requests, including queueing. Requires `workload.load`.",
     better: "lower",
@@ -68,14 +68,14 @@ export const SCENARIO_METRICS = {
   responseTimeP95: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time (p95)",
+    ...statistic("p95", "Response time"),
     description: "The 95th percentile of the response time of successful requests. Requires `workload.load`.",
     better: "lower",
   },
   responseTimeP99: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time (p99)",
+    ...statistic("p99", "Response time"),
     description: "The 99th percentile of the response time of successful requests. Requires `workload.load`.",
     better: "lower",
     show: { summary: "always", report: "always" },
@@ -83,7 +83,7 @@ export const SCENARIO_METRICS = {
   responseTimeMax: {
     unit: "s",
     subjects: ["service"],
-    label: "Response time (peak)",
+    ...statistic("peak", "Response time"),
     description:
       "The highest mean response time in any one step of the load model. Requires `workload.load`.",
     better: "lower",
@@ -91,7 +91,7 @@ export const SCENARIO_METRICS = {
   latencyP50: {
     unit: "s",
     subjects: ["service", "serviceFromCentre"],
-    label: "Network latency (median)",
+    ...statistic("median", "Network latency"),
     description:
       "The median time that a successful request spends in the network. Requires `metrics.latency` or an objective on this metric.",
     better: "lower",
@@ -100,7 +100,7 @@ export const SCENARIO_METRICS = {
   latencyP99: {
     unit: "s",
     subjects: ["service", "serviceFromCentre"],
-    label: "Network latency (p99)",
+    ...statistic("p99", "Network latency"),
     description:
       "The 99th percentile of the time that a successful request spends in the network. Requires `metrics.latency` or an objective on this metric.",
     better: "lower",
@@ -155,7 +155,7 @@ export const SCENARIO_METRICS = {
   etcdWriteLatency: {
     unit: "ms",
     subjects: ["cluster"],
-    label: "etcd write latency (median)",
+    ...statistic("median", "etcd write latency"),
     description:
       "The median time of an etcd write while nothing has failed, for a client beside the first member, which is the leader. It takes a simulation of its own, so it is measured only if an objective, `primary` or `also` names it.",
     better: "lower",
@@ -183,7 +183,7 @@ export const SCENARIO_METRICS = {
   podsPending: {
     unit: "pods",
     subjects: ["cluster"],
-    label: "Pending pods (mean)",
+    ...statistic("mean", "Pending pods"),
     description: "The number of pods that wait for a node, averaged over time.",
     better: "lower",
     show: { details: "always" },
@@ -191,7 +191,7 @@ export const SCENARIO_METRICS = {
   podsPendingMax: {
     unit: "pods",
     subjects: ["cluster"],
-    label: "Pending pods (peak)",
+    ...statistic("peak", "Pending pods"),
     description: "The highest number of pods that waited for a node at the same time.",
     better: "lower",
   },
@@ -206,21 +206,21 @@ export const SCENARIO_METRICS = {
   podsReady: {
     unit: "pods",
     subjects: ["cluster"],
-    label: "Ready pods (mean)",
+    ...statistic("mean", "Ready pods"),
     description: "The number of Ready pods, averaged over time.",
     better: "higher",
   },
   schedulingWaitMean: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Scheduling wait (mean)",
+    ...statistic("mean", "Scheduling wait"),
     description: "The mean time from a pod's creation until it is bound to a node.",
     better: "lower",
   },
   schedulingWaitP99: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Scheduling wait (p99)",
+    ...statistic("p99", "Scheduling wait"),
     description: "The 99th percentile of the time from a pod's creation until it is bound to a node.",
     better: "lower",
     show: { details: "always", report: "always" },
@@ -228,14 +228,14 @@ export const SCENARIO_METRICS = {
   schedulingWaitMax: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Scheduling wait (longest)",
+    ...statistic("longest", "Scheduling wait"),
     description: "The longest time from a pod's creation until it is bound to a node.",
     better: "lower",
   },
   startupP99: {
     unit: "s",
     subjects: ["cluster"],
-    label: "Pod startup time (p99)",
+    ...statistic("p99", "Pod startup time"),
     description: "The 99th percentile of the time from a pod's creation until it is first Ready.",
     better: "lower",
   },
@@ -267,14 +267,14 @@ export const SCENARIO_METRICS = {
   nodesReady: {
     unit: "nodes",
     subjects: ["cluster"],
-    label: "Ready nodes (mean)",
+    ...statistic("mean", "Ready nodes"),
     description: "The number of Ready nodes, averaged over time.",
     better: "higher",
   },
   utilisation: {
     unit: "share",
     subjects: ["resource"],
-    label: "Requested (mean)",
+    ...statistic("mean", "Requested"),
     description:
       "The requests of all bound pods as a fraction of the nodes' allocatable amount of the resource, averaged over time.",
     better: "neither",
@@ -283,7 +283,7 @@ export const SCENARIO_METRICS = {
   utilisationMax: {
     unit: "share",
     subjects: ["resource"],
-    label: "Requested (peak)",
+    ...statistic("peak", "Requested"),
     description:
       "The highest fraction of the nodes' allocatable amount of the resource that bound pods requested at one time.",
     better: "neither",
@@ -377,7 +377,7 @@ export const SCENARIO_METRICS = {
   replicas: {
     unit: "pods",
     subjects: ["scalableWorkload"],
-    label: "Replicas (mean)",
+    ...statistic("mean", "Replicas"),
     description:
       "The workload's desired number of replicas, averaged over time. Requires a HorizontalPodAutoscaler.",
     better: "neither",
@@ -385,14 +385,14 @@ export const SCENARIO_METRICS = {
   replicasMax: {
     unit: "pods",
     subjects: ["scalableWorkload"],
-    label: "Replicas (peak)",
+    ...statistic("peak", "Replicas"),
     description: "The workload's highest desired number of replicas. Requires a HorizontalPodAutoscaler.",
     better: "neither",
   },
   replicasMin: {
     unit: "pods",
     subjects: ["scalableWorkload"],
-    label: "Replicas (lowest)",
+    ...statistic("lowest", "Replicas"),
     description: "The workload's lowest desired number of replicas. Requires a HorizontalPodAutoscaler.",
     better: "neither",
   },
@@ -470,7 +470,7 @@ export const SCENARIO_METRICS = {
   nodesMax: {
     unit: "nodes",
     subjects: ["pool"],
-    label: "Pool size (peak)",
+    ...statistic("peak", "Pool size"),
     description:
       "The highest number of nodes in the pool. Requires a node pool with a price or with autoscaling.",
     better: "neither",
@@ -514,7 +514,7 @@ export const SCENARIO_METRICS = {
   violationWorst: {
     unit: "pods",
     subjects: ["isolation"],
-    label: "Pods in violation (peak)",
+    ...statistic("peak", "Pods in violation"),
     description:
       "The highest number of a workload's pods that violated a required rule of `spec.isolation` at one time. It counts misplaced pods, or the excess pods in a failure domain that holds more than the rule allows.",
     better: "lower",

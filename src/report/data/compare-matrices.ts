@@ -2,12 +2,12 @@
 import { durationText } from "../../base/units/duration-text.js";
 import { listText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
-import { isHarmed } from "../summary/services.js";
+import { isolationResults, isolationRules, type RuleResult } from "../summary/facts/isolation.js";
+import { isHarmed, serviceState } from "../summary/services.js";
 import { PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Summary } from "../summary/types.js";
 import type { AnyChart, HeatCell, HeatMapData } from "./chart-types.js";
 import type { LargeNumber } from "./report.js";
-import { isolationResults, type RuleResult, serviceState } from "./run-facts.js";
 
 /** One policy's part of a comparison. */
 export interface PolicySummary {
@@ -91,10 +91,8 @@ function costRows(policies: readonly PolicySummary[]): HeatMapData["rows"] {
 /** The most required rules that any policy kept in every run. */
 export function isolationNumber(policies: readonly PolicySummary[]): LargeNumber[] {
   const counts = policies.map(({ name, input }) => {
-    const results = new PolicyResults(input, name);
-    const rules = results.subjects("violation");
-    const held = rules.filter((of) => results.spread({ metric: "violation", of })?.worst.value === 0);
-    return { name, rules: rules.length, held: held.length };
+    const { rules, broken } = isolationRules(new PolicyResults(input, name));
+    return { name, rules: rules.length, held: rules.length - broken.length };
   });
   const [best] = counts.toSorted((a, b) => b.held - a.held);
   if (best === undefined || best.rules === 0) return [];
@@ -132,6 +130,6 @@ function serviceCell(service: ServiceRow | undefined, { runs }: ReportInput): He
 /** The colour and the legend already say that a rule was broken, so the cell keeps only the time. */
 function ruleCell(result: RuleResult | undefined): HeatCell | null {
   if (result === undefined) return null;
-  const text = result.text.replace(/^broken for |^preferred, | satisfied$| \(.*\)$/g, "");
+  const text = result.shortText;
   return { health: result.health, text, details: text === result.text ? [] : [result.text] };
 }

@@ -6,13 +6,12 @@ export const DETAIL_LENGTH_MAX = 270;
 /** The side panel has room for about five lines above a chart. */
 export const BASELINE_LENGTH_MAX = 410;
 
-/** Returns the whole sentences of `text` that fit into `lengthMax` characters, but at least one, and the others. */
-export function splitText(text: string, lengthMax: number): { shown: string; rest: string } {
-  const sentences = text.split(/(?<=\.) /);
+/** Returns the sentences that fit into `lengthMax` characters, but at least one, and the others. */
+export function splitText(sentences: readonly string[], lengthMax: number): { shown: string; rest: string } {
   const count = sentences.findIndex(
     (_, index) => index > 0 && sentences.slice(0, index + 1).join(" ").length > lengthMax,
   );
-  if (count < 0) return { shown: text, rest: "" };
+  if (count < 0) return { shown: sentences.join(" "), rest: "" };
   return { shown: sentences.slice(0, count).join(" "), rest: sentences.slice(count).join(" ") };
 }
 

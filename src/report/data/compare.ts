@@ -4,8 +4,8 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
-import { isMissed, objectiveNote } from "../summary/objectives.js";
-import { withPolicy } from "../summary/prose.js";
+import { areObjectivesAssumed, isMissed, objectiveNote } from "../summary/objectives.js";
+import { statedSentences, withPolicy } from "../summary/prose.js";
 import { differsFromBaseline, showsDifference } from "../summary/ranking-text.js";
 import { isHarmed } from "../summary/services.js";
 import { closeAmountText, metricTitle } from "../summary/spread.js";
@@ -20,7 +20,7 @@ import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.j
 import { bestNumbers, type RankingSource, rankingChart, rankingNumbers, varies } from "./ranking-chart.js";
 import type { LargeNumber, Note, ReportBase, VerdictData } from "./report.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
-import { areObjectivesAssumed, verdictOf } from "./verdict.js";
+import { verdictOf } from "./verdict.js";
 
 export interface CompareReport extends ReportBase {
   readonly kind: "compare";
@@ -60,7 +60,8 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     }),
   }));
   const outcome = withPolicy(summary.policy, summary.baseline);
-  const baseline = summary.services.some(isHarmed) ? splitText(outcome, BASELINE_LENGTH_MAX).shown : "";
+  const harm = outcome !== "" && summary.services.some(isHarmed) ? statedSentences(summary.facts) : [];
+  const baseline = withPolicy(summary.policy, splitText(harm, BASELINE_LENGTH_MAX).shown);
   const { panel, rest: otherCharts } = splitCharts(
     mainCharts(input, policies, summary),
     baseline === "" ? 0 : 3,
@@ -102,8 +103,8 @@ function compareVerdict(
   const { input, summary } = parts;
   const verdict = verdictOf(summary, numbersOf(parts, policies, baseline), summary.assumptions);
   // The summary ends with the missed objective, which the page must not cut off.
-  const missed = verdict.status === "fail" ? objectiveNote(summary.objectives, input.objectives) : "";
-  const detail = `${missed} ${verdict.detail.replace(missed, () => "")}`.trim();
+  const missed = verdict.status === "fail" ? [objectiveNote(summary.objectives, input.objectives)] : [];
+  const detail = [...new Set([...missed, ...summary.verdict.sentences.slice(1)])];
   const { shown, rest } = splitText(detail, DETAIL_LENGTH_MAX);
   const passing = policies.filter(({ input: own }) => !own.objectives.some(isMissed)).length;
   // A bare FAIL would seem to be about the policy that the headline praises.

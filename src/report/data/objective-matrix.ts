@@ -5,13 +5,12 @@ import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { EvaluatedObjective } from "../report-input.js";
-import { isMissed, worstVerdict } from "../summary/objectives.js";
+import { isMissed, objectiveHealth, worstVerdict } from "../summary/objectives.js";
 import { metricTitle } from "../summary/spread.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { AnyChart, HeatCell, Limit } from "./chart-types.js";
 import { limitOf } from "./estimate.js";
 import type { LargeNumber } from "./report.js";
-import { objectiveHealth } from "./verdict.js";
 
 const OBJECTIVE_STATES = {
   ok: "met",

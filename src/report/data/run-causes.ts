@@ -19,7 +19,7 @@ const CAUSES_MAX = 8;
 
 /** Includes the minor causes, if they failed a whole request in some run. */
 export function causesOf(summary: Summary): Cause[] {
-  const main = mainCauses(summary);
+  const main = mainCauses(summary.causes);
   return summary.causes
     .filter((cause) => main.includes(cause) || cause.worst.failedRequests >= 1)
     .slice(0, CAUSES_MAX)

@@ -2,10 +2,11 @@
 import { reportPlaybacks } from "../playback/choose-runs.js";
 import { openingSeconds } from "../playback/moments.js";
 import type { Playback } from "../playback/playback.js";
+import type { Highlight } from "../summary/facts/fact.js";
 import { isHarmed } from "../summary/services.js";
 import type { Summary } from "../summary/types.js";
 import type { RunReportInput } from "./run.js";
-import type { Highlight } from "./run-highlights.js";
+import { highlightsOf } from "./run-highlights.js";
 import { timelineOf } from "./timeline.js";
 import { runTimelineOf } from "./timeline-run.js";
 import type { RunTimeline, TimelineData } from "./timeline-types.js";
@@ -26,10 +27,7 @@ export interface ShownRun {
   readonly openingSeconds: number;
 }
 
-export function runScreenOf(
-  { input, summary, runs, prices }: RunReportInput,
-  highlights: readonly Highlight[],
-): RunScreenData {
+export function runScreenOf({ input, summary, runs, prices }: RunReportInput): RunScreenData {
   const { name, warmUpUs, horizonUs, policies, replications, separateFailures } = input;
   const playbacks = reportPlaybacks(runs, summary);
   const shown = playbacks[0]?.playback ?? summary.worstRun ?? undefined;
@@ -58,7 +56,7 @@ export function runScreenOf(
       },
     ];
   });
-  return { timeline, runs: shownRuns, highlights };
+  return { timeline, runs: shownRuns, highlights: highlightsOf(summary) };
 }
 
 /** Returns the column of timeseries.csv that the verdict is about, if there is one. */

@@ -1,22 +1,16 @@
 /** The tables below the first screen of the report, with every value formatted. */
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
 import { subjectOf } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
-import { isHarmed } from "../summary/services.js";
+import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
+import { isolationResults } from "../summary/facts/isolation.js";
+import { areObjectivesAssumed, objectiveHealth } from "../summary/objectives.js";
+import { isHarmed, serviceState } from "../summary/services.js";
 import { closeAmountText, metricTitle, PolicyResults, runValueText } from "../summary/spread.js";
 import type { Spread, Summary } from "../summary/types.js";
 import type { Health } from "./report.js";
-import {
-  isolationResults,
-  pendingGroups,
-  queueResults,
-  requestedResources,
-  serviceState,
-} from "./run-facts.js";
-import { areObjectivesAssumed, objectiveHealth } from "./verdict.js";
 
 export interface ResultTable {
   /** The tables about the outcome come before the causes, and those about capacity after them. */
@@ -34,19 +28,14 @@ const NONE = "–";
 /** The CSV files have the rest. */
 const ROWS_MAX = 500;
 
-/** Leaves out the tables that would be empty. `runs` are those of the policy of `results`. */
-export function resultTables(
-  input: ReportInput,
-  summary: Summary,
-  results: PolicyResults,
-  runs: readonly CompactRun[],
-): ResultTable[] {
+/** Leaves out the tables that would be empty. */
+export function resultTables(input: ReportInput, summary: Summary, results: PolicyResults): ResultTable[] {
   return [
     serviceTable(summary),
     failureTable(summary),
     objectiveTable(input),
     isolationTable(input),
-    queueTable(results, runs),
+    queueTable(results),
     pendingTable(results),
     subjectTable(results, "Allocation", "Resource", requestedResources(results), [
       "utilisation",
@@ -196,16 +185,16 @@ function isolationTable(input: ReportInput): ResultTable {
   };
 }
 
-function queueTable(results: PolicyResults, runs: readonly CompactRun[]): ResultTable {
+function queueTable(results: PolicyResults): ResultTable {
   return {
     place: "outcome",
     title: "Kueue queues",
-    note: worstNote(runs.length),
+    note: worstNote(results.runs.length),
     columns: [
       { title: "ClusterQueue" },
       ...numeric("Mean wait", "Longest wait", "Waiting at the end", "Preemptions"),
     ],
-    rows: queueResults(results, runs).map(({ queue, meanWait, longestWait, waitingAtEnd, preemptions }) => [
+    rows: queueResults(results).map(({ queue, meanWait, longestWait, waitingAtEnd, preemptions }) => [
       queue,
       spreadCell(meanWait, "s"),
       spreadCell(longestWait, "s"),

@@ -10,8 +10,6 @@ import type { Summary } from "../summary/types.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { type Cause, causesOf } from "./run-causes.js";
-import { highlightsOf } from "./run-highlights.js";
-import { largeNumbersOf } from "./run-numbers.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
 import { type ResultTable, resultTables } from "./run-tables.js";
 import { verdictOf } from "./verdict.js";
@@ -60,33 +58,37 @@ export interface RunReportInput {
 export function runReportOf(parts: RunReportInput): RunReport {
   const { input, summary, runs, warnings } = parts;
   const results = new PolicyResults(input, summary.policy);
-  const ofPolicy = runs.filter(({ policy }) => policy === summary.policy);
-  const causes = causesOf(summary);
-  const breakdowns = breakdownsOf(ofPolicy);
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
   return {
     kind: "run",
     name: input.name,
     verdict: runVerdict(parts),
     text: [...paragraphs.slice(1), ...items, ...summary.objectives.map(({ text }) => `Objective ${text}`)],
-    screen: runScreenOf(parts, highlightsOf({ summary, results, runs: ofPolicy, causes, breakdowns })),
+    screen: runScreenOf(parts),
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",
-      causes,
-      breakdowns,
+      causes: causesOf(summary),
+      breakdowns: breakdownsOf(results.runs),
       findings: [summary.incident, ...summary.findings].filter((text) => text !== ""),
-      tables: resultTables(input, summary, results, ofPolicy),
+      tables: resultTables(input, summary, results),
       warnings: [...new Set([...warnings, ...runs.flatMap((run) => run.warnings)])],
       provenance: provenanceOf(parts),
     },
   };
 }
 
+const NUMBERS_MAX = 4;
+
 export function runVerdict(
   parts: Pick<RunReportInput, "input" | "summary" | "skippedPolicies">,
 ): VerdictData {
   const { input, summary, skippedPolicies = 0 } = parts;
-  const verdict = verdictOf(summary, largeNumbersOf(summary, input), summary.assumptions);
+  const numbers = summary.facts.flatMap(({ number }) => number ?? []).slice(0, NUMBERS_MAX);
+  const verdict = verdictOf(
+    summary,
+    numbers.map(({ text, unit: _, ...number }) => ({ ...number, value: text })),
+    summary.assumptions,
+  );
   const planned = input.replications * input.policies.length;
   const scope = [
     ...(input.runs.length < planned ? [`Incomplete: ${input.runs.length} of ${planned} runs finished.`] : []),
@@ -96,10 +98,12 @@ export function runVerdict(
         ]
       : []),
   ].join(" ");
+  const [, ...details] = summary.verdict.sentences;
+  const note = objectiveNote(summary.objectives, input.objectives);
   return {
     ...verdict,
     ...(showsAllObjectives(summary) && {
-      detail: verdict.detail.replace(objectiveNote(summary.objectives, input.objectives), "").trim(),
+      detail: details.filter((sentence) => sentence !== note).join(" "),
     }),
     ...(scope !== "" && { scope }),
   };

@@ -2,12 +2,22 @@
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
+import { describedConditions } from "../condition-sentences.js";
 import type { ReportInput } from "../report-input.js";
+import { isJobFailure } from "./facts/conditions.js";
+import { isolationRules } from "./facts/isolation.js";
+import { jobCounts } from "./facts/jobs.js";
+import type { RankedFact } from "./facts/table.js";
 import { harmHeadline } from "./headline.js";
 import { isMissed } from "./objectives.js";
-import { failedJobSentence, isolationRules, jobCounts, outcomeSentences } from "./outcome.js";
-import { withPolicy } from "./prose.js";
-import { differsFromBaseline, rankingSentences, sentencesAgainst, showsDifference } from "./ranking-text.js";
+import { statedSentences, withPolicy } from "./prose.js";
+import {
+  differsFromBaseline,
+  rankingSentences,
+  sentencesAgainst,
+  showsDifference,
+  soleLeader,
+} from "./ranking-text.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.js";
 import type { ServiceRow } from "./types.js";
 import type { PolicyHarm } from "./worst-run.js";
@@ -17,22 +27,24 @@ export interface ComparisonAnswer {
   readonly sentences: readonly string[];
   /** What happened under the baseline, unless `sentences` say so. */
   readonly baseline: string;
+  /** The facts of the baseline. */
+  readonly facts: readonly RankedFact[];
 }
 
-/** The sentences about the baseline that follow the headline, if the headline is about the baseline. */
-const OUTCOME_DETAILS_MAX = 2;
+/** The sentences about the baseline, if the headline is one of them. */
+const OUTCOME_SENTENCES_MAX = 3;
 
 /** A comparison leads with its ranking if the choice of policy matters, and otherwise with what happened. */
 export function comparisonAnswer(
   input: ReportInput,
-  baseline: PolicyHarm,
+  baseline: PolicyHarm & Pick<ComparisonAnswer, "facts">,
   policies: readonly PolicyHarm[],
 ): ComparisonAnswer {
   const { rankings = [], declaredMetrics = [] } = input;
-  const { results, services } = baseline;
+  const { results, services, facts } = baseline;
   const areDeclared = declaredMetrics.length > 0;
   const [isolation, jobs] = [isolationSentences(policies), jobSentences(policies)];
-  const outcome = outcomeSentences(results, services, []);
+  const outcome = statedSentences(facts);
   const worse = worsePolicySentences(baseline, policies);
   const failedJobs = failedJobSentences(policies);
   const leadsWithRanking = choiceMatters(rankings, areDeclared, services.some(isHarmed));
@@ -41,17 +53,24 @@ export function comparisonAnswer(
     const [headline = "", ...others] = leadsWithRanking
       ? [...isolation, ...ranked, ...jobs]
       : [...isolation, ...jobs, ...ranked];
+    const isAboutRanking = isolation.length === 0 && (leadsWithRanking || jobs.length === 0);
+    const leader = isAboutRanking && rankings[0] !== undefined ? soleLeader(rankings[0]) : undefined;
     return {
-      sentences: [withLeadersMiss(headline, input), ...failedJobs, ...others, ...worse],
+      sentences: [withLeadersMiss(headline, leader, input), ...failedJobs, ...others, ...worse],
       baseline: outcome.join(" "),
+      facts,
     };
   }
-  const [first, ...details] = outcome;
+  const [first, ...details] = outcome.slice(0, OUTCOME_SENTENCES_MAX);
   const lead = first === undefined ? [] : [withPolicy(results.policy, first)];
   const ranked = sentencesAgainst(results.policy, rankings, areDeclared);
   return {
-    sentences: [...lead, ...details.slice(0, OUTCOME_DETAILS_MAX), ...worse, ...ranked],
+    sentences: [...lead, ...details, ...worse, ...ranked],
     baseline: "",
+    facts: facts.map((fact, index) => ({
+      ...fact,
+      isStated: fact.isStated && statedSentences(facts.slice(0, index + 1)).length <= OUTCOME_SENTENCES_MAX,
+    })),
   };
 }
 
@@ -68,9 +87,8 @@ function choiceMatters(rankings: readonly Ranking[], areDeclared: boolean, hasHa
 }
 
 /** If the best policy misses an objective, the headline leads with the policies that meet them all. */
-function withLeadersMiss(headline: string, { objectives }: ReportInput): string {
-  if (!objectives.some((one) => isMissed(one) && headline.startsWith(`${one.policy} has the `)))
-    return headline;
+function withLeadersMiss(headline: string, leader: string | undefined, { objectives }: ReportInput): string {
+  if (!objectives.some((one) => isMissed(one) && one.policy === leader)) return headline;
   const passing = [...groupedBy(objectives, ({ policy }) => policy)]
     .filter(([, own]) => own.every(({ met, judged }) => met && judged !== false))
     .map(([policy]) => policy);
@@ -129,7 +147,10 @@ function isolationSentences(policies: readonly PolicyHarm[]): string[] {
 function failedJobSentences(policies: readonly PolicyHarm[]): string[] {
   const texts = policies
     .filter(({ results }) => results.runs.length > 0)
-    .map(({ results }) => ({ policy: results.policy, text: failedJobSentence(results) }));
+    .map(({ results }) => ({
+      policy: results.policy,
+      text: describedConditions(results.runs).find(({ row }) => isJobFailure(row))?.sentence ?? "",
+    }));
   const first = texts.find(({ text }) => text !== "");
   if (first === undefined) return [];
   const spared = texts.filter(({ text }) => text === "").map(({ policy }) => policy);

@@ -106,7 +106,7 @@ function causesOfWorstFailure(
   );
 }
 
-function mainCauseSentence({ clause }: RankedCause): string {
+export function mainCauseSentence({ clause }: RankedCause): string {
   return `Main cause: ${capitalised(clause)}.`;
 }
 

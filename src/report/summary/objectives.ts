@@ -3,9 +3,11 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import type { EvaluatedObjective } from "../report-input.js";
+import type { Health } from "../data/report.js";
+import type { EvaluatedObjective, ReportInput } from "../report-input.js";
+import { isHarmed, REQUEST_METRICS } from "./services.js";
 import { closeAmountText, lowerCased, metricTitle } from "./spread.js";
-import type { ObjectiveResult, Status } from "./types.js";
+import type { ObjectiveResult, ServiceRow, Status } from "./types.js";
 
 const WORST_FIRST: readonly Status[] = ["fail", "warn", "pass", "none"];
 
@@ -49,13 +51,30 @@ export function objectiveNote(
   return `Objective missed with ${listText([...new Set(policies)], 4)}: ${title(missed)}.`;
 }
 
-/** Restates a result's text with the metric's label in place of its name, for a headline. */
-export function missedObjectiveSentence({ metric, text }: ObjectiveResult): string {
-  return `Objective for ${lowerCased(METRICS.Scenario.find(metric)?.label ?? metric)}${text.slice(metric.length)}`;
+/** Like a result's text, but with the metric's label in place of its name, for a headline. */
+export function missedObjectiveSentence({ metric, of, bound, outcome }: ObjectiveResult): string {
+  return `Objective for ${titleOf(lowerCased(METRICS.Scenario.find(metric)?.label ?? metric), of, bound)}: ${outcome}.`;
 }
 
 function titleOf(metric: string, of: string, bound: string): string {
   return `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}`;
+}
+
+/** Returns the Services that had a total outage, and whose requests no objective bounds. A PASS must not approve it. */
+export function uncoveredOutages(
+  services: readonly ServiceRow[],
+  objectives: readonly EvaluatedObjective[],
+): ServiceRow[] {
+  const covered = new Set(
+    objectives.flatMap(({ objective, of }) => (REQUEST_METRICS.includes(objective.metric) ? of : [])),
+  );
+  if (covered.has("cluster")) return [];
+  return services.filter(
+    (service) =>
+      isHarmed(service) &&
+      service.outageRuns > 0 &&
+      ![service.of, ...service.workloads].some((of) => covered.has(of)),
+  );
 }
 
 export function worstStatus(statuses: readonly Status[]): Status {
@@ -113,6 +132,7 @@ function resultOf(group: readonly EvaluatedObjective[], hasPolicies: boolean): O
       of,
       bound,
       status: missed.length > 0 ? "fail" : isDoubtful ? "warn" : "pass",
+      outcome: result + note,
       text: `${titleOf(metric, of, bound)}: ${result}${note}.`,
     },
   ];
@@ -133,4 +153,17 @@ function measuredText(verdict: EvaluatedObjective): string {
   if (amount === undefined) return `${count} (some ended before it could be measured)`;
   if (!met) return `mean ${amount}, ${count}`;
   return missedRuns === 0 ? `met in all ${runs} runs` : `met on average (${amount}), but ${count}`;
+}
+
+/** Whether the objectives were generated, and not chosen by the user. */
+export function areObjectivesAssumed({ assumptions = [] }: Pick<ReportInput, "assumptions">): boolean {
+  return assumptions.some(({ field }) => field === "objectives");
+}
+
+/** An objective counts as healthy only if the user chose it and every run met it. */
+export function objectiveHealth(verdict: EvaluatedObjective, isAssumed: boolean): Health {
+  if (verdict.judged === false) return "unknown";
+  if (!verdict.met) return "down";
+  if (verdict.missedRuns > 0) return "degraded";
+  return isAssumed || verdict.runs === 0 ? "unknown" : "ok";
 }

@@ -1,6 +1,7 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 import { percentText } from "../../base/metrics/metric-text.js";
 import type { RankedCause } from "../causes.js";
+import type { RankedFact } from "./facts/table.js";
 import type { Headline, Status, Summary } from "./types.js";
 
 export const STATUS_LABELS: Readonly<Record<Status, string>> = {
@@ -13,7 +14,7 @@ export const STATUS_LABELS: Readonly<Record<Status, string>> = {
 /** The first of the sentences becomes the headline. */
 export function verdictOf(status: Status, sentences: readonly string[]): Headline {
   const [headline = "", ...others] = sentences;
-  return { status, headline, detail: others.join(" "), text: sentences.join(" ") };
+  return { status, headline, detail: others.join(" "), text: sentences.join(" "), sentences };
 }
 
 /** The ordinary words with which the sentences about a policy can start. Any other first word is a name. */
@@ -27,7 +28,7 @@ export function withPolicy(policy: string, text: string): string {
 const CAUSES_MAX = 3;
 
 /** The causes that are worth reading: those that matter, or else the largest if it failed a whole request. */
-export function mainCauses({ causes }: Summary): RankedCause[] {
+export function mainCauses(causes: readonly RankedCause[]): RankedCause[] {
   return causes
     .filter(({ matters, worst }, index) => matters || (index === 0 && worst.failedRequests >= 1))
     .slice(0, CAUSES_MAX);
@@ -63,18 +64,29 @@ export function assumptionsText(
   return parts.length === 0 ? "" : `Assumed: ${[...parts, ...more].join("; ")}.`;
 }
 
-/** Leaves out the sentences that the verdict or the baseline already contains. */
-export function withoutRepetition(summary: Summary): Summary {
-  const isNew = (text: string): boolean => !`${summary.verdict.text} ${summary.baseline}`.includes(text);
-  const { incident, findings } = summary;
-  return { ...summary, incident: isNew(incident) ? incident : "", findings: findings.filter(isNew) };
+export function statedSentences(facts: readonly RankedFact[]): string[] {
+  return facts.flatMap(({ isStated, sentences }) => (isStated ? sentences : []));
+}
+
+/** Returns the text of each finding. */
+export function findingsOf(facts: readonly RankedFact[]): string[] {
+  return facts.flatMap(({ isFinding, sentences }) => (isFinding ? sentences.join(" ") : []));
+}
+
+/** The injected failures and the findings, unless the verdict or the baseline already states them. */
+export function unstated({ incident, facts }: Summary): { incident: string; findings: string[] } {
+  return {
+    incident: statedSentences(facts).includes(incident) ? "" : incident,
+    findings: findingsOf(facts.filter(({ isStated }) => !isStated)),
+  };
 }
 
 /** A summary as paragraphs and list items, for the pages. */
 export function proseOf(summary: Summary): { paragraphs: string[]; items: string[] } {
-  const { verdict, baseline, policy, incident, findings, runs } = withoutRepetition(summary);
+  const { verdict, baseline, policy, runs } = summary;
+  const { incident, findings } = unstated(summary);
   const paragraphs = [verdict.text, withPolicy(policy, baseline), incident, assumptionsText(summary)];
-  const causes = mainCauses(summary).map((cause) =>
+  const causes = mainCauses(summary.causes).map((cause) =>
     `${percentText(cause.share)} of the failed requests: ${causeText(cause, runs)} ${cause.remedy}`.trimEnd(),
   );
   return { paragraphs: paragraphs.filter((text) => text !== ""), items: [...causes, ...findings] };

@@ -44,9 +44,8 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
       ...(unfinished === "" ? [] : [`${capitalised(unfinished)}.`]),
     ];
   if (measured.some(({ isAlwaysBehind }) => isAlwaysBehind)) {
-    const observed = measured.map((row) => ({ ...row, isBehindBest: row.isAlwaysBehind === true }));
     const runs = best.runs === 1 ? "in the only run" : `in each of ${best.runs} runs`;
-    const [lead = "", ...doubt] = leadSentences(ranking, observed, isFirst);
+    const [lead = "", ...doubt] = leadSentences(ranking, observedRows(measured), isFirst);
     return [lead, `That held ${runs}; add replications to confirm it.`, ...doubt];
   }
   const range = meansText(measured, unit);
@@ -73,6 +72,25 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   ];
 }
 
+/** Returns the candidate of which the ranking's first sentence says that it alone is the best. */
+export function soleLeader({ rows, unit }: Ranking): string | undefined {
+  const measured = rows.filter(({ mean }) => mean !== null);
+  const ranked = measured.some(({ isBehindBest }) => isBehindBest) ? measured : observedRows(measured);
+  const tied = ranked.filter(({ isBehindBest }) => !isBehindBest);
+  const [leader, second] = leadersOf(tied, unit);
+  return tied.length < ranked.length && second === undefined ? leader?.name : undefined;
+}
+
+/** If the runs are too few for significance, a candidate counts as behind if it was so in each of them. */
+function observedRows(rows: readonly RankedRow[]): RankedRow[] {
+  return rows.map((row) => ({ ...row, isBehindBest: row.isAlwaysBehind === true }));
+}
+
+/** Returns the rows whose means read the same as that of the first. */
+function leadersOf(rows: readonly RankedRow[], unit: string): RankedRow[] {
+  return rows.filter((row) => meansText([row], unit) === meansText(rows.slice(0, 1), unit));
+}
+
 const FEW_RUNS = 5;
 
 /** Whether the means differ by two percentage points, or for other units by half of the smallest. */
@@ -84,7 +102,7 @@ function areFarApart(rows: readonly RankedRow[], unit: string): boolean {
 
 /** Names the candidates with the best mean, unless all means read the same. */
 function bestMeanSentences(measured: readonly RankedRow[], unit: string): string[] {
-  const leaders = measured.filter((row) => meansText([row], unit) === meansText(measured.slice(0, 1), unit));
+  const leaders = leadersOf(measured, unit);
   const runs = leaders[0]?.runs ?? 0;
   if (leaders.length === measured.length || runs < 2) return [];
   const verb = leaders.length === 1 ? "has" : "have";
@@ -98,7 +116,7 @@ function leadSentences(
   isFirst: boolean,
 ): string[] {
   const tied = measured.filter(({ isBehindBest }) => !isBehindBest);
-  const leaders = tied.filter((row) => meansText([row], unit) === meansText(tied.slice(0, 1), unit));
+  const leaders = leadersOf(tied, unit);
   const behind = measured.filter(({ isBehindBest }) => isBehindBest);
   // A candidate whose mean is far off, or worse than that of one that is clearly behind, is no close second.
   const firstBehind = measured.findIndex(({ isBehindBest }) => isBehindBest);

@@ -7,9 +7,13 @@ import { subjectOf } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import type { Health } from "../data/report.js";
 import type { ReportInput } from "../report-input.js";
 import type { PolicyResults } from "./spread.js";
 import type { FailureHarm, ServiceRow } from "./types.js";
+
+/** The sentences about the Services cover these metrics. */
+export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost", "rto"];
 
 /** Requests are a continuous flow, so less than this rounds to no failed request. */
 const FAILED_MIN = 0.5;
@@ -196,4 +200,14 @@ function lowestInSeries(
     if (rate !== undefined && rate < lowest) lowest = rate;
   }
   return lowest;
+}
+
+/** The state of a Service in its worst run. */
+export function serviceState(service: ServiceRow): { health: Health; text: string } {
+  if (service.successRate === null) return { health: "unknown", text: "no requests" };
+  if (!isHarmed(service)) return { health: "ok", text: "available" };
+  if (isUnrecovered(service)) return { health: "down", text: "not recovered" };
+  return service.outageRuns > 0
+    ? { health: "down", text: "outage" }
+    : { health: "degraded", text: "degraded" };
 }

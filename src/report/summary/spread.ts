@@ -5,6 +5,7 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
+import { subjectOf } from "../../base/metrics/subject.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
@@ -132,15 +133,20 @@ export function runValueText({ value, censored }: Spread["median"], unit: string
 
 /** For example `Success rate`, or `Recovery time (RTO) of shop/web`. */
 export function metricTitle(label: string, of: string): string {
-  if (of.startsWith("resource/")) {
+  const parts = metricTitleParts(label, of);
+  return parts.subject === undefined ? parts.label : `${parts.label} of ${parts.subject}`;
+}
+
+/** A resource or an event becomes part of the label. */
+export function metricTitleParts(label: string, of: string): { label: string; subject?: string } {
+  const { kind, name } = subjectOf(of);
+  if (kind === "resource") {
     const resource = nameText(of).replace(/^.*\//, "");
-    return label.replace(
-      "Requested",
-      `${/^gpu/.test(resource) ? "GPU" : resource === "cpu" ? "CPU" : resource} allocation`,
-    );
+    const title = /^gpu/.test(resource) ? "GPU" : resource === "cpu" ? "CPU" : resource;
+    return { label: label.replace("Requested", `${title} allocation`) };
   }
-  if (of.startsWith("event/")) return `${label} after ${nameText(of)}`;
-  return of.includes("/") ? `${label} of ${nameText(of)}` : label;
+  if (kind === "event") return { label: `${label} after ${nameText(of)}` };
+  return name === "" ? { label } : { label, subject: nameText(of) };
 }
 
 /** The units of metrics that count things. */

@@ -5,53 +5,60 @@ import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
 import type { ReportInput } from "../report-input.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
-import { uncoveredOutages } from "./coverage.js";
-import { findingsOf } from "./findings.js";
-import { keyNumbersOf } from "./key-numbers.js";
+import { rankedFacts } from "./facts/table.js";
 import {
+  areObjectivesAssumed,
   isMissed,
-  missedObjectiveSentence,
   objectiveNote,
   objectiveResults,
+  uncoveredOutages,
   worstStatus,
   worstVerdict,
 } from "./objectives.js";
-import { isJobFailure, isolationRules, isStuck, outcomeSentences, REQUEST_METRICS } from "./outcome.js";
-import { verdictOf } from "./prose.js";
-import { failureRows, isHarmed, isUnrecovered, serviceRows } from "./services.js";
+import { findingsOf, statedSentences, verdictOf } from "./prose.js";
+import { failureRows, REQUEST_METRICS, serviceRows } from "./services.js";
 import { PolicyResults } from "./spread.js";
-import type { KeyNumber, ObjectiveResult, Status, Summary, WorstRun } from "./types.js";
+import type { KeyNumber, Summary, WorstRun } from "./types.js";
 import { withUnmodelled } from "./unmodelled.js";
 import { mostHarmfulRun, type PolicyHarm, worstRunBy } from "./worst-run.js";
 
 /** Returns the command that replays a run. */
 export type ReplayCommand = (run: { readonly policy: string; readonly replication: number }) => string;
 
+const KEY_NUMBERS_MAX = 4;
+
 export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Summary {
-  const { question, rankings = [], assumptions = [], warmUpUs, horizonUs } = input;
-  const policies = input.policies.map((policy): PolicyHarm => {
+  const { question, rankings = [], assumptions = [] } = input;
+  const objectives = objectiveResults(input.objectives, areObjectivesAssumed(input));
+  const outcomeOf = (policy: string) => {
     const results = new PolicyResults(input, policy);
-    return { results, services: serviceRows(results) };
-  });
+    const services = serviceRows(results);
+    const causes = rankCauses(results.runs, undefined, input.settingLines);
+    const facts =
+      results.runs.length === 0 ? [] : rankedFacts({ input, results, services, causes, objectives });
+    return { results, services, causes, facts };
+  };
+  const policies = input.policies.map(outcomeOf);
   const shown = policies.find(({ results }) => results.runs.length > 0);
-  const { results, services } = shown ?? { results: new PolicyResults(input, ""), services: [] };
-  const objectives = objectiveResults(
-    input.objectives,
-    assumptions.some(({ field }) => field === "objectives"),
-  );
-  const keyNumbers = keyNumbersOf(input, results, services);
-  const answerOf = (first: PolicyHarm): ComparisonAnswer =>
-    policies.length === 1 ? policyAnswer(input, first, objectives) : comparisonAnswer(input, first, policies);
-  const { sentences, baseline } = shown ? answerOf(shown) : NOTHING_FINISHED;
+  const { results, services, causes } = shown ?? outcomeOf("");
+  const { sentences, baseline, facts } =
+    shown === undefined
+      ? NOTHING_FINISHED
+      : policies.length === 1
+        ? { sentences: statedSentences(shown.facts), baseline: "", facts: shown.facts }
+        : comparisonAnswer(input, shown, policies);
   const uncovered = policies.flatMap((policy) => uncoveredOutages(policy.services, input.objectives));
-  const status = statusOf(objectives, policies, uncovered.length > 0);
+  const warns = uncovered.length > 0 || policies.some((policy) => policy.facts.some((fact) => fact.warns));
+  const measured = worstStatus(objectives.map((objective) => objective.status));
+  const status = measured === "pass" && warns ? "warn" : measured;
   // The label must be understandable beside a sentence about an outage, or about the best policy.
-  const needsNote = (status === "pass" || status === "fail") && !sentences[0]?.startsWith(MISSED_OBJECTIVE);
+  const needsNote = (status === "pass" || status === "fail") && facts[0]?.kind !== "missedObjective";
   const names = listText([...new Set(uncovered.map(({ name }) => name))]);
   const note = [
     ...(needsNote ? [objectiveNote(objectives, input.objectives)] : []),
     ...(status === "warn" && uncovered.length > 0 ? [`No objective covers the outage of ${names}.`] : []),
   ];
+  const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const summary = {
     verdict: verdictOf(status, [...sentences, ...note]),
     question,
@@ -60,11 +67,12 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
     runs: results.runs.length,
     baseline,
     incident: incidentText(input, results),
+    facts,
     keyNumbers,
     services,
     failures: failureRows(results, services[0]),
-    causes: rankCauses(results.runs, undefined, input.settingLines),
-    findings: findingsOf(results, horizonUs - warmUpUs),
+    causes,
+    findings: findingsOf(facts),
     worstRun: worstRunOf(input, policies, keyNumbers, replayCommand),
     objectives,
     assumptions,
@@ -72,8 +80,7 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
   return withUnmodelled(summary, input.unmodelled);
 }
 
-const NOTHING_FINISHED = { sentences: ["No run finished."], baseline: "" };
-const MISSED_OBJECTIVE = "Objective for ";
+const NOTHING_FINISHED: ComparisonAnswer = { sentences: ["No run finished."], baseline: "", facts: [] };
 
 function incidentText(input: ReportInput, results: PolicyResults): string {
   const incidents = incidentsOf(input);
@@ -87,38 +94,6 @@ function incidentText(input: ReportInput, results: PolicyResults): string {
   }
   const first = incidentSentence(incidentsOf({ runs: results.runs.slice(0, 1) }), input.terms);
   return `The runs simulate ${input.separateFailures?.length} failures in turn, one each. For example, ${first}`;
-}
-
-function statusOf(
-  objectives: readonly ObjectiveResult[],
-  policies: readonly PolicyHarm[],
-  hasUncoveredOutage: boolean,
-): Status {
-  const status = worstStatus(objectives.map((objective) => objective.status));
-  const isStillFailing = ({ results, services }: PolicyHarm): boolean =>
-    services.some(isUnrecovered) ||
-    isolationRules(results).broken.length > 0 ||
-    results.runs.some(({ conditions }) =>
-      conditions?.some((row) => row.condition === "unanswered" || isStuck(row) || isJobFailure(row)),
-    );
-  return status === "pass" && (hasUncoveredOutage || policies.some(isStillFailing)) ? "warn" : status;
-}
-
-/** Describes the runs of a single policy. */
-function policyAnswer(
-  { declaredMetrics = [] }: ReportInput,
-  { results, services }: PolicyHarm,
-  objectives: readonly ObjectiveResult[],
-): ComparisonAnswer {
-  const outcome = outcomeSentences(results, services, declaredMetrics);
-  const missed = objectives.find(({ status }) => status === "fail");
-  // A FAIL must not stand before sentences that do not explain it.
-  const isExplained =
-    missed === undefined ||
-    missed.metric === declaredMetrics[0]?.metric ||
-    (REQUEST_METRICS.includes(missed.metric) && services.some(isHarmed));
-  const sentences = isExplained ? outcome : [missedObjectiveSentence(missed), ...outcome.slice(0, 1)];
-  return { sentences, baseline: "" };
 }
 
 function worstRunOf(

@@ -9,6 +9,7 @@ import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import type { RankedCause } from "../causes.js";
+import type { RankedFact } from "./facts/table.js";
 
 /**
  * - `fail`: an objective was missed
@@ -27,6 +28,8 @@ export interface Headline {
   readonly detail: string;
   /** The headline followed by the detail. */
   readonly text: string;
+  /** The same text, for an output that shows only a part of it. */
+  readonly sentences: readonly string[];
 }
 
 /** What the summaries of all kinds of experiment have in common. */
@@ -49,7 +52,9 @@ export interface Summary extends Answer {
   readonly baseline: string;
   /** The injected failures as a sentence, or "". */
   readonly incident: string;
-  /** At most four. */
+  /** Everything that can be said about `policy`, the most important first. */
+  readonly facts: readonly RankedFact[];
+  /** The first four facts that are metrics. */
   readonly keyNumbers: readonly KeyNumber[];
   /** Every Service with traffic, the most harmed first. */
   readonly services: readonly ServiceRow[];
@@ -57,7 +62,7 @@ export interface Summary extends Answer {
   readonly failures: readonly FailureHarm[];
   /** The causes of failed requests, the largest first. */
   readonly causes: readonly RankedCause[];
-  /** Sentences about replicas, Jobs and abnormal conditions. Similar ones are merged. */
+  /** The text of the facts about replicas, Jobs and abnormal conditions. */
   readonly findings: readonly string[];
   /** Under any policy. It is null if no run stands out. */
   readonly worstRun: WorstRun | null;
@@ -125,6 +130,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly status: Status;
   /** For example `at most 2m`. */
   readonly bound: string;
+  /** For example `met in all 5 runs`. */
+  readonly outcome: string;
   /** The objective and its result, as a sentence. */
   readonly text: string;
 }

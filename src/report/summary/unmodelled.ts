@@ -1,6 +1,7 @@
 /** Qualifies an answer whose input was not simulated completely. */
 import type { Unmodelled } from "../../base/unmodelled.js";
-import type { Answer, Headline } from "./types.js";
+import { verdictOf } from "./prose.js";
+import type { Answer } from "./types.js";
 
 /** The warnings name the others. */
 const NAMED_MAX = 2;
@@ -15,17 +16,12 @@ export function withUnmodelled<Result extends Answer>(
     .slice(0, NAMED_MAX)
     .map(({ text, file, line }) => `${line === undefined ? file : `${file}:${line}`}: ${text}.`);
   const more = unmodelled.length - named.length;
-  const note = [
+  const { status, sentences } = answer.verdict;
+  const verdict = verdictOf(status === "fail" ? status : "warn", [
+    ...sentences,
     "What is not simulated may change this result.",
     ...named,
     ...(more > 0 ? [`The warnings name ${more} more.`] : []),
-  ].join(" ");
-  const { status, headline, detail, text } = answer.verdict;
-  const verdict: Headline = {
-    status: status === "fail" ? status : "warn",
-    headline,
-    detail: `${detail} ${note}`.trimStart(),
-    text: `${text} ${note}`,
-  };
+  ]);
   return { ...answer, verdict, unmodelled };
 }

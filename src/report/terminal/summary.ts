@@ -2,16 +2,17 @@
 import { shownStages } from "../../analysis/diagnosis/stage-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { REQUEST_METRICS } from "../summary/outcome.js";
+import { STAGE_FRACTION_MIN } from "../summary/facts/recovery.js";
 import {
   assumptionsText,
   causeText,
   mainCauses,
   STATUS_LABELS,
   settingText,
-  withoutRepetition,
+  unstated,
   withPolicy,
 } from "../summary/prose.js";
+import { REQUEST_METRICS } from "../summary/services.js";
 import type { Headline, ObjectiveResult, Status, Summary } from "../summary/types.js";
 import { type Line, labelledLines, type Style, styledLines } from "./styles.js";
 import { failureLines, keyNumberLines, rankingLines, serviceLines } from "./summary-tables.js";
@@ -29,9 +30,9 @@ const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
 };
 
 /** Returns sections of lines. `showAll` lifts the limits of the lists. */
-export function summarySections(whole: Summary, width: number, showAll: boolean): Line[][] {
-  const summary = withoutRepetition(whole);
-  const { verdict, rankings, baseline, policy, incident, keyNumbers, runs } = summary;
+export function summarySections(summary: Summary, width: number, showAll: boolean): Line[][] {
+  const { incident, findings } = unstated(summary);
+  const { verdict, rankings, baseline, policy, keyNumbers, runs } = summary;
   const line = proseWidth(width);
   const isComparison = rankings.length > 0;
   const services = serviceLines(summary, width, showAll);
@@ -48,7 +49,11 @@ export function summarySections(whole: Summary, width: number, showAll: boolean)
       numbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
       runs,
     ),
-    [...wrapped(incident, line, "  "), ...causeLines(summary, line), ...findingLines(summary, line, showAll)],
+    [
+      ...wrapped(incident, line, "  "),
+      ...causeLines(summary, line),
+      ...findingLines(findings, line, showAll),
+    ],
     worstRunLines(summary, width),
     [...objectiveLines(summary.objectives, line, showAll), ...wrapped(assumed, line, "  ")],
   ];
@@ -66,7 +71,7 @@ export function verdictLines({ status, headline, detail }: Headline, width: numb
 }
 
 function causeLines(summary: Summary, width: number): Line[] {
-  const lines = mainCauses(summary).flatMap((cause) => {
+  const lines = mainCauses(summary.causes).flatMap((cause) => {
     const label = { text: `${Math.round(100 * cause.share)} %  `.padStart(9), style: "bold" } as const;
     const setting = settingText(cause) === "" ? "" : ` Setting: ${settingText(cause)}.`;
     const remedy = cause.remedy === "" ? "" : `Fix: ${cause.remedy}`;
@@ -78,7 +83,7 @@ function causeLines(summary: Summary, width: number): Line[] {
   return lines.length === 0 ? [] : ["Why requests failed:", ...lines];
 }
 
-function findingLines({ findings }: Summary, width: number, showAll: boolean): Line[] {
+function findingLines(findings: readonly string[], width: number, showAll: boolean): Line[] {
   const shown = showAll || findings.length <= FINDINGS_MAX + 1 ? findings : findings.slice(0, FINDINGS_MAX);
   const more = findings.length - shown.length;
   return [

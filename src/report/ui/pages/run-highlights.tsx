@@ -1,6 +1,6 @@
 import "./run-highlights.css";
-import type { Highlight, HighlightRow } from "../../data/run-highlights.js";
 import type { Selection } from "../../playback/selection.js";
+import type { Highlight, HighlightRow } from "../../summary/facts/fact.js";
 import { HealthIcon } from "../common/badge.js";
 import { Prose } from "../common/prose.js";
 

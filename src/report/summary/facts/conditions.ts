@@ -1,0 +1,177 @@
+/** The abnormal conditions of the runs. Each is a finding, and the longest of some topics can be part of the verdict. */
+import type { ConditionName, ConditionRow } from "../../../base/metrics/conditions.js";
+import { groupedBy } from "../../../base/units/lists.js";
+import { SECOND } from "../../../base/units/time.js";
+import { capitalised, listText, nameText } from "../../../base/words.js";
+import { type DescribedCondition, describedConditions } from "../../condition-sentences.js";
+import { incidentSentence, incidentsOf } from "../../incidents.js";
+import type { Spread } from "../types.js";
+import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
+
+interface Topic {
+  matches(row: ConditionRow, sources: FactSources): boolean;
+  /** Returns what the topic adds to the fact of its longest condition. */
+  fact(sources: FactSources): Fact;
+}
+
+const TOPICS: readonly Topic[] = [
+  { matches: isJobFailure, fact: () => ({ severity: "problem", isEssential: true }) },
+  {
+    // Without Services, the placement of the pods has a sentence of its own.
+    matches: (row, { services }) =>
+      isLastingObstacle(row) || (services.length > 0 && row.condition === "unscheduled"),
+    fact: (sources) => ({ severity: "problem", number: stuckPodsNumber(sources) }),
+  },
+  { matches: isRollout, fact: rolloutFact },
+  { matches: isLeaderless, fact: leaderlessFact },
+];
+
+export function conditionFacts(sources: FactSources): Fact[] {
+  const conditions = merged(describedConditions(sources.results.runs));
+  const leading = new Map(
+    TOPICS.map((topic) => {
+      const own = conditions.filter(({ row }) => topic.matches(row, sources));
+      return [own.sort((a, b) => lengthOf(b.row) - lengthOf(a.row))[0], topic];
+    }),
+  );
+  return conditions.map((condition) => {
+    const { row, subjects, sentences } = condition;
+    const warns = row.condition === "unanswered" || isJobFailure(row) || isStuck(row);
+    const fact = leading.get(condition)?.fact(sources) ?? { severity: "detail" };
+    return { ...fact, ...(subjects.length === 1 && { of: row.of }), sentences, isFinding: true, warns };
+  });
+}
+
+function lengthOf({ fromUs, untilUs }: ConditionRow): number {
+  return untilUs === null ? Number.MAX_SAFE_INTEGER : untilUs - fromUs;
+}
+
+/** A failure that found nothing to affect must not pass for one that the cluster survived. */
+export function missedTargetFacts({ results }: FactSources): Fact[] {
+  const missed = incidentsOf(results).find(({ scope }) => scope === "");
+  return missed ? [{ severity: "problem", sentences: [capitalised(incidentSentence([missed]))] }] : [];
+}
+
+const CONTROL_PLANE_CONDITIONS: readonly ConditionName[] = [
+  "noLeader",
+  "noAccess",
+  "notReady",
+  "tooManyRequests",
+];
+
+/** After a network partition, the absence of a problem is a result. */
+export function controlPlaneFacts({ results: { runs } }: FactSources): Fact[] {
+  const hasCut = runs.some(({ failures }) => failures.some(({ kind }) => kind === "cut"));
+  const isDisturbed = runs.some(({ conditions }) =>
+    conditions?.some(({ condition }) => CONTROL_PLANE_CONDITIONS.includes(condition)),
+  );
+  if (!hasCut || isDisturbed) return [];
+  return [{ severity: "result", sentences: ["The control plane kept working."], isEssential: true }];
+}
+
+/** A kind of condition with more sentences than this is reduced to its first one. */
+const SIMILAR_MAX = 3;
+
+/** Merges the sentences about one condition and cause, so that their number does not grow with the cluster. */
+function merged(described: readonly DescribedCondition[]): (DescribedCondition & { sentences: string[] })[] {
+  const distinct = [...new Map(described.map((one) => [one.sentence, one])).values()];
+  const kindOf = ({ row: { condition, cause, untilUs, facts } }: DescribedCondition): string =>
+    [
+      condition,
+      cause,
+      untilUs === null,
+      condition === "nodesKept" && facts?.reason,
+      facts?.launches?.[0]?.outcome,
+    ].join();
+  const byKind = groupedBy(distinct, kindOf);
+  return distinct.flatMap((one) => {
+    const similar = byKind.get(kindOf(one)) ?? [];
+    if (similar.length <= SIMILAR_MAX) return { ...one, sentences: [one.sentence] };
+    if (one !== similar[0]) return [];
+    const subjects = [...new Set(similar.flatMap(({ subjects }) => subjects))];
+    const others = subjects.filter((of) => !one.subjects.includes(of)).map(nameText);
+    const more =
+      others.length > 0
+        ? `The same happened to ${listText(others, 2)} (conditions.csv).`
+        : `conditions.csv has ${similar.length - 1} more like this.`;
+    return { ...one, subjects, sentences: [one.sentence, more] };
+  });
+}
+
+export function isJobFailure({ condition }: ConditionRow): boolean {
+  return condition === "jobFailed";
+}
+
+/** These keep a pod that has a node from starting, so the metric of Pending pods does not count it. */
+const START_OBSTACLES: readonly ConditionName[] = ["address", "image", "volume"];
+const OBSTACLES: readonly ConditionName[] = [...START_OBSTACLES, "refused", "overQuota", "drain"];
+
+/** Whether the row is an obstacle that still kept pods from starting or leaving when the run ended. */
+function isLastingObstacle({ condition, untilUs }: ConditionRow): boolean {
+  return untilUs === null && OBSTACLES.includes(condition);
+}
+
+/** A ResourceQuota is a limit that the user chose, so the pods that it holds back are not stuck. */
+function isStuck(row: ConditionRow): boolean {
+  return isLastingObstacle(row) && row.condition !== "overQuota";
+}
+
+function stuckPodsNumber({ results }: FactSources): FactNumber | undefined {
+  const values = results.runs.map(({ replication, conditions = [] }) => ({
+    replication,
+    value: conditions
+      .filter(({ condition, untilUs }) => untilUs === null && START_OBSTACLES.includes(condition))
+      .reduce((sum, { amount }) => sum + amount, 0),
+    censored: false,
+  }));
+  const spread = results.spreadOf(values, "lower");
+  if (spread === null || spread.worst.value === 0) return undefined;
+  return { ...worstNumber("Pods that did not start", spread, "pods"), health: "degraded" };
+}
+
+function isRollout({ condition }: ConditionRow): boolean {
+  return condition === "rollOut";
+}
+
+function rolloutFact(sources: FactSources): Fact {
+  const periods = longestPeriods(sources, isRollout);
+  if (periods === null) return { severity: "result" };
+  const number = worstNumber("Longest rollout", periods, "s");
+  if (!periods.worst.censored) return { severity: "result", number };
+  return { severity: "problem", isEssential: true, number: { ...number, health: "degraded" } };
+}
+
+function isLeaderless({ condition, of }: ConditionRow): boolean {
+  return condition === "noLeader" && of === "etcd";
+}
+
+/** An ordinary election after the loss of a leader is shorter than this. */
+const LONG_LEADERLESS_SECONDS = 10;
+
+function leaderlessFact(sources: FactSources): Fact {
+  const periods = longestPeriods(sources, isLeaderless);
+  if (periods === null || periods.worst.value < LONG_LEADERLESS_SECONDS) return { severity: "result" };
+  const number = { ...worstNumber("etcd without a leader", periods, "s"), health: "down" } as const;
+  return { severity: "result", isEssential: true, number };
+}
+
+/**
+ * The longest period of a condition in each run, in seconds. It is null if no run had the condition. A row that
+ * merges repeated periods is left out, because it includes the times between them.
+ */
+function longestPeriods(
+  { input, results }: FactSources,
+  matches: (row: ConditionRow) => boolean,
+): Spread | null {
+  const values = results.runs.map(({ replication, conditions = [] }) => {
+    const periods = conditions
+      .filter((row) => matches(row) && !(row.unit === "times" && row.amount > 1))
+      .map(({ fromUs, untilUs }) => ({
+        replication,
+        value: ((untilUs ?? input.horizonUs) - fromUs) / SECOND,
+        censored: untilUs === null,
+      }));
+    return results.spreadOf(periods, "lower")?.worst ?? { replication, value: 0, censored: false };
+  });
+  return values.some(({ value }) => value > 0) ? results.spreadOf(values, "lower") : null;
+}

@@ -1,0 +1,124 @@
+/** A fact is one thing that a summary can say about the runs of a policy. */
+import type { RankedCause } from "../../causes.js";
+import type { Health } from "../../data/report.js";
+import type { StageGroup } from "../../data/timeline-types.js";
+import type { Selection } from "../../playback/selection.js";
+import type { ReportInput } from "../../report-input.js";
+import { type PolicyResults, runValueText } from "../spread.js";
+import type { KeyNumber, ObjectiveResult, ServiceRow, Spread } from "../types.js";
+
+/**
+ * From the highest rank to the lowest:
+ * - `answer`: what the scenario asks, or what happened to the requests
+ * - `problem`: something else that went wrong
+ * - `result`: how another part of the cluster fared
+ * - `detail`: anything else. The verdict never states it.
+ */
+export const SEVERITIES = ["answer", "problem", "result", "detail"] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+/** A fact has any of four forms: sentences, a number, a metric and a highlight. Each output takes those it can show. */
+export interface Fact {
+  readonly severity: Severity;
+  /** The subject, such as `deployment/shop/web`, if there is only one. */
+  readonly of?: string;
+  readonly sentences?: readonly string[];
+  /** The verdict states it even if that makes the verdict long. It states every `answer` anyway. */
+  readonly isEssential?: boolean;
+  /** It is listed among the findings. */
+  readonly isFinding?: boolean;
+  /** It makes a PASS a WARN. */
+  readonly warns?: boolean;
+  readonly number?: FactNumber | undefined;
+  readonly metric?: KeyNumber;
+  readonly highlight?: Highlight;
+}
+
+/** What the facts of one policy are found in. */
+export interface FactSources {
+  readonly input: ReportInput;
+  readonly results: PolicyResults;
+  /** The most harmed Service comes first. */
+  readonly services: readonly ServiceRow[];
+  readonly causes: readonly RankedCause[];
+  /** Over all policies. */
+  readonly objectives: readonly ObjectiveResult[];
+}
+
+/** One of the large numbers beside the verdict of a page. */
+export interface FactNumber {
+  readonly label: string;
+  /** What the number is about, such as a Service. */
+  readonly subject?: string;
+  readonly value: number;
+  readonly unit: string;
+  /** The value as it is shown. */
+  readonly text: string;
+  /** Short lines below the value. */
+  readonly notes: readonly string[];
+  /** Omitted for a number that is neither good nor bad. */
+  readonly health?: Health;
+}
+
+/** A block of the panel beside the topology. */
+export interface Highlight {
+  readonly title: string;
+  readonly rows: readonly HighlightRow[];
+  readonly sentences: readonly string[];
+}
+
+export interface HighlightRow {
+  readonly label: string;
+  readonly value: string;
+  readonly health?: Health;
+  /** A second line. */
+  readonly note?: string | undefined;
+  /** The length of a bar, from 0 to 1. */
+  readonly fraction?: number;
+  /** Gives the bar its colour. */
+  readonly stage?: StageGroup;
+  /** What a click on the row selects. */
+  readonly selection?: Selection;
+}
+
+/** The value of the worst run, with a note that gives the median. */
+export function worstNumber(
+  label: string,
+  { worst, median, runs, failure }: Spread,
+  unit: string,
+): FactNumber {
+  const [text, usual] = [runValueText(worst, unit), runValueText(median, unit)];
+  const number = { label, value: worst.value, unit, text };
+  if (runs === 1) return { ...number, notes: [] };
+  if (failure !== undefined)
+    return {
+      ...number,
+      notes: [`worst run: ${failure}`, ...(text === usual ? [] : [`its median: ${usual}`])],
+    };
+  return {
+    ...number,
+    notes: [text === usual ? `worst of ${runs} runs` : `worst of ${runs}, median ${usual}`],
+  };
+}
+
+const ROWS_MAX = 4;
+
+/** Returns a fact that consists of the first rows, or none if there are no rows. */
+export function rowsFact(
+  severity: Severity,
+  title: string,
+  rows: readonly HighlightRow[],
+  max = ROWS_MAX,
+): Fact[] {
+  if (rows.length === 0) return [];
+  const shown = rows.length > max + 1 ? rows.slice(0, max) : rows;
+  const more = rows.length - shown.length;
+  return [
+    { severity, highlight: { title, rows: shown, sentences: more === 0 ? [] : [`${more} more below`] } },
+  ];
+}
+
+/** Adds to a title which run its values are from, if there are several. */
+export function titleFor({ runs }: PolicyResults, title: string, which: string): string {
+  return runs.length > 1 ? `${title}, ${which}` : title;
+}

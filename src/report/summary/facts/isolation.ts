@@ -1,0 +1,76 @@
+/** Which isolation rules held. */
+import { subjectOf } from "../../../base/metrics/subject.js";
+import { listText, nameText } from "../../../base/words.js";
+import type { Health } from "../../data/report.js";
+import { type PolicyResults, runValueText } from "../spread.js";
+import { type Fact, type FactSources, rowsFact, titleFor } from "./fact.js";
+
+const RULES_MAX = 12;
+
+export function isolationFacts({ results }: FactSources): Fact[] {
+  const { rules, broken } = isolationRules(results);
+  const [held, runs] = [rules.length - broken.length, results.runs.length];
+  const warns = broken.length > 0;
+  const rows = isolationResults(results).map(({ rule, text, health }) => ({
+    label: rule,
+    value: text,
+    health,
+  }));
+  const title = titleFor(results, "Isolation rules", "worst run");
+  return rowsFact(warns ? "problem" : "result", title, rows, RULES_MAX).map((fact): Fact => {
+    if (rules.length === 0) return fact;
+    const text = `${held} of ${rules.length}`;
+    const sentence =
+      rules.length === 1
+        ? `The required isolation rule ${listText(rules.map(nameText))} ${warns ? "was violated" : "held in every run"}.`
+        : `${text} required isolation rules held in every run${warns ? `; ${listText(broken.map(nameText))} did not` : ""}.`;
+    const notes = runs > 1 ? [`in all ${runs} runs`] : [];
+    const health = warns ? "down" : "ok";
+    const number = {
+      label: "Isolation rules held",
+      value: held,
+      unit: "rules",
+      text,
+      notes,
+      health,
+    } as const;
+    return { ...fact, sentences: [sentence], isEssential: warns, warns, number };
+  });
+}
+
+/** Returns the required isolation rules, and those that were violated in any run. */
+export function isolationRules(results: PolicyResults): { rules: string[]; broken: string[] } {
+  const rules = results.subjects("violation");
+  return { rules, broken: rules.filter((of) => brokenRuns(results, of) > 0) };
+}
+
+function brokenRuns(results: PolicyResults, of: string): number {
+  return results.values({ metric: "violation", of }).filter(({ value }) => value > 0).length;
+}
+
+export interface RuleResult {
+  readonly rule: string;
+  readonly health: Health;
+  /** Describes the worst run. */
+  readonly text: string;
+  /** Only its value, for a cell whose colour says the rest. */
+  readonly shortText: string;
+}
+
+/** The required isolation rules come first, and then the preferred ones. */
+export function isolationResults(results: PolicyResults): RuleResult[] {
+  return ["violation", "preferenceKept"].flatMap((metric) =>
+    results.subjects(metric).flatMap((of): RuleResult | [] => {
+      const [rule, worst] = [subjectOf(of).name, results.spread({ metric, of })?.worst];
+      if (worst === undefined) return [];
+      if (metric === "preferenceKept") {
+        const shortText = runValueText(worst, "share");
+        const health = worst.value === 1 ? "ok" : "degraded";
+        return { rule, health, text: `preferred, ${shortText} satisfied`, shortText };
+      }
+      const [broken, shortText] = [brokenRuns(results, of), runValueText(worst, "s")];
+      if (broken === 0) return { rule, health: "ok", text: "held", shortText: "held" };
+      return { rule, health: "down", text: `broken for ${shortText}${results.inRuns(broken)}`, shortText };
+    }),
+  );
+}

@@ -1,0 +1,231 @@
+/** The facts that are metrics: those that the scenario asks for, and those that suit it. */
+import { METRICS } from "../../../base/metrics/metric-table.js";
+import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
+import type { MetricRef } from "../../../base/metrics/ranking.js";
+import { durationText } from "../../../base/units/duration-text.js";
+import { DAY } from "../../../base/units/time.js";
+import { ninesText } from "../../../base/words.js";
+import type { EvaluatedObjective } from "../../report-input.js";
+import {
+  areObjectivesAssumed,
+  isMissed,
+  missedObjectiveSentence,
+  objectiveHealth,
+  worstVerdict,
+} from "../objectives.js";
+import { isHarmed, REQUEST_METRICS } from "../services.js";
+import { COUNT_UNITS, lowerCased, metricTitle, metricTitleParts, runValueText } from "../spread.js";
+import type { KeyNumber } from "../types.js";
+import { lostWritesSentence } from "./data.js";
+import { type Fact, type FactNumber, type FactSources, type Severity, worstNumber } from "./fact.js";
+import { replicaRecovery } from "./recovery.js";
+
+/** A FAIL must not stand before sentences that do not explain it. A comparison names the objective itself. */
+export function missedObjectiveFacts({ input, objectives, services }: FactSources): Fact[] {
+  const missed = objectives.find(({ status }) => status === "fail");
+  if (missed === undefined || input.policies.length > 1) return [];
+  const isExplained =
+    missed.metric === input.declaredMetrics?.[0]?.metric ||
+    (REQUEST_METRICS.includes(missed.metric) && services.some(isHarmed));
+  return isExplained
+    ? []
+    : [{ severity: "answer", of: missed.of, sentences: [missedObjectiveSentence(missed)] }];
+}
+
+export function askedMetricFacts(sources: FactSources): Fact[] {
+  const [primary] = sources.input.declaredMetrics ?? [];
+  return askedMetrics(sources).flatMap((name) =>
+    metricFacts(sources, name, "answer").map((fact) =>
+      primary !== undefined && isSame(name, primary)
+        ? { ...fact, sentences: sentencesOf(sources, name) }
+        : fact,
+    ),
+  );
+}
+
+/** The metrics under `also` are among the first numbers, but their sentences follow those about any problem. */
+export function furtherMetricFacts(sources: FactSources): Fact[] {
+  return (sources.input.declaredMetrics ?? []).slice(1).flatMap((name): Fact[] => {
+    const sentences = sentencesOf(sources, name);
+    return sentences.length === 0 ? [] : [{ severity: "result", of: name.of, sentences, isEssential: true }];
+  });
+}
+
+export function usualMetricFacts(sources: FactSources): Fact[] {
+  const hasHarm = sources.services.some(isHarmed);
+  return unasked(sources, usualMetrics(sources)).flatMap((name) => {
+    if (!hasHarm || !REQUEST_METRICS.includes(name.metric)) return metricFacts(sources, name, "detail");
+    const facts = metricFacts(sources, name, name.metric === "requestsLost" ? "result" : "answer");
+    // The success rate of a whole run hides a short outage, so the pages show the lowest one instead.
+    return name.metric === "availability" ? facts.map((fact) => ({ ...fact, number: undefined })) : facts;
+  });
+}
+
+/** Every scenario has these, and they fill the places that are left. */
+export function generalMetricFacts(sources: FactSources): Fact[] {
+  return unasked(sources, generalMetrics(sources)).flatMap((name) => metricFacts(sources, name, "detail"));
+}
+
+/** The shortest measured period for which availability is extrapolated to downtime per year. */
+const YEARLY_MIN_US = 7 * DAY;
+
+export function ninesFacts({ input, results }: FactSources): Fact[] {
+  const row = results.row({ metric: "availability", of: "cluster" });
+  if (row?.mean == null || input.horizonUs - input.warmUpUs < YEARLY_MIN_US) return [];
+  const { mean, ci95Low, ci95High } = row;
+  const interval =
+    ci95Low === null || ci95High === null
+      ? ""
+      : ` (95 % interval: ${ninesText(ci95Low)} to ${ninesText(ci95High)})`;
+  const downtime = durationText((1 - mean) * 365 * DAY);
+  const sentence = `Availability is ${ninesText(mean)} nines${interval}, or ${downtime} of downtime a year.`;
+  return [{ severity: "detail", sentences: [sentence], isFinding: true }];
+}
+
+/** The metric of a missed objective, the declared metrics, and the others that have an objective. */
+export function askedMetrics(sources: FactSources): MetricRef[] {
+  const { input, results } = sources;
+  const missed = worstVerdict(
+    input.objectives.filter((one) => one.policy === results.policy && isMissed(one)),
+  );
+  return [
+    ...(missed ? [{ metric: missed.objective.metric, of: missed.of }] : []),
+    ...(input.declaredMetrics ?? []),
+    ...[...usualMetrics(sources), ...generalMetrics(sources)].filter(
+      (name) => objectiveOn(sources, name) !== undefined,
+    ),
+  ].filter((name, index, all) => all.findIndex((one) => isSame(one, name)) === index);
+}
+
+function unasked(sources: FactSources, names: readonly MetricRef[]): MetricRef[] {
+  const asked = askedMetrics(sources);
+  return names.filter((name) => !asked.some((one) => isSame(one, name)));
+}
+
+function usualMetrics({ results, services: [service] }: FactSources): MetricRef[] {
+  const firstNonZero = (metric: string, subjects: readonly string[]): MetricRef[] =>
+    subjects
+      .map((of) => ({ metric, of }))
+      .filter((name) => (results.spread(name)?.worst.value ?? 0) > 0)
+      .slice(0, 1);
+  const { unrecovered, slowest } = replicaRecovery(results);
+  const capacity = unrecovered[0] ?? slowest;
+  const requests =
+    service === undefined
+      ? []
+      : [
+          { metric: "availability", of: service.of },
+          ...firstNonZero("rto", service.workloads),
+          { metric: "requestsLost", of: service.of },
+        ];
+  return [
+    ...requests,
+    ...(capacity ? [{ metric: "fullCapacity", of: capacity.of }] : []),
+    ...firstNonZero("deviceAllocationMean", results.subjects("deviceAllocationMean")),
+    ...firstNonZero("utilisationAtEnd", results.subjects("utilisationAtEnd").filter(isGpu)),
+    ...firstNonZero("cost", ["cluster"]),
+  ];
+}
+
+function generalMetrics({ results }: FactSources): MetricRef[] {
+  const resources = results.subjects("utilisationAtEnd").filter((of) => !isGpu(of));
+  return [
+    ...["podsPendingAtEnd", "podsPlaced", "schedulingWaitP99"].map((metric) => ({ metric, of: "cluster" })),
+    ...resources.map((of) => ({ metric: "utilisationAtEnd", of })),
+  ];
+}
+
+function isGpu(resource: string): boolean {
+  return /gpu/i.test(resource);
+}
+
+function isSame(a: MetricRef, b: MetricRef): boolean {
+  return a.metric === b.metric && a.of === b.of;
+}
+
+function objectiveOn({ input, results }: FactSources, name: MetricRef): EvaluatedObjective | undefined {
+  return input.objectives.find(
+    ({ policy, of, objective }) =>
+      policy === results.policy && isSame({ metric: objective.metric, of }, name),
+  );
+}
+
+/** Returns nothing if the runs did not measure the metric. */
+function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, severity: Severity): Fact[] {
+  const [definition, spread] = [METRICS.Scenario.find(name), sources.results.spread({ metric: name, of })];
+  if (definition === undefined || spread === null) return [];
+  const { label, unit, better } = definition;
+  const verdict = objectiveOn(sources, { metric: name, of });
+  const objective = verdict ? { bound: boundText(verdict.objective, unit), met: verdict.met } : null;
+  const metric: KeyNumber = { metric: name, of, label: metricTitle(label, of), unit, ...spread, objective };
+  const { median, runs } = spread;
+  // A metric that only describes a run has no worst value.
+  const value =
+    better === "neither"
+      ? {
+          value: median.value,
+          unit,
+          text: runValueText(median, unit),
+          notes: runs > 1 ? [`median of ${runs} runs`] : [],
+        }
+      : worstNumber(label, spread, unit);
+  const number = { ...value, ...titleOf(sources, metric, label) };
+  return [
+    {
+      severity,
+      of,
+      metric,
+      number: verdict ? withObjective(sources, number, verdict) : withHealth(number, metric),
+    },
+  ];
+}
+
+function titleOf(
+  { input }: FactSources,
+  { metric, of }: MetricRef,
+  label: string,
+): Pick<FactNumber, "label" | "subject"> {
+  if (metric === "cost")
+    return {
+      label: metricTitle(label, of),
+      subject: `price × node-hours in ${durationText(input.horizonUs - input.warmUpUs)}`,
+    };
+  return metricTitleParts(metric === "availability" ? `${label} overall` : label, of);
+}
+
+function withHealth(number: FactNumber, { metric, worst }: KeyNumber): FactNumber {
+  if (metric === "writesLost" && Math.round(worst.value) > 0) return { ...number, health: "down" };
+  return worst.censored ? { ...number, health: metric === "rto" ? "down" : "degraded" } : number;
+}
+
+function withObjective({ input }: FactSources, number: FactNumber, verdict: EvaluatedObjective): FactNumber {
+  const { objective, missedRuns, runs } = verdict;
+  const isAssumed = areObjectivesAssumed(input);
+  const health = objectiveHealth(verdict, isAssumed);
+  const notes = [
+    ...number.notes,
+    `${isAssumed ? "assumed " : ""}objective ${shortBoundText(objective, number.unit)}`,
+    ...(missedRuns > 0 && runs > 1 ? [`missed in ${missedRuns} of ${runs} runs`] : []),
+  ];
+  return { ...number, notes, ...(health !== "unknown" && { health }) };
+}
+
+/**
+ * For example "The lowest number of replicas of web was 3 (worst run: 2)." The sentences about the Services cover
+ * the metrics of requests, and those of a comparison's rankings cover all declared metrics.
+ */
+function sentencesOf({ input, results }: FactSources, name: MetricRef): string[] {
+  const [metric, spread] = [METRICS.Scenario.find(name.metric), results.spread(name)];
+  if (input.policies.length > 1 || REQUEST_METRICS.includes(name.metric)) return [];
+  if (metric === undefined || spread === null) return [];
+  if (name.metric === "writesLost") return [lostWritesSentence(results, name.of)];
+  const { label, statistic, unit, better } = metric;
+  const [usual, worst] = [runValueText(spread.median, unit), runValueText(spread.worst, unit)];
+  const words = [
+    statistic?.name,
+    COUNT_UNITS.includes(unit) && "number of",
+    lowerCased(metricTitle(statistic?.of ?? label, name.of)),
+  ];
+  const value = better === "neither" || usual === worst ? usual : `${usual} (worst run: ${worst})`;
+  return [`The ${words.filter(Boolean).join(" ")} was ${value}.`];
+}

@@ -1,0 +1,153 @@
+/** What happened to the requests. */
+import { subjectOf } from "../../../base/metrics/subject.js";
+import { durationText } from "../../../base/units/duration-text.js";
+import { SECOND } from "../../../base/units/time.js";
+import { nameText } from "../../../base/words.js";
+import { rankCauses } from "../../causes.js";
+import { incidentClause, incidentsOf } from "../../incidents.js";
+import { harmSentences, mainCauseSentence } from "../harm.js";
+import { noHarmHeadline } from "../headline.js";
+import { mainCauses } from "../prose.js";
+import { failureRows, isHarmed, isUnrecovered, serviceState } from "../services.js";
+import { type PolicyResults, runValueText } from "../spread.js";
+import type { ServiceRow } from "../types.js";
+import {
+  type Fact,
+  type FactNumber,
+  type FactSources,
+  type HighlightRow,
+  rowsFact,
+  type Severity,
+  titleFor,
+  worstNumber,
+} from "./fact.js";
+import { askedMetrics } from "./metrics.js";
+
+export function requestFacts(sources: FactSources): Fact[] {
+  const { results, services } = sources;
+  const service = services.find(isHarmed);
+  if (service === undefined) {
+    if (!services.some(({ successRate }) => successRate)) return [];
+    return [{ severity: "result", sentences: [noHarmHeadline(results)], isEssential: true }];
+  }
+  const sentences = harmSentences(results, services);
+  const number = asksForSuccessRate(sources, service) ? undefined : lowestSuccessNumber(results, service);
+  return [
+    { severity: "answer", of: service.of, sentences, number, warns: services.some(isUnrecovered) },
+    ...serviceTables(sources, "answer"),
+    ...causeFacts(sources, sentences),
+  ];
+}
+
+/** The list of Services says little if no request failed, and so does a second success rate. */
+export function serviceFacts(sources: FactSources): Fact[] {
+  const service = sources.services.find(isHarmed);
+  if (service === undefined) return serviceTables(sources, "detail");
+  if (!asksForSuccessRate(sources, service)) return [];
+  return [{ severity: "detail", of: service.of, number: lowestSuccessNumber(sources.results, service) }];
+}
+
+function asksForSuccessRate(sources: FactSources, service: ServiceRow): boolean {
+  return askedMetrics(sources).some(({ metric, of }) => metric === "availability" && of === service.of);
+}
+
+/** The time for which an entry point lost requests, if that is one of the main causes. */
+export function entryPointFacts({ results, causes }: FactSources): Fact[] {
+  const [of] = causes.find(({ kind, matters }) => kind === "entryPoint" && matters)?.objects ?? [];
+  if (of === undefined) return [];
+  const values = results.runs.map((run) => {
+    const own = (run.causes ?? []).filter(({ kind, object }) => kind === "entryPoint" && object === of);
+    return {
+      replication: run.replication,
+      value: (rankCauses([{ ...run, causes: own }])[0]?.worst.durationUs ?? 0) / SECOND,
+      censored: own.some(({ ongoing }) => ongoing),
+    };
+  });
+  const spread = results.spreadOf(values, "lower");
+  if (spread === null) return [];
+  return [
+    {
+      severity: "answer",
+      of,
+      number: { ...worstNumber("Entry point outage", spread, "s"), subject: nameText(of) },
+    },
+  ];
+}
+
+/** The timeline looks different from the number if its lowest point is higher by this much. */
+const VISIBLE_DIFFERENCE = 0.03;
+
+function lowestSuccessNumber(results: PolicyResults, service: ServiceRow): FactNumber | undefined {
+  const { of, name, lowestSuccess: spread } = service;
+  if (spread === null) return undefined;
+  const number = worstNumber("Lowest success rate", spread, "share");
+  const { columns = [], rows = [], intervalUs = 0 } = results.run(spread.worst.replication)?.series ?? {};
+  const column = columns.indexOf(`availability/${subjectOf(of).name}`);
+  const isAveragedAway =
+    column >= 0 &&
+    rows
+      .slice(Math.ceil(results.warmUpUs / intervalUs))
+      .every((row) => (row[column] ?? 1) > spread.worst.value + VISIBLE_DIFFERENCE);
+  return {
+    ...number,
+    subject: name,
+    notes: [
+      ...number.notes,
+      ...(isAveragedAway ? [`brief; chart has ${durationText(intervalUs)} means`] : []),
+    ],
+    ...(service.outageRuns > 0 && { health: "down" }),
+  };
+}
+
+/** One row for all failures would join the depth of one outage with the length of another. */
+function serviceTables({ results, services }: FactSources, severity: Severity): Fact[] {
+  const failures = failureRows(results, services[0]).map((harm) => ({
+    ...serviceRow(harm),
+    label: harm.failure,
+    note: failureNote(results, harm),
+  }));
+  const [title, others] =
+    failures.length === 0 ? ["Services", services] : ["Other Services", services.slice(1)];
+  return [
+    ...rowsFact(
+      severity,
+      titleFor(results, `${services[0]?.name} under each failure`, "worst run"),
+      failures,
+    ),
+    ...rowsFact(severity, titleFor(results, title, "worst values"), others.map(serviceRow)),
+  ];
+}
+
+function serviceRow(service: ServiceRow): HighlightRow {
+  const { name, of, lowestSuccess, recovery } = service;
+  const { health, text } = serviceState(service);
+  const parts = [
+    ...(lowestSuccess ? [`fell to ${runValueText(lowestSuccess.worst, "share")}`] : []),
+    ...(recovery?.worst.censored ? [text] : []),
+    ...(recovery?.worst.censored === false && recovery.worst.value > 0
+      ? [`back in ${runValueText(recovery.worst, "s")}`]
+      : []),
+  ];
+  const value = isHarmed(service) && parts.length > 0 ? parts.join(", ") : text;
+  return { label: name, value, health, selection: { kind: "service", name: of } };
+}
+
+/** Says what the failure does, which its name may not. */
+function failureNote(results: PolicyResults, { failedRequests }: ServiceRow): string | undefined {
+  const runs = results.runs.filter(({ replication }) => replication === failedRequests.worst.replication);
+  return incidentClause(incidentsOf({ runs }), true, results.terms);
+}
+
+/** The largest cause and its remedy. The cause is left out if the sentences about the harm have it. */
+function causeFacts({ causes }: FactSources, stated: readonly string[]): Fact[] {
+  const [cause] = mainCauses(causes);
+  if (cause === undefined) return [];
+  const fix = cause.remedy === "" ? [] : [cause.remedy];
+  const [title, sentences] = stated.includes(mainCauseSentence(cause))
+    ? ["What to change", fix]
+    : [
+        `Cause of ${Math.round(100 * cause.share)} % of the failed requests`,
+        [cause.sentence, ...fix.map((remedy) => `Fix: ${remedy}`)],
+      ];
+  return sentences.length === 0 ? [] : [{ severity: "answer", highlight: { title, rows: [], sentences } }];
+}

@@ -1,0 +1,67 @@
+/** Ranks everything that can be said about the runs of a policy. Every output takes the first few facts. */
+import { capacityFacts, placementFacts } from "./capacity.js";
+import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
+import { dataFacts } from "./data.js";
+import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
+import { isolationFacts } from "./isolation.js";
+import { interruptedJobFacts, jobFacts } from "./jobs.js";
+import {
+  askedMetricFacts,
+  furtherMetricFacts,
+  generalMetricFacts,
+  missedObjectiveFacts,
+  ninesFacts,
+  usualMetricFacts,
+} from "./metrics.js";
+import { recoveryStageFacts, replicaFacts } from "./recovery.js";
+import { entryPointFacts, requestFacts, serviceFacts } from "./requests.js";
+
+/** Among facts of equal severity, those of an earlier line rank higher. */
+const FACT_KINDS = {
+  missedObjective: missedObjectiveFacts,
+  askedMetric: askedMetricFacts,
+  requests: requestFacts,
+  usualMetric: usualMetricFacts,
+  entryPoint: entryPointFacts,
+  isolation: isolationFacts,
+  missedTarget: missedTargetFacts,
+  data: dataFacts,
+  jobs: jobFacts,
+  furtherMetric: furtherMetricFacts,
+  nines: ninesFacts,
+  controlPlane: controlPlaneFacts,
+  condition: conditionFacts,
+  replicas: replicaFacts,
+  recoveryStages: recoveryStageFacts,
+  interruptedJob: interruptedJobFacts,
+  services: serviceFacts,
+  placement: placementFacts,
+  capacity: capacityFacts,
+  generalMetric: generalMetricFacts,
+} satisfies Record<string, (sources: FactSources) => Fact[]>;
+
+export interface RankedFact extends Fact {
+  readonly kind: keyof typeof FACT_KINDS;
+  readonly sentences: readonly string[];
+  /** Whether the verdict states it. In a comparison, it may be the outcome under the baseline that does. */
+  readonly isStated: boolean;
+}
+
+/** A fact that is not essential is stated only if it ends within about five lines of the verdict. */
+const LENGTH_MAX = 360;
+const OPTIONAL_MAX = 2;
+
+export function rankedFacts(sources: FactSources): RankedFact[] {
+  const facts = (Object.keys(FACT_KINDS) as RankedFact["kind"][])
+    .flatMap((kind) => FACT_KINDS[kind](sources).map((fact) => ({ kind, sentences: [], ...fact })))
+    .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+  let [length, optional] = [0, 0];
+  return facts.map((fact) => {
+    if (fact.severity === "detail" || fact.sentences.length === 0) return { ...fact, isStated: false };
+    const isEssential = length === 0 || fact.severity === "answer" || fact.isEssential === true;
+    // A fact that does not fit still counts, so that no lesser one is stated in its place.
+    length += fact.sentences.join(" ").length;
+    if (!isEssential) optional++;
+    return { ...fact, isStated: isEssential || (optional <= OPTIONAL_MAX && length <= LENGTH_MAX) };
+  });
+}

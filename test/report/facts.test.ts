@@ -1,0 +1,87 @@
+/** Tests that every output takes its part of the one ranked list of facts, using hand-made runs. */
+import { describe, expect, it } from "vitest";
+import { scopeText, type TargetName, targetsOfScope } from "../../src/base/failures/target-names.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import { measurement } from "../../src/base/metrics/metric-table.js";
+import { MINUTE } from "../../src/base/units/time.js";
+import { runVerdict } from "../../src/report/data/run.js";
+import { highlightsOf } from "../../src/report/data/run-highlights.js";
+import { SEVERITIES } from "../../src/report/summary/facts/fact.js";
+import { unstated } from "../../src/report/summary/prose.js";
+import { summaryOf } from "../../src/report/summary/summary.js";
+import { inputOf, runOf } from "./hand-made-runs.js";
+
+function rollout(name: string, minutes: number): ConditionRow {
+  const row = { condition: "rollOut", cause: null, amount: 3, unit: "pods", detail: "" } as const;
+  return { ...row, of: `deployment/shop/${name}`, fromUs: MINUTE, untilUs: (1 + minutes) * MINUTE };
+}
+
+describe("the facts of a run with an outage, lost writes and two rollouts", () => {
+  const conditions = [rollout("quick", 1), rollout("slow", 4)];
+  const run = runOf(0, [{ name: "web", seconds: 60, low: 0.5 }], { conditions });
+  const input = inputOf([
+    { ...run, metrics: [...run.metrics, measurement("writesLost", "statefulset/shop/db", 40)] },
+  ]);
+  const summary = summaryOf(input);
+
+  it("are ranked by severity", () => {
+    const ranks = summary.facts.map(({ severity }) => SEVERITIES.indexOf(severity));
+    expect(new Set(ranks).size).toBe(SEVERITIES.length);
+    expect(ranks).toEqual(ranks.toSorted());
+  });
+
+  it("give the verdict its sentences and the page its numbers in the same order", () => {
+    expect(summary.verdict.sentences).toEqual([
+      "Up to 50 % of the requests to shop/web failed for 1m when centre a lost its power.",
+      "Recovering shop/db from a copy loses 40 acknowledged writes.",
+      "The rollout of Deployment shop/slow, started at 1m, finished after 4m.",
+    ]);
+    expect(runVerdict({ input, summary }).numbers.map(({ label, value }) => `${label}: ${value}`)).toEqual([
+      "Lowest success rate: 50 %",
+      "Recovery time (RTO): 1m",
+      "Lost writes: 40",
+      "Failed requests: 600",
+    ]);
+    expect(summary.keyNumbers.map(({ metric }) => metric)).toEqual(["availability", "rto", "requestsLost"]);
+  });
+
+  it("are not repeated below the verdict, but are all among the findings of the JSON", () => {
+    const quick = "The rollout of Deployment shop/quick, started at 1m, finished after 1m.";
+    expect(unstated(summary).findings).toEqual([quick]);
+    expect(highlightsOf(summary).at(-1)).toMatchObject({ title: "Findings", sentences: [quick] });
+    expect(summary.findings).toHaveLength(2);
+  });
+});
+
+describe("a count or a time that differs between runs", () => {
+  it("is given as a range, and not as a mean or a median", () => {
+    const runs = [0, 3].map((pending, replication) =>
+      runOf(replication, [], {
+        conditions: [rollout("web", 1 + pending)],
+        metrics: [
+          measurement("podsCreated", "cluster", 10 + pending),
+          measurement("podsPendingAtEnd", "cluster", pending),
+        ],
+      }),
+    );
+    expect(summaryOf(inputOf(runs)).verdict.sentences).toEqual([
+      "The rollout of Deployment shop/web, started at 1m, finished after 1m to 4m.",
+      "Of 10 to 13 pods, 0 to 3 were Pending at the end.",
+    ]);
+  });
+});
+
+describe("the scope of a failure's row", () => {
+  it("is read as it was written, in the released format", () => {
+    const targets: TargetName[] = [
+      { kind: "node", name: "a-1" },
+      { kind: "link", name: "a", to: "b" },
+      { kind: "containers", name: "deployment/shop/web" },
+      { kind: "apiServer", name: "a-0" },
+    ];
+    const scope = "node/a-1 link/a>b containers of/deployment/shop/web kube-apiserver/a-0";
+    expect(scopeText(targets)).toBe(scope);
+    expect(targetsOfScope(scope)).toEqual(targets);
+    expect(targetsOfScope("")).toEqual([]);
+  });
+});
