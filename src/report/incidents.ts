@@ -7,6 +7,7 @@ import {
   hasTrait,
   kindOfRecorded,
 } from "../base/failures/failure-kinds.js";
+import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
@@ -123,7 +124,7 @@ function clauseOf(first: Incident, incidents: readonly Incident[], terms: Topolo
 }
 
 function distinctTargets(incidents: readonly Incident[], terms: TopologyTerms | undefined): NamedTarget[] {
-  const all = incidents.flatMap(({ scope }) => targetsOf(scope));
+  const all = incidents.flatMap(({ scope }) => namedTargets(targetsOfScope(scope)));
   const targets = new Map(all.map((target) => [`${target.noun} ${target.name}`, target]));
   return [...targets.values()].map((target) => ({ ...target, noun: termFor(target.noun, terms) }));
 }
@@ -134,43 +135,35 @@ interface NamedTarget {
   readonly name: string;
 }
 
-/**
- * The kind of a failure target and the noun that describes it, keyed by the prefix of the target's name in
- * the `scope` column of failures.csv.
- */
-const PREFIXES: Readonly<Record<string, Omit<NamedTarget, "name">>> = {
-  node: { kind: "node", noun: "node" },
-  rack: { kind: "rack", noun: "rack" },
-  centre: { kind: "centre", noun: "centre" },
-  site: { kind: "site", noun: "site" },
-  link: { kind: "link", noun: "the link" },
-  etcd: { kind: "etcdMember", noun: "etcd member" },
-  "kube-apiserver": { kind: "apiServer", noun: "API server" },
-  "kube-controller-manager": { kind: "controllerManager", noun: "kube-controller-manager" },
-  "kube-scheduler": { kind: "scheduler", noun: "kube-scheduler" },
-  door: { kind: "entryPoint", noun: "entry point host" },
-  "containers of": { kind: "podsOf", noun: "the containers of" },
-  "sandboxes of": { kind: "podsOf", noun: "the sandboxes of" },
+const NOUNS: Readonly<Record<Exclude<TargetName["kind"], "nodeOf">, string>> = {
+  node: "node",
+  rack: "rack",
+  centre: "centre",
+  site: "site",
+  link: "the link",
+  etcdMember: "etcd member",
+  apiServer: "API server",
+  controllerManager: "kube-controller-manager",
+  scheduler: "kube-scheduler",
+  entryPoint: "entry point host",
+  containers: "the containers of",
+  sandboxes: "the sandboxes of",
 };
 
-/**
- * Parses the `scope` column of failures.csv into named targets. If both directions of a link are listed, both
- * get the name "between A and B", so that the caller can merge them.
- */
-function targetsOf(scope: string): NamedTarget[] {
-  const ids = scope.split(/ (?!of\/)/);
-  return ids.flatMap((id) => {
-    const slash = id.indexOf("/");
-    const type = PREFIXES[id.slice(0, slash)];
-    if (type === undefined) return [];
-    const name = id.slice(slash + 1);
-    if (type.kind === "podsOf") return { ...type, name: subjectText(name) };
-    if (type.kind !== "link") return { ...type, name };
-    const [from = "", to = ""] = name.split(">");
-    const isBothWays = ids.includes(`link/${to}>${from}`);
+/** If both directions of a link are listed, both get the name "between A and B", so that the caller can merge them. */
+function namedTargets(targets: readonly TargetName[]): NamedTarget[] {
+  return targets.flatMap(({ kind, name, to }): NamedTarget | [] => {
+    // A run replaces it with the node on which it finds the pod.
+    if (kind === "nodeOf") return [];
+    const noun = NOUNS[kind];
+    if (kind === "containers" || kind === "sandboxes")
+      return { kind: "podsOf", noun, name: subjectText(name) };
+    if (to === undefined) return { kind, noun, name };
+    const isBothWays = targets.some((other) => other.name === to && other.to === name);
     return {
-      ...type,
-      name: isBothWays ? `between ${[from, to].sort().join(" and ")}` : `from ${from} to ${to}`,
+      kind,
+      noun,
+      name: isBothWays ? `between ${[name, to].sort().join(" and ")}` : `from ${name} to ${to}`,
     };
   });
 }

@@ -3,6 +3,7 @@
  * that measures recovery both use these functions, so they agree on what a failure affects.
  */
 
+import type { TargetName } from "../../base/failures/target-names.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Topology } from "../../topology/topology.js";
 import { isActive } from "../controllers/pods.js";
@@ -101,33 +102,39 @@ export function controlCentresOf(model: Model, target: FailureTarget): number[] 
   }
 }
 
-/** Returns the target's name as it appears in results, for example `centre/production`. */
-export function nameOf(model: Model, target: FailureTarget): string {
+/** Returns the target as results name it. */
+export function nameOf(model: Model, target: FailureTarget): TargetName {
   const { topology, controlPlane } = model;
+  const named = (kind: TargetName["kind"], owner: { readonly name: string } | undefined): TargetName => ({
+    kind,
+    name: owner?.name ?? "",
+  });
   switch (target.kind) {
     case "node":
-      return `node/${topology.nodes[target.node]?.name}`;
+      return named("node", topology.nodes[target.node]);
     case "rack":
-      return `rack/${topology.racks[target.rack]?.name}`;
+      return named("rack", topology.racks[target.rack]);
     case "centre":
-      return `centre/${topology.centres[target.centre]?.name}`;
+      return named("centre", topology.centres[target.centre]);
     case "site":
-      return `site/${topology.sites[target.site]?.name}`;
+      return named("site", topology.sites[target.site]);
     case "link":
-      return `link/${topology.centres[target.from]?.name}>${topology.centres[target.to]?.name}`;
+      return {
+        ...named("link", topology.centres[target.from]),
+        to: named("centre", topology.centres[target.to]).name,
+      };
     case "etcdMember":
-      return `etcd/${controlPlane.etcd.members[target.member]?.name}`;
+      return named("etcdMember", controlPlane.etcd.members[target.member]);
     case "apiServer":
-      return `kube-apiserver/${controlPlane.apiServers.instances[target.instance]?.name}`;
+      return named("apiServer", controlPlane.apiServers.instances[target.instance]);
     case "controllerManager":
-      return `kube-controller-manager/${locationName(model, target.centre)}`;
     case "scheduler":
-      return `kube-scheduler/${locationName(model, target.centre)}`;
+      return { kind: target.kind, name: locationName(model, target.centre) };
     case "entryPoint":
-      return `door/${hostsOf(model.network.entryPoints)[target.host]?.name}`;
+      return named("entryPoint", hostsOf(model.network.entryPoints)[target.host]);
     case "nodeOf":
-      return `node of/${target.workload}`;
+      return { kind: "nodeOf", name: target.workload };
     case "podsOf":
-      return `${target.what} of/${target.workload}`;
+      return { kind: target.what, name: target.workload };
   }
 }

@@ -200,6 +200,6 @@ function recordedTarget(model: Model, target: FailureTarget): RecordedTarget {
     const pod = /^pod\/(.*)$/.exec(target.workload)?.[1];
     return pod === undefined ? { kind: "workload", name: target.workload } : { kind: "pod", name: pod };
   }
-  const name = nameOf(model, target).replace(/^[^/]*\//, "");
+  const { name } = nameOf(model, target);
   return { kind: target.kind === "entryPoint" ? "users" : target.kind, name };
 }

@@ -2,7 +2,6 @@
 import type { FailureTrait } from "../../base/failures/failure-kind.js";
 import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
-import { subjectOf } from "../../base/metrics/subject.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import { nameOf } from "../failures/failure-targets.js";
@@ -96,7 +95,7 @@ export class RecentFailures {
     const namesOf = (...kinds: FailureTarget["kind"][]): string[] =>
       targets
         .filter(({ kind }) => kinds.includes(kind))
-        .map((target) => subjectOf(nameOf(this.#core.model, target)).name);
+        .map((target) => nameOf(this.#core.model, target).name);
     const phrase = (one: string, many: string, names: readonly string[]): string[] => {
       if (names.length <= 1) return names.map((name) => `${one} ${name}`);
       const shown =

@@ -1,5 +1,7 @@
 /** Turns the tracked occurrences of failures into the rows of failures.csv, with their recovery breakdowns. */
+
 import { recordedKind } from "../../base/failures/failure-kinds.js";
+import { scopeText } from "../../base/failures/target-names.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
   type FailureRow,
@@ -100,7 +102,7 @@ export function describeFailure(model: Model, open: Occurrence): InjectedFailure
   return {
     failure: open.occurrence === 0 ? name : `${name}#${open.occurrence + 1}`,
     kind: recordedKind(kind),
-    scope: open.targets.map((target) => nameOf(model, target)).join(" "),
+    scope: scopeText(open.targets.map((target) => nameOf(model, target))),
     atUs: open.atUs,
     endedUs: open.endedUs,
     ...(open.repairDueUs === undefined ? {} : { repairDueUs: open.repairDueUs }),

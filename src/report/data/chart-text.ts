@@ -46,12 +46,19 @@ export function changeText(amount: number, quantity: Quantity): string {
 }
 
 /** Like {@link changeText}, with the half-width of the 95 % confidence interval. */
-export function differenceText({ mean, halfWidth }: RankedDifference, quantity: Quantity): string {
-  if (!halfWidth) return changeText(mean, quantity);
+export function differenceText(difference: RankedDifference, quantity: Quantity): string {
+  return differenceParts(difference, quantity).join(" ± ");
+}
+
+export function differenceParts(
+  { mean, halfWidth }: RankedDifference,
+  quantity: Quantity,
+): [change: string, halfWidth?: string] {
+  if (!halfWidth) return [changeText(mean, quantity)];
   // Decimals beyond the second digit of the half-width would only be noise.
   const step = Math.min(1, Number(`1e${decimalExponent(halfWidth) - 1}`));
   const rounded = (amount: number): number => Math.round(amount / step) * step;
-  return `${changeText(rounded(mean), quantity)} ± ${sizeText(rounded(halfWidth), quantity).replace(" pp", "")}`;
+  return [changeText(rounded(mean), quantity), sizeText(rounded(halfWidth), quantity, "")];
 }
 
 export function significanceText({ mean, halfWidth, significant }: RankedDifference): string {
@@ -76,8 +83,8 @@ export function estimateLines(estimate: Estimate, quantity: Quantity): string[] 
   ];
 }
 
-function sizeText(size: number, quantity: Quantity): string {
+function sizeText(size: number, quantity: Quantity, pointsUnit = " pp"): string {
   if (quantity.unit !== "share") return quantityText(size, quantity);
   const points = 100 * size;
-  return `${Number(points >= 0.1 ? points.toFixed(points >= 10 ? 1 : 2) : points.toPrecision(2))} pp`;
+  return `${Number(points >= 0.1 ? points.toFixed(points >= 10 ? 1 : 2) : points.toPrecision(2))}${pointsUnit}`;
 }

@@ -16,7 +16,7 @@ import { estimateOf } from "./estimate.js";
 import { type EtcdMatrix, etcdMatrix } from "./etcd-matrix.js";
 import { EtcdResults, etcdDirection, etcdMetricTitle } from "./etcd-results.js";
 import { etcdTimelineOf } from "./etcd-timeline.js";
-import { rankingChart } from "./ranking-chart.js";
+import { meanNotes, rankingChart } from "./ranking-chart.js";
 import type { LargeNumber, Note, ReportBase } from "./report.js";
 import type { TimelineData } from "./timeline-types.js";
 import { verdictOf } from "./verdict.js";
@@ -149,20 +149,17 @@ function shownMetrics(results: EtcdResults, rankings: readonly Ranking[]): Metri
 function tableValue(results: EtcdResults, variant: number, metric: MetricRef): TableValue {
   const row = results.row(variant, metric);
   const [estimate, quantity] = [estimateOf(row), { unit: row?.unit ?? "" }];
-  const [text, note] = [meanText(estimate, quantity), spreadNote(estimate, quantity)];
-  return { text, note: note.endsWith(` ${text}`) ? "" : note };
+  return { text: meanText(estimate, quantity), note: spreadNote(estimate, quantity) };
 }
 
 /** The mean of the best choice in its worst variant, as in the headline, and the worst run of that variant. */
 function largeNumber(results: EtcdResults, best: string, metric: MetricRef): LargeNumber[] {
   const variant = results.ratedVariant(best, metric);
-  if (variant === undefined || results.row(variant, metric) === undefined) return [];
-  const { text, note } = tableValue(results, variant, metric);
-  const notes = [
-    ...(results.study.cells.length > 1 ? [`with ${best}`] : []),
-    ...(note === "" ? [] : [note.startsWith("worst") ? `mean; ${note}` : note]),
-  ];
-  return [{ label: etcdMetricTitle(metric), value: text, notes }];
+  const row = results.row(variant ?? -1, metric);
+  if (row === undefined) return [];
+  const estimate = estimateOf(row);
+  const notes = [...(results.study.cells.length > 1 ? [`with ${best}`] : []), ...meanNotes(estimate, row)];
+  return [{ label: etcdMetricTitle(metric), value: meanText(estimate, row), notes }];
 }
 
 type VariantDetail = Pick<EtcdVariantData, "clients" | "note" | "timeline">;

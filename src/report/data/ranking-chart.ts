@@ -4,8 +4,8 @@ import { capitalised, listText } from "../../base/words.js";
 import type { MetricSummary } from "../report-input.js";
 import { showsDifference } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
-import { differenceText, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
-import type { AnyChart, Estimate, Limit } from "./chart-types.js";
+import { differenceParts, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
+import type { AnyChart, Estimate, Limit, Quantity } from "./chart-types.js";
 import { betterOf, estimateOf, outcomeOf } from "./estimate.js";
 import type { LargeNumber } from "./report.js";
 
@@ -37,7 +37,7 @@ export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource,
     ...(rows.some(({ censored }) => censored > 0)
       ? ["Red rings: the run ended before the value was reached."]
       : []),
-    ...(limit && !isLimitDrawn ? [`The ${limit.label.replace(":", " is")}.`] : []),
+    ...(limit && !isLimitDrawn ? [`${capitalised(limit.label)}.`] : []),
     ...(shown.length < rows.length ? [`summary.csv has ${rows.length - shown.length} more.`] : []),
   ];
   return {
@@ -137,7 +137,7 @@ function contrastNumber({ ranking, rowOf, failing = [] }: RankingSource): LargeN
   const { difference } = other;
   const outcome = outcomeOf(metric, difference);
   if (outcome === "same") return [];
-  const [value = "", interval] = differenceText(difference, ranking).split(" ± ");
+  const [value, interval] = differenceParts(difference, ranking);
   return [
     {
       label: `${other === rows[0] ? "Against" : `${shortName(other.name)} against`} ${shortName(baseline.name)}`,
@@ -148,8 +148,9 @@ function contrastNumber({ ranking, rowOf, failing = [] }: RankingSource): LargeN
   ];
 }
 
-function meanNotes(estimate: Estimate, ranking: Ranking): string[] {
-  const note = spreadNote(estimate, ranking);
+/** The note below a large number that is a mean. */
+export function meanNotes(estimate: Estimate, quantity: Quantity): string[] {
+  const note = spreadNote(estimate, quantity);
   if (note === "") return [];
   return [estimate.mean === null ? note : `mean; ${note}`];
 }

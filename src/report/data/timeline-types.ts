@@ -79,6 +79,8 @@ export type StageGroup = "repair" | "elect" | "detect" | "evict" | "schedule" | 
 
 export interface Lane {
   readonly label: string;
+  /** What the texts of the segments are about, if they do not say so themselves. */
+  readonly subject?: string;
   /**
    * If set, the lane is shown only with the series of these Services. The empty name stands for every series
    * that is not about a Service.

@@ -1,5 +1,5 @@
 /** The history of one thing over the whole run, as lanes of labelled periods. */
-import type { Changes, LinkState, PodPhase } from "../../base/playback/recording.js";
+import type { Changes, EtcdState, LinkState, PodPhase } from "../../base/playback/recording.js";
 import { nameText } from "../../base/words.js";
 import type { Lane, Segment } from "../data/timeline-types.js";
 import type { Playback } from "./playback.js";
@@ -8,6 +8,7 @@ import { oncePerPlayback } from "./state.js";
 import {
   etcdStatus,
   failingHealth,
+  hasQuorum,
   linkStatus,
   NODE_LOOKS,
   type NodeLook,
@@ -25,9 +26,9 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
   const { changes } = playback;
   const { kind, name } = selection;
   const index = indexOf(playback, selection);
-  const lane = (label: string, steps: readonly Step[]): Lane[] => {
+  const lane = (label: string, steps: readonly Step[], subject?: string): Lane[] => {
     const segments = segmentsOf(playback, steps);
-    return segments.length === 0 ? [] : [{ label, segments }];
+    return segments.length === 0 ? [] : [{ label, segments, ...(subject && { subject }) }];
   };
   if (index < 0) return [];
   switch (kind) {
@@ -36,7 +37,7 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
     case "centre":
       return [
         ...(kind === "centre" ? lane(`Power of ${name}`, stepsOf(changes.centres, index, powerStatus)) : []),
-        ...lane(`Nodes of ${name}`, nodeGroupSteps(playback, nodesIn(playback, selection))),
+        ...lane(`Nodes of ${name}`, nodeGroupSteps(playback, nodesIn(playback, selection)), "Nodes"),
       ];
     case "node":
       return lane(name, stepsOf(changes.nodes, index, nodeStatus));
@@ -76,6 +77,14 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
         stepsOf(changes.processes, index, (state) => processStatus(kind, state)),
       );
   }
+}
+
+/** The periods in which etcd had no quorum. */
+export function quorumLosses(playback: Playback): Segment[] {
+  const statusOf = (etcd: EtcdState) => (hasQuorum(etcd) ? undefined : etcdStatus(playback, etcd));
+  return playback.controlPlane === "own"
+    ? segmentsOf(playback, stepsOf(playback.changes.etcd, 0, statusOf))
+    : [];
 }
 
 /** Returns a link's best latency and loss of the run, which are those without failures. */

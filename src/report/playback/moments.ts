@@ -3,7 +3,7 @@ import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { NodeState, PodState, RecordedFailure } from "../../base/playback/recording.js";
 import { capitalised, countText, listText, nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
-import { forEachChange, lanesOf } from "./lanes.js";
+import { forEachChange, lanesOf, quorumLosses } from "./lanes.js";
 import type { Playback } from "./playback.js";
 import { ETCD, PROCESS_NAMES, selectionText } from "./selection.js";
 import { oncePerPlayback } from "./state.js";
@@ -63,15 +63,12 @@ export function failureText(playback: Playback, { name, kind, targets }: Recorde
 /** Returns the time at which a single picture of the run says the most. */
 export function openingSeconds(playback: Playback): number {
   const end = playback.truncatedSeconds ?? playback.endSeconds;
-  const quorumLosses = lanesOf(playback, ETCD).flatMap(({ segments }) =>
-    segments.filter(({ text }) => text.startsWith("quorum lost")),
-  );
   const breadthOf = ({ targets }: RecordedFailure): number =>
     targets.reduce((most, { kind }) => Math.max(most, BREADTH.indexOf(kind)), -1);
   const failures = playback.failures
     .filter(({ from }) => from >= playback.startSeconds)
     .sort((a, b) => breadthOf(b) - breadthOf(a) || a.from - b.from);
-  const period = worstTraffic(playback, end) ?? quorumLosses[0] ?? failures[0];
+  const period = worstTraffic(playback, end) ?? quorumLosses(playback)[0] ?? failures[0];
   if (period === undefined) return busiestSeconds(playback, end) ?? playback.startSeconds;
   return period.from + Math.min(OPENING_DELAY_SECONDS, ((period.to ?? end) - period.from) / 2);
 }

@@ -115,8 +115,8 @@ export function RecentEvents({ state, selection, lanes, onTime }: EventsProps) {
   );
 }
 
-function laneEvents({ startSeconds }: Playback, { label, segments }: Lane): PlaybackEvent[] {
-  const prefix = label.startsWith("Nodes of ") ? "Nodes: " : "";
+function laneEvents({ startSeconds }: Playback, { subject, segments }: Lane): PlaybackEvent[] {
+  const prefix = subject === undefined ? "" : `${subject}: `;
   return segments
     .filter(({ from }) => from > startSeconds)
     .map((one) => ({
