@@ -5,7 +5,7 @@
 
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
-import { countText } from "../base/words.js";
+import { boundsText, countText } from "../base/words.js";
 import type { CommitLatency, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import type { MetricSummary, ReportInput } from "./report-input.js";
@@ -133,9 +133,7 @@ export function applicationLatencies({ layouts }: LayoutsView): { header: string
  */
 export function latencyText(latencies: readonly CommitLatency[]): string {
   const all = latencies.map(({ medianUs }) => Number(medianUs.toPrecision(2)));
-  if (all.length === 0) return "–";
-  const [lowest, highest] = [durationText(Math.min(...all)), durationText(Math.max(...all))];
-  return lowest === highest ? lowest : `${lowest} to ${highest}`;
+  return all.length === 0 ? "–" : boundsText(all, durationText);
 }
 
 export interface Waterfall {

@@ -1,7 +1,4 @@
-/**
- * Selects the metrics for one kind of output: the short summary, the `--details` tables or the HTML report.
- * The `show` field of each metric's definition says where it appears.
- */
+/** Selects the metrics for the `--details` tables or for a page, by the `show` field of their definitions. */
 import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
 import { nameText } from "../base/words.js";
@@ -26,15 +23,14 @@ export interface MetricLine {
 }
 
 export function shownMetrics(view: MetricView, summary: readonly MetricSummary[]): ShownMetric[] {
-  const withTraffic = hasTraffic(summary);
+  const hasTraffic = summary.some(({ metric }) => metric === "availability");
   return METRICS.Scenario.all.flatMap((metric) => {
     const condition = metric.show?.[view];
     if (condition === undefined) return [];
     const rows = summary.filter((row) => row.metric === metric.name);
     const holds: Record<ShowCondition, boolean> = {
       always: true,
-      withTraffic,
-      withoutTraffic: !withTraffic,
+      withoutTraffic: !hasTraffic,
       ifNonZero: rows.some(({ mean }) => mean !== 0),
     };
     if (rows.length === 0 || !holds[condition]) return [];
@@ -44,9 +40,4 @@ export function shownMetrics(view: MetricView, summary: readonly MetricSummary[]
 
 export function metricLine({ name, label }: Metric<MetricName>, of: string): MetricLine {
   return { label: of === "cluster" ? label : `${label}, ${nameText(of)}`, metric: name, of };
-}
-
-/** Whether any requests were sent to a Service. */
-export function hasTraffic(summary: readonly MetricSummary[]): boolean {
-  return summary.some(({ metric }) => metric === "availability");
 }

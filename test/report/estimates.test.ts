@@ -22,7 +22,7 @@ describe("a mean with its confidence interval", () => {
     ["ms", [2.4, 2.5, 2.6], "2.5ms ± 250µs"],
     ["share", [0.98, 0.99, 1], "99.0 % ± 2.5"],
   ])("in unit %s for %j is formatted as %s", (unit, values, text) => {
-    expect(summaryOf(unit, { a: values }).rows.map((row) => estimateText(row, undefined))).toEqual([text]);
+    expect(summaryOf(unit, { a: values }).rows.map((row) => estimateText(row))).toEqual([text]);
   });
 
   it("has a sign if it is a difference other than 0", () => {

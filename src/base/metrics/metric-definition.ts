@@ -43,17 +43,14 @@ export const SUBJECT_FORMS = {
 
 export type SubjectKind = keyof typeof SUBJECT_FORMS;
 
-/**
- * The places that show a selection of the metrics: the short table that ends a run, the table of `--details`, and the
- * policy comparison of report.html. The CSV files always hold every metric.
- */
-export type MetricView = "summary" | "details" | "report";
+/** The places that show a selection of the metrics: the table of `--details`, and the comparisons of the pages. */
+export type MetricView = "details" | "report";
 
 /**
  * The condition under which a table or report shows a metric. "Traffic" means that the scenario sends
  * requests to a Service.
  */
-export type ShowCondition = "always" | "withTraffic" | "withoutTraffic" | "ifNonZero";
+export type ShowCondition = "always" | "withoutTraffic" | "ifNonZero";
 
 /**
  * A measurement that slows down the simulation. It is off unless the scenario or one of its objectives (SLOs)

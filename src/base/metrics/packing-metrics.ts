@@ -8,7 +8,7 @@ export const PACKING_METRICS = {
     label: "Nodes in use",
     description: "The number of nodes that have a pod other than DaemonSet pods, averaged over time.",
     better: "lower",
-    show: { summary: "withoutTraffic", details: "always", report: "always" },
+    show: { details: "always", report: "always" },
   },
   nodesUsedMax: {
     unit: "nodes",

@@ -12,7 +12,7 @@ export const SCENARIO_METRICS = {
     description:
       "The fraction of requests that succeeded, among those that had ended. It is absent if there were no requests.",
     better: "higher",
-    show: { summary: "always", details: "always", report: "always" },
+    show: { details: "always", report: "always" },
   },
   requestsLost: {
     unit: "requests",
@@ -28,7 +28,7 @@ export const SCENARIO_METRICS = {
     description:
       "The time from a failure until the workload's success rate has recovered and stays there. With several failures, the longest counts. It is reported only for workloads that receive traffic.",
     better: "lower",
-    show: { summary: "always", details: "always", report: "always" },
+    show: { details: "always", report: "always" },
     onlyAfterFailure: true,
   },
   "rto.etcdLeader": recoveryStage("etcd has a leader", "etcd has a leader again"),
@@ -78,7 +78,7 @@ export const SCENARIO_METRICS = {
     ...statistic("p99", "Response time"),
     description: "The 99th percentile of the response time of successful requests. Requires `workload.load`.",
     better: "lower",
-    show: { summary: "always", report: "always" },
+    show: { report: "always" },
   },
   responseTimeMax: {
     unit: "s",
@@ -113,7 +113,7 @@ export const SCENARIO_METRICS = {
     description:
       "The time from a failure until every pod that the workload lost is back or replaced. With several failures, the longest counts. It is reported only for workloads that lost pods.",
     better: "lower",
-    show: { summary: "always", report: "always" },
+    show: { report: "always" },
     onlyAfterFailure: true,
   },
 
@@ -178,7 +178,7 @@ export const SCENARIO_METRICS = {
     description:
       "The number of pods that were bound to a node at some time in the whole run, including the warm-up.",
     better: "higher",
-    show: { summary: "withoutTraffic", details: "always", report: "always" },
+    show: { details: "always", report: "always" },
   },
   podsPending: {
     unit: "pods",
@@ -201,7 +201,7 @@ export const SCENARIO_METRICS = {
     label: "Pending pods at the end",
     description: "The number of pods that still wait for a node when the run ends.",
     better: "lower",
-    show: { summary: "always", details: "always", report: "always" },
+    show: { details: "always", report: "always" },
   },
   podsReady: {
     unit: "pods",
@@ -278,7 +278,7 @@ export const SCENARIO_METRICS = {
     description:
       "The requests of all bound pods as a fraction of the nodes' allocatable amount of the resource, averaged over time.",
     better: "neither",
-    show: { summary: "withTraffic", details: "always" },
+    show: { details: "always" },
   },
   utilisationMax: {
     unit: "share",
@@ -295,7 +295,7 @@ export const SCENARIO_METRICS = {
     description:
       "The fraction of the nodes' allocatable amount of the resource that bound pods request when the run ends.",
     better: "neither",
-    show: { summary: "withoutTraffic", details: "withoutTraffic" },
+    show: { details: "withoutTraffic" },
   },
   ...PACKING_METRICS,
   deviceAllocationMean: {
@@ -305,7 +305,7 @@ export const SCENARIO_METRICS = {
     description:
       "The fraction of a DRA driver's devices that are allocated to claims, averaged over time. Admin access does not count, and a shared device counts once.",
     better: "higher",
-    show: { summary: "withoutTraffic", details: "always" },
+    show: { details: "always" },
   },
   deviceAllocationAtEnd: {
     unit: "share",
@@ -339,7 +339,7 @@ export const SCENARIO_METRICS = {
     label: "Descheduler evictions",
     description: "The number of pods that the descheduler evicted. Requires `spec.descheduler`.",
     better: "lower",
-    show: { summary: "ifNonZero", details: "always" },
+    show: { details: "always" },
   },
   restartsByOverload: {
     unit: "times",
@@ -498,7 +498,7 @@ export const SCENARIO_METRICS = {
     description:
       "The node-hours of each pool multiplied by its `price`, summed over the pools. Requires a node pool with a price.",
     better: "lower",
-    show: { summary: "ifNonZero", report: "always" },
+    show: { report: "always" },
   },
 
   // Isolation

@@ -1,7 +1,7 @@
 /** The matrix that shows what became of the Jobs under each policy. */
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { subjectText } from "../../base/words.js";
+import { boundsText, subjectText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
 import type { PolicySummary } from "./compare-matrices.js";
@@ -68,8 +68,7 @@ function ownerOf(job: string): string {
 function cellOf(runs: readonly Outcomes[]): HeatCell | null {
   if (runs.length === 0) return null;
   const most = (key: keyof Outcomes): number => Math.max(...runs.map((run) => run[key]));
-  const range = (key: keyof Outcomes): string =>
-    [...new Set([Math.min(...runs.map((run) => run[key])), most(key)])].join(" to ");
+  const range = (key: keyof Outcomes): string => boundsText(runs.map((run) => run[key]));
   const problems = (
     [
       ["failed", "failed"],

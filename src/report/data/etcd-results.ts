@@ -8,25 +8,26 @@ import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import { metricTitle } from "../summary/spread.js";
+import { SummaryIndex } from "../summary-index.js";
 
 export class EtcdResults {
   readonly study: EtcdStudyModel;
-  readonly #rows: ReadonlyMap<string, SummaryRow>;
+  readonly #rows: SummaryIndex;
   readonly #variantsByRankedName: ReadonlyMap<string, readonly number[]>;
 
   constructor({ study, summary }: EtcdExperimentResult) {
     this.study = study;
-    this.#rows = new Map(summary.map((row) => [keyOf(row.policy, row), row]));
+    this.#rows = new SummaryIndex(summary);
     this.#variantsByRankedName = groupedBy(study.cells.keys(), (variant) => etcdRankedName(study, variant));
   }
 
-  row(variant: number, metric: MetricRef): SummaryRow | undefined {
-    return this.#rows.get(keyOf(this.study.cells[variant]?.name ?? "", metric));
+  row(variant: number, { metric, of }: MetricRef): SummaryRow | undefined {
+    return this.#rows.row(this.study.cells[variant]?.name ?? "", metric, of);
   }
 
   /** Whether the metric differs from 0 in any run. */
-  isNonZero(metric: MetricRef): boolean {
-    return this.study.cells.some((_, variant) => (this.row(variant, metric) ?? { mean: 0 }).mean !== 0);
+  isNonZero({ metric, of }: MetricRef): boolean {
+    return this.#rows.isNonZero(metric, of);
   }
 
   /** The variants that one row of a ranking stands for. With `rankBy` there are several. */
@@ -54,8 +55,4 @@ export function etcdMetricTitle({ metric, of }: MetricRef): string {
 
 export function etcdDirection({ metric }: MetricRef): "higher" | "lower" {
   return METRICS.EtcdStudy.find(metric)?.better === "lower" ? "lower" : "higher";
-}
-
-function keyOf(variant: string, { metric, of }: MetricRef): string {
-  return `${variant}\n${metric}\n${of}`;
 }

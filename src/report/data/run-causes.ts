@@ -5,8 +5,6 @@ import type { Summary } from "../summary/types.js";
 export interface Cause {
   /** Of all failed requests. */
   readonly fraction: number;
-  /** What happened, without the times. */
-  readonly sentence: string;
   /** What happened, and when. */
   readonly text: string;
   /** The Kubernetes setting involved, or "". */
@@ -25,7 +23,6 @@ export function causesOf(summary: Summary): Cause[] {
     .slice(0, CAUSES_MAX)
     .map((cause) => ({
       fraction: cause.share,
-      sentence: cause.sentence,
       text: causeText(cause, summary.runs),
       setting: settingText(cause),
       remedy: cause.remedy,

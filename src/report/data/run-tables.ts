@@ -1,6 +1,6 @@
 /** The tables below the first screen of the report, with every value formatted. */
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
+import { boundText } from "../../base/metrics/metric-text.js";
 import { subjectOf } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
@@ -8,8 +8,10 @@ import { pendingGroups, queueResults, requestedResources } from "../summary/fact
 import { isolationResults } from "../summary/facts/isolation.js";
 import { areObjectivesAssumed, objectiveHealth } from "../summary/objectives.js";
 import { isHarmed, serviceState } from "../summary/services.js";
-import { closeAmountText, metricTitle, PolicyResults, runValueText } from "../summary/spread.js";
+import { metricTitle, PolicyResults, runValueText } from "../summary/spread.js";
 import type { Spread, Summary } from "../summary/types.js";
+import { NO_VALUE } from "./chart-text.js";
+import { verdictValueText } from "./objective-matrix.js";
 import type { Health } from "./report.js";
 
 export interface ResultTable {
@@ -24,7 +26,6 @@ export interface ResultTable {
 /** `note` is a second, smaller line. A cell with `health` is shown as a badge. */
 export type Cell = string | { readonly text: string; readonly note?: string; readonly health?: Health };
 
-const NONE = "–";
 /** The CSV files have the rest. */
 const ROWS_MAX = 500;
 
@@ -66,7 +67,7 @@ function worstNote(runs: number): string {
 }
 
 function spreadCell(spread: Spread | null, unit: string): Cell {
-  if (spread === null) return NONE;
+  if (spread === null) return NO_VALUE;
   const [worst, median] = [runValueText(spread.worst, unit), runValueText(spread.median, unit)];
   const failure = spread.failure === undefined ? "" : ` with ${spread.failure}`;
   return worst === median ? worst : { text: worst, note: `median ${median}${failure}` };
@@ -107,7 +108,7 @@ function failureTable({ failures }: Summary): ResultTable {
     ],
     rows: failures.map((harm) => [
       harm.failure,
-      isHarmed(harm) ? harm.name : NONE,
+      isHarmed(harm) ? harm.name : NO_VALUE,
       serviceState(harm),
       spreadCell(harm.lowestSuccess, "share"),
       spreadCell(harm.recovery, "s"),
@@ -132,7 +133,7 @@ function objectiveTable(input: ReportInput): ResultTable {
         ...(hasPolicies ? [policy] : []),
         { text: objectiveResultText(verdict), health },
         boundText(objective, unit),
-        objectiveValueText(verdict),
+        verdictValueText(verdict),
         `${missedRuns} of ${runs}`,
       ];
     });
@@ -160,13 +161,6 @@ function objectiveResultText({ judged, met, runs, missedRuns, objective }: Evalu
   return objective.runsFraction === undefined ? "met on average" : "met in enough runs";
 }
 
-/** A value that would look equal to the target gets more digits. */
-function objectiveValueText({ value, unit, objective: { atLeast, atMost = 0 } }: EvaluatedObjective): string {
-  if (value === null) return NONE;
-  const text = closeAmountText(value, unit);
-  return text === closeAmountText(atLeast ?? atMost, unit) ? preciseValueText(value, unit) : text;
-}
-
 function isolationTable(input: ReportInput): ResultTable {
   const byPolicy = input.policies.map((policy) => isolationResults(new PolicyResults(input, policy)));
   const rules = [...new Set(byPolicy.flat().map(({ rule }) => rule))];
@@ -179,7 +173,7 @@ function isolationTable(input: ReportInput): ResultTable {
       rule,
       ...byPolicy.map((own): Cell => {
         const result = own.find((one) => one.rule === rule);
-        return result === undefined ? NONE : { text: result.text, health: result.health };
+        return result === undefined ? NO_VALUE : { text: result.text, health: result.health };
       }),
     ]),
   };
@@ -239,7 +233,7 @@ function subjectTable(
       subjectOf(of).name,
       ...metrics.map(({ name, unit }) => {
         const spread = results.spread({ metric: name, of });
-        return spread === null ? NONE : runValueText(spread.median, unit);
+        return spread === null ? NO_VALUE : runValueText(spread.median, unit);
       }),
     ]),
   };
@@ -261,7 +255,7 @@ function clusterTable({ declaredMetrics = [] }: ReportInput, results: PolicyResu
     rows: [...declaredMetrics, ...others].flatMap((name) => {
       const [metric, spread] = [METRICS.Scenario.find(name.metric), results.spread(name)];
       if (metric === undefined || spread === null) return [];
-      const worst = metric.better === "neither" ? NONE : runValueText(spread.worst, metric.unit);
+      const worst = metric.better === "neither" ? NO_VALUE : runValueText(spread.worst, metric.unit);
       const label = metricTitle(metric.label, name.of);
       return [[label, runValueText(spread.median, metric.unit), ...(hasRuns ? [worst] : [])]];
     }),

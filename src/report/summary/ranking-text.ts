@@ -2,7 +2,7 @@
 
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { capitalised, listText, nameText } from "../../base/words.js";
+import { boundsText, capitalised, listText, nameText } from "../../base/words.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 
 /** Whether the runs separate any candidate from the best, or some candidates have a value and others never do. */
@@ -161,8 +161,10 @@ function namesText(rows: readonly RankedRow[]): string {
 
 /** The range of the rows' means, such as `50s to 58s`. */
 function meansText(rows: readonly RankedRow[], unit: string): string {
-  const means = rows.map(({ mean }) => mean ?? 0).sort((a, b) => a - b);
-  return [...new Set([means[0], means.at(-1)].map((mean) => closeAmountText(mean ?? 0, unit)))].join(" to ");
+  return boundsText(
+    rows.map(({ mean }) => mean ?? 0),
+    (mean) => closeAmountText(mean, unit),
+  );
 }
 
 function unfinishedText({ rows, metric }: Ranking): string {

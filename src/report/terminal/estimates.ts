@@ -8,6 +8,7 @@ import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
+import { boundsText } from "../../base/words.js";
 import { closeAmountText } from "../summary/spread.js";
 
 /** Shown in place of a missing value. */
@@ -19,25 +20,36 @@ export const SIGNIFICANT = "*";
  * Marks a metric that showed no event in any replication, such as zero lost requests. {@link neverText} gives
  * its footnote.
  */
-export const NEVER = "†";
+const NEVER = "†";
 
 /**
  * Formats a metric's mean and confidence interval, for example `99.812 % ± 0.021` or `1m 14s ± 2.1s`. If some
  * runs ended before the value could be measured, there is no mean. The result is then like `> 25m (3 of 8)`,
- * meaning that 3 of 8 runs ended first, and `bound` is the lowest value that those runs had reached. Without
- * `bound`, it is like `not reached (3 of 8)`.
+ * meaning that 3 of 8 runs ended first, and had by then reached at least 25m.
  */
-export function estimateText(row: SummaryRow, bound: number | undefined): string {
-  const { mean, unit, censored, n } = row;
+export function estimateText(row: SummaryRow | undefined): string {
+  if (row === undefined) return NONE;
+  const { mean, unit, censored, n, runs = [] } = row;
   if (mean === null) {
     if (censored === 0) return NONE;
-    const boundText =
-      bound === undefined ? "not reached " : `> ${meanText(scaled(bound, unit), null, unit).text} `;
-    return `${boundText}(${censored} of ${n + censored})`;
+    const bounds = runs.flatMap((run) => (run.censored ? run.value : []));
+    const reached =
+      bounds.length === 0
+        ? "not reached"
+        : `> ${plainValueText(
+            bounds.reduce((a, b) => Math.min(a, b)),
+            unit,
+          )}`;
+    return `${reached} (${censored} of ${n + censored})`;
   }
   const half = row.ci95High === null ? null : scaled(row.ci95High - mean, unit);
   const never = row.zeroFailureUpper95 === null ? "" : ` ${NEVER}`;
   return `${meanText(scaled(mean, unit), half, unit).text}${never}`;
+}
+
+/** Formats a value like an estimate that has no interval. */
+export function plainValueText(value: number, unit: string): string {
+  return meanText(scaled(value, unit), null, unit).text;
 }
 
 /** With fewer runs than this, a confidence interval is wider than the range of the runs. */
@@ -50,9 +62,9 @@ const INTERVAL_RUNS_MIN = 5;
 export function rangeText({ mean, ci95Low, unit, runs = [] }: SummaryRow): string | undefined {
   if (mean === null || runs.length === 0) return undefined;
   if (runs.length >= INTERVAL_RUNS_MIN && (ci95Low ?? 0) >= 0) return undefined;
-  const values = runs.map(({ value }) => value).sort((a, b) => a - b);
-  return [...new Set([values[0], values.at(-1)].map((value) => closeAmountText(value ?? 0, unit)))].join(
-    " to ",
+  return boundsText(
+    runs.map(({ value }) => value),
+    (value) => closeAmountText(value, unit),
   );
 }
 

@@ -3,13 +3,15 @@
  * plot of write outage against false (unnecessary) leader elections.
  */
 import type { EtcdExperimentResult } from "../../analysis/results/etcd-result.js";
-import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import type { EtcdMetricName } from "../../base/metrics/metric-table.js";
 import { valueText } from "../../base/metrics/metric-text.js";
 import { counted, type TextTable, tableBlocks } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { HOUR, SECOND } from "../../base/units/time.js";
-import { estimateText, NEVER, NONE, neverText, rangeText } from "./estimates.js";
+import { nameText } from "../../base/words.js";
+import { closeAmountText } from "../summary/spread.js";
+import { SummaryIndex } from "../summary-index.js";
+import { estimateText, NONE, neverText, rangeText } from "./estimates.js";
 import { type PlotPoint, plotLines } from "./plot.js";
 import { joinedSections, type Line } from "./styles.js";
 import { headedBlocks, headedLines, wrapped } from "./wrap.js";
@@ -145,7 +147,7 @@ function soleEvent(view: View): Column[] {
   const events = disruptiveEvents(view);
   return events.length !== 1
     ? []
-    : events.map((of) => ({ title: `first write after ${nameOf(of)}`, metric: "timeToWrite", of }));
+    : events.map((of) => ({ title: `first write after ${nameText(of)}`, metric: "timeToWrite", of }));
 }
 
 /**
@@ -180,7 +182,7 @@ function clientLines(view: View, width: number): string[] {
   if (second === undefined) {
     const columns = CLIENT_COLUMNS.filter(([, metric]) => clients.some((of) => view.isNonZero(metric, of)));
     const rows = clients.map((of) => [
-      `  ${nameOf(of)}`,
+      `  ${nameText(of)}`,
       ...columns.map(([, metric]) => view.text(only ?? "", metric, of)),
     ]);
     return tableBlocks({ header: ["Clients", ...columns.map(([title]) => title)], rows }, width).flatMap(
@@ -234,17 +236,12 @@ function matrix(
  */
 function blocks(title: string, subjects: readonly string[], rows: Matrix, width: number): string[] {
   if (subjects.length === 0) return [];
-  return headedBlocks({ header: [title, ...subjects.map(nameOf)], rows }, width);
+  return headedBlocks({ header: [title, ...subjects.map(nameText)], rows }, width);
 }
 
 /** Adds an empty line before every block but the first. */
 function spaced(lines: readonly string[], index: number): string[] {
   return index === 0 ? [...lines] : ["", ...lines];
-}
-
-/** Returns `writer` for `client/writer`. */
-function nameOf(of: string): string {
-  return of.slice(of.indexOf("/") + 1);
 }
 
 /**
@@ -296,32 +293,19 @@ const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 /**
  * Gives the report's formatting functions access to the study's summary rows by variant, metric and subject.
  */
-class View {
+class View extends SummaryIndex {
   readonly result: EtcdExperimentResult;
   readonly variants: readonly string[];
   /** Whether the † mark (an event occurred in no replication) was printed, so that its footnote is needed. */
   usedNever = false;
   /** Whether the range of the runs was printed in place of a mean. */
   usedRange = false;
-  readonly #rows = new Map<string, SummaryRow>();
-  /**
-   * For metrics that some runs ended too early to measure: the lowest value that those runs had reached. It
-   * is shown as a lower bound.
-   */
-  readonly #bounds = new Map<string, number>();
   readonly #hasPlot: boolean;
 
   constructor(result: EtcdExperimentResult) {
+    super(result.summary);
     this.result = result;
     this.variants = result.study.cells.map(({ name }) => name);
-    for (const row of result.summary) this.#rows.set(keyOf(row.policy, row.metric, row.of), row);
-    for (const { cell: variant, metrics } of result.runs) {
-      for (const { metric, of, value, censored } of metrics) {
-        if (censored !== true) continue;
-        const key = keyOf(variant, metric, of);
-        this.#bounds.set(key, Math.min(value, this.#bounds.get(key) ?? Number.POSITIVE_INFINITY));
-      }
-    }
     this.#hasPlot = this.tradeOffPoints() !== undefined;
   }
 
@@ -334,34 +318,16 @@ class View {
     return this.#hasPlot ? `${LETTERS[index]} ${name}` : name;
   }
 
-  row(variant: string, metric: string, of: string): SummaryRow | undefined {
-    return this.#rows.get(keyOf(variant, metric, of));
-  }
-
   text(variant: string, metric: string, of: string): string {
     const row = this.row(variant, metric, of);
     if (row === undefined) return NONE;
     const range = rangeText(row);
     if (range !== undefined) {
-      this.usedRange ||= range.includes(" to ");
+      this.usedRange ||= range !== closeAmountText(row.min ?? 0, row.unit);
       return range;
     }
-    const text = estimateText(row, this.#bounds.get(keyOf(variant, metric, of)));
-    if (text.includes(NEVER)) this.usedNever = true;
-    return text;
-  }
-
-  /** Whether the metric differs from 0 in any variant. */
-  isNonZero(metric: string, of: string): boolean {
-    return this.variants.some((variant) => {
-      const row = this.row(variant, metric, of);
-      return row !== undefined && (row.mean !== 0 || row.censored > 0);
-    });
-  }
-
-  /** The subjects of the metric, in order of first appearance. */
-  subjects(metric: string): string[] {
-    return [...new Set(this.result.summary.filter((row) => row.metric === metric).map(({ of }) => of))];
+    this.usedNever ||= row.mean !== null && row.zeroFailureUpper95 !== null;
+    return estimateText(row);
   }
 
   /** Returns the names, as `event/NAME`, of the study's events whose action is one of these kinds. */
@@ -388,8 +354,4 @@ class View {
       return [{ letter: LETTERS[index] ?? "?", x: x.mean / hours, y: y.mean / hours }];
     });
   }
-}
-
-function keyOf(variant: string, metric: string, of: string): string {
-  return `${variant}\n${metric}\n${of}`;
 }

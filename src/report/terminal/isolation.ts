@@ -25,7 +25,7 @@ export function isolationLines(view: ResultView, width: number, details: boolean
   const cells = (text: (policy: string) => string): string[] => view.policies.map(text);
   const estimate = (metric: MetricName, of: string) => (policy: string) => {
     const row = view.row(policy, metric, of);
-    return row === undefined ? NONE : estimateText({ ...row, zeroFailureUpper95: null }, undefined);
+    return row === undefined ? NONE : estimateText({ ...row, zeroFailureUpper95: null });
   };
   const rows = [
     ...required.map((of) => [

@@ -12,10 +12,7 @@ export function metricTableLines(view: ResultView, width: number): string[] {
     header: ["mean ± 95 % confidence", ...view.policies],
     rows: lines.map(({ label, metric, of }) => [
       label,
-      ...view.policies.map((policy) => {
-        const row = view.row(policy, metric, of);
-        return row === undefined ? NONE : estimateText(row, view.bound(policy, metric, of));
-      }),
+      ...view.policies.map((policy) => estimateText(view.row(policy, metric, of))),
     ]),
   };
   return [...fittedTableLines(table, width), ...footnotes(view, lines)];

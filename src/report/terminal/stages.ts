@@ -43,5 +43,5 @@ function cellOf(view: ResultView, policy: string, workload: string, metric: Metr
   const runs = view.finished(policy);
   const values = row.n + row.censored;
   const reached = values < runs ? ` (${values} of ${runs})` : "";
-  return `${estimateText({ ...row, zeroFailureUpper95: null }, view.bound(policy, metric, workload))}${reached}`;
+  return `${estimateText({ ...row, zeroFailureUpper95: null })}${reached}`;
 }

@@ -11,7 +11,7 @@ import { nameText } from "../../base/words.js";
 import type { StudyDetails } from "../experiment-details.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { assumptionsText } from "../summary/prose.js";
-import { differenceText, estimateText, NONE, SIGNIFICANT, shortest } from "./estimates.js";
+import { differenceText, estimateText, NONE, plainValueText, SIGNIFICANT, shortest } from "./estimates.js";
 import { joinedSections, type Line } from "./styles.js";
 import { headedBlocks, wrapped } from "./wrap.js";
 
@@ -86,18 +86,19 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
     ...plan.axes.map(({ name }) => name),
     ...(hasPolicies || !hasVariants ? ["policy"] : []),
   ];
-  const rows = own.slice(0, ROWS_MAX).map((row) => [
-    ...(labels[row.variant] ?? []),
-    ...(hasPolicies || !hasVariants ? [row.policy] : []),
-    String(row.n + row.censored),
-    estimateText(row, undefined),
-    ...(hasVariants ? [difference(row, true)] : []),
-    ...(hasPolicies ? [difference(row, false)] : []),
-    ...also.map(({ metric, of }) => {
-      const found = others.get(`${row.variant}/${row.policy}/${metric}/${of}`);
-      return found === undefined ? NONE : estimateText(found, undefined);
-    }),
-  ]);
+  const rows = own
+    .slice(0, ROWS_MAX)
+    .map((row) => [
+      ...(labels[row.variant] ?? []),
+      ...(hasPolicies || !hasVariants ? [row.policy] : []),
+      String(row.n + row.censored),
+      estimateText(row),
+      ...(hasVariants ? [difference(row, true)] : []),
+      ...(hasPolicies ? [difference(row, false)] : []),
+      ...also.map(({ metric, of }) =>
+        estimateText(others.get(`${row.variant}/${row.policy}/${metric}/${of}`)),
+      ),
+    ]);
   const header = [
     ...labelHeader,
     "runs",
@@ -168,26 +169,8 @@ function powerLines(
   const relative = mean
     ? ` (${shortest(Number(((100 * detectable) / Math.abs(mean)).toPrecision(2)))} % of the first mean)`
     : "";
-  const size = estimateText({ ...emptyRow, mean: Number(detectable.toPrecision(2)), unit }, undefined);
+  const size = plainValueText(Number(detectable.toPrecision(2)), unit);
   return [
     `With ${counted(n, "replication")}, a difference of ${size}${relative} is detected with 80 % probability; smaller ones are detected less often.`,
   ];
 }
-
-const emptyRow = {
-  policy: "",
-  metric: "",
-  of: "",
-  n: 1,
-  censored: 0,
-  sd: null,
-  ci95Low: null,
-  ci95High: null,
-  min: null,
-  p50: null,
-  p95: null,
-  max: null,
-  zeroFailureUpper95: null,
-  p50Interval: { low: null, high: null },
-  p95Interval: { low: null, high: null },
-};

@@ -16,32 +16,34 @@ const TEXT_PROPERTIES = ["font-size", "font-weight", "text-anchor", "dominant-ba
 const MARGIN = 16;
 const TITLE_HEIGHT = 28;
 
-export function svgFileText(chart: SVGSVGElement, title: string): string {
+/** A chart's content with its title above it. `parts` are placed from the top left corner of the chart on. */
+export function svgFileText(
+  chart: Element,
+  title: string,
+  parts = Array.from(chart.children, styledCopy),
+  heightBelow = 0,
+): string {
   const { width, height } = chart.getBoundingClientRect();
   const { color, fontFamily } = getComputedStyle(chart);
-  const file = svgElement("svg", {
-    width: width + 2 * MARGIN,
-    height: height + 2 * MARGIN + TITLE_HEIGHT,
-    "font-family": fontFamily,
-  });
-  const background = getComputedStyle(chart.closest(".card") ?? document.body).backgroundColor;
-  const heading = svgElement("text", {
-    x: MARGIN,
-    y: MARGIN + 14,
-    fill: color,
-    "font-size": 16,
-    "font-weight": 600,
-  });
-  heading.textContent = title;
-  const content = svgElement("g", { transform: `translate(${MARGIN} ${MARGIN + TITLE_HEIGHT})` });
-  content.append(...Array.from(chart.children, styledCopy));
-  file.append(svgElement("rect", { width: "100%", height: "100%", fill: background }), heading, content);
-  return xmlText(file);
-}
-
-/** XML cannot hold control characters and noncharacters, which a name in the user's files may have. */
-export function xmlText(svg: Element): string {
-  return `${new XMLSerializer().serializeToString(svg).replace(/[\p{Cc}\p{NChar}]/gu, " ")}\n`;
+  const size = {
+    width: Math.ceil(width + 2 * MARGIN),
+    height: Math.ceil(height + heightBelow + 2 * MARGIN + TITLE_HEIGHT),
+  };
+  const background = getComputedStyle(chart.closest(".card, .timeline") ?? document.body).backgroundColor;
+  const file = svgElement(
+    "svg",
+    { ...size, viewBox: `0 0 ${size.width} ${size.height}`, role: "img", "font-family": fontFamily },
+    [
+      svgElement("title", {}, [title]),
+      svgElement("rect", { ...size, fill: background }),
+      svgElement("text", { x: MARGIN, y: MARGIN + 14, fill: color, "font-size": 16, "font-weight": 600 }, [
+        title,
+      ]),
+      svgElement("g", { transform: `translate(${MARGIN} ${MARGIN + TITLE_HEIGHT})` }, parts),
+    ],
+  );
+  // XML cannot hold control characters and noncharacters, which a name in the user's files may have.
+  return `${new XMLSerializer().serializeToString(file).replace(/[\p{Cc}\p{NChar}]/gu, " ")}\n`;
 }
 
 export function styledCopy(source: Element): Element {
@@ -58,8 +60,13 @@ export function styledCopy(source: Element): Element {
   return copy;
 }
 
-export function svgElement(tag: string, attributes: Readonly<Record<string, string | number>>): Element {
+export function svgElement(
+  tag: string,
+  attributes: Readonly<Record<string, string | number>>,
+  children: readonly (Element | string)[] = [],
+): Element {
   const element = document.createElementNS(SVG, tag);
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
+  element.append(...children);
   return element;
 }
