@@ -32,10 +32,12 @@ export function shownStages(stages: readonly Stage[]): ShownStage[] {
   return shown.map(({ stage, us, text }) => ({ stage, seconds: us / SECOND, text }));
 }
 
-/** The precision with which {@link durationText} shows this total. */
+/** The precision with which {@link durationText} shows this total: whole seconds, or three digits below 10 s. */
 function resolutionUs(totalUs: Micros): Micros {
   if (totalUs >= 10 * SECOND) return SECOND;
-  return totalUs >= SECOND ? SECOND / 100 : SECOND / 1000;
+  let stepUs = 1;
+  while (totalUs >= 1000 * stepUs) stepUs *= 10;
+  return stepUs;
 }
 
 /** For example `45s until the lost pods are marked not Ready`. */

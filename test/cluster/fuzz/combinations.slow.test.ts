@@ -50,7 +50,10 @@ describe("random combinations of features", () => {
 function faultOf({ files }: Combination): string | undefined {
   try {
     const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
-    const run = simulate(model, present(policies[0], "a scenario has a policy"), 0, { checkInvariants });
+    const run = simulate(model, present(policies[0], "a scenario has a policy"), 0, {
+      checkInvariants,
+      events: true,
+    });
     for (const [name, property] of Object.entries(PROPERTIES)) {
       const [counterexample] = property(run, model);
       if (counterexample !== undefined) return `${name}: ${JSON.stringify(counterexample).slice(0, 200)}`;

@@ -5,6 +5,7 @@ import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectsAt } from "../../../src/cluster/store/objects-at.js";
+import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";
 import { configuration, flavor, gang, job, queue, RECLAIMING, template } from "./support.js";
 
@@ -82,6 +83,9 @@ describe("Kueue in a run", () => {
     expect(boundMinutes(run, "later")).toEqual([5]);
     expect(boundMinutes(run, "borrower")).toEqual([0, 0, 15, 15]);
     expect([metricOf(run, "workloadPreemptions"), metricOf(run, "jobsCompleted")]).toEqual([1, 2]);
+    expect(summaryOfRun(run, compiled({ objects }).model).findings).toContain(
+      "Kueue preempted a Workload of ClusterQueue red once, so that ClusterQueue blue could reclaim its quota (preemption.reclaimWithinCohort).",
+    );
   });
 
   it("sends the pods to the nodes of their flavor", () => {

@@ -1,4 +1,5 @@
 /** Ranks everything that can be said about the runs of a policy. Every output takes the first few facts. */
+
 import { capacityFacts, placementFacts } from "./capacity.js";
 import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";
@@ -13,6 +14,7 @@ import {
   ninesFacts,
   usualMetricFacts,
 } from "./metrics.js";
+import { preemptionFacts } from "./queues.js";
 import { recoveryStageFacts, replicaFacts } from "./recovery.js";
 import { entryPointFacts, requestFacts, serviceFacts } from "./requests.js";
 
@@ -31,6 +33,7 @@ const FACT_KINDS = {
   nines: ninesFacts,
   controlPlane: controlPlaneFacts,
   condition: conditionFacts,
+  preemption: preemptionFacts,
   replicas: replicaFacts,
   recoveryStages: recoveryStageFacts,
   interruptedJob: interruptedJobFacts,

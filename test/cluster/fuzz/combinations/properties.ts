@@ -3,13 +3,19 @@
  * every run (result-invariants.ts), and may rely on what the combinations have in common, such as pods that all go
  * through the scheduler. Each property returns its counterexamples.
  */
+
+import { diagnoseOutage } from "../../../../src/analysis/diagnosis/diagnose.js";
+import { shownStages } from "../../../../src/analysis/diagnosis/stage-text.js";
 import { summarise } from "../../../../src/analysis/statistics/summary.js";
+import { amountText } from "../../../../src/base/metrics/metric-text.js";
 import type { Replication } from "../../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../../src/base/units/time.js";
+import { durationText } from "../../../../src/base/units/duration-text.js";
+import { type Micros, SECOND } from "../../../../src/base/units/time.js";
 import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.js";
 import type { Model } from "../../../../src/cluster/model/model.js";
 import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
+import { falseCounts } from "./counts.js";
 
 type Property = (run: Replication, model: Model) => readonly unknown[];
 
@@ -25,10 +31,25 @@ function seriesOf({ series }: Replication, column: string, fromUs = 0): number[]
     : series.rows.slice(Math.ceil(fromUs / series.intervalUs)).map((row) => row[index] ?? 0);
 }
 
-function summaryOfRun(run: Replication, { name, seed, warmUpUs, horizonUs }: Model): Summary {
+export function summaryOfRun(run: Replication, { name, seed, warmUpUs, horizonUs }: Model): Summary {
   const policies = [run.policy];
   const tables = { runs: [run], summary: summarise(policies, [run]).rows, comparison: [], objectives: [] };
   return summaryOf({ name, seed, question: "", policies, warmUpUs, horizonUs, replications: 1, ...tables });
+}
+
+/** Returns each recovery from a failure, and each period in which one cause made the requests to a Service fail. */
+function outagesOf({ failures, causes = [], backends = {} }: Replication, horizonUs: Micros) {
+  const recoveries = failures.flatMap(({ workload, atUs, rtoUs, censored }) => {
+    const period = { fromUs: atUs, untilUs: censored ? horizonUs : atUs + (rtoUs ?? 0), ongoing: censored };
+    return Object.entries(backends).flatMap(([service, own]) =>
+      own.includes(workload) ? { service, period } : [],
+    );
+  });
+  const others = causes.map(({ of, fromUs, untilUs, ongoing }) => ({
+    service: of,
+    period: { fromUs, untilUs, ongoing },
+  }));
+  return [...recoveries, ...others];
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
@@ -76,6 +97,31 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
       ...texts.filter((text) => /undefined|NaN|Infinity|\[object|\s[.,]|\s\s|\s-\d/.test(text)),
       ...(/^\S.*\.$/.test(verdict.headline) && !verdict.headline.includes(". ") ? [] : [verdict.headline]),
     ];
+  },
+  "each count in a sentence is true of the run": (run, model) => {
+    const { verdict, findings, causes, incident } = summaryOfRun(run, model);
+    const texts = [verdict.text, incident, ...findings, ...causes.map(({ sentence }) => sentence)];
+    return falseCounts(texts, { run, model });
+  },
+  "the stages of every outage add up to it, also as they are shown": (run, { horizonUs }) =>
+    outagesOf(run, horizonUs).flatMap(({ service, period }) => {
+      const stages = diagnoseOutage(run, service, [period])?.stages;
+      if (stages === undefined) return [];
+      const lengthUs = period.untilUs - period.fromUs;
+      const shownUs = sum(shownStages(stages).map(({ seconds }) => seconds * SECOND));
+      const isRight =
+        stages.every(({ durationUs }) => durationUs > 0) &&
+        sum(stages.map(({ durationUs }) => durationUs)) === lengthUs &&
+        durationText(Math.round(shownUs)) === durationText(lengthUs) &&
+        period.ongoing === stages.some(({ isOpen }) => isOpen);
+      return isRight ? [] : [{ service, period, stages }];
+    }),
+  "the stages of the worst run add up to the recovery that the summary states": (run, model) => {
+    const { text = "", stages = [] } = summaryOfRun(run, model).worstRun ?? {};
+    const total = amountText(sum(stages.map(({ seconds }) => seconds)), "s");
+    return !text.includes(" recovered after ") || text.includes(" not ") || text.endsWith(` ${total}`)
+      ? []
+      : [{ text, stages }];
   },
   "pods that lose power take time to come back": (run) =>
     run.failures.filter(

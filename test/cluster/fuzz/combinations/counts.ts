@@ -1,0 +1,300 @@
+/**
+ * Checks each count in the sentences of a summary against the pods, the events and the model of the run. The sentences
+ * are made from other tables, mostly conditions.csv and causes.csv. A count that no claim below reads is an error too, so
+ * a new sentence needs a claim.
+ */
+import { sum } from "d3-array";
+import type { EventRow, PodRow, Replication } from "../../../../src/base/metrics/replication.js";
+import type { Model } from "../../../../src/cluster/model/model.js";
+
+interface Evidence {
+  readonly run: Replication;
+  readonly model: Model;
+}
+
+/** `numbers` are the groups of the pattern as numbers, and `words` the same groups as text. */
+type Claim = readonly [RegExp, (numbers: number[], words: string[], evidence: Evidence) => boolean];
+
+/** Returns the statements that are false, and those with a count that nothing checks. */
+export function falseCounts(texts: readonly string[], evidence: Evidence): string[] {
+  return texts.flatMap((text) => {
+    const wrong: string[] = [];
+    const rest = CLAIMS.reduce(
+      (unread, [pattern, holds]) =>
+        unread.replaceAll(new RegExp(pattern, "g"), (statement, ...groups: unknown[]) => {
+          const words = groups.slice(0, -2).map((group) => String(group ?? ""));
+          const numbers = words.map((word) => WORDS[word] ?? Number(word.replaceAll(",", "")));
+          if (!holds(numbers, words, evidence)) wrong.push(statement);
+          return "";
+        }),
+      text,
+    );
+    const unchecked = NOT_COUNTED.reduce((unread, pattern) => unread.replaceAll(pattern, ""), rest);
+    return [
+      ...wrong,
+      ...Array.from(
+        unchecked.matchAll(/(?<=^|[\s(])\d[\d,]* [a-z].{0,50}/gi),
+        ([one]) => `unchecked: ${one}`,
+      ),
+    ];
+  });
+}
+
+const WORDS: Readonly<Record<string, number>> = { "its only": 1, both: 2 };
+
+/** Messages of Kubernetes, which the recordings check; advice; constants; and the ends of lists. */
+const NOT_COUNTED = [
+  /0\/\d+ nodes are available: .*?(?=\. Reason|\.?$|\), so)/g,
+  /\d+ node\(s\)|\d+ Insufficient \S+|\d+ Too many pods/g,
+  /(at least|at most|minimum size of|maximum size of|max\w+:|min\w+:) \d+/g,
+  /until 6 minutes after|priority -?\d+|grown from \d+/g,
+  /and \d+ more/g,
+  // What is left of a range after a claim has read its upper end.
+  /\d+ to (?![\w(])/g,
+];
+
+const CLAIMS: readonly Claim[] = [
+  [
+    /(\S+) lost ([\d,]+) requests?/,
+    ([, count = 0], [name], { run }) =>
+      Math.abs(count - (run.requests?.find(({ of }) => of === `service/${name}`)?.failed ?? Number.NaN)) <= 1,
+  ],
+  [/in (\d+) periods/, ([periods = 0], _, { run }) => periods > 1 && periods <= (run.causes?.length ?? 0)],
+  [
+    /\(([\d,]+) failed requests\)/,
+    ([count = 0], _, { run }) => count <= 1 + sum(run.requests ?? [], ({ failed }) => failed),
+  ],
+  [
+    /The other (\d+) Services lost requests/,
+    ([others = 0], _, { run }) => others + 1 === harmed(run) && harmed(run) === run.requests?.length,
+  ],
+  [
+    /The other (\d+) Services lost no requests/,
+    ([others = 0], _, { run }) => harmed(run) === 1 && others + 1 === run.requests?.length,
+  ],
+  [
+    /(\d+) more of the (\d+) Services lost/,
+    ([more = 0, all], _, { run }) => more + 1 === harmed(run) && all === run.requests?.length,
+  ],
+  [/(\d+) failures occurred/, ([count], _, { run }) => count === injected(run)],
+  [/(?:under|after) (\d+) failures/, ([count = 0], _, { run }) => count > 1 && count <= injected(run)],
+  [
+    /(\d+) nodes(?= and | lost | were | failed)(?! were repeatedly)/,
+    ([count = 0], _, { model }) => count <= model.topology.nodes.length,
+  ],
+  [
+    /(?:Karpenter|Autoscaler) added (\d+) nodes?(?: \((.*?)\))?/,
+    ([count = 0], [, pools = ""], evidence) =>
+      isPartOf(count, joins(evidence), evidence) &&
+      count === sum(pools.split(", "), (part) => Number.parseInt(part, 10)),
+  ],
+  [
+    /(?:Karpenter|Autoscaler) requested (\d+) (?:more )?nodes?/,
+    ([count = 0], _, evidence) =>
+      count > 0 &&
+      count + joins(evidence) <=
+        (evidence.run.conditions?.find(({ condition }) => condition === "nodesAdded")?.amount ?? 0) +
+          (isUndisturbed(evidence) ? 0 : joins(evidence)),
+  ],
+  [
+    /(?:Karpenter|Autoscaler) removed (\d+) nodes?(?: \((.*?)\))?/,
+    ([count = 0], [, pools = ""], evidence) =>
+      isPartOf(count, eventsOf(evidence.run, "Node/removed").length, evidence) &&
+      count === sum(pools.split(", "), (part) => Number.parseInt(part, 10)),
+  ],
+  [
+    /autoscaler removed (\d+) of (\d+) nodes/,
+    ([count = 0, before = 0], _, { run }) => count <= before && count <= eventsOf(run, "Node/removed").length,
+  ],
+  [
+    /keeps (\d+) nodes?/,
+    ([count = 0], _, evidence) =>
+      count <=
+      nodesAtStart(evidence.model).size + joins(evidence) - eventsOf(evidence.run, "Node/removed").length,
+  ],
+  [
+    /(\d+) (?:healthy )?nodes? (?:was|were) (?:repeatedly )?marked NotReady/,
+    ([count = 0], _, { run }) => count <= subjects(run, "Node/Ready", "Unknown").size,
+  ],
+  [
+    /(\d+) pods? evicted/,
+    // A pod without a grace period is removed at once.
+    ([count = 0], _, { run }) =>
+      count <=
+      run.pods.filter(
+        ({ node, outcome, endedUs }) => node !== "" && (outcome === "Terminating" || endedUs !== null),
+      ).length,
+  ],
+  [
+    /(\d+) members, and however they are spread over (\d+) \w+, one has (\d+)/,
+    ([members = 0, domains = 0, most]) => most === Math.ceil(members / domains),
+  ],
+  [/(\d+) Pending pods?/, ([count = 0], _, { run }) => count <= run.pods.filter(isPending).length],
+  [
+    /Kueue preempted a Workload of ClusterQueue (\S+) (\d+) times?/,
+    ([, count = 0], [name], { run }) =>
+      count <= (run.queues?.find(({ clusterQueue }) => clusterQueue === name)?.preemptions ?? 0),
+  ],
+  [
+    /(\d+) pods? of ([^:]*?) (?:was|were) still Pending/,
+    ([count = 0], [, list = ""], { run }) => {
+      const isComplete = !/ more$|arrival stream/.test(list);
+      const pods = (
+        isComplete ? list.split(/, | and /).flatMap((name) => podsOf(run, name)) : run.pods
+      ).filter(isPending);
+      // Pods that wait for other reasons have a sentence of their own.
+      const reasons = new Set(pods.map(({ message }) => message));
+      return isComplete && reasons.size === 1 ? count === pods.length : count <= pods.length;
+    },
+  ],
+  [
+    /(\d+) pods? of (\w+ \S+) (?:was|were) preempted/,
+    ([count], [, name], { run }) =>
+      count === podsOf(run, name).filter(({ message }) => /preempt/i.test(message)).length,
+  ],
+  [
+    /(\d+) pods? of ((?:arrival )?\w+ \S+) (?:waited|(?:was|were) (?:not replaced|evicted|stuck))/,
+    ([count = 0], [, name], { run }) => count <= podsOf(run, name).filter(({ node }) => node !== "").length,
+  ],
+  [
+    /(\S+) kept (?:its|the) (\d+) replicas?/,
+    ([, count = 0], [name], { run: { series } }) =>
+      series.rows.some(
+        (row) => Math.round(row[series.columns.indexOf(`replicas/deployment/${name}`)] ?? 0) === count,
+      ),
+  ],
+  [
+    /(\w+ \S+) is waiting for its nodes? [^:]+: (\d+) pods? stays? Terminating/,
+    ([, count = 0], [name], { run }) =>
+      count <= podsOf(run, name).filter(({ outcome }) => outcome === "Terminating").length,
+  ],
+  [
+    /(\w+ \S+) had (its only|both|all (\d+)) replicas?/,
+    ([, few, many], [name = ""], { run }) =>
+      run.failures.some(
+        ({ workload, atUs }) => workload === subjectOf(name) && activeAt(run, name, atUs) === (many || few),
+      ),
+  ],
+  [
+    /(\w+ \S+) has no readiness probe: (\d+) new pods?/,
+    ([, count = 0], [name], { run }) =>
+      count <= podsOf(run, name).filter(({ readyUs }) => readyUs !== null).length,
+  ],
+  [
+    /rollout of (\w+ \S+),[^:]* updated (\d+) of (\d+) pods?/,
+    ([, updated = 0, wanted = 0], [name], { run }) =>
+      updated <= wanted && updated <= podsOf(run, name).filter(({ endedUs }) => endedUs === null).length,
+  ],
+  [
+    /(\S+) was scaled (?:up |down )?from (\d+) to (\d+) replicas?/,
+    ([, from = 0, to = 0], [name], { run }) =>
+      from !== to &&
+      Math.min(from, to) <=
+        podsOf(run, `Deployment ${name}`).length + podsOf(run, `StatefulSet ${name}`).length,
+  ],
+  [
+    /(\d+) of (\d+) Jobs completed/,
+    ([done = 0, all = 0], _, { run }) => {
+      const jobs = new Set(
+        run.pods.filter(({ outcome }) => outcome === "Succeeded").map(({ workload }) => workload),
+      );
+      return done <= all && done <= run.pods.filter(({ workload }) => jobs.has(workload)).length;
+    },
+  ],
+  [/missed (\d+) runs? out of (\d+)/, ([missed = 0, due = 0]) => missed > 0 && missed <= due],
+  [
+    /(\d+) of (\d+) members (?:is|are) down/,
+    ([down = 0, members = 0], _, { model }) =>
+      members - down <= members / 2 && members <= model.controlPlane.etcd.members.length,
+  ],
+  [/(\d+) of (\d+) members have to reach/, ([quorum, members = 0]) => quorum === Math.floor(members / 2) + 1],
+  [
+    /needs (\d+) of its (?=(\d+) members)(?:\d+ members(?!, and however))?/,
+    ([quorum, members = 0]) => quorum === Math.floor(members / 2) + 1,
+  ],
+  [
+    /up to (\d+) times/,
+    ([times = 0], _, { run }) =>
+      times <= run.events.filter(({ kind, detail }) => kind === "Leader" && detail === "none").length,
+  ],
+  [
+    /([\d,]+) acknowledged writes?/,
+    ([count], _, { run }) =>
+      run.conditions?.some(
+        ({ condition, amount }) => condition === "dataLost" && Math.round(amount) === count,
+      ) === true,
+  ],
+  [
+    /upgrade of (\d+) nodes?(?:, started at [^,]+, had reached (\d+) nodes?)?/,
+    ([all = 0, reached = 0], _, { model }) => reached <= all && all <= model.topology.nodes.length,
+  ],
+];
+
+function harmed({ requests = [] }: Replication): number {
+  return requests.filter(({ failed }) => failed >= 0.5).length;
+}
+
+function injected(run: Replication): number {
+  return eventsOf(run, "Failure/begin").length;
+}
+
+function eventsOf({ events }: Replication, kind: string): EventRow[] {
+  return events.filter((one) => one.kind === kind);
+}
+
+function subjects({ events }: Replication, kind: string, detail?: string): Set<string> {
+  const matching = events.filter((one) => one.kind === kind && (detail ?? one.detail) === one.detail);
+  return new Set(matching.map(({ subject }) => subject));
+}
+
+function nodesAtStart({ topology }: Model): Set<string> {
+  return new Set(topology.nodes.flatMap(({ name, joinsAtUs }) => (joinsAtUs === undefined ? name : [])));
+}
+
+/** Counts how often a node became Ready that had not been in the cluster. */
+function joins({ run, model }: Evidence): number {
+  const present = nodesAtStart(model);
+  let count = 0;
+  for (const { kind, subject } of run.events) {
+    if (kind === "Node/removed") present.delete(subject);
+    else if (kind === "Node/Ready" && !present.has(subject)) {
+      present.add(subject);
+      count++;
+    }
+  }
+  return count;
+}
+
+/** Whether only the autoscaler adds and removes nodes. */
+function isUndisturbed({ model }: Evidence): boolean {
+  const hasLateNodes = model.topology.nodes.some(({ joinsAtUs }) => Number.isFinite(joinsAtUs));
+  return model.failures.length === 0 && model.actors.length === 0 && !hasLateNodes;
+}
+
+function isPartOf(byAutoscaler: number, all: number, evidence: Evidence): boolean {
+  return isUndisturbed(evidence) ? byAutoscaler === all : byAutoscaler <= all;
+}
+
+/** Turns `Deployment shop/web` into `deployment/shop/web`. */
+function subjectOf(name: string): string {
+  return name.toLowerCase().replace(" stream", "").replace(" ", "/");
+}
+
+function podsOf({ pods }: Replication, name = ""): PodRow[] {
+  return pods.filter(({ workload }) => workload === subjectOf(name));
+}
+
+function isPending({ node, endedUs }: PodRow): boolean {
+  return node === "" && endedUs === null;
+}
+
+/** Counts the pods that existed at a time and were not Terminating. */
+function activeAt(run: Replication, name: string, atUs: number): number {
+  const deleted = run.events.filter((one) => one.kind === "Pod/deleting" && one.atUs < atUs);
+  return podsOf(run, name).filter(
+    ({ pod, createdUs, endedUs }) =>
+      createdUs <= atUs &&
+      (endedUs ?? atUs) >= atUs &&
+      !deleted.some((one) => one.subject.endsWith(pod) && one.atUs >= createdUs),
+  ).length;
+}
