@@ -98,7 +98,14 @@ function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
       row.condition === "unscheduled"
         ? byRun.map((own) => own.reduce((sum, one) => sum + one.row.amount, 0))
         : rows.map(({ amount }) => amount);
-    return { row, conditions, rows, amounts, subjects: [...new Set(rows.map(({ of }) => of))], runs: byRun.length };
+    return {
+      row,
+      conditions,
+      rows,
+      amounts,
+      subjects: [...new Set(rows.map(({ of }) => of))],
+      runs: byRun.length,
+    };
   });
 }
 
@@ -350,7 +357,7 @@ function textOf(group: ConditionGroup): string {
         const elsewhere =
           row.cause === null
             ? ""
-            : `; draining the node of ${detail} would never finish, because ${budget} allows no disruption`;
+            : `; draining the node of ${detail} would not finish while ${budget} allows no disruption`;
         return `${started} found no pod to evict${elsewhere}`;
       }
       const end = untilUs === null ? "never finished" : `finished after ${length}`;

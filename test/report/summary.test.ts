@@ -129,13 +129,13 @@ describe("the condition sentences", () => {
     ]);
   });
 
-  it("report an empty drain, and that draining another node would never finish", () => {
+  it("report an empty drain, and that draining another node would be blocked", () => {
     const drain = { ...CONDITION, of: "node/w-1", condition: "drain", untilUs: 5 * MINUTE } as const;
     expect(sentencesOf({ ...drain, amount: 0, cause: null })).toEqual([
       "The drain of w-1, started at 5m, found no pod to evict.",
     ]);
     expect(sentencesOf({ ...drain, cause: "budget", detail: "default/gw-1" })).toEqual([
-      "The drain of w-1, started at 5m, found no pod to evict; draining the node of default/gw-1 would never finish, because its PodDisruptionBudget allows no disruption.",
+      "The drain of w-1, started at 5m, found no pod to evict; draining the node of default/gw-1 would not finish while its PodDisruptionBudget allows no disruption.",
     ]);
   });
 
